@@ -40,7 +40,9 @@ const check = (phase, name, argv) => ({ phase, name, cores: 1, work: () => one([
 function testFiles(place, request) {
   const found = place.endsWith(".ts")
     ? [place]
-    : fs.readdirSync(path.join(root, place)).map((name) => `${place}/${name}`);
+    : fs
+        .readdirSync(path.join(root, place), { recursive: true, encoding: "utf8" })
+        .map((name) => `${place}/${name}`);
   return found.filter((name) => name.endsWith(".test.ts") && new RegExp(request.file).test(name));
 }
 

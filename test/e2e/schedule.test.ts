@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync, existsSync } from "node:fs";
 import * as path from "node:path";
 import { beginReports } from "../../automation/matrix/results/run-folder";
-import { cellResult, runReport } from "../unit/report-fixtures";
+import { cellResult, runReport } from "../unit/report/fixtures";
 import { cli, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 

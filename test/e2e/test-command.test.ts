@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
-import { assertValidJunit } from "../unit/junit-schema";
+import { assertValidJunit } from "../unit/report/junit-schema";
 import { cli, ofRun, processesNamed, root, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport, Verdict } from "../../automation/report/run-report";
-import { assertValidJunit } from "../unit/junit-schema";
+import { assertValidJunit } from "../unit/report/junit-schema";
 import { cli, ofRun, Scratch } from "./harness";
 
 /** Masters' versions with an agent that works with all of them, and a pair that a rule refuses: simulated, as they are old. */

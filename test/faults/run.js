@@ -27,7 +27,7 @@ function copyTree(copy) {
 /** Runs the tests that these faults name; where one names a part of a file, it is the only one. @param {string} copy @param {Fault[]} faults */
 async function test(copy, faults) {
   const files = [...new Set(faults.map(({ noticedBy }) => noticedBy))];
-  const phases = new Set(files.map((file) => path.basename(path.dirname(file))));
+  const phases = new Set(files.map((file) => file.split("/")[1]));
   const grep = faults[0]?.grep;
   const argv = [
     ...[nodeBinary(), "packages/toolchain/test.js", "--only", [...phases].join()],

@@ -9,8 +9,15 @@ import { planCluster } from "../../plan/cluster";
 import { unresolvedInputs } from "../../plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
-import { services, servicesScenes } from "../unit/change-scenes-services";
-import { type ChangeScene, type Config, large, largeScenes, small, smallScenes } from "../unit/change-scenes";
+import { services, servicesScenes } from "../unit/plan/change-scenes-services";
+import {
+  type ChangeScene,
+  type Config,
+  large,
+  largeScenes,
+  small,
+  smallScenes,
+} from "../unit/plan/change-scenes";
 
 const text = (name: string, cluster: Config): string =>
   JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
@@ -48,7 +55,7 @@ const shown = new Set<string>();
 
 /**
  * As few scenes as show every kind of change that none before them showed: what each scene means is proven by
- * test/unit/changes.test.ts.
+ * test/unit/plan/changes.test.ts.
  */
 function needed(base: Config, scenes: readonly ChangeScene[]): ChangeScene[] {
   const found = new Map(scenes.map((scene) => [scene, kinds(base, scene)]));

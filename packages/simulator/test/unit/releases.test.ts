@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { allVersions } from "../../../../mesos/versions";
-import { assertSource } from "../../../../test/unit/sources";
+import { assertSource } from "../../../../test/unit/mesos/sources";
 import { authenticationChanges } from "../../src/releases/authentication";
 import { executorChanges } from "../../src/releases/executor-wire";
 import { httpChanges } from "../../src/releases/http-wording";

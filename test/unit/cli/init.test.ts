@@ -1,0 +1,166 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { startingFile } from "../../../automation/cli/info/init";
+import { masterVariable } from "../../../automation/cli/info/master-variable";
+import { testCommand } from "../../../automation/cli/info/test-command";
+import { clusterNotes, matrixNotes } from "../../../plan/notes";
+import { cluster, matrix } from "../config/problems";
+
+/** The file with every line taken in that is a key or an entry behind `# `. */
+const everything = (text: string): string =>
+  text
+    .split("\n")
+    // Where a key stands twice, once as a comment with an example, the example counts.
+    .filter(
+      (line, i, lines) =>
+        !/^\s*# /.test(lines[i + 1] ?? "") ||
+        keyOf(line) === undefined ||
+        keyOf(lines[i + 1]) !== keyOf(line),
+    )
+    .map((line) => line.replace(/^(\s*)# (?=[a-z]\w*: )/, "$1"))
+    .join("\n");
+
+const keyOf = (line = ""): string | undefined => /^\s*(?:# )?([a-zA-Z]\w*):/.exec(line)?.[1];
+
+describe("the file that init writes", () => {
+  it("describes a cluster with every default written out, and no rule has a word to say", () => {
+    const text = startingFile("cluster", "cluster.yaml", { command: [] });
+    const spec = cluster(text, "cluster");
+    assert.deepEqual(clusterNotes(spec), []);
+    assert.deepEqual(
+      spec,
+      cluster('apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster: { mesos: "1.11.0" }\n', "cluster"),
+    );
+  });
+
+  it("describes a matrix that is as good", () => {
+    const spec = matrix(startingFile("matrix", "matrix.yaml", { command: ["make", "test"] }));
+    assert.deepEqual(matrixNotes(spec), []);
+    assert.equal(spec.cells.length, 2);
+    assert.equal(spec.test.timeout, 600);
+  });
+
+  it("is right in what it holds as comments too", () => {
+    const spec = cluster(everything(startingFile("cluster", "cluster.yaml", { command: [] })));
+    assert.equal(spec.name, "my-cluster");
+    assert.equal(spec.agents[0]?.attributes.rack, "a");
+    assert.equal(spec.masters.flags.max_completed_frameworks, "5");
+    assert.equal(spec.marathon?.version, "1.8.222");
+    assert.equal(spec.mesosDns?.domain, "mesos");
+    assert.equal(spec.apps.length, 1);
+    const { cells } = matrix(
+      everything(startingFile("matrix", "matrix.yaml", { command: ["make", "test"] })),
+    );
+    assert.deepEqual(
+      cells.map(({ displayName }) => displayName),
+      ["mesos=1.11.0", "mesos=1.6.2"],
+    );
+  });
+
+  it("gives the master to the variable that the project reads, as a URL where the project has one in its place", () => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
+    const found = (files: Record<string, string>): string => {
+      const project = mkdtempSync(path.join(folder, "project-"));
+      for (const [name, text] of Object.entries(files)) {
+        mkdirSync(path.dirname(path.join(project, name)), { recursive: true });
+        writeFileSync(path.join(project, name), text);
+      }
+      const text = startingFile("matrix", "matrix.yaml", { command: ["a"] }, masterVariable(project));
+      return /^ {2}env: (.*)$/m.exec(text)?.[1] ?? "";
+    };
+    try {
+      const go = 'addr := os.Getenv("TASKER_MASTER")';
+      assert.equal(found({ "pkg/main.go": go }), '{ TASKER_MASTER: "${MESOS_MATRIX_MASTER}" }');
+      assert.equal(
+        found({ "f.ts": "const url = process.env.TASKER_MESOS_URL;" }),
+        '{ TASKER_MESOS_URL: "${MESOS_MATRIX_MASTER}" }',
+      );
+      const python = 'M = os.environ.get("MESOS_URL", "http://localhost:5050")';
+      assert.equal(found({ "f.py": python }), '{ MESOS_URL: "http://${MESOS_MATRIX_MASTER}" }');
+      assert.equal(
+        found({ "f.ts": "const m = process.env.MY_MASTER ?? fail();" }),
+        '{ MY_MASTER: "${MESOS_MATRIX_MASTER}" }',
+      );
+      assert.equal(
+        found({ "src/main.rs": '    #[arg(long, env = "SCHED_MASTER")]' }),
+        '{ SCHED_MASTER: "${MESOS_MATRIX_MASTER}" }',
+      );
+      assert.equal(found({ "f.py": python, "pkg/main.go": go }), "", "nobody knows which of two");
+      assert.equal(
+        found({
+          "node_modules/x/f.js": "process.env.MY_MASTER",
+          "f.js": "process.env.MESOS_MATRIX_MASTER + process.env.MASTER_KEY",
+          "f.rs": 'env::var("MESOS_NATIVE_JAVA_LIBRARY")',
+        }),
+        "",
+      );
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
+  it("runs the tests of the project that it stands in", () => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
+    const found = (files: Record<string, string>): string | undefined => {
+      const project = mkdtempSync(path.join(folder, "project-"));
+      for (const [name, text] of Object.entries(files)) {
+        mkdirSync(path.dirname(path.join(project, name)), { recursive: true });
+        writeFileSync(path.join(project, name), text);
+      }
+      const { command = [], build } = testCommand(project) ?? {};
+      const before = build === undefined ? [] : [`once before: ${build.join(" ")}`];
+      return command.length === 0 ? undefined : [command.join(" "), ...before].join(", ");
+    };
+    try {
+      assert.equal(found({ "package.json": '{"scripts": {"test": "mocha"}}' }), "npm test");
+      assert.equal(
+        found({
+          "package.json": '{"scripts": {"test": "echo \\"Error: no test specified\\" && exit 1"}}',
+          Makefile: "all: x\ntest: all\n\t./run\n",
+        }),
+        "make test",
+      );
+      assert.equal(
+        found({ "go.mod": "module x\n" }),
+        "go test -count=1 ./..., once before: go test -exec=true ./...",
+      );
+      const ignored = { "Cargo.toml": "[package]", "tests/a.rs": "#[test]\n#[ignore]\nfn runs() {}\n" };
+      assert.equal(found(ignored), "cargo test -- --include-ignored, once before: cargo test --no-run");
+      assert.equal(found({ "pom.xml": "<project/>" }), "mvn test, once before: mvn test-compile");
+      assert.equal(found({ "test_a.py": "import unittest" }), "python3 -m unittest");
+      assert.equal(found({ "test_a.py": "import pytest", "uv.lock": "" }), "uv run python -m pytest");
+      assert.equal(
+        found({ "a_test.py": "import pytest", ".venv/bin/python": "" }),
+        ".venv/bin/python -m pytest",
+      );
+      assert.equal(found({ "setup.py": "", "a_test.py": "import pytest" }), "python3 -m pytest");
+      assert.equal(found({ "pyproject.toml": "[project]" }), undefined);
+      assert.equal(found({ Makefile: "all:\n" }), undefined);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+    const command = ["go", "test", "-run", "A|B: C", "./..."];
+    const { test } = matrix(startingFile("matrix", "matrix.yaml", { command }));
+    assert.deepEqual([test.command, test.build], [command, undefined]);
+    const compiled = matrix(startingFile("matrix", "matrix.yaml", { command, build: ["go", "vet"] })).test;
+    assert.deepEqual(compiled.build, ["go", "vet"]);
+  });
+
+  it("does not run as long as nobody has said what the test is", () => {
+    const text = startingFile("matrix", "matrix.yaml", { command: [] });
+    assert.throws(() => matrix(text), /test\.command: the command is empty; write the program/);
+  });
+
+  it("names the schema by the way from where it stands", () => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
+    try {
+      const text = startingFile("cluster", path.join(folder, "c.yaml"), { command: [] });
+      const [, way = ""] = /^# yaml-language-server: \$schema=(.*)$/m.exec(text) ?? [];
+      assert.match(readFileSync(path.join(folder, way), "utf8"), /mesos-matrix cluster file/);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+});

@@ -1,0 +1,120 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { Command } from "commander";
+import { addClusterCommands } from "../../../automation/cli/cluster/commands";
+import { addHelp } from "../../../automation/cli/help";
+import { completion } from "../../../automation/cli/info/completion";
+import { addInfoCommands } from "../../../automation/cli/info/commands";
+import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
+import { asTyped, givenCommand } from "../../../automation/cli/typed";
+import { widthOf, wrapped } from "../../../automation/cli/wrap";
+
+describe("commands in messages", () => {
+  it("can be pasted, however the program was called", () => {
+    const message = "remove it with: mesos-matrix down a; see mesos-matrix's docs, or npx mesos-matrix run";
+    assert.equal(asTyped(message, "mesos-matrix"), message);
+    assert.equal(
+      asTyped("to remove: mesos-matrix down mesos-matrix", "bin/mesos-matrix"),
+      "to remove: bin/mesos-matrix down mesos-matrix",
+    );
+    assert.equal(asTyped("mesos-matrix ls", "/my $x/it's"), "'/my $x/it'\\''s' ls");
+    assert.equal(asTyped("mesos-matrix ls", "npx mesos-matrix"), "npx mesos-matrix ls");
+  });
+
+  it("repeat what was given, with one more option, before the user's own command", () => {
+    assert.equal(
+      givenCommand("up", "--keep", ["--quiet", "up", "my cluster.yaml", "--", "sh", "-c", "a && up"]),
+      "mesos-matrix up --quiet 'my cluster.yaml' --keep -- sh -c 'a && up'",
+    );
+  });
+});
+
+describe("text on a terminal", () => {
+  it("breaks at spaces, below the text behind a label, and two columns further right elsewhere", () => {
+    const text = `${"word ".repeat(10).trim()}\n  since     ${"fact ".repeat(9).trim()}\n\nshort`;
+    assert.deepEqual(wrapped(text, 42).split("\n"), [
+      "word word word word word word word word",
+      "  word word",
+      "  since     fact fact fact fact fact fact",
+      "            fact fact fact",
+      "",
+      "short",
+    ]);
+    assert.equal(wrapped(text, widthOf({ columns: 42 })), text, "no terminal");
+  });
+
+  it("keeps commands, addresses and paths whole", () => {
+    for (const part of [
+      "mesos-matrix up --name a-long-name --keep -- sh -c 'a; b, c'",
+      'eval "$(mesos-matrix env a-very-long-name-of-a-cluster)"',
+      "'/home/my user/mesos-matrix' logs a-very-long-name-of-a-cluster master-1",
+      "http://10.241.144.21:5050/a/very/long/path/that/fills/a/whole/line/by/itself",
+    ]) {
+      const lines = wrapped(`it was not kept; to see what it was: ${part}; or wait a little for it`, 60);
+      assert.ok(
+        lines.split("\n").some((line) => line.trim().replace(/;$/, "") === part),
+        lines,
+      );
+    }
+    const path = "report: /home/my user/my project with a long name/.mesos-matrix/runs/1/report.html";
+    assert.equal(wrapped(path, 60), path);
+    const command = "    $ echo a; curl --output a-file-with-a-name https://example.org/a-file-with-a-name";
+    assert.equal(wrapped(command, 60), command);
+  });
+});
+
+/** All commands, without what they do. */
+function commands(): Command {
+  const act = (): Promise<void> => Promise.resolve();
+  const root = new Command("mesos-matrix").exitOverride().option("--quiet");
+  for (const add of [addMatrixCommands, addInfoCommands, addClusterCommands]) add(root, act);
+  addHelp(root);
+  return root;
+}
+
+describe("completion in a shell", () => {
+  /** A docker client that has the clusters try-1 and try-2, or no engine. */
+  const docker = `docker() { case "$*" in *cluster=try-1*) echo master-1 ;; *) printf 'try-2\\ntry-1\\ntry-1\\n' ;; esac; }`;
+  const noDocker = "docker() { echo 'Cannot connect to the Docker daemon' >&2; return 1; }";
+
+  const completedWith = (client: string, words: readonly string[]): string => {
+    const program = `${client}; XDG_STATE_HOME=/nowhere
+      ${completion(commands(), "bash")}
+      COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _mesos_matrix; echo "\${COMPREPLY[@]}"`;
+    const { stdout, stderr } = spawnSync("bash", ["-c", program, "bash", "mesos-matrix", ...words]);
+    assert.equal(stderr.toString(), "");
+    return stdout.toString().trim();
+  };
+  const completed = (...words: string[]): string => completedWith(docker, words);
+
+  it("knows commands, their options, and what the options may be", () => {
+    assert.equal(completed("bi"), "bisect");
+    assert.equal(completed("--quiet", "run", "--re"), "--rerun --retry --refresh-images");
+    assert.equal(completed("report", "--format", "j"), "json junit");
+    assert.equal(completed("preview", "--format", ""), "text json markdown annotations");
+    assert.equal(completed("upgrade", "try-1", "--to", "1.10"), "1.10.0-rc1 1.10.0");
+    assert.equal(completed("schema", "m"), "matrix");
+    assert.equal(completed("run", ""), "", "the shell offers files");
+    assert.equal(completed("up", "--", "--"), "", "the user's own command");
+  });
+
+  it("knows the clusters and their nodes, and stays silent where no engine answers", () => {
+    assert.equal(completed("down", "t"), "try-1 try-2");
+    assert.equal(completed("logs", "--tail", "5", "try-1", ""), "master-1");
+    assert.equal(completed("kill", "try-1", ""), "leader master-1");
+    assert.equal(completedWith(noDocker, ["down", ""]), "");
+  });
+});
+
+describe("the help of the command line", () => {
+  it("has a place and an example for every command", async () => {
+    const root = commands();
+    let text = "";
+    for (const command of root.commands) {
+      assert.notEqual(command.helpGroup(), "", command.name());
+      command.configureOutput({ writeOut: (part) => (text += part) });
+      await assert.rejects(root.parseAsync([command.name(), "--help"], { from: "user" }), /outputHelp/);
+      assert.match(text, new RegExp(`Example:\\n  .*mesos-matrix ${command.name()}\\b`), command.name());
+    }
+  });
+});

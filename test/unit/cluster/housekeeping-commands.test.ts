@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import { detachOthers } from "../../../automation/cluster/attached";
+import { removeLeftovers } from "../../../automation/inventory/engine-labels";
+import { FakeDocker } from "../fake-docker";
+
+/** It knows two containers, which are removed as soon as they were followed. */
+const client = `
+line() { echo "2026-01-31T12:00:0$1.000000000Z $2"; }
+case "$*" in
+  *name=*|"network ls"*|"volume ls"*) ;;
+  "container ls"*) printf 'c-master-1\\nc-agent-1\\n' ;;
+  "logs --follow"*) [ -e "$0.$6" ] && { echo "Error: No such container: $6" >&2; exit 1; }
+    touch "$0.$6"; line 4 old; [ "$6" = c-agent-1 ] && line 6 down || line 5 leads >&2 ;;
+  *c-master-1) line 1 starts; line 3 elected >&2; line 4 old ;;
+  *c-agent-1) line 2 registers; line 4 old; echo "$*" >"$0.words" ;;
+esac
+`;
+
+describe("mesos-matrix logs", () => {
+  it("puts the lines of all containers in the order of time, and goes on with new ones until they are gone", async () => {
+    using docker = new FakeDocker(client);
+    const { stdout, stderr } = await docker.run("logs", "c", "--follow");
+    const old = "master-1 | starts\nagent-1 | registers\nmaster-1 | elected\nagent-1 | old\nmaster-1 | old\n";
+    assert.deepEqual([stdout, stderr], [`${old}master-1 | leads\nagent-1 | down\n`, ""]);
+  });
+
+  it("asks for the newest lines only, and says what a time must look like", async () => {
+    using docker = new FakeDocker(client);
+    assert.match((await docker.run("logs", "c", "--since", "soon")).stderr, /such as 10m, or a time/);
+    await docker.run("logs", "c", "agent-1", "--tail", "5", "--since", "2026-01-31");
+    const asked = readFileSync(path.join(docker.folder, "docker.words"), "utf8");
+    assert.match(asked, /--tail 5 --since 2026-01-31T00:00/);
+  });
+});
+
+describe("mesos-matrix ls", () => {
+  it("leaves out a cluster that was removed without us", async () => {
+    const here = "here\\t0a1b2c3d\\there\\t\\t\\t\\tmaster\\tx\\t2026-01-31 12:00:00 +0000 UTC\\trunning\\n";
+    using docker = new FakeDocker(`case "$*" in "container ls"*) printf '${here}' ;; esac`);
+    for (const name of ["here", "gone"]) docker.record(name);
+    const { stdout } = await docker.run("ls");
+    assert.match(stdout, /^here .* 1\/1 /m);
+    assert.doesNotMatch(stdout, /gone/);
+  });
+});
+
+describe("a container of the user's in a cluster's network", () => {
+  const client = `echo "$*" >>"$0.words"
+case "$*" in
+  *name=*) ;;
+  "container ls"*) echo c-master-1 ;;
+  "network ls"*) echo c-net ;;
+  "network inspect"*) printf 'c-master-1\\nmine\\n' ;;
+esac`;
+
+  for (const [asked, words] of [
+    [false, "network disconnect --force c-net mine"],
+    [true, "container rm --force mine"],
+  ] as const)
+    it(`is named and ${asked ? "removed on request" : "detached"}, and no other`, async () => {
+      using docker = new FakeDocker(client);
+      const said: string[] = [];
+      await docker.here(() => detachOthers("c", asked, (text) => said.push(text)));
+      assert.match(said.join("\n"), /^the container mine is none of c's.*$/);
+      const done = readFileSync(path.join(docker.folder, "docker.words"), "utf8");
+      assert.deepEqual(done.match(/^.*(?:disconnect|rm) .*$/gm), [words]);
+    });
+});
+
+describe("a container that the engine already removes", () => {
+  /** It is gone after as many tries as `last` says. */
+  const client = (last: number): string => `
+tries="$(cat "$0.tries" 2>/dev/null)"
+case "$*" in
+  *name=*) ;;
+  "container ls"*) [ -e "$0.gone" ] || echo c-agent-1 ;;
+  "container rm"*) echo "x$tries" >"$0.tries"
+    [ "\${#tries}" -lt ${last} ] || { touch "$0.gone"; echo "Error: No such container: c-agent-1" >&2; exit 1; }
+    echo "removal of container c-agent-1 is already in progress" >&2; exit 1 ;;
+esac`;
+
+  it("is waited for, and not named as left", async () => {
+    using docker = new FakeDocker(client(3));
+    await docker.here(async () => assert.deepEqual(await removeLeftovers("c"), []));
+  });
+});

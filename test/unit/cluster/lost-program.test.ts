@@ -1,0 +1,27 @@
+import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
+import { unlessLost } from "../../../automation/pulumi/lost-program";
+
+describe("an update whose program had an error that nobody caught", () => {
+  const fail = (): boolean =>
+    (process as NodeJS.EventEmitter).emit("uncaughtExceptionMonitor", new Error("no such type"));
+  const endless = (signal: AbortSignal): Promise<void> => pause(60_000, undefined, { signal });
+  const never = new AbortController().signal;
+
+  it("is stopped after a while, and ends with that error", async () => {
+    const update = unlessLost(never, endless, 0.01);
+    fail();
+    await assert.rejects(update, { message: "no such type" });
+  });
+
+  it("ends as it does where it ends by itself, or is interrupted", async () => {
+    const update = unlessLost(never, async () => pause(1, "done"), 0.05);
+    fail();
+    assert.equal(await update, "done");
+    const user = new AbortController();
+    const interrupted = unlessLost(user.signal, endless, 0.01);
+    user.abort();
+    await assert.rejects(interrupted, { name: "AbortError" });
+    assert.equal(process.listenerCount("uncaughtExceptionMonitor"), 0);
+  });
+});

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync } from "node:fs";
+import { createServer, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import * as path from "node:path";
+import { text } from "node:stream/consumers";
+import { script } from "../../../components/hosts/script";
+import { prepareVariables } from "../../../plan/hosts/preparation";
+import { Scratch } from "../../e2e/harness";
+
+describe("the preparation of a Debian host", () => {
+  it("waits for another process that holds apt's lists", async function () {
+    if (!existsSync("/usr/bin/apt-get")) this.skip();
+    using scratch = new Scratch();
+    const lists = path.join(scratch.path, "lists");
+    mkdirSync(path.join(lists, "partial"), { recursive: true });
+    // A server that keeps the first process waiting, and with it the lock.
+    const server = createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    /** Settings of an apt with lists of its own. */
+    const settings = (name: string, sources: string): NodeJS.ProcessEnv => {
+      const lines = [
+        `Dir::State::Lists "${lists}";`,
+        `Dir::Cache "${scratch.path}";`,
+        `Dir::Etc::SourceList "${scratch.file(`${name}.list`, sources)}";`,
+        'Dir::Etc::SourceParts "/dev/null";',
+        'APT::Sandbox::User "";',
+      ];
+      return { ...process.env, APT_CONFIG: scratch.file(`${name}.conf`, lines.join("\n")) };
+    };
+    const source = `deb [trusted=yes] http://127.0.0.1:${port} ./\n`;
+    const holder = spawn("apt-get", ["-qq", "update"], { env: settings("holder", source), stdio: "ignore" });
+    const [, asked] = (await once(server, "request")) as [unknown, ServerResponse];
+    try {
+      const host = { name: "h1", user: "root", needs: { cgroupV1: false, engineBelow: undefined } };
+      // With a word that it does not know the script does nothing by itself.
+      const input = `${script(["prepare"], prepareVariables(host, "demo"))}\nupdate_lists && echo updated`;
+      const preparing = spawn("sh", ["-s", "nothing"], { env: settings("waiting", "") });
+      preparing.stdin.end(input);
+      const said = text(preparing.stdout);
+      const [told] = (await once(preparing.stderr, "data")) as [Buffer];
+      assert.equal(told.toString(), "h1: waiting for another process that holds apt's lists\n");
+      server.on("request", (_, answer: ServerResponse) => answer.writeHead(404).end());
+      asked.writeHead(404).end();
+      assert.equal(await said, "updated\n");
+    } finally {
+      holder.kill();
+      server.closeAllConnections();
+      server.close();
+    }
+  }).timeout(60_000);
+});

@@ -1,0 +1,90 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { clusterNotes } from "../../../plan/notes";
+import { APP_TOKENS } from "../../../config/services/apps";
+import { parseCluster } from "../../../config/cluster-file";
+import { loadClusterFile, loadMatrixFile, loadStackConfig } from "../../../config/load";
+import { reviewCluster } from "../../../config/compatibility/review";
+import { KEY } from "./problems";
+import { packageRoot } from "../../../automation/system/paths";
+
+describe("the files that newcomers start with", () => {
+  it("quickstart.yaml is three small real clusters, each with its own version of Mesos", () => {
+    const { name, cells, test } = loadMatrixFile(join(packageRoot, "examples", "quickstart.yaml"));
+    assert.equal(name, "quickstart");
+    assert.deepEqual(
+      cells.map(({ displayName }) => displayName),
+      ["mesos=1.4.3", "mesos=1.8.1", "mesos=1.11.0"],
+    );
+    for (const { cluster } of cells) {
+      assert.equal(cluster.zookeeper.count, 1);
+      assert.equal(cluster.masters.count, 1);
+      assert.equal(cluster.masters.image.kind, "apache");
+      assert.deepEqual(
+        cluster.agents.map(({ count, resources }) => [count, resources]),
+        [[2, "cpus:1;mem:512;disk:1024;ports:[31000-31099]"]],
+      );
+      assert.equal(cluster.timings, "fast");
+    }
+    assert.deepEqual(test, {
+      command: ["node", "examples/node-framework/main.js"],
+      image: undefined,
+      timeout: 120,
+      env: {},
+      junit: undefined,
+    });
+  });
+
+  it("google-cloud.yaml holds an old Mesos with its services, and no rule has a word to say against it", () => {
+    const spec = loadClusterFile(join(packageRoot, "examples", "google-cloud.yaml"));
+    assert.deepEqual(clusterNotes(spec), []);
+    assert.deepEqual(
+      [spec.masters.version, spec.zookeeper.version, spec.marathon?.version, spec.mesosDns?.version],
+      ["0.22.1", "3.5", "0.8.2", "0.6.0"],
+    );
+    assert.equal(spec.loadBalancer?.image.kind, "haproxy");
+  });
+
+  it("the cluster in docs/marathon.md can be brought up as it stands", () => {
+    const page = readFileSync(join(packageRoot, "docs", "marathon.md"), "utf8");
+    const [, text = ""] = /^```yaml\n([^]*?)^```$/m.exec(page) ?? [];
+    const spec = parseCluster(text, "cluster.yaml", { defaultName: "example" });
+    assert.equal(spec.marathon?.count, 2);
+    assert.deepEqual(reviewCluster(spec).refused, []);
+    const [app] = spec.apps;
+    assert.ok(app !== undefined && "definition" in app && app.definition.id === "/web");
+    for (const token of APP_TOKENS) assert.ok(page.includes(`\${${token}}`), `it tells of ${token}`);
+  });
+
+  it("the cluster in docs/services.md can be brought up as it stands, and what it adds to it stands beside it", () => {
+    const page = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
+    const [whole = "", dns = "", balancer = "", docker = ""] = [
+      ...page.matchAll(/^```yaml\n([^]*?)^```$/gm),
+    ].map(([, text = ""]) => text);
+    const spec = parseCluster(whole, "cluster.yaml", { defaultName: "example" });
+    assert.deepEqual([spec.mesosDns?.version, spec.loadBalancer?.image.kind], ["0.6.0", "haproxy"]);
+    assert.deepEqual(reviewCluster(spec).refused, []);
+    const indented = `${dns}${balancer}${docker}`.replaceAll(/^(?=.)/gm, "  ");
+    const more = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster:\n  mesos: "1.7.1"\n  marathon: "1.7.216"\n${indented}`;
+    const added = parseCluster(more, "cluster.yaml", { defaultName: "example" });
+    assert.deepEqual(added.mesosDns?.config, { ttl: 5, resolvers: ["10.0.0.2"] });
+    assert.equal(added.loadBalancer?.command?.[1], "${MESOS_MATRIX_MARATHON}");
+    assert.equal(added.agents[0]?.flags.containerizers, "docker,mesos");
+  });
+
+  it("Pulumi.dev.yaml is one small real cluster on this machine", () => {
+    const spec = loadStackConfig({
+      file: join(packageRoot, "Pulumi.dev.yaml"),
+      projectKey: KEY,
+      name: "dev",
+    });
+    assert.equal(spec.name, "dev");
+    assert.deepEqual(spec.target, { kind: "local" });
+    assert.equal(spec.masters.image.kind, "apache");
+    assert.deepEqual(
+      spec.agents.map(({ count, version, attributes }) => [count, version, attributes]),
+      [[2, "1.11.0", { rack: "a" }]],
+    );
+  });
+});

@@ -1,0 +1,149 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer, type Server } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { mountProblems } from "../../../automation/hosts/mounts";
+import { createWords } from "../../../automation/matrix/cell/test-container";
+import { loadClusterFile, loadMatrixFile } from "../../../config/load";
+import type { ClusterSpec } from "../../../config/spec";
+import type { SshLink } from "../../../engine/ssh/link";
+import { planCluster } from "../../../plan/cluster";
+import { reasonsOf } from "../../../plan/changes/reasons";
+import { ownersOf } from "../../../plan/changes/owners";
+import { assertRefused, cluster, clusterFile, matrix, matrixFile, refusals } from "./problems";
+import { agentGroup, clusterSpec, planInputs } from "../fixtures";
+
+const mesos = 'mesos: { version: "1.11.0", image: simulator }';
+
+describe("mounts", () => {
+  let folder = "";
+  let server: Server | undefined;
+  before(() => {
+    folder = realpathSync(mkdtempSync(join(tmpdir(), "mesos-matrix-mounts-")));
+    mkdirSync(join(folder, "shared"));
+    symlinkSync("/", join(folder, "everything"));
+    server = createServer().listen(join(folder, "some.sock"));
+  });
+  after(() => {
+    server?.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  const load = (agentMounts: string): ClusterSpec => {
+    const file = join(folder, "c.yaml");
+    writeFileSync(file, clusterFile(`${mesos}\nagents: [{ mounts: [${agentMounts}] }]`));
+    return loadClusterFile(file);
+  };
+
+  it("are folders beside the file, read-only unless it says otherwise, and in no other container", () => {
+    const spec = load(
+      "{ source: shared, target: /shared }, { source: ./shared, target: /out, readOnly: false }",
+    );
+    const source = join(folder, "shared");
+    const seen = planCluster(spec, planInputs()).containers.map(({ key, hostMounts }) => [key, hostMounts]);
+    assert.deepEqual(Object.fromEntries(seen), {
+      "zookeeper-1": [],
+      "master-1": [],
+      "agent-1": [
+        { source, path: "/shared", readOnly: true },
+        { source, path: "/out", readOnly: false },
+      ],
+    });
+  });
+
+  it("are refused where a folder is missing, is the machine's root or holds Docker's socket, all in one answer", () => {
+    const mounts = ["gone", "/", "everything", "/run", "some.sock"].map(
+      (source, i) => `{ source: "${source}", target: /m${i} }`,
+    );
+    const found = refusals(() => load(mounts.join(", ")));
+    assert.deepEqual(
+      found.map(({ path }) => path),
+      [0, 1, 2, 3, 4].map((i) => `agents[0].mounts[${i}].source`),
+    );
+    const wanted = [/not there/, /whole machine/, /whole machine/, /Docker's socket/, /neither a folder/];
+    for (const [i, message] of wanted.entries()) assert.match(found[i]?.message ?? "", message);
+  });
+
+  it("are refused where they would hide what is ours, twice at one place, or written in short", () => {
+    const file = (mounts: string): string => clusterFile(`${mesos}\nmasters:\n  mounts: ${mounts}`);
+    assertRefused(cluster, file("[{ source: a, target: «/var/lib }]"), {
+      path: "cluster.masters.mounts[0].target",
+      message: /would hide \/var\/lib\/mesos/,
+      cure: /another path/,
+    });
+    assertRefused(cluster, file("[{ source: a, target: «shared }]"), {
+      message: /no place in a container/,
+      cure: /\/shared/,
+    });
+    assertRefused(cluster, file("[{ source: a, target: /a }, { source: b, target: «/a/ }]"), {
+      message: /place of two folders/,
+      cure: /target of its own/,
+    });
+    assertRefused(cluster, file('[«"a:/a:rw"]'), {
+      message: /a:\/a:rw/,
+      cure: /\{ source: a, target: \/a, readOnly: false \}/,
+    });
+  });
+
+  it("of other machines are looked for there, with the same rules", async () => {
+    const links = { host: { key: "h1", login: { address: "192.0.2.1" } } };
+    const link = {
+      ...links,
+      run: (program: string, ...words: string[]) =>
+        Promise.resolve(execFileSync(program, words, { encoding: "utf8" })),
+    } as unknown as SshLink;
+    const mounts = ["shared", "gone", "everything", "some.sock"].map((name) => ({
+      source: join(folder, name),
+      target: `/${name}`,
+      readOnly: true,
+    }));
+    const spec = clusterSpec({ agents: [agentGroup({ mounts })] });
+    const problems = await mountProblems(link, spec, { roles: ["agent"] });
+    assert.deepEqual(
+      problems.map(({ message }) => /gone|everything|some\.sock/.exec(message)?.[0]),
+      ["gone", "everything", "some.sock"],
+    );
+    assert.deepEqual(await mountProblems(link, spec, { roles: ["master"] }), []);
+  });
+
+  it("of a test are in its container alone, and need one", () => {
+    const test = (image: string): string =>
+      matrixFile(mesos, `axes: { masters.env.AXIS: [a] }\ntest: { command: [x], ${image}`);
+    assertRefused(matrix, test("«mounts: [{ source: shared, target: /s }] }"), {
+      path: "test.mounts",
+      message: /runs on this machine itself/,
+      cure: /write image:/,
+    });
+    const file = join(folder, "m.yaml");
+    writeFileSync(file, test('image: "node:24", mounts: [{ source: shared, target: /s }] }'));
+    const { mounts = [] } = loadMatrixFile(file).test;
+    const words = createWords("test", {
+      ...{ plan: planCluster(clusterSpec(), planInputs()), image: "sha256:1", command: ["x"], env: {} },
+      ...{ secret: [], folders: { source: "/a", out: "/b" }, mounts },
+    });
+    assert.deepEqual(
+      words.filter((word) => word.startsWith("type=bind")),
+      [
+        "type=bind,source=/a,target=/a",
+        "type=bind,source=/b,target=/b",
+        `type=bind,source=${folder}/shared,target=/s,readonly`,
+      ],
+    );
+  });
+
+  it("that change are told by their key", () => {
+    const plan = (target: string): ReturnType<typeof planCluster> =>
+      planCluster(
+        clusterSpec({ agents: [agentGroup({ mounts: [{ source: "/a", target, readOnly: true }] })] }),
+        planInputs(),
+      );
+    const owner = ownersOf(plan("/a"), plan("/b"), []).find(({ name }) => name === "agents[0]");
+    assert.ok(owner !== undefined);
+    assert.deepEqual(
+      reasonsOf(owner).map(({ key }) => key),
+      ["agents[0].mounts"],
+    );
+  });
+});

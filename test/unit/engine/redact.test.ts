@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { Redactor, redact } from "../../../engine/redact";
+
+describe("text that is kept", () => {
+  it("holds no secret, nor one that stands in another", () => {
+    assert.equal(
+      redact("a hunter2000 and a hunter2", ["hunter2", "hunter2000"]),
+      "a [secret] and a [secret]",
+    );
+  });
+
+  it("holds no line of a secret, as a log quotes them one by one", () => {
+    const acls = '{\n  "run_tasks": [\n    {"principals": {"values": ["planted"]}}\n  ]\n}\n';
+    const log = acls
+      .split("\n")
+      .map((line) => `  | ${line}\n`)
+      .join("");
+    assert.equal(redact(log, [acls]).includes("planted"), false);
+  });
+
+  it("replaces what Mesos quotes of JSON that it cannot read", () => {
+    const said = "Failed to load value: syntax error at line 1 near: planted-7f}";
+    assert.equal(
+      redact(said, ['{"run_tasks": planted-7f}']),
+      "Failed to load value: syntax error at line 1 near: [secret]",
+    );
+  });
+
+  it("holds no secret of a list of credentials, in either format", () => {
+    const credentials = [{ principal: "agent", secret: "pw-71" }];
+    for (const list of ["agent pw-71\nother pw-72\n", JSON.stringify({ credentials })]) {
+      assert.equal(redact("agent says pw-71", [list]), "agent says [secret]");
+    }
+  });
+
+  it("holds no secret wherever a stream was cut, even within a character", () => {
+    const secret = "pässwörd à";
+    const text = Buffer.from(`before ${secret} after`);
+    for (let cut = 0; cut <= text.length; cut++) {
+      const redactor = new Redactor([secret]);
+      const parts = [redactor.add(text.subarray(0, cut)), redactor.add(text.subarray(cut)), redactor.flush()];
+      assert.equal(Buffer.concat(parts).toString("utf8"), "before [secret] after");
+    }
+  });
+});

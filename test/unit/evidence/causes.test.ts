@@ -1,0 +1,690 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import { causes, likelyCause } from "../../../automation/evidence/causes/table";
+import type { Evidence } from "../../../automation/evidence/evidence";
+import { packageRoot } from "../../../automation/system/paths";
+import { at, evidence, logLines } from "./fixtures";
+
+const exited = { status: "exited", exitCode: 1, restarts: 5, outOfMemory: false, error: "" };
+const test = evidence().test!;
+
+/** What real binaries wrote, by what is wrong. */
+const recorded: readonly (readonly [id: string, what: string, Evidence, says: RegExp])[] = [
+  [
+    "loopback",
+    "the warning of a libmesos driver",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines(
+          "W0323 17:41:01.498194  3822 sched.cpp:1642] ",
+          "**************************************************",
+          "Scheduler driver bound to loopback interface! Cannot communicate with remote master(s). You might want to set 'LIBPROCESS_IP' environment variable to use a routable IP address.",
+        ),
+      },
+    }),
+    /bound to 127\.0\.0\.1, where no master can reach it; set LIBPROCESS_IP to MESOS_MATRIX_HOST_IP/,
+  ],
+  [
+    "loopback",
+    "a framework that the master knows at 127.0.0.1",
+    evidence({
+      nodes: {
+        "master-1": {
+          state: { frameworks: [{ name: "jvm", pid: "scheduler-0b3c@127.0.0.1:41321", tasks: [] }] },
+        },
+      },
+    }),
+    /bound to 127\.0\.0\.1:41321/,
+  ],
+  [
+    "unknown-call",
+    "a call that came with 1.9",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines("HTTP 400: Failed to validate scheduler::Call: Expecting 'type' to be present"),
+      },
+    }),
+    /does not know the type of a call/,
+  ],
+  [
+    "unknown-call",
+    "a call that came with 1.9 and that the test names",
+    evidence({
+      nodes: { "master-1": { version: "1.8.1" } },
+      test: {
+        ...test,
+        lines: logLines(
+          "UPDATE_FRAMEWORK: 400 Failed to validate scheduler::Call: Expecting 'type' to be present",
+        ),
+      },
+    }),
+    /sends the call UPDATE_FRAMEWORK, which Mesos 1\.8\.1 does not know: it came with 1\.9\.0-rc1$/,
+  ],
+  [
+    "missing-endpoint",
+    "a path in the test's source, as pytest shows it",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines(
+          '>       state = requests.get(MASTER + "/master/state.json", timeout=5)',
+          "E       requests.exceptions.HTTPError: 404 Client Error: Not Found",
+        ),
+      },
+    }),
+    /asks for \/state\.json, which Mesos 1\.11\.0 does not serve/,
+  ],
+  [
+    "failed-task",
+    "a task whose program is not there, as this project's executor tells it",
+    evidence({
+      test: { ...test, lines: logLines("hello.1 ended as TASK_FAILED") },
+      tasks: [
+        {
+          id: "hello.1",
+          agent: "agent-2",
+          state: "TASK_FAILED",
+          stdout: "",
+          stderr:
+            "[mesos-executor] Task hello.1 runs as process 24\nsh: 1: my-server: not found\n[mesos-executor] Command exited with status 127\n",
+        },
+      ],
+    }),
+    /^the task hello\.1 on agent-2 ended as TASK_FAILED: Command exited with status 127; its last line: sh: 1: my-server: not found; /,
+  ],
+  [
+    "failed-task",
+    "the one of two tasks whose end the test tells; the other is meant to fail",
+    evidence({
+      test: { ...test, lines: logLines("assertion failed: Command exited with status 127") },
+      tasks: [3, 127].map((status) => ({
+        id: `task-${status}`,
+        agent: "agent-1",
+        state: "TASK_FAILED",
+        stdout: `Command exited with status ${status} (pid: 9)\n`,
+        stderr: "",
+      })),
+    }),
+    /^the task task-127 on agent-1 ended as TASK_FAILED: Command exited with status 127; it wrote nothing; its/,
+  ],
+  [
+    "failed-task",
+    "the one of two tasks that says why it failed",
+    evidence({
+      test: { ...test, lines: logLines("expected TASK_FINISHED, got TASK_FAILED") },
+      tasks: ["", "sh: 1: ehco: not found\n"].map((stderr, i) => ({
+        id: `t${i}`,
+        agent: "agent-1",
+        state: "TASK_FAILED",
+        stdout: `Command exited with status ${i} (pid: 9)\n`,
+        stderr,
+      })),
+    }),
+    /^the task t1 on agent-1 .*its last line: sh: 1: ehco: not found; its output is kept as \S+; so did t0$/,
+  ],
+  [
+    "failed-task",
+    "two tasks without a word, as Mesos' own executor tells it",
+    evidence({
+      test: { ...test, lines: logLines("expected TASK_FINISHED, got TASK_FAILED") },
+      tasks: ["a", "b"].map((id) => ({
+        id,
+        agent: "agent-1",
+        state: "TASK_FAILED",
+        stdout: "Received SUBSCRIBED event\nForked command at 9\nCommand exited with status 3 (pid: 9)\n",
+        stderr: "I1224 09:12:01.100000     9 exec.cpp:162] Version: 1.11.0\n",
+      })),
+    }),
+    /^the task a on agent-1 ended as TASK_FAILED: Command exited with status 3; it wrote nothing; its output is kept as \S+; so did b$/,
+  ],
+  [
+    "missing-endpoint",
+    "a test that reads what 1.8 removed",
+    evidence({
+      test: { ...test, lines: logLines("GET http://10.0.0.1:5050/master/state.json: 404 Not Found") },
+    }),
+    /asks for \/state\.json, which Mesos 1\.11\.0 does not serve: 1\.7\.3 was the last .*; ask for \/state$/,
+  ],
+  [
+    "missing-endpoint",
+    "a test that asks for what no release has",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines("POST http://10.192.16.21:5050/api/v2/scheduler: HTTP 404 Not Found"),
+      },
+    }),
+    /asks for \/api\/v2\/scheduler, which no Mesos serves; did you mean \/api\/v1\/scheduler\?$/,
+  ],
+  [
+    "missing-endpoint",
+    "curl, which says no path, in the test's own command",
+    evidence({
+      test: {
+        ...test,
+        command: ["curl", "--fail", "http://${MESOS_MATRIX_MASTER}/state.json"],
+        lines: logLines("curl: (22) The requested URL returned error: 404"),
+      },
+    }),
+    /asks for \/state\.json, which Mesos 1\.11\.0 does not serve/,
+  ],
+  [
+    "missing-endpoint",
+    "a test that says the address, then the answer",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines("GET http://10.192.16.21:5050/master/stats", "HTTP Error 404: Not Found"),
+      },
+    }),
+    /asks for \/stats, which no Mesos serves/,
+  ],
+  [
+    "unnamed-path",
+    "urllib of Python",
+    evidence({
+      test: {
+        ...test,
+        command: ["make", "test"],
+        lines: logLines("python3 t.py", "urllib.error.HTTPError: HTTP Error 404: Not Found"),
+      },
+    }),
+    /does not say for which path/,
+  ],
+  [
+    "unnamed-path",
+    "a test that read the answer as JSON",
+    evidence({ test: { ...test, command: ["node", "t.js"], lines: logLines("404 Not Found.") } }),
+    /does not say for which path/,
+  ],
+  ...[
+    "TypeError: fetch failed\n  [cause]: Error: connect ECONNREFUSED 127.0.0.1:5050",
+    "requests: HTTPConnectionPool(host='localhost', port=5050): Max retries: Connection refused",
+    "dial tcp 127.0.0.1:5050: connect: connection refused",
+    "java.net.ConnectException: Connection refused: localhost/127.0.0.1:5050",
+    "curl: (7) Failed to connect to localhost port 5050 after 0 ms",
+  ].map(
+    (text) =>
+      [
+        "usual-address",
+        text.slice(0, 20),
+        evidence({ test: { ...test, lines: logLines(...text.split("\n")) } }),
+        /port 5050, but .*MESOS_MATRIX_MASTER.*env: /,
+      ] as const,
+  ),
+  [
+    "missing-module",
+    "Python",
+    evidence({ test: { ...test, lines: logLines("/usr/bin/python3: No module named pytest") } }),
+    /needs the module pytest/,
+  ],
+  [
+    "short-session",
+    "masters with fast timings on a busy machine",
+    evidence({
+      up: { kind: "not-ready", message: "" },
+      nodes: {
+        "master-1": {
+          argv: ["--zk_session_timeout=2secs"],
+          log: logLines(
+            "W1224 03:20:01.1 12 group.cpp:494] Timed out waiting to connect to ZooKeeper. Forcing ZooKeeper session (sessionId=0) expiration",
+          ),
+        },
+      },
+    }),
+    /take out timings: fast, or run fewer cells at once/,
+  ],
+  [
+    "no-docker-cli",
+    "an agent without a docker client",
+    evidence({
+      nodes: {
+        "agent-1": {
+          fate: exited,
+          log: logLines(
+            "E0412 09:12:01.100000     1 main.cpp:468] EXIT with status 1: Failed to create a containerizer: Could not create DockerContainerizer: Failed to create docker: Timed out getting docker version",
+          ),
+        },
+      },
+    }),
+    /agent-1 exits because its Docker containerizer finds no docker program/,
+  ],
+  [
+    "no-docker-cli",
+    "an agent on a host without cgroup v1",
+    evidence({
+      nodes: {
+        "agent-1": {
+          fate: exited,
+          log: logLines(
+            "Failed to create a containerizer: Could not create DockerContainerizer: Failed to create docker: Failed to find a mounted cgroups hierarchy for the 'cpu' subsystem; you probably need to mount cgroups manually",
+          ),
+        },
+      },
+    }),
+    /finds no cgroup v1 hierarchy for cpu on this host/,
+  ],
+  [
+    "work-dir",
+    "an agent whose resources changed, as 0.28 says it",
+    evidence({
+      nodes: {
+        "agent-1": {
+          fate: exited,
+          log: logLines("Failed to perform recovery: Incompatible slave info detected."),
+        },
+      },
+    }),
+    /agent-1 refuses its work_dir, which belongs to an agent with other resources or attributes/,
+  ],
+  [
+    "port-taken",
+    "a port of this machine that Docker cannot publish at",
+    evidence({
+      test: undefined,
+      up: {
+        kind: "error",
+        message: "Unable to start container: Bind for 127.0.0.1:43080 failed: port is already allocated",
+      },
+    }),
+    /the port 43080 .* belongs to another process of this machine/,
+  ],
+  [
+    "killed",
+    "a container that ran out of memory",
+    evidence({
+      nodes: { "master-1": { fate: { ...exited, exitCode: 137, outOfMemory: true } } },
+    }),
+    /master-1 ran out of memory and was killed \(exit code 137\)/,
+  ],
+  [
+    "killed-meanwhile",
+    "an agent that was killed while the test ran and is back",
+    evidence({
+      engine: [
+        { at: at(15), node: "agent-1", action: "die", exitCode: 137, signal: undefined },
+        { at: at(16), node: "agent-1", action: "start", exitCode: undefined, signal: undefined },
+      ],
+    }),
+    /^agent-1 was killed while the test ran, and started again/,
+  ],
+  [
+    "failed-task",
+    "a task that failed after the test had killed an agent, which is back",
+    evidence({
+      test: { ...test, lines: logLines("the task failed") },
+      engine: [
+        { at: at(15), node: "agent-1", action: "die", exitCode: 137, signal: undefined },
+        { at: at(16), node: "agent-1", action: "start", exitCode: undefined, signal: undefined },
+      ],
+      tasks: [{ id: "a", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "no key\n" }],
+    }),
+    /its last line: no key/,
+  ],
+  [
+    "killed",
+    "an agent that was killed while the test ran and stays away",
+    evidence({
+      nodes: { "agent-1": { fate: { ...exited, exitCode: 137 } } },
+      engine: [{ at: at(15), node: "agent-1", action: "die", exitCode: 137, signal: undefined }],
+    }),
+    /agent-1 was killed from outside \(exit code 137, SIGKILL\) while the test ran/,
+  ],
+  [
+    "node-died",
+    "a master that ended while the test ran",
+    evidence({
+      engine: [
+        { at: at(1), node: "master-1", action: "start", exitCode: undefined, signal: undefined },
+        { at: at(15), node: "master-1", action: "die", exitCode: 1, signal: undefined },
+      ],
+    }),
+    /master-1 ended with exit code 1 while the test ran/,
+  ],
+  [
+    "quorum",
+    "a master that waits for more masters than there are",
+    evidence({
+      up: { kind: "not-ready", message: "not ready" },
+      test: undefined,
+      nodes: { "master-1": { argv: ["mesos-master", "--quorum=2"] } },
+    }),
+    /master-1 runs with quorum 2 where 1 master needs 1/,
+  ],
+  [
+    "no-program",
+    "an image without Mesos",
+    evidence({
+      test: undefined,
+      nodes: {
+        "master-1": {
+          fate: {
+            ...exited,
+            status: "created",
+            exitCode: 127,
+            error: 'exec: "mesos-master": executable file not found in $PATH: unknown',
+          },
+        },
+      },
+    }),
+    /the image of master-1 has no program mesos-master/,
+  ],
+  [
+    "offers",
+    "a task that is larger than its offers",
+    evidence({
+      nodes: {
+        "master-1": {
+          log: logLines(
+            "I0412 09:12:01.100000     1 master.cpp:6000] Sending status update TASK_ERROR for task t1 of framework f1 'Total resources cpus(*):8; mem(*):64 required by task and its executor is more than available cpus(*):1; mem(*):128'",
+          ),
+        },
+      },
+    }),
+    /a task asks for more than its offers hold \(cpus\(\*\):8; mem\(\*\):64 of cpus\(\*\):1/,
+  ],
+  [
+    "unacknowledged",
+    "an agent that tells of one status again and again",
+    evidence({
+      nodes: {
+        "agent-1": {
+          log: logLines(
+            "W1224 13:45:08.784327     9 task_status_update_manager.cpp:484] Resending task status update TASK_STARTING (Status UUID: c7ce66f9) for task ok of framework 481abd9f-0000",
+          ),
+        },
+      },
+      tasks: [{ id: "bad", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" }],
+    }),
+    /agent-1 told of TASK_STARTING of the task ok again and again, .*; send ACKNOWLEDGE for each/,
+  ],
+  [
+    "offers",
+    "a task whose resources are allocated to another role than its offer's",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines(
+          "Total resources cpus(allocated: *):0.1; mem(allocated: *):32 required by task and its executor is more than available cpus(allocated: dev):2; mem(allocated: dev):512",
+        ),
+      },
+    }),
+    /allocated to the role \*, those of the offer to dev: copy their allocation_info$/,
+  ],
+  [
+    "offers",
+    "a task that does not name the reservation of its offer",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines(
+          "Total resources cpus(allocated: dev):0.1; mem(allocated: dev):32 required by task and its executor is more than available cpus(allocated: dev)(reservations: [(STATIC,dev)]):1; mem(allocated: dev)(reservations: [(STATIC,dev)]):512; ports(allocated: dev):[31000-32000]'",
+        ),
+      },
+    }),
+    /ports\(allocated: dev\):\[31000-32000\]\); these are reserved, so the task must name the same reservations/,
+  ],
+  [
+    "offers",
+    "the one of two frameworks that declines again and again",
+    evidence({
+      test: { ...test, outcome: { code: undefined, signal: undefined, timedOut: true } },
+      nodes: {
+        "master-1": {
+          log: logLines(
+            ...["quick", "picky", "picky"].map(
+              (name) =>
+                `Processing DECLINE call for offers: [ o1 ] for framework f1 (${name}) with 5 seconds filter`,
+            ),
+          ),
+          state: { completed_frameworks: ["quick", "picky"].map((name) => ({ name, tasks: [] })) },
+        },
+      },
+    }),
+    /^the framework picky declined all 2 offers and launched nothing/,
+  ],
+  [
+    "offers",
+    "a framework that answers none of its offers",
+    evidence({
+      test: { ...test, outcome: { code: undefined, signal: undefined, timedOut: true } },
+      nodes: {
+        "master-1": {
+          log: logLines("Sending offers [ o1 ] to framework f1 (hello)"),
+          state: { frameworks: [{ name: "hello", tasks: [] }] },
+        },
+      },
+    }),
+    /^the framework hello got offers and answered none; it must ACCEPT or DECLINE each$/,
+  ],
+  [
+    "missing-endpoint",
+    "a misspelt path that only the master's log has",
+    evidence({
+      nodes: {
+        "master-1": {
+          log: logLines("http.cpp:1436] HTTP POST for /master/api/v1/schedulers from 10.0.0.1:51234"),
+        },
+      },
+    }),
+    /asks for \/api\/v1\/schedulers, which no Mesos serves; did you mean \/api\/v1\/scheduler\?$/,
+  ],
+  [
+    "offers",
+    "a framework that gets no offer because of a quota",
+    evidence({
+      nodes: {
+        "master-1": {
+          metrics: { "allocator/mesos/quota/roles/prod/resources/cpus/guarantee": 2 },
+          state: { frameworks: [{ name: "hello", tasks: [] }] },
+        },
+      },
+    }),
+    /^the framework hello got no offer; a quota of prod counts, too/,
+  ],
+  [
+    "disk-full",
+    "a test that fills its disk",
+    evidence({ test: { ...test, lines: logLines("write /tmp/x: no space left on device") } }),
+    /the disk that the test writes to is full/,
+  ],
+  [
+    "task-start",
+    "a task whose image is not there, which looks like a name that the test cannot resolve",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines(
+          `E       AssertionError: Failed to launch container: Failed to run 'docker -H unix:///run/docker.sock pull my/tool:1': exited with status 1; stderr='Error response from daemon: Get "https://registry-1.docker.io/v2/": dial tcp: lookup registry-1.docker.io on 10.0.0.2:53: no such host'`,
+        ),
+      },
+    }),
+    /^the image my\/tool:1 of a task could not be pulled; build it on this machine, or/,
+  ],
+  [
+    "task-start",
+    "a Docker task on an agent without that containerizer",
+    evidence({
+      nodes: {
+        "agent-1": {
+          log: logLines(
+            "E1224 12:46:31.518000     9 slave.cpp:6300] Container 'c1' for executor 't1' of framework f1 failed to start: None of the enabled containerizers (mesos) could create a container for the provided TaskInfo/ExecutorInfo message",
+          ),
+        },
+      },
+    }),
+    /has the containerizer mesos alone; for tasks in Docker write containerizers: "docker,mesos"/,
+  ],
+  [
+    "task-start",
+    "a task of a user who is not in the agent's image",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines(
+          "Failed to create executor directory '/var/lib/mesos/slaves/s/runs/r': Failed to chown directory to 'ann': No such user",
+        ),
+      },
+    }),
+    /run as the user ann, whom the agent's image does not have/,
+  ],
+  [
+    "hostname",
+    "a test in Java that cannot resolve a master's name",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines(
+          "Caused by: java.net.UnknownHostException: mesos-master-1: Name or service not known",
+        ),
+      },
+    }),
+    /the test cannot resolve the host name mesos-master-1/,
+  ],
+];
+
+/** What looks a little like a cause and is none. */
+const innocent: readonly (readonly [what: string, Evidence])[] = [
+  ["a test that failed on a healthy cluster", evidence()],
+  [
+    "a framework that declined some offers and ran its tasks",
+    evidence({
+      nodes: {
+        "master-1": {
+          log: logLines("Processing DECLINE call for offers: [ o1 ] for framework f1"),
+          state: { completed_frameworks: [{ name: "f", tasks: [], completed_tasks: [{}] }] },
+        },
+      },
+    }),
+  ],
+  [
+    "a task that the test wants to fail",
+    evidence({
+      test: { ...test, lines: logLines("assertion failed: no framework id") },
+      tasks: [
+        {
+          id: "bad",
+          agent: "agent-1",
+          state: "TASK_FAILED",
+          stdout: "Command exited with status 3\n",
+          stderr: "",
+        },
+      ],
+    }),
+  ],
+  [
+    "a task that the test names among all that it prints, but not as its trouble",
+    evidence({
+      test: {
+        ...test,
+        outcome: { code: 1, signal: undefined, timedOut: false, message: "counted 6 updates, wanted 7" },
+        lines: logLines("bad: TASK_FAILED", "counted 6 updates, wanted 7"),
+      },
+      tasks: [{ id: "bad", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" }],
+    }),
+  ],
+  [
+    "a task that is meant to fail, and whose name is part of a word that the test says",
+    evidence({
+      test: { ...test, lines: logLines("assertion failed: no framework id") },
+      tasks: [{ id: "a", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" }],
+    }),
+  ],
+  [
+    "a framework that had nothing to launch",
+    evidence({
+      test: { ...test, lines: logLines("AssertionError: assert 1 == 5") },
+      nodes: {
+        "master-1": {
+          log: logLines("Processing DECLINE call for offers: [ o1 ] for framework f1"),
+          state: { completed_frameworks: [{ name: "f", tasks: [], completed_tasks: [] }] },
+        },
+      },
+    }),
+  ],
+  [
+    "a master that came back before the test began",
+    evidence({
+      engine: [
+        { at: at(1), node: "master-1", action: "start", exitCode: undefined, signal: undefined },
+        { at: at(8), node: "master-1", action: "die", exitCode: 1, signal: undefined },
+        { at: at(9), node: "master-1", action: "start", exitCode: undefined, signal: undefined },
+      ],
+    }),
+  ],
+  [
+    "a 404 of a path that Mesos serves, or never did",
+    evidence({
+      test: {
+        ...test,
+        command: ["curl", "http://${MESOS_MATRIX_MASTER}/state"],
+        lines: logLines(
+          "/state: 404",
+          "/my/state.jsonl: 404",
+          "/state.json: 200",
+          "http://10.192.16.21:5050/master/state: 404",
+          "http://example.org:80/stats: 404",
+          "404",
+        ),
+      },
+    }),
+  ],
+  [
+    "a refused connection to something else",
+    evidence({ test: { ...test, lines: logLines("connect ECONNREFUSED 127.0.0.1:5432") } }),
+  ],
+  ["a number that is no answer", evidence({ test: { ...test, lines: logLines("404 tests, 1 failed") } })],
+  [
+    "tasks that ended well, were killed, or still run",
+    evidence({
+      tasks: ["TASK_FINISHED", "TASK_KILLED", "TASK_RUNNING"].map((state) => ({
+        id: state,
+        agent: "agent-1",
+        state,
+        stdout: "",
+        stderr: "error: none\n",
+      })),
+    }),
+  ],
+  [
+    "a test that ran past its deadline",
+    evidence({ test: { ...test, outcome: { ...test.outcome!, timedOut: true } } }),
+  ],
+];
+
+describe("the table of causes", () => {
+  for (const [id, what, scene, says] of recorded) {
+    it(`names ${id} for ${what}`, () => {
+      const cause = likelyCause(scene);
+      assert.equal(cause.id, id, cause.text);
+      assert.match(cause.text, says);
+    });
+  }
+
+  for (const [what, scene] of innocent) {
+    it(`says unknown of ${what}`, () => {
+      assert.equal(likelyCause(scene).id, "unknown", likelyCause(scene).text);
+    });
+  }
+
+  it("stands in the documentation, row by row", () => {
+    const text = readFileSync(path.join(packageRoot, "docs", "reports.md"), "utf8");
+    const rows = [...text.matchAll(/^\| `([a-z-]+)` +\| (.+?) +\|$/gm)].map(
+      ([, id, title]) => `${id ?? ""}: ${title ?? ""}`,
+    );
+    assert.deepEqual(
+      rows,
+      causes.map(({ id, title }) => `${id}: ${title}`),
+    );
+  });
+
+  it("has one row of each id, with a source, and answers in one line", () => {
+    const ids = causes.map(({ id }) => id);
+    assert.equal(new Set(ids).size, ids.length);
+    assert.ok(causes.every(({ source, title }) => source !== "" && title !== ""));
+    for (const [, , scene] of recorded) assert.doesNotMatch(likelyCause(scene).text, /\n/);
+  });
+});

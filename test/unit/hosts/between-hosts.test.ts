@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { connect, createServer, type AddressInfo } from "node:net";
+import { closedBetween } from "../../../automation/hosts/between-hosts";
+import type { SshLink } from "../../../engine/ssh/link";
+import { trafficOf } from "../../../plan/hosts/traffic";
+
+const ports = {
+  "zookeeper-1": { listen: [2181, 2888, 3888], tasks: undefined },
+  "master-1": { listen: [5050], tasks: undefined },
+  "agent-1": { listen: [5051], tasks: undefined },
+} as const;
+
+describe("what hosts of a cluster must reach", () => {
+  it("is what its containers talk to on other hosts, and nothing else", () => {
+    const containers = [
+      { key: "zookeeper-1", host: "h1", role: "zookeeper" },
+      { key: "master-1", host: "h1", role: "master" },
+      { key: "agent-1", host: "h2", role: "agent" },
+    ] as const;
+    assert.deepEqual(
+      trafficOf(containers, ports).map(({ from, to, port }) => `${from} ${to}:${port}`),
+      ["h2 h1:2181", "h2 h1:5050", "h1 h2:5051"],
+    );
+  });
+
+  it("is tried beforehand: who does not get through is told with both hosts and the port", async () => {
+    // A server that is stopped takes two connections; the kernel drops what comes after them, as a firewall does.
+    const program =
+      "require('net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 }, function () { console.log(this.address().port) })";
+    const child = spawn(process.execPath, ["-e", program]);
+    const [said] = (await once(child.stdout, "data")) as [Buffer];
+    const dropping = Number(said.toString());
+    child.kill("SIGSTOP");
+    const fill = [1, 2, 3].map(() => connect(dropping, "127.0.0.1").on("error", () => undefined));
+    const open = createServer().listen(0, "127.0.0.1");
+    await Promise.all([once(open, "listening"), ...fill.slice(0, 2).map((one) => once(one, "connect"))]);
+    const listening = (open.address() as AddressInfo).port;
+    try {
+      const hosts = [here("h1"), here("h2")].map((link) => ({ link, ip: "127.0.0.1" }));
+      const to = (port: number, container: string) => ({ from: "h1", to: "h2", port, container });
+      // Nobody listens at port 1, and says so.
+      const traffic = [to(dropping, "master-1"), to(listening, "agent-1"), to(1, "agent-2")];
+      const errors = await closedBetween(hosts, traffic);
+      assert.deepEqual(
+        errors.map(({ message }) => message.split(";")[0]),
+        [`host h1 (root@192.0.2.1) does not reach host h2 (root@192.0.2.1) at port ${dropping} (master-1)`],
+      );
+    } finally {
+      for (const one of fill) one.destroy();
+      open.close();
+      child.kill("SIGKILL");
+    }
+  }).timeout(30_000);
+});
+
+/** A host that is this machine. */
+function here(key: string): Pick<SshLink, "host" | "try"> {
+  const login = { address: "192.0.2.1", port: 22, user: "root", identity: undefined };
+  return {
+    host: { key, login: { ...login, hostKey: undefined, knownHosts: undefined } },
+    try: (program = "", ...words) =>
+      new Promise((resolve) => {
+        execFile(program, words, { timeout: 20_000 }, (error, stdout, stderr) => {
+          resolve({ code: error === null ? 0 : 1, stdout, stderr });
+        });
+      }),
+  };
+}

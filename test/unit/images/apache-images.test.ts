@@ -1,0 +1,154 @@
+import assert from "node:assert/strict";
+import { pipSettings, type PipMachine } from "../../../automation/images/sources/apache/pip-settings";
+import { apacheLibrary, apacheVersions } from "../../../mesos/images/apache";
+import { nearestOf, realSources, sourceHas, usualSource } from "../../../mesos/images/availability";
+import { vendorVersions } from "../../../mesos/images/images";
+import { allVersions, findVersion } from "../../../mesos/versions";
+import { cluster, clusterFile, refusals } from "../config/problems";
+import { parseMatrix } from "../../../config/matrix";
+
+const matrix = (mesos: string, source: string): string =>
+  `apiVersion: mesos-matrix/v1\nkind: Matrix\ncluster: { ${source} }\naxes: { mesos: ${mesos} }\ntest: { command: [x] }\n`;
+
+describe("the releases of image: apache", () => {
+  it("are known ones, in their order, each with a checksum of its own", () => {
+    const versions = apacheVersions();
+    const order = allVersions().map(({ tag }) => tag);
+    assert.deepEqual(
+      versions,
+      [...versions].sort((a, b) => order.indexOf(a) - order.indexOf(b)),
+    );
+    const checksums = versions.map((version) => apacheLibrary(version)?.sha256 ?? "");
+    assert.equal(new Set(checksums).size, 14);
+    for (const checksum of checksums) assert.match(checksum, /^[0-9a-f]{64}$/);
+    for (const version of versions) assert.ok(findVersion(version) !== undefined, version);
+  });
+
+  it("are none by the names that every object has", () => {
+    assert.equal(apacheLibrary("constructor"), undefined);
+  });
+});
+
+describe("a Mesos whose image source nobody wrote", () => {
+  it("is Clusterd's own, the registry's where it has a known one, else apache's, else the registry is asked", () => {
+    const kinds = (version: string): string[] => {
+      const { masters, agents } = cluster(clusterFile(`mesos: "${version}"`));
+      return [masters, ...agents].map(({ image }) => image.kind);
+    };
+    for (const version of vendorVersions("mesosphere")) assert.equal(usualSource(version), "mesosphere");
+    assert.deepEqual(kinds("1.7.1"), ["mesosphere", "mesosphere"]);
+    assert.deepEqual(kinds("1.11.0"), ["apache", "apache"]);
+    assert.deepEqual(kinds("1.8.0-rc3"), ["mesosphere", "mesosphere"]);
+    assert.deepEqual(kinds("1.11.0-0.9.0"), ["clusterd", "clusterd"]);
+  });
+
+  it("has every release that one of the two has", () => {
+    assert.equal(sourceHas(undefined, "1.4.1"), true);
+    assert.equal(sourceHas(undefined, "1.4.3"), true);
+    assert.equal(sourceHas(undefined, "1.4.2"), false);
+    assert.deepEqual(realSources("1.7.1"), ["mesosphere", "mesos", "apache"]);
+    assert.deepEqual(nearestOf("apache", "1.3.0", 1), ["1.4.3"]);
+    assert.deepEqual(nearestOf("apache", "1.11.0-rc1", 1), ["1.11.0"]);
+  });
+});
+
+describe("a range of versions", () => {
+  const versionsOf = (text: string): string[] =>
+    parseMatrix(text, "m.yaml").cells.map(({ coordinates }) => coordinates.mesos ?? "");
+
+  it("means what its image source has, and says what it leaves out", () => {
+    const spec = parseMatrix(matrix('">=1.4 <1.6"', "mesos: { image: apache }"), "m.yaml");
+    assert.deepEqual(
+      spec.cells.map(({ displayName }) => displayName),
+      ["mesos=1.4.3", "mesos=1.5.2", "mesos=1.5.3"],
+    );
+    assert.deepEqual(spec.notes, [
+      "mesos: the range leaves out what image: apache does not have: 1.4.0, 1.4.1, 1.4.2, 1.5.0, 1.5.1",
+    ]);
+  });
+
+  it("takes the newest patch that the source has", () => {
+    const latest = '">=1.4 <1.8 latest-patch"';
+    assert.deepEqual(versionsOf(matrix(latest, "mesos: { image: apache }")), [
+      "1.4.3",
+      "1.5.3",
+      "1.6.2",
+      "1.7.3",
+    ]);
+    assert.deepEqual(versionsOf(matrix(latest, "mesos: { image: mesosphere }")), [
+      "1.4.1",
+      "1.5.0",
+      "1.6.2",
+      "1.7.1",
+    ]);
+  });
+
+  it("means every release where nobody knows what the source has", () => {
+    for (const source of [
+      "mesos: { image: simulator }",
+      'mesos: { image: { archive: "m-{version}.tar" } }',
+      "mesos: { image: mesosphere }, registry: r.example.com",
+    ]) {
+      const spec = parseMatrix(matrix('">=1.4 <1.5"', source), "m.yaml");
+      assert.equal(spec.cells.length, 4, source);
+      assert.deepEqual(spec.notes, []);
+    }
+  });
+
+  it("looks at the groups whose version the axis sets", () => {
+    const text = matrix(
+      '">=1.4 <1.5"',
+      'mesos: { image: apache }, agents: [{ version: "1.3.0", image: mesosphere }]',
+    );
+    assert.deepEqual(versionsOf(text), ["1.4.3"]);
+  });
+
+  it("of which the source has nothing is refused with the nearest", () => {
+    const [problem] = refusals(() =>
+      parseMatrix(matrix('">=1.2 <1.4"', "mesos: { image: apache }"), "m.yaml"),
+    );
+    assert.match(problem?.message ?? "", /image: apache has no release in the range/);
+    assert.match(problem?.cure ?? "", /1\.4\.3/);
+  });
+});
+
+describe("what pip is told on this machine", () => {
+  const machine = (files: Readonly<Record<string, string>>, env: PipMachine["env"] = {}): PipMachine => ({
+    env,
+    home: "/home/jane",
+    read: (file) => (files[file] === undefined ? undefined : Buffer.from(files[file])),
+  });
+
+  it("reaches a pip in a container: files in their order, then variables", () => {
+    const files = {
+      "/etc/pip.conf": "[global]\nindex-url = http://a.example/simple\ntimeout = 5\n",
+      "/home/jane/.config/pip/pip.conf":
+        "\uFEFF[global]\r\nindex_url: http://b.example/simple\r\n# no\r\nextra-index-url =\r\n  http://c.example\r\n  http://d.example\r\n[install]\r\nproxy = x\r\n",
+    };
+    const { env } = pipSettings(
+      machine(files, { PIP_TIMEOUT: "7", PIP_TARGET: "/x", HTTPS_PROXY: "http://p:1" }),
+    );
+    assert.deepEqual(env, {
+      PIP_INDEX_URL: "http://b.example/simple",
+      PIP_EXTRA_INDEX_URL: "http://c.example http://d.example",
+      PIP_TIMEOUT: "7",
+      HTTPS_PROXY: "http://p:1",
+    });
+  });
+
+  it("brings the certificates that this machine trusts, and a client's own", () => {
+    const files = { "/etc/ssl/cert.pem": "SYSTEM", "/own.pem": "OWN", "/me.pem": "ME" };
+    const settings = pipSettings(machine(files, { PIP_CERT: "/own.pem", PIP_CLIENT_CERT: "/me.pem" }));
+    assert.equal(settings.env.PIP_CERT, "{files}/cert");
+    assert.match(settings.files.cert?.toString() ?? "", /SYSTEM\nOWN/);
+    assert.equal(settings.files["client-cert"]?.toString(), "ME");
+  });
+
+  it("tells an index or proxy at this machine's loopback address", () => {
+    const at = (url: string): boolean => pipSettings(machine({}, { PIP_INDEX_URL: url })).loopback;
+    assert.ok(at("http://127.0.0.1:3141/root/pypi"));
+    assert.ok(at("https://user:word@localhost/simple"));
+    assert.equal(at("https://localhost.example.com/simple"), false);
+    assert.equal(pipSettings(machine({}, { NO_PROXY: "127.0.0.1,localhost" })).loopback, false);
+  });
+});

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { chmodSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { contentHash } from "../../../automation/images/content-hash";
+
+describe("the hash of what an image is made of", () => {
+  const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
+  after(() => rmSync(folder, { recursive: true }));
+
+  it("is another one for another name, content, right to execute or kind of file, and else the same", async () => {
+    const file = path.join(folder, "file");
+    const hash = (name = "run.sh"): Promise<string> => contentHash([{ name, file }]);
+    writeFileSync(file, "exit 0\n", { mode: 0o644 });
+    const all = [await hash(), await hash("other.sh")];
+    assert.equal(await hash(), all[0]);
+    chmodSync(file, 0o755);
+    all.push(await hash());
+    writeFileSync(file, "exit 1\n");
+    all.push(await hash());
+    rmSync(file);
+    symlinkSync("elsewhere", file);
+    all.push(await hash());
+    assert.equal(new Set(all).size, 5, all.join(" "));
+  });
+});

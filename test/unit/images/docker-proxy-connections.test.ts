@@ -1,0 +1,153 @@
+import assert from "node:assert/strict";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer as createHttpServer, request, type IncomingMessage } from "node:http";
+import { connect, createServer, type AddressInfo, type Server } from "node:net";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
+import { buffer, text } from "node:stream/consumers";
+import { apiServer, type Changes } from "../../../images/docker-tasks/docker-proxy/api-server";
+import { forward } from "../../../images/docker-tasks/docker-proxy/forward";
+
+/** A free TCP port of the loopback address. */
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  server.close();
+  await once(server, "close");
+  return port;
+}
+
+describe("a port of an agent", () => {
+  it("leads connections to its task as soon as that is known, to the end of either side", async () => {
+    const task = createServer({ allowHalfOpen: true }, (client) => {
+      void text(client).then((said) => client.end(`heard ${said}`));
+    }).listen(0, "127.0.0.1");
+    await once(task, "listening");
+    const port = await freePort();
+    const open = await forward({ protocol: "tcp", address: "127.0.0.1", port });
+    const client = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
+    client.end("hello");
+    const answer = text(client);
+    open.aim({ host: "127.0.0.1", port: (task.address() as AddressInfo).port });
+    assert.equal(await answer, "heard hello");
+    await assert.rejects(forward({ protocol: "tcp", address: "127.0.0.1", port }), { code: "EADDRINUSE" });
+    open.close();
+    const again = await forward({ protocol: "tcp", address: "127.0.0.1", port });
+    again.close();
+    task.close();
+  });
+
+  it("leads datagrams to its task, and the answers back to who asked", async () => {
+    const task = createSocket("udp4");
+    task.on("message", (said, from) => task.send(`heard ${said.toString()}`, from.port, from.address));
+    task.bind(0, "127.0.0.1");
+    await once(task, "listening");
+    const port = await freePort();
+    const open = await forward({ protocol: "udp", address: "127.0.0.1", port });
+    open.aim({ host: "127.0.0.1", port: task.address().port });
+    const clients = ["one", "two"].map(async (word) => {
+      const client = createSocket("udp4");
+      client.send(word, port, "127.0.0.1");
+      const [answer] = (await once(client, "message")) as [Buffer];
+      client.close();
+      return answer.toString();
+    });
+    assert.deepEqual(await Promise.all(clients), ["heard one", "heard two"]);
+    open.close();
+    task.close();
+  });
+});
+
+describe("the API that the Docker proxy serves", () => {
+  let folder: string;
+  let engine: Server;
+  let proxy: Server;
+  let seen: string[];
+  let refusal: string | undefined;
+  const changes: Changes = {
+    agent: "a",
+    oldestApi: "1.44",
+    create: (body) => Promise.resolve(body.toUpperCase()),
+    beforeStart: (container) => {
+      seen.push(`before ${container}`);
+      return refusal === undefined ? Promise.resolve() : Promise.reject(new Error(refusal));
+    },
+    notStarted: (container) => seen.push(`not ${container}`),
+    inspected: (body) => `${body} as asked`,
+    imageInspected: (body) => `${body} left out`,
+  };
+
+  beforeEach(async () => {
+    folder = mkdtempSync(path.join(tmpdir(), "proxy-"));
+    seen = [];
+    refusal = undefined;
+    // Stands in for an engine: it says what it was asked, and echoes on connections that are taken over.
+    const http = createHttpServer((asked, answer) => {
+      void text(asked).then((body) => {
+        seen.push(`${asked.method ?? ""} ${asked.url ?? ""}`);
+        answer.writeHead(asked.url?.includes("wrong") === true ? 404 : 200, { "Content-Type": "text/plain" });
+        answer.end(body === "" ? "nothing" : body);
+      });
+    });
+    http.on("upgrade", (_, socket, head: Buffer) => {
+      socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
+      void buffer(socket).then((said) => socket.end(`heard ${Buffer.concat([head, said]).toString()}`));
+    });
+    engine = http.listen(path.join(folder, "engine"));
+    await once(engine, "listening");
+    proxy = apiServer(path.join(folder, "engine"), changes).listen(path.join(folder, "proxy"));
+    await once(proxy, "listening");
+  });
+  afterEach(() => {
+    proxy.close();
+    engine.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  const ask = async (method: string, url: string, body = ""): Promise<[number | undefined, string]> => {
+    const call = request({ socketPath: path.join(folder, "proxy"), method, path: url });
+    call.end(body);
+    const [answer] = (await once(call, "response")) as [IncomingMessage];
+    return [answer.statusCode, await text(answer)];
+  };
+
+  it("changes what containers are made of and looked at, and passes on the rest", async () => {
+    assert.deepEqual(await ask("POST", "/v1.18/containers/create", "body"), [200, "BODY"]);
+    assert.deepEqual(await ask("GET", "/containers/x/json"), [200, "nothing as asked"]);
+    assert.deepEqual(await ask("GET", "/images/my/web:1/json"), [200, "nothing left out"]);
+    assert.deepEqual(await ask("GET", "/containers/wrong/json"), [404, "nothing"]);
+    assert.deepEqual(await ask("POST", "/images/create", "as it is"), [200, "as it is"]);
+  });
+
+  it("asks the engine in an API that it speaks", async () => {
+    await ask("GET", "/v1.41/images/web/json");
+    await ask("POST", "/v1.41/containers/x/stop");
+    await ask("GET", "/v1.47/_ping");
+    const asked = ["GET /v1.44/images/web/json", "POST /v1.44/containers/x/stop", "GET /v1.47/_ping"];
+    assert.deepEqual(seen, asked);
+  });
+
+  it("starts a container when its ports are open, and refuses it as the engine would", async () => {
+    assert.deepEqual(await ask("POST", "/containers/x/start"), [200, "nothing"]);
+    assert.deepEqual(await ask("POST", "/containers/wrong/start"), [404, "nothing"]);
+    const started = ["before x", "POST /containers/x/start"];
+    assert.deepEqual(seen, [...started, "before wrong", "POST /containers/wrong/start", "not wrong"]);
+    refusal = "port is already allocated";
+    seen = [];
+    assert.deepEqual(await ask("POST", "/containers/x/start"), [
+      500,
+      '{"message":"port is already allocated"}',
+    ]);
+    assert.deepEqual(seen, ["before x"]);
+  });
+
+  it("hands over connections that become a container's streams, half closed ones too", async () => {
+    const client = connect({ path: path.join(folder, "proxy"), allowHalfOpen: true });
+    client.write("POST /v1.43/containers/x/attach?stdin=1 HTTP/1.1\r\nHost: d\r\n");
+    client.end("Connection: Upgrade\r\nUpgrade: tcp\r\n\r\ninput");
+    assert.match(await text(client), /^HTTP\/1\.1 101 [^]*\r\n\r\nheard input$/);
+  });
+});

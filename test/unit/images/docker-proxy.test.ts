@@ -1,0 +1,245 @@
+import assert from "node:assert/strict";
+import type { Container, CreateRequest } from "../../../images/docker-tasks/docker-proxy/engine-types";
+import { wholeContainer, wholeImage } from "../../../images/docker-tasks/docker-proxy/older-answers";
+import {
+  asLast,
+  atLeastApi,
+  kindOf,
+  onlyTasksOf,
+} from "../../../images/docker-tasks/docker-proxy/request-head";
+import type { ProxySettings } from "../../../images/docker-tasks/docker-proxy/settings";
+import { asAsked, orphansOf, portsOf, taskRequest } from "../../../images/docker-tasks/docker-proxy/tasks";
+
+const settings: ProxySettings = {
+  agent: "c-agent-1",
+  proxy: "c-agent-1-docker",
+  address: "10.0.1.1",
+  gateway: "10.0.0.1",
+  engine: "/var/run/docker.sock",
+  folder: "/run/mesos-matrix",
+  folderOnHost: "/data/volumes/c/_data",
+};
+const bridge = (HostConfig: CreateRequest["HostConfig"]): CreateRequest =>
+  taskRequest({ HostConfig: { NetworkMode: "bridge", ...HostConfig } }, settings, ["80/tcp", "90/tcp"])
+    .request;
+
+/** What the engine says of a container that was made by this request, with every port published at 40001, 40002, ... */
+function made({ HostConfig, Labels }: CreateRequest): Container {
+  const ports = Object.entries(HostConfig?.PortBindings ?? {}).map(([name, of], i) => [
+    name,
+    [{ HostIp: of?.[0]?.HostIp, HostPort: String(40_001 + i) }],
+  ]);
+  return {
+    ...{
+      Id: "def",
+      Name: "/mesos-1",
+      State: { Running: true, Status: "running", StartedAt: "" },
+      Mounts: [],
+    },
+    Config: { Labels: Labels ?? null },
+    HostConfig: HostConfig ?? {},
+    NetworkSettings: {
+      Ports: Object.fromEntries(ports) as Container["NetworkSettings"]["Ports"] & object,
+      Networks: { bridge: { IPAddress: "172.17.0.2" } },
+    },
+  };
+}
+
+describe("what the Docker proxy makes of a task", () => {
+  it("has its agent's network in mode HOST, and nothing that does not go with it", () => {
+    const asked = {
+      Image: "web",
+      Hostname: "",
+      ExposedPorts: { "80/tcp": {} },
+      NetworkingConfig: { EndpointsConfig: { host: {} } },
+      Labels: { own: "1" },
+      HostConfig: {
+        ...{
+          NetworkMode: "host",
+          Memory: 5,
+          PublishAllPorts: true,
+          Dns: ["10.0.0.41"],
+          DnsSearch: ["mesos"],
+        },
+        ExtraHosts: ["db:10.0.0.9", "machine:host-gateway"],
+      },
+    };
+    const { request, files } = taskRequest(asked, settings);
+    assert.deepEqual(request, {
+      Image: "web",
+      Labels: { own: "1", "mesos-matrix.task-of": "c-agent-1", "mesos-matrix.task-network": "host" },
+      HostConfig: { NetworkMode: "container:c-agent-1-docker", Memory: 5 },
+    });
+    assert.deepEqual(files, [
+      { path: "/etc/resolv.conf", content: "nameserver 10.0.0.41\nsearch mesos\n" },
+      {
+        path: "/etc/hosts",
+        content: "127.0.0.1 localhost\n::1 localhost\n10.0.1.1 c-agent-1\n10.0.0.9 db\n10.0.0.1 machine\n",
+      },
+    ]);
+  });
+
+  it("is published for the proxy alone, and found at the agent's port, over TCP and UDP", () => {
+    const task = made(
+      bridge({
+        PortBindings: {
+          "80/tcp": [{ HostIp: "", HostPort: "31000" }, { HostPort: "31001" }],
+          "53/udp": [{ HostPort: "31000" }],
+        },
+      }),
+    );
+    assert.deepEqual(task.HostConfig.PortBindings, {
+      "80/tcp": [{ HostIp: "10.0.0.1", HostPort: "" }],
+      "53/udp": [{ HostIp: "10.0.0.1", HostPort: "" }],
+    });
+    assert.deepEqual(
+      portsOf(task).map(({ protocol, address, port, of }) => [protocol, address, port, of]),
+      [
+        ["tcp", "0.0.0.0", 31000, "80/tcp"],
+        ["tcp", "0.0.0.0", 31001, "80/tcp"],
+        ["udp", "0.0.0.0", 31000, "53/udp"],
+      ],
+    );
+  });
+
+  it("listens at the loopback address where any port will do", () => {
+    const request = bridge({ PublishAllPorts: true, PortBindings: { "80/tcp": [{ HostPort: "" }] } });
+    assert.equal(request.HostConfig?.PublishAllPorts, false);
+    const loopback = [{ HostIp: "127.0.0.1", HostPort: "" }];
+    assert.deepEqual(request.HostConfig.PortBindings, { "80/tcp": loopback, "90/tcp": loopback });
+    assert.deepEqual(portsOf(made(request)), []);
+  });
+
+  it("keeps a network of the user's, and everything else that it asks for", () => {
+    const asked = { Image: "web", Cmd: ["a"], HostConfig: { NetworkMode: "own", Binds: ["/a:/b"] } };
+    const { request } = taskRequest(asked, settings);
+    assert.deepEqual(request, { ...asked, Labels: { "mesos-matrix.task-of": "c-agent-1" } });
+  });
+
+  it("gets the agent's own socket where it is to be an executor in a container", () => {
+    const Binds = ["/run/mesos-matrix/docker.sock:/run/mesos-matrix/docker.sock", "/run/mesos:/x"];
+    assert.deepEqual(bridge({ Binds }).HostConfig?.Binds, [
+      "/data/volumes/c/_data/docker.sock:/run/mesos-matrix/docker.sock",
+      "/run/mesos:/x",
+    ]);
+  });
+
+  it("looks to its executor as it was asked for", () => {
+    const host = made(taskRequest({ HostConfig: { NetworkMode: "host" } }, settings).request);
+    const { HostConfig, NetworkSettings } = asAsked(host, settings);
+    assert.equal(HostConfig.NetworkMode, "host");
+    assert.equal(NetworkSettings.Networks?.host?.IPAddress, "");
+    const published = asAsked(
+      made(bridge({ PortBindings: { "80/tcp": [{ HostPort: "31000" }] } })),
+      settings,
+    );
+    assert.deepEqual(published.NetworkSettings.Ports, {
+      "80/tcp": [{ HostIp: "10.0.1.1", HostPort: "31000" }],
+    });
+    assert.equal(published.NetworkSettings.Networks?.bridge?.IPAddress, "172.17.0.2");
+    const other = made({});
+    assert.equal(asAsked(other, settings), other);
+  });
+});
+
+/** As moby/moby api/docs/CHANGELOG.md describes the answers of each API for an image that sets nothing but a command. */
+const answers = {
+  "Engine 20.10": {
+    Config: { Cmd: ["sh"], Entrypoint: null, Env: null },
+    ContainerConfig: { Cmd: ["/bin/sh", "-c", "#(nop) "], Entrypoint: ["in"], Env: ["A=1"] },
+  },
+  "Engine 26, API 1.45": { Config: { Cmd: ["sh"], Entrypoint: null, Env: null } },
+  "Engine 29, API 1.44, image not of the old builder": {
+    Config: { Cmd: ["sh"], Entrypoint: null, Env: null },
+    ContainerConfig: null,
+  },
+  "Engine 29, API 1.52": { Config: { Cmd: ["sh"] } },
+};
+
+describe("what Mesos reads of images and containers", () => {
+  it("is there in what every engine from 20.10 to 29 says", () => {
+    const config = { Cmd: ["sh"], Entrypoint: null, Env: null };
+    for (const [engine, image] of Object.entries(answers)) {
+      const ContainerConfig = engine === "Engine 20.10" ? answers[engine].ContainerConfig : config;
+      assert.deepEqual(wholeImage(image), { Config: config, ContainerConfig }, engine);
+    }
+    const nothing = { Cmd: null, Entrypoint: null, Env: null };
+    assert.deepEqual(wholeImage({ Config: null }), { Config: nothing, ContainerConfig: nothing });
+  });
+
+  it("has a container's address on the usual network", () => {
+    const settings = (container: Container): unknown => wholeContainer(container).NetworkSettings;
+    const said = made({}).NetworkSettings;
+    assert.deepEqual(settings(made({})), { ...said, IPAddress: "172.17.0.2", GlobalIPv6Address: "" });
+    const older = { ...made({}), NetworkSettings: { ...said, IPAddress: "", GlobalIPv6Address: "f::1" } };
+    assert.deepEqual(settings(older), older.NetworkSettings);
+  });
+});
+
+describe("tasks of an agent whose container has ended", () => {
+  it("are orphans unless their executor is a container, or they are one", () => {
+    const one = (name: string, ...Env: string[]): Pick<Container, "Name" | "Config"> => ({
+      Name: `/mesos-${name}`,
+      Config: { Labels: {}, Env },
+    });
+    const all = [one("1"), one("2"), one("2.executor"), one("3", "MESOS_EXECUTOR_ID=e"), one("4", "A=b")];
+    assert.deepEqual(
+      orphansOf(all).map(({ Name }) => Name),
+      ["/mesos-1", "/mesos-4"],
+    );
+  });
+});
+
+describe("requests to the Docker proxy", () => {
+  it("are told apart in every version of the API", () => {
+    const kind = (line: string): string => kindOf(`${line} HTTP/1.1\r\n\r\n`);
+    assert.equal(kind("POST /v1.18/containers/create?name=x"), "create");
+    assert.equal(kind("POST /containers/create"), "create");
+    assert.equal(kind("POST /v1.43/containers/mesos-1/start"), "start");
+    assert.equal(kind("GET /v1.24/containers/mesos-1/json"), "inspect");
+    assert.equal(kind("GET /v1.24/containers/json?all=1"), "list");
+    assert.equal(kind("GET /v1.41/images/registry.example:5000/my/web:1/json"), "image");
+    assert.equal(kind("GET /v1.41/images/json?all=1"), "pass");
+    assert.equal(kind("POST /v1.18/containers/mesos-1/attach?stdout=1"), "hijack");
+    assert.equal(kind("POST /v1.43/exec/1/start"), "hijack");
+    assert.equal(kind("GET /v1.43/containers/mesos-1/logs?follow=1"), "pass");
+    assert.equal(kind("POST /v1.43/images/create?fromImage=containers"), "pass");
+  });
+
+  it("are raised to the engine's oldest API where the client's is little older", () => {
+    const raised = (oldest: string | undefined, path: string): string =>
+      atLeastApi(oldest, `GET ${path} HTTP/1.1\r\n\r\n`).split(" ")[1] ?? "";
+    assert.equal(raised("1.44", "/v1.41/info"), "/v1.44/info");
+    assert.equal(raised("1.40", "/v1.41/info"), "/v1.41/info");
+    assert.equal(raised("1.44", "/v1.29/info"), "/v1.29/info", "its requests may mean something else by now");
+    assert.equal(raised("1.44", "/_ping"), "/_ping");
+    assert.equal(raised(undefined, "/v1.41/info"), "/v1.41/info");
+  });
+
+  it("end their connections, so that each one is looked at", () => {
+    const head = "GET /_ping HTTP/1.1\r\nHost: docker\r\nConnection: keep-alive\r\n\r\n";
+    assert.equal(asLast(head), "GET /_ping HTTP/1.1\r\nConnection: close\r\nHost: docker\r\n\r\n");
+  });
+
+  it("list an agent's own tasks alone, in the form of filters that the client writes", () => {
+    const filters = (query: string): unknown => {
+      const [line = "", host] = onlyTasksOf(
+        "a",
+        `GET /v1.24/containers/json${query} HTTP/1.1\r\nHost: d\r\n\r\n`,
+      ).split("\r\n");
+      assert.equal(host, "Host: d");
+      const url = new URL(line.split(" ")[1] ?? "", "http://d");
+      assert.equal(url.searchParams.get("all"), query === "" ? null : "1");
+      return JSON.parse(url.searchParams.get("filters") ?? "");
+    };
+    const own = "mesos-matrix.task-of=a";
+    assert.deepEqual(filters(""), { label: { [own]: true } });
+    assert.deepEqual(filters(`?all=1&filters=${encodeURIComponent('{"name":["mesos-"]}')}`), {
+      name: ["mesos-"],
+      label: [own],
+    });
+    assert.deepEqual(filters(`?all=1&filters=${encodeURIComponent('{"label":{"x=1":true}}')}`), {
+      label: { "x=1": true, [own]: true },
+    });
+  });
+});

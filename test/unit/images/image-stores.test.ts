@@ -1,0 +1,64 @@
+import assert from "node:assert/strict";
+import { chmodSync } from "node:fs";
+import { deliver } from "../../../automation/images/deliver";
+import { isFailed, lookUp } from "../../../automation/images/registry/look-up";
+import { Scratch } from "../../e2e/harness";
+import { askOnly } from "../fake-docker";
+
+/** One image as an engine with containerd's store and a classic one tell of it (moby/moby daemon/containerd, daemon/images). */
+const same = {
+  ...{ Os: "linux", Architecture: "amd64", Created: "2026-11-23T15:46:36.216Z" },
+  ...{ RootFS: { Type: "layers", Layers: ["sha256:01"] }, Config: { Env: ["A=1"], Cmd: ["/run"] } },
+};
+const classic = { ...same, Id: "sha256:c0", RepoDigests: [], Config: { ...same.Config, Entrypoint: null } };
+const containerd = { ...same, Id: "sha256:d0", RepoDigests: ["my/mesos@sha256:d0"] };
+const other = { ...containerd, Id: "sha256:e0", Config: { ...same.Config, Env: ["A=2"] } };
+
+describe("an engine with containerd's image store", () => {
+  let scratch: Scratch;
+  let restore: () => void;
+
+  /** Answers for the docker client, by the begin of its words; `loaded` is there once something was loaded. */
+  const client = (answers: Readonly<Record<string, string>>): void => {
+    const cases = Object.entries(answers).map(([words, answer]) => `"${words}"*) ${answer} ;;`);
+    const none = `*) echo '[]'; echo "Error: No such image: $*" >&2; exit 1 ;;`;
+    const text = `#!/bin/sh\ncd ${scratch.path}\ncase "$*" in\n${[...cases, none].join("\n")}\nesac\n`;
+    chmodSync(scratch.file("docker", text), 0o755);
+  };
+  const print = (image: object): string => `echo '${JSON.stringify([image])}'`;
+  const options = { say: () => undefined, signal: undefined, registry: undefined };
+
+  beforeEach(() => {
+    scratch = new Scratch();
+    restore = askOnly(scratch.path);
+  });
+  afterEach(() => {
+    restore();
+    scratch[Symbol.dispose]();
+  });
+
+  it("names a digest for what was built there, which is taken though no registry has it", async () => {
+    client({
+      "pull my/mesos:1": "echo 'pull access denied for my/mesos, repository does not exist' >&2; exit 1",
+      "image inspect my/mesos:1": print(containerd),
+    });
+    const found = await lookUp(["my/mesos:1"], { ...options, refresh: true });
+    assert.ok(!isFailed(found), JSON.stringify(found));
+    assert.deepEqual([found.id, found.source], ["sha256:d0", "engine"]);
+  });
+
+  it("gets an image of a classic one, and says by which id it knows it", async () => {
+    client({
+      "image inspect": print(classic),
+      "save my/mesos:1": "echo archive",
+      "--host ssh://h1 version": "echo linux/amd64",
+      "--host ssh://h1 load": "cat >loaded; echo 'Loaded image: my/mesos:1'",
+      // Before, the name means another image there.
+      "--host ssh://h1 image inspect my/mesos:1": `if [ -e loaded ]; then ${print(containerd)}; else ${print(other)}; fi`,
+    });
+    const image = { id: "sha256:c0", reference: "my/mesos:1" };
+    const host = { key: "h1", engine: "ssh://h1" };
+    assert.deepEqual(await deliver(image, host, options), { how: "sent", id: "sha256:d0" });
+    assert.deepEqual(await deliver(image, host, options), { how: "present", id: "sha256:d0" });
+  });
+});

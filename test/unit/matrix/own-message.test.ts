@@ -1,0 +1,338 @@
+import assert from "node:assert/strict";
+import { ownMessage } from "../../../automation/matrix/cell/own-message";
+import { skippedAll } from "../../../automation/matrix/cell/test-tools";
+
+const said = (text: string): string => ownMessage(text.split("\n"));
+
+const node = `node:assert:152
+  throw new AssertionError(obj);
+  ^
+
+AssertionError [ERR_ASSERTION]: Expected values to be strictly equal:
+
+1 !== 2
+
+    at Object.<anonymous> (/t/a.js:1:19)
+    at node:internal/main/run_main_module:33:47 {
+  generatedMessage: true,
+  actual: 1,
+}
+
+Node.js v24.21.0
+npm error Lifecycle script \`test\` failed with error:`;
+
+const python = `Traceback (most recent call last):
+  File "/t/c.py", line 4, in <module>
+    raise ValueError("boom")
+ValueError: boom`;
+
+const unittest = `${python}
+
+${"-".repeat(70)}
+Ran 1 test in 0.773s
+
+FAILED (failures=1)`;
+
+const go = `panic: assignment to entry in nil map
+
+goroutine 1 [running]:
+main.main()
+	/t/x.go:2 +0x28
+exit status 2`;
+
+const java = `Exception in thread "main" java.lang.IllegalStateException: no offers
+	at Main.main(Main.java:3)
+Caused by: java.io.IOException: refused
+	at Main.connect(Main.java:9)
+	... 1 more`;
+
+const rust = `
+running 2 tests
+test still_fine ... ok
+test hello ... FAILED
+
+failures:
+
+---- hello stdout ----
+
+thread 'hello' (4242) panicked at tests/hello.rs:12:5:
+assertion \`left == right\` failed: the task
+  left: "TASK_FAILED"
+ right: "TASK_FINISHED"
+stack backtrace:
+   0: __rustc::rust_begin_unwind
+             at /rustc/1159e78c/library/std/src/panicking.rs:697:5
+   1: hello::hello
+             at ./tests/hello.rs:12:5
+   2: <fn() -> core::result::Result<(), String> as core::ops::function::FnOnce<()>>::call_once
+note: Some details are omitted, run with \`RUST_BACKTRACE=full\` for a verbose backtrace.
+
+
+failures:
+    hello
+
+test result: FAILED. 1 passed; 1 failed; 0 ignored; 0 measured; 0 filtered out; finished in 3.02s
+
+error: test failed, to rerun pass \`--test hello\``;
+
+const mavenFarewell = `[INFO] ------------------------------------------------------------------------
+[INFO] BUILD FAILURE
+[INFO] ------------------------------------------------------------------------
+[INFO] Total time:  4.512 s
+[ERROR] Failed to execute goal org.apache.maven.plugins:maven-surefire-plugin:3.2.5:test (default-test) on project shell: There are test failures.
+[ERROR]
+[ERROR] Please refer to /home/ann/shell/target/surefire-reports for the individual test results.
+[ERROR] -> [Help 1]
+[ERROR]
+[ERROR] To see the full stack trace of the errors, re-run Maven with the -e switch.
+[ERROR] Re-run Maven using the -X switch to enable full debug logging.
+[ERROR]
+[ERROR] For more information about the errors and possible solutions, please read the following articles:
+[ERROR] [Help 1] http://cwiki.apache.org/confluence/display/MAVEN/MojoFailureException`;
+
+const maven = `[INFO] Running ShellSchedulerTest
+[ERROR] Tests run: 1, Failures: 1, Errors: 0, Skipped: 0, Time elapsed: 1.8 s <<< FAILURE! -- in ShellSchedulerTest
+[INFO]
+[INFO] Results:
+[INFO]
+[ERROR] Failures:
+[ERROR]   ShellSchedulerTest.runsAShellCommand:14 expected: <TASK_FINISHED> but was: <TASK_FAILED>
+[INFO]
+[ERROR] Tests run: 1, Failures: 1, Errors: 0, Skipped: 0
+[INFO]
+${mavenFarewell}`;
+
+const mavenCompiler = `[ERROR] COMPILATION ERROR :
+[INFO] -------------------------------------------------------------
+[ERROR] /home/ann/shell/src/main/java/ShellScheduler.java:[67,20] cannot find symbol
+  symbol:   variable offer
+  location: class ShellScheduler
+[INFO] 1 error
+${mavenFarewell}`;
+
+const gradle = `> Task :test FAILED
+
+ShellSchedulerTest > runsAShellCommand() FAILED
+    org.opentest4j.AssertionFailedError: expected: <TASK_FINISHED> but was: <TASK_FAILED>
+        at ShellSchedulerTest.java:14
+
+1 test completed, 1 failed
+
+FAILURE: Build failed with an exception.
+
+* Try:
+> Run with --scan to get full insights.
+
+BUILD FAILED in 3s`;
+
+const pytest = (
+  ...tests: readonly (readonly [name: string, body: string])[]
+): string => `F                                        [100%]
+=================================== FAILURES ===================================
+${tests.map(([name, body]) => `______________________________ ${name} ______________________________\n\n${body}\n\ntests/test_hello.py:12: in run`).join("\n")}
+=========================== short test summary info ============================
+FAILED tests/test_hello.py::test_hello - requests.exceptions.InvalidS...
+========================= 1 failed, 1 passed in 0.50s ==========================`;
+
+const noScheme = `    def run():
+>       requests.get("10.0.0.1:5050/state")
+E       requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'`;
+
+/** The E in the middle stands alone. */
+const compared = `E       AssertionError: ended as TASK_FAILED
+E       assert 'TASK_FAILED' == 'TASK_FINISHED'
+E
+E         - TASK_FINISHED
+E         + TASK_FAILED`;
+
+const chained = `E   ConnectionRefusedError: [Errno 111] Connection refused
+
+During handling of the above exception, another exception occurred:
+
+E   requests.exceptions.ConnectionError: refused
+E    by 10.0.0.1`;
+
+describe("tests that were all skipped", () => {
+  const none = "test result: ok. 0 passed; 0 failed; 0 ignored; 0 measured";
+  const scenes: readonly (readonly [boolean, ...string[]])[] = [
+    [true, none, "test result: ok. 0 passed; 0 failed; 4 ignored; 0 measured"],
+    [
+      false,
+      "test result: ok. 1 passed; 0 failed; 0 ignored",
+      "test result: ok. 0 passed; 0 failed; 4 ignored",
+    ],
+    [false, none],
+    [true, "============================== 5 skipped in 0.02s =============================="],
+    [true, "5 skipped in 0.02s"],
+    [false, "=================== 1 passed, 4 skipped in 0.52s ==================="],
+    [true, "[WARNING] Tests run: 3, Failures: 0, Errors: 0, Skipped: 3"],
+    [false, "[WARNING] Tests run: 3, Failures: 0, Errors: 0, Skipped: 2"],
+    [false, "all 5 were skipped in my own words"],
+  ];
+  for (const [all, ...lines] of scenes)
+    it(`are ${all ? "" : "not "}known from: ${lines.join(" / ")}`, () => {
+      assert.equal(skippedAll(lines), all);
+    });
+});
+
+describe("a test's own message", () => {
+  it("is the message of a test that Vitest or node's own runner tells of", () => {
+    const vitest = `⎯⎯⎯⎯⎯⎯⎯ Failed Tests 1 ⎯⎯⎯⎯⎯⎯⎯
+
+ FAIL  test/hello.test.ts > runs a task
+AssertionError: expected 'TASK_FAILED' to be 'TASK_FINISHED' // Object.is equality
+
+Expected: "TASK_FINISHED"
+Received: "TASK_FAILED"
+
+ ❯ test/hello.test.ts:12:22
+     11|   const end = await run();
+⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯⎯[1/1]⎯
+
+ Test Files  1 failed (1)
+   Duration  423ms (transform 35ms, setup 0ms, import 53ms, tests 16ms, environment 0ms)`;
+    assert.match(
+      said(vitest),
+      /^AssertionError: expected 'TASK_FAILED' .*\nExpected: "TASK_FINISHED"\nReceived/,
+    );
+    const both = vitest.replace(" FAIL  ", " FAIL  test/hello.test.ts > is alike\n FAIL  ");
+    assert.match(
+      said(both),
+      /is alike: AssertionError: expected .*\n.* > runs a task: AssertionError: expected /,
+    );
+    const tap = (error: string): string => `TAP version 13
+    not ok 1 - runs a task
+      ---
+      failureType: 'testCodeFailure'
+      error: ${error}
+      code: 'ERR_ASSERTION'
+      ...
+not ok 1 - all
+  ---
+  failureType: 'subtestsFailed'
+  error: '1 subtest failed'
+  ...
+# fail 1
+# duration_ms 246.19492`;
+    assert.equal(said(tap("\"'TASK_FAILED' == 'TASK_FINISHED'\"")), "'TASK_FAILED' == 'TASK_FINISHED'");
+    assert.equal(said(tap("|-\n        two\n        lines")), "two\nlines");
+  });
+
+  it("is what a failed test of Go says, also where go test -v prints it before the verdict", () => {
+    const verbose = `=== RUN   TestGood
+    good_test.go:9: fine
+--- PASS: TestGood (0.01s)
+=== RUN   TestKill
+    kill_test.go:20: task ended as TASK_FAILED: Command exited with status 2
+--- FAIL: TestKill (10.96s)
+FAIL
+exit status 1
+FAIL	my/framework	11.0s`;
+    assert.equal(said(verbose), "kill_test.go:20: task ended as TASK_FAILED: Command exited with status 2");
+  });
+
+  it("is why Go's tests panicked, and where, or what each failed one says", () => {
+    const late = `panic: test timed out after 12s
+\trunning tests:
+\t\tTestFinished (12s)
+
+goroutine 7 [IO wait]:
+internal/poll.(*pollDesc).waitRead(...)
+\t/usr/local/go/src/internal/poll/fd_poll_runtime.go:89
+FAIL\texample.org/x\t12.0s`;
+    assert.equal(said(late), "panic: test timed out after 12s\nrunning tests:\nTestFinished (12s)");
+    const nil = `--- FAIL: TestFinished (0.03s)
+panic: assignment to entry in nil map [recovered, repanicked]
+
+goroutine 20 [running]:
+testing.tRunner.func1()
+\t/usr/local/go/src/testing/testing.go:1977 +0x349
+example.org/x.(*Scheduler).Run(0x30f6b7fbfe90)
+\t/home/ann/x/scheduler.go:125 +0x9be`;
+    assert.equal(
+      said(nil),
+      "panic: assignment to entry in nil map [recovered, repanicked]\nat scheduler.go:125",
+    );
+    const two = `--- FAIL: TestOne (0.02s)
+    x_test.go:23: no offer
+--- FAIL: TestTwo (0.01s)
+    x_test.go:23: TASK_ERROR
+FAIL`;
+    assert.equal(said(two), "TestOne: x_test.go:23: no offer\nTestTwo: x_test.go:23: TASK_ERROR");
+  });
+
+  it("is what pytest marks in a failed test, whole, and a line for each of several", () => {
+    assert.equal(
+      said(pytest(["test_hello", noScheme])),
+      "requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'",
+    );
+    assert.match(
+      said(pytest(["test_hello", compared])),
+      /^AssertionError: ended as TASK_FAILED\nassert 'TASK_FAILED' == 'TASK_FINISHED'\n- TASK_FINISHED\n\+ /,
+    );
+    assert.equal(
+      said(pytest(["test_hello", chained])),
+      "requests.exceptions.ConnectionError: refused\nby 10.0.0.1",
+    );
+    assert.equal(
+      said(pytest(["test_one", noScheme], ["test_two", chained])),
+      "test_one: requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'\ntest_two: requests.exceptions.ConnectionError: refused",
+    );
+  });
+
+  it("is its last words that are no stack trace, all of them", () => {
+    assert.equal(
+      said(node),
+      "AssertionError [ERR_ASSERTION]: Expected values to be strictly equal:\n1 !== 2",
+    );
+    assert.equal(said(python), "ValueError: boom");
+    assert.equal(said(unittest), "ValueError: boom");
+    assert.equal(said(go), "panic: assignment to entry in nil map\nat x.go:2");
+    assert.equal(said(java), "Caused by: java.io.IOException: refused");
+    const assertion =
+      'tests/hello.rs:12: assertion `left == right` failed: the task\n  left: "TASK_FAILED"\n right: "TASK_FINISHED"';
+    assert.equal(said(rust), assertion);
+    const returned =
+      '---- hello stdout ----\nError: "no offer came"\n\n\nfailures:\n    hello\n\ntest result: FAILED. 0 passed';
+    assert.equal(said(returned), 'Error: "no offer came"');
+    const compiler = `error[E0308]: mismatched types
+  --> tests/hello.rs:16:24
+   |
+16 |     let end: u32 = run();
+   |              ---   ^^^^^ expected \`u32\`, found \`Outcome\`
+
+error: could not compile \`hello\` (test "hello") due to 1 previous error`;
+    const gcc =
+      "a.cpp:12:9: error: expected ';'\na.cpp:3:6: warning: 'f' defined but not used\nmake: *** [Makefile:2: a] Error 1";
+    assert.equal(said(gcc), "a.cpp:12:9: error: expected ';'");
+    const fault = "make: *** [Makefile:8: test] Segmentation fault";
+    assert.equal(said(`./sched 10.0.0.1:5050\n${fault}`), fault);
+    assert.equal(said(compiler), "tests/hello.rs:16: error[E0308]: mismatched types");
+    assert.equal(
+      said(
+        "thread 'main' panicked at 'no offers', src/main.rs:2:5\nnote: run with `RUST_BACKTRACE=1` for more",
+      ),
+      "thread 'main' panicked at 'no offers', src/main.rs:2:5",
+    );
+    assert.equal(
+      said(maven),
+      "ShellSchedulerTest.runsAShellCommand:14 expected: <TASK_FINISHED> but was: <TASK_FAILED>",
+    );
+    assert.equal(
+      said(mavenCompiler),
+      "/home/ann/shell/src/main/java/ShellScheduler.java:[67,20] cannot find symbol\nsymbol:   variable offer\nlocation: class ShellScheduler",
+    );
+    assert.match(said(mavenFarewell), /^\[ERROR\] Failed to execute goal .*: There are test failures\.$/);
+    assert.equal(
+      said(gradle),
+      "org.opentest4j.AssertionFailedError: expected: <TASK_FINISHED> but was: <TASK_FAILED>",
+    );
+    const long = "x".repeat(3000);
+    assert.equal(said(`one\n\u001b[31m${long}\u001b[0m\nmake: *** [Makefile:2: test] Error 1\n`), long);
+  });
+
+  it("is what a tool says where the test said nothing", () => {
+    assert.equal(said('npm error Missing script: "test"\nnpm error'), 'npm error Missing script: "test"');
+    assert.equal(said(""), "");
+  });
+});

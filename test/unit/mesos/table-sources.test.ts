@@ -1,0 +1,72 @@
+import assert from "node:assert/strict";
+import { allRules } from "../../../config/compatibility/rules";
+import { aclChanges, enforcedAcls } from "../../../mesos/changes/acls";
+import { capabilitySource } from "../../../mesos/api/capabilities";
+import { dangers } from "../../../mesos/dangers";
+import { everyEndpoint } from "../../../mesos/api/endpoints";
+import { everyEnvRule } from "../../../mesos/flags/env-rules";
+import { hostNeeds } from "../../../mesos/host-needs";
+import { imageTraits } from "../../../mesos/images/image-quirks";
+import { isolatorSource } from "../../../mesos/isolators";
+import { loadBalancers } from "../../../mesos/services/load-balancers";
+import { marathonKnownBad, marathonLines } from "../../../mesos/services/marathon";
+import { mesosDnsReleases } from "../../../mesos/services/mesos-dns";
+import { metrics } from "../../../mesos/api/metrics";
+import { downgradeRules, fromOneMaster, upgradeOrder, upgradeRules } from "../../../mesos/upgrades";
+import { allVersions, inRange } from "../../../mesos/versions";
+import { wireChanges } from "../../../mesos/changes/wire";
+import { zookeeperLine, zookeeperLines, zookeeperPromise } from "../../../mesos/services/zookeeper";
+import { assertSource } from "./sources";
+
+const tags = allVersions().map(({ tag }) => tag);
+
+/** Where every row of every table was read. */
+const sources: readonly string[] = [
+  ...allRules(),
+  ...dangers(),
+  ...everyEndpoint(),
+  ...everyEnvRule(),
+  ...aclChanges(),
+  ...enforcedAcls(),
+  ...metrics(),
+  ...wireChanges(),
+  ...upgradeRules(),
+  ...downgradeRules(),
+  ...Object.values(hostNeeds),
+  ...marathonLines(),
+  ...["0.15.2", "1.6.322"].map((version) => marathonKnownBad(version) ?? { source: "" }),
+  ...mesosDnsReleases(),
+  ...loadBalancers(),
+  ...zookeeperLines().map((line) => zookeeperLine(line) ?? { source: "" }),
+  ...(["mesosphere", "redjack", "mesos"] as const).map((vendor) => imageTraits(vendor, "master", "1.0.0")),
+  ...[upgradeOrder, fromOneMaster, zookeeperPromise],
+  ...[isolatorSource, capabilitySource].map((source) => ({ source })),
+].map(({ source }) => source);
+
+describe("what the tables cite", () => {
+  it("is an address, or a file that stands in its repository, row by row", () => {
+    assert.ok(sources.length > 150);
+    for (const source of sources) assertSource(source);
+  });
+});
+
+describe("the tables over versions", () => {
+  it("name known tags only", () => {
+    const ranges = [...everyEndpoint(), ...everyEnvRule(), ...metrics(), ...enforcedAcls()].map(
+      ({ range }) => range,
+    );
+    for (const [first, last] of ranges) assert.ok(tags.includes(first) && tags.includes(last), first);
+    for (const [first, last] of ranges) assert.ok(inRange(first, [first, last]), `${first} after ${last}`);
+    for (const { since, backports } of [...wireChanges(), ...aclChanges()])
+      for (const tag of [since, ...backports]) assert.ok(tags.includes(tag), tag);
+  });
+
+  it("hold each endpoint once for a role, and each metric once", () => {
+    const ends = everyEndpoint().flatMap(({ role, path }) =>
+      (role === "both" ? ["master", "agent"] : [role]).map((one) => `${one} ${path}`),
+    );
+    assert.equal(new Set(ends).size, ends.length);
+    const keys = metrics().map(({ key }) => key);
+    assert.equal(new Set(keys).size, keys.length);
+  });
+});

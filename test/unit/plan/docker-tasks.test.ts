@@ -1,0 +1,180 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { isSandboxOf } from "../../../engine/task-containers";
+import type { AgentGroupSpec } from "../../../config/spec";
+import { changesBetween } from "../../../plan/changes/changes";
+import { planCluster } from "../../../plan/cluster";
+import type { PlanInputs } from "../../../plan/inputs";
+import { retirementPlan } from "../../../plan/removals";
+import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { assertRefused, cluster, clusterFile } from "../config/problems";
+import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
+
+/** Of a cluster that was made before there were Docker proxies. */
+const before: PlanInputs = {
+  ...planInputs(),
+  docker: { roots: { local: "/data/docker" }, clients: { "agents[0]": "/opt/docker" } },
+};
+const inputs: PlanInputs = { ...before, images: { ...before.images, dockerProxy: image("docker-proxy") } };
+
+function plan(change: Partial<AgentGroupSpec>, given = inputs): ClusterPlan {
+  const flags = { containerizers: "docker,mesos", ...change.flags };
+  return planCluster(clusterSpec({ agents: [agentGroup({ count: 1, ...change, flags })] }), given);
+}
+
+function container(key: string, { containers }: ClusterPlan): ContainerPlan {
+  const found = containers.find((one) => one.key === key);
+  assert.ok(found !== undefined);
+  return found;
+}
+
+const agent = (change: Partial<AgentGroupSpec>, given = inputs): ContainerPlan =>
+  container("agent-1", plan(change, given));
+
+const flag = (plan: ContainerPlan, name: string): string | undefined =>
+  plan.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
+
+describe("agents that run Docker tasks", () => {
+  it("have the engine's sockets, a client and two capabilities, and see the host's processes", () => {
+    const found = agent({});
+    assert.deepEqual(
+      found.hostMounts.map(({ source, path }) => [source, path]),
+      [
+        ["/var/run/docker.sock", "/var/run/docker.sock"],
+        ["/sys/fs/cgroup", "/sys/fs/cgroup"],
+        ["/opt/docker", "/usr/bin/docker"],
+        ["/data/docker/volumes/test-agent-1-docker/_data", "/run/mesos-matrix"],
+      ],
+    );
+    assert.equal(flag(found, "docker"), "/usr/bin/docker");
+    assert.deepEqual(found.capabilities, ["CAP_SYS_ADMIN", "CAP_SYS_PTRACE"]);
+    assert.equal(found.hostProcesses, true);
+  });
+
+  it("have their work_dir at one path on the host and in the container, and an own volume there", () => {
+    const found = agent({});
+    const [mount] = found.mounts;
+    assert.match(mount?.path ?? "", /^\/data\/docker\/volumes\/test-agent-1-work-[0-9a-f]{8}\/_data$/);
+    assert.equal(flag(found, "work_dir"), mount?.path);
+  });
+
+  it("leave each other's containers alone, in the versions that can", () => {
+    assert.equal(flag(agent({}), "docker_kill_orphans"), "false");
+    assert.equal(flag(agent({ version: "0.22.2" }), "docker_kill_orphans"), undefined);
+    assert.equal(flag(agent({ flags: { docker_kill_orphans: "true" } }), "docker_kill_orphans"), "true");
+  });
+
+  it("ask a wrapper where their version takes only a client older than 1.8", () => {
+    const found = agent({ version: "0.22.1" });
+    const [wrapper] = found.uploads;
+    assert.ok(wrapper !== undefined && "content" in wrapper && wrapper.executable === true);
+    assert.equal(flag(found, "docker"), wrapper.path);
+    const said = execFileSync("sh", ["-c", wrapper.content, "docker", "version"]).toString();
+    assert.match(said, /^Client version: 1\.7/);
+    assert.deepEqual(agent({ version: "0.22.2" }, before).uploads, []);
+  });
+
+  it("talk to the engine through Docker proxies, in every version", () => {
+    const socket = "/run/mesos-matrix/docker.sock";
+    assert.equal(flag(agent({ version: "0.25.0" }), "docker_socket"), socket);
+    const old = agent({ version: "0.24.2" });
+    assert.equal(flag(old, "docker_socket"), undefined);
+    const [wrapper] = old.uploads;
+    assert.ok(wrapper !== undefined && "content" in wrapper);
+    assert.equal(flag(old, "docker"), wrapper.path);
+    assert.equal(wrapper.content, `#!/bin/sh\nexec docker --host=unix://${socket} "$@"\n`);
+    const proxy = container("agent-1-docker", plan({}));
+    const [settings] = proxy.uploads;
+    assert.ok(settings !== undefined && "content" in settings);
+    assert.deepEqual(JSON.parse(settings.content), {
+      agent: "test-agent-1",
+      proxy: "test-agent-1-docker",
+      address: "10.192.17.1",
+      gateway: "10.192.16.1",
+      engine: "/var/run/docker.sock",
+      folder: "/run/mesos-matrix",
+      folderOnHost: "/data/docker/volumes/test-agent-1-docker/_data",
+    });
+  });
+
+  it("share the network of their Docker proxy, which outlives them, under their own address and name", () => {
+    const [proxy, found] = [container("agent-1-docker", plan({})), agent({})];
+    assert.equal(found.networkOf, proxy.key);
+    assert.deepEqual([proxy.address, proxy.hostname], [found.address, "agent-1"]);
+    assert.deepEqual([proxy.publish, found.publish], [[{ port: 5051, protocol: "tcp" }], []]);
+    assert.deepEqual([proxy.capabilities, proxy.hostProcesses], [[], false]);
+  });
+
+  it("are made again with their Docker proxy, and their proxy is not with them", () => {
+    const change = (after: ClusterPlan): string[] =>
+      changesBetween(plan({}), after).operations.flatMap(({ kind, key, operation }) =>
+        kind === "container" ? [`${operation} ${key}`] : [],
+      );
+    assert.deepEqual(change(plan({ flags: { docker_stop_timeout: "1secs" } })), ["replace agent-1"]);
+    const images = { ...inputs.images, dockerProxy: image("newer") };
+    assert.deepEqual(change(plan({}, { ...inputs, images })), ["replace agent-1-docker", "replace agent-1"]);
+    assert.deepEqual(change(plan({ count: 2 })), ["create agent-2-docker", "create agent-2"]);
+  });
+
+  it("give up a network of their own before their Docker proxy takes its address", () => {
+    const host = { kind: "local", key: "local" } as const;
+    const { containers, sharing } = retirementPlan(plan({}), host);
+    assert.ok(containers.includes("test-agent-1-docker"));
+    assert.deepEqual(sharing, ["test-agent-1"]);
+    assert.equal("sharing" in retirementPlan(plan({}, before), host), false);
+  });
+
+  it("stay as they are in a cluster that was made without a Docker proxy", () => {
+    const old = plan({}, before);
+    assert.equal(
+      old.containers.some(({ role }) => role === "docker-proxy"),
+      false,
+    );
+    const found = container("agent-1", old);
+    assert.equal(flag(found, "docker_socket"), undefined);
+    assert.deepEqual(
+      found.hostMounts.map(({ path }) => path),
+      ["/var/run/docker.sock", "/sys/fs/cgroup", "/usr/bin/docker"],
+    );
+  });
+
+  it("have no Docker proxy where their user says which socket they take", () => {
+    const own = { docker_socket: "/var/run/docker.sock" };
+    const found = plan({ flags: own });
+    assert.equal(flag(container("agent-1", found), "docker_socket"), own.docker_socket);
+    assert.equal(
+      found.containers.some(({ role }) => role === "docker-proxy"),
+      false,
+    );
+  });
+
+  it("are the only ones that get anything of the host", () => {
+    const found = agent({ flags: { containerizers: "mesos" } });
+    assert.deepEqual([found.hostMounts, found.capabilities, found.hostProcesses], [[], [], false]);
+    assert.deepEqual(
+      plan({ flags: { containerizers: "mesos" } }).containers.map(({ key }) => key),
+      ["zookeeper-1", "master-1", "agent-1"],
+    );
+  });
+
+  it("can be asked for by a key of the group, which takes what Mesos takes", () => {
+    const text = (value: string): string =>
+      clusterFile(`mesos: { version: "1.7.3", image: simulator }\nagents: [{ containerizers: ${value} }]`);
+    assert.equal(cluster(text('"docker,mesos"')).agents[0]?.flags.containerizers, "docker,mesos");
+    assertRefused(cluster, text("«docker mesos"), { message: /no containerizers/, cure: /docker,mesos/ });
+  });
+});
+
+describe("a task's container", () => {
+  it("belongs to the cluster in whose agent's volume its sandbox lies, and to no other", () => {
+    const sandbox = "/var/lib/docker/volumes/x-agent-2-1-work-0a1b2c3d/_data/slaves/S0/runs/1";
+    assert.equal(isSandboxOf("x", sandbox), true);
+    assert.equal(isSandboxOf("x-agent-2", sandbox), false);
+    assert.equal(isSandboxOf("y", sandbox), false);
+    const other = "/var/lib/docker/volumes/x-agent-1-agent-1-work-0a1b2c3d/_data/slaves/S0/runs/1";
+    assert.equal(isSandboxOf("x", other), false);
+    assert.equal(isSandboxOf("x-agent-1", other), true);
+    assert.equal(isSandboxOf("x", "/home/x-agent-1-work-0a1b2c3d"), false);
+    assert.equal(isSandboxOf("x", "/var/lib/docker/volumes/x-master-1-work/_data"), false);
+  });
+});

@@ -1,0 +1,320 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { majorityOf } from "../../../mesos/majority";
+import { changesBetween } from "../../../plan/changes/changes";
+import { planCluster } from "../../../plan/cluster";
+import { asMade, hasFixedEnsemble, withLivingContainers } from "../../../plan/living-containers";
+import { unresolvedInputs } from "../../../plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import type { ClusterSpec } from "../../../config/spec";
+import { actsOf, beforeRest, type Choice, stepsOf } from "../../../readiness/rollout-steps";
+import { agentGroup, clusterSpec } from "../fixtures";
+
+const apache = { kind: "apache" } as const;
+
+function specOf(version: string, change: Partial<ClusterSpec> = {}): ClusterSpec {
+  const spec = clusterSpec({ agents: [agentGroup({ count: 2, version, image: apache })], ...change });
+  return { ...spec, masters: { ...spec.masters, count: 3, version, image: apache } };
+}
+
+const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
+
+function only(plan: ClusterPlan, key: string): ContainerPlan {
+  const found = plan.containers.find((container) => container.key === key);
+  assert.ok(found);
+  return found;
+}
+
+describe("containers that outlive their release", () => {
+  const old = planOf(specOf("1.4.3"));
+  const next = withLivingContainers(planOf(specOf("1.11.0")), old);
+
+  it("are to the engine what they were, and to everybody else the new release", () => {
+    for (const key of ["master-1", "master-3", "agent-1", "agent-2"]) {
+      assert.deepEqual(asMade(only(next, key)), only(old, key));
+      assert.match(only(next, key).labels["mesos-matrix.image"] ?? "", /1\.11\.0/);
+    }
+    const { operations } = changesBetween(old, next);
+    assert.deepEqual(operations, [{ kind: "readiness", key: "ready", operation: "update" }]);
+  });
+
+  it("are those of agents with the docker containerizer, too", () => {
+    const withDocker = (version: string): ClusterPlan => {
+      const flags = { containerizers: "docker,mesos" };
+      return planOf(specOf(version, { agents: [agentGroup({ version, image: apache, flags })] }));
+    };
+    const { operations } = changesBetween(
+      withDocker("1.4.3"),
+      withLivingContainers(withDocker("1.11.0"), withDocker("1.4.3")),
+    );
+    assert.deepEqual(operations, [{ kind: "readiness", key: "ready", operation: "update" }]);
+  });
+
+  it("are the same when nothing more is changed, and forget what they were made with when they go back", () => {
+    const again = withLivingContainers(planOf(specOf("1.11.0")), next);
+    assert.deepEqual(again, next);
+    assert.deepEqual(changesBetween(next, again).operations, []);
+    assert.deepEqual(withLivingContainers(planOf(specOf("1.4.3")), next), old);
+  });
+
+  it("are told of as steps in order, with what they cost and without the danger of lost tasks", () => {
+    const { changes, steps } = changesBetween(old, next);
+    assert.ok(
+      steps.includes(
+        "change Mesos in its container, one after another, whichever master leads as the last of them: master-1, master-2, master-3, agent-1 and agent-2",
+      ),
+      steps.join("\n"),
+    );
+    const said = changes.flatMap(({ consequences }) => consequences.map(({ text }) => text));
+    assert.ok(
+      said.some((text) => text.startsWith("the tasks of agent-1 and agent-2 go on")),
+      said.join("\n"),
+    );
+    assert.deepEqual(
+      changes.flatMap(({ dangers }) => dangers),
+      [],
+    );
+  });
+
+  it("are replaced where more changes than the release and its flags, or where they have no keeper", () => {
+    const moved = withLivingContainers(
+      planOf(
+        specOf("1.11.0", {
+          agents: [agentGroup({ version: "1.11.0", image: apache, attributes: { rack: "b" } })],
+        }),
+      ),
+      old,
+    );
+    assert.equal(only(moved, "agent-1").madeWith, undefined);
+    assert.notEqual(only(moved, "master-1").madeWith, undefined);
+    const without = ({ entrypoint, ...container }: ContainerPlan): ContainerPlan => ({
+      ...container,
+      entrypoint: entrypoint.filter((word) => word !== "mesos-keeper"),
+    });
+    const released = { ...old, containers: old.containers.map(without) };
+    const plain = planOf(specOf("1.11.0"));
+    assert.deepEqual(withLivingContainers(plain, released), plain);
+  });
+
+  it("get new masters that wait until the others know the new quorum", () => {
+    const five = specOf("1.4.3");
+    const grown = withLivingContainers(planOf({ ...five, masters: { ...five.masters, count: 5 } }), old);
+    assert.deepEqual(asMade(only(grown, "master-4")).entrypoint, ["mesos-keeper", "sleep"]);
+    assert.ok(only(grown, "master-4").argv.includes("--quorum=3"));
+    assert.deepEqual(asMade(only(grown, "master-1")), only(old, "master-1"));
+    const { operations } = changesBetween(old, grown);
+    const containers = operations.filter(({ kind }) => kind === "container");
+    assert.deepEqual(
+      containers.map(({ key, operation }) => `${operation} ${key}`),
+      ["create master-4", "create master-5"],
+    );
+  });
+});
+
+describe("a ZooKeeper ensemble that changes while it runs", () => {
+  const sized = (count: number, change: Partial<ClusterSpec["zookeeper"]> = {}): ClusterPlan => {
+    const spec = specOf("1.11.0");
+    return planOf({ ...spec, zookeeper: { ...spec.zookeeper, count, ...change } });
+  };
+  const firstMembers = (plan: ClusterPlan, key: string): string[] => {
+    const file = only(plan, key).uploads.find(({ path }) => path === "/conf/zoo.cfg.dynamic");
+    assert.ok(file !== undefined && "content" in file);
+    return [...file.content.matchAll(/^server\.(\d+)=\S+:(\w+);/gm)].map(
+      ([, n, role]) => `${n ?? ""} ${role ?? ""}`,
+    );
+  };
+
+  it("touches no server that is there, and lets new ones listen until they are taken in", () => {
+    const one = sized(1);
+    const three = withLivingContainers(sized(3), one);
+    assert.deepEqual(only(three, "zookeeper-1"), only(one, "zookeeper-1"));
+    assert.deepEqual(firstMembers(three, "zookeeper-3"), ["1 participant", "3 observer"]);
+    const { changes, operations } = changesBetween(one, three);
+    const replaced = operations.filter(
+      ({ kind, operation }) => kind === "container" && operation === "replace",
+    );
+    assert.deepEqual(replaced, []);
+    assert.deepEqual(
+      changes.flatMap(({ dangers }) => dangers),
+      [],
+    );
+    assert.deepEqual(withLivingContainers(sized(3), three), three);
+    const back = withLivingContainers(sized(1), three);
+    assert.deepEqual(only(back, "zookeeper-1"), only(one, "zookeeper-1"));
+  });
+
+  it("is not there before 3.5, and the preview says what a change does then", () => {
+    const [one, three] = [1, 3].map((count) => sized(count, { version: "3.4.14" })) as [
+      ClusterPlan,
+      ClusterPlan,
+    ];
+    const { changes } = changesBetween(one, withLivingContainers(three, one));
+    assert.ok(changes.some(({ dangers }) => dangers.includes("quorum-loss")));
+  });
+
+  it("stays a fixed one where the servers were made for that", () => {
+    const spec = specOf("1.11.0");
+    const fixed = planCluster(spec, { ...unresolvedInputs(spec), fixedEnsemble: true });
+    assert.ok(hasFixedEnsemble(fixed));
+    assert.ok(!hasFixedEnsemble(planOf(spec)));
+    assert.deepEqual(only(fixed, "zookeeper-1").entrypoint, []);
+    assert.deepEqual(
+      only(fixed, "zookeeper-1").uploads.map(({ path }) => path),
+      ["/conf/zoo.cfg"],
+    );
+  });
+});
+
+describe("the steps of a change in containers that stay", () => {
+  interface Step {
+    readonly node: { readonly key: string; readonly role: "agent" | "master" };
+    readonly from: Choice;
+    readonly to: Choice;
+  }
+  const running = (key: string): Step => ({
+    node: { key, role: key.startsWith("agent") ? "agent" : "master" },
+    from: ["", "mesos", "--old"],
+    to: ["", "mesos", "--new"],
+  });
+  const waiting = (key: string): Step => ({ ...running(key), from: ["", "sleep", "infinity"] });
+  const order = (changes: readonly Step[], masters: number, leader?: string): string[] =>
+    stepsOf(changes, { masters, leader }).map(
+      (step) => `${step.changes.map(({ node }) => node.key).join("+")}${step.copied ? " copied" : ""}`,
+    );
+
+  it("are masters first, the leading one last of them, then agents", () => {
+    const all = ["agent-1", "master-1", "master-2", "agent-2", "master-3"].map(running);
+    assert.deepEqual(order(all, 3, "master-1"), ["master-2", "master-3", "master-1", "agent-1", "agent-2"]);
+  });
+
+  it("let new masters join after those that run, one at a time", () => {
+    const all = [
+      waiting("master-4"),
+      waiting("master-5"),
+      ...["master-1", "master-2", "master-3"].map(running),
+    ];
+    assert.deepEqual(order(all, 5, "master-2"), ["master-1", "master-3", "master-2", "master-4", "master-5"]);
+  });
+
+  it("give new masters a copy of the registry where those that run are no quorum of the new number", () => {
+    const joining = ["master-2", "master-3", "master-4", "master-5"].map(waiting);
+    assert.deepEqual(order([running("master-1"), ...joining.slice(0, 2)], 3, "master-1"), [
+      "master-1+master-2 copied",
+      "master-3",
+    ]);
+    assert.deepEqual(order([running("master-1"), ...joining], 5, "master-1"), [
+      "master-1+master-2+master-3 copied",
+      "master-4",
+      "master-5",
+    ]);
+  });
+
+  it("never let two masters lead, and leave one that can, in 100 random sequences of sizes", () => {
+    const sizes = fc.array(fc.constantFrom(1, 3, 5), { minLength: 2, maxLength: 6 });
+    fc.assert(
+      fc.property(sizes, fc.nat(4), (sequence, seed) => {
+        // By name: how many votes it wants. Only these hold the registry.
+        let votes = new Map<string, number>();
+        const names = (count: number): string[] => Array.from({ length: count }, (_, i) => `master-${i + 1}`);
+        const check = (): void => {
+          const wanted = [...votes.values()].sort((a, b) => a - b);
+          const [least = 0, next = least] = wanted;
+          assert.ok(least <= votes.size, `nobody of ${votes.size} can lead with ${least} votes`);
+          assert.ok(
+            votes.size === 1 || least + next > votes.size,
+            `${least} and ${next} votes of ${votes.size}`,
+          );
+        };
+        names(sequence[0] ?? 1).forEach((name, _, all) => votes.set(name, majorityOf(all.length)));
+        for (const size of sequence.slice(1)) {
+          const quorum = majorityOf(size);
+          const planned = names(size);
+          // What is no longer planned stops before anything else.
+          votes = new Map([...votes].filter(([name]) => planned.includes(name)));
+          const leader = [...votes.keys()][seed % votes.size];
+          const changes = planned
+            .filter((name) => votes.get(name) !== quorum)
+            .map((name) => (votes.has(name) ? running(name) : waiting(name)));
+          for (const step of stepsOf(changes, { masters: size, leader })) {
+            for (const { node } of step.changes) votes.set(node.key, quorum);
+            check();
+          }
+        }
+      }),
+      { seed: 21, numRuns: 100 },
+    );
+  });
+
+  /** Masters as they stand after each act, with how many votes each wants and whether it holds the registry. */
+  class Masters {
+    readonly shown = new Map<string, Choice>();
+    readonly registries = new Set<string>();
+    readonly #planned: readonly string[];
+
+    constructor(from: number, to: number) {
+      this.#planned = Array.from({ length: to }, (_, i) => `master-${i + 1}`);
+      for (const [i, key] of this.#planned.entries()) {
+        this.shown.set(key, i < from ? ["", "mesos", String(majorityOf(from))] : ["", "sleep", "infinity"]);
+        if (i < from) this.registries.add(key);
+      }
+    }
+
+    /** What a call finds to do. */
+    changes(): Step[] {
+      const to = ["", "mesos", String(majorityOf(this.#planned.length))];
+      return this.#planned.flatMap((key) => {
+        const shown = this.shown.get(key) ?? [];
+        const rested = beforeRest(shown);
+        const change = { node: { key, role: "master" as const }, from: rested ?? shown, to };
+        return rested === undefined && shown.join() === to.join() ? [] : [change];
+      });
+    }
+
+    /** Does what is to be done, but no more than so many acts; answers how many those were. */
+    call(most = Infinity): number {
+      let acts = 0;
+      for (const step of stepsOf(this.changes(), { masters: this.#planned.length, leader: "master-1" })) {
+        for (const act of actsOf(step)) {
+          if (acts++ === most) return most;
+          if (act.kind === "use") this.shown.set(act.change.node.key, act.choice);
+          else {
+            assert.ok(beforeRest(this.shown.get(act.source.node.key) ?? []), "the source stands still");
+            this.registries.add(act.change.node.key);
+          }
+        }
+        this.#isWhole();
+      }
+      return acts;
+    }
+
+    /** Somebody can lead: so many as it wants have the registry. Whoever joins those gets it from them. */
+    #isWhole(): void {
+      const running = [...this.shown].filter(([, [, program]]) => program === "mesos");
+      const holding = running.filter(([key]) => this.registries.has(key));
+      const least = Math.min(...running.map(([, [, , votes]]) => Number(votes)));
+      assert.ok(
+        holding.length >= least,
+        `${holding.length} hold the registry, and ${least} votes are wanted`,
+      );
+      running.forEach(([key]) => this.registries.add(key));
+    }
+  }
+
+  it("end as planned when the command is killed after any of them, and called again", () => {
+    for (const [from, to] of [
+      [1, 3],
+      [1, 5],
+      [3, 5],
+      [5, 3],
+      [3, 1],
+    ] as const) {
+      const all = new Masters(from, to).call();
+      for (let killed = 0; killed <= all; killed++) {
+        const masters = new Masters(from, to);
+        masters.call(killed);
+        masters.call();
+        assert.deepEqual(masters.changes(), [], `${from} to ${to}, killed after ${killed}`);
+      }
+    }
+  });
+});

@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { planned } from "../../../automation/cli/info/plan";
+import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
+import { unresolvedInputs, wantedImage } from "../../../plan/sample-inputs";
+import { cluster, clusterFile } from "../config/problems";
+
+describe("a plan that asks nobody", () => {
+  it("names the image that would be looked for, for every source", () => {
+    assert.equal(wantedImage({ kind: "mesosphere" }, "agent", "1.7.1"), "mesosphere/mesos-slave:1.7.1");
+    assert.equal(wantedImage({ kind: "mesosphere" }, "agent", "1.8.0"), "mesosphere (no tag is known)");
+    assert.equal(
+      wantedImage({ kind: "custom", repository: "my/mesos", tag: "x" }, "master", "1.8.0"),
+      "my/mesos:x",
+    );
+    assert.equal(wantedImage({ kind: "simulator" }, "master", "1.8.0"), "simulator of 1.8.0");
+  });
+
+  it("is the plan that is carried out, but for images, network and labels of the run", () => {
+    const spec = cluster(
+      clusterFile(
+        'mesos: { version: "1.7.1", image: simulator }\nmasters: { count: 3 }\nagents: [{ count: 2 }]',
+      ),
+    );
+    const { containers, network } = planned(spec);
+    assert.deepEqual(
+      containers.map(({ key }) => key),
+      ["zookeeper-1", "master-1", "master-2", "master-3", "agent-1", "agent-2"],
+    );
+    assert.ok(containers.every(({ image }) => image === "zookeeper:3.8" || image === "simulator of 1.7.1"));
+    assert.equal(network?.subnet, "10.192.0.0/20");
+    const master = containers.find(({ key }) => key === "master-1");
+    assert.ok(master?.argv.includes("--quorum=2") === true);
+    assert.equal(master.labels["mesos-matrix.image"], "simulator of 1.7.1");
+    assert.deepEqual(planned(spec), planned(spec));
+  });
+
+  it("is published at the usual ports where that is wanted, each port once", () => {
+    const keys =
+      'mesos: "1.11.0"\nmasters: { count: 3 }\nloadBalancer: { image: haproxy }\nmarathon: "1.8.244"';
+    const plan = planned(cluster(clusterFile(keys)));
+    const { containers } = withFixedPorts(plan);
+    const at = containers.flatMap(({ key, publish }) =>
+      publish.map((port) => `${key} ${port.port} ${port.at}`),
+    );
+    assert.deepEqual(at, [
+      ...["master-1 5050 5050", "master-2 5050 5150", "master-3 5050 5250", "agent-1 5051 5051"],
+      ...["marathon-1 8080 8080", "load-balancer 9091 9091"],
+      ...["load-balancer 80 undefined", "load-balancer 9090 9090"],
+    ]);
+    assert.deepEqual([hasFixedPorts(plan), hasFixedPorts({ containers })], [false, true]);
+  });
+
+  it("gives agents on one host ports of their own", () => {
+    const keys =
+      'mesos: "1.11.0"\nagents: [{ count: 3 }]\ntarget: { kind: ssh, hosts: [10.0.0.11, 10.0.0.12] }';
+    const places = planned(cluster(clusterFile(keys))).containers.map(
+      (one) => `${one.address}:${one.listen[0]}`,
+    );
+    assert.equal(new Set(places).size, places.length, places.join());
+  });
+
+  it("names what the registry is asked for that stands in for Docker Hub", () => {
+    const keys = 'mesos: "1.7.1"\nregistry: mirror.example:5000\nagents: [{ image: simulator }]';
+    const { images } = unresolvedInputs(cluster(clusterFile(`${keys}\nallow: [simulator-mixed]`)));
+    assert.deepEqual(
+      Object.values(images).map(({ reference }) => reference),
+      [
+        "mirror.example:5000/library/zookeeper:3.8",
+        "mirror.example:5000/mesosphere/mesos-master:1.7.1",
+        "simulator of 1.7.1",
+      ],
+    );
+  });
+
+  it("has an image for everything that a file may ask for", () => {
+    const spec = cluster(
+      clusterFile(
+        'mesos: { version: "1.7.1", image: mesosphere }\nmarathon: "1.7.189"\nmesosDns: "0.6.0"\nloadBalancer: { image: haproxy }\nallow: [marathon-untested]',
+      ),
+    );
+    assert.deepEqual(Object.keys(unresolvedInputs(spec).images), [
+      "zookeeper",
+      "masters",
+      "agents[0]",
+      "marathon",
+      "mesosDns",
+      "loadBalancer",
+    ]);
+    planned(spec);
+  });
+});

@@ -1,0 +1,178 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import type { CellEvent } from "../../../automation/report/run-report";
+import type { CellOutcome } from "../../../automation/worker/protocol";
+import { cellName } from "../../../automation/system/names";
+import { judgeCell, runExitCode } from "../../../automation/matrix/results/verdicts";
+import { verdictTable } from "../../../automation/report/formats/table";
+import { printable } from "../../../config/problems/wording";
+import { cellResult as cell, runReport } from "./fixtures";
+
+const passed: CellOutcome = {
+  up: { kind: "ready" },
+  test: { code: 0, timedOut: false, signal: undefined, message: "", tests: undefined, warnings: [] },
+  left: [],
+  evidence: undefined,
+  kept: false,
+  interrupted: false,
+  warnings: [],
+};
+
+describe("the judge", () => {
+  it("passes a cell only when its test ended with 0 and nothing is left", () => {
+    assert.equal(judgeCell(passed, 60).verdict, "passed");
+    assert.equal(judgeCell({ ...passed, left: ["container x"] }, 60).verdict, "error");
+    assert.equal(judgeCell({ ...passed, test: undefined }, 60).verdict, "failed");
+    assert.equal(judgeCell({ ...passed, interrupted: true }, 60).verdict, "interrupted");
+  });
+
+  it("says how a test failed", () => {
+    const failed = (test: Partial<NonNullable<CellOutcome["test"]>>): string =>
+      judgeCell({ ...passed, test: { ...passed.test!, ...test } }, 60).reason;
+    assert.equal(failed({ code: 3, message: "no offers" }), "the test ended with exit code 3: no offers");
+    assert.equal(failed({ code: undefined, timedOut: true }), "the test did not end within 60 s");
+    const bad = {
+      suite: "offers",
+      classname: "",
+      name: "are accepted",
+      seconds: 1,
+      detail: "2 !== 3\n  at x",
+    };
+    const cases = [
+      { ...bad, outcome: "failed" as const, message: "" },
+      { ...bad, outcome: "error" as const, message: "gone" },
+    ];
+    const tests = { files: 1, total: 2, failures: 1, errors: 1, skipped: 0, cases };
+    assert.equal(
+      failed({ code: 1, message: "npm said this", tests }),
+      "the test ended with exit code 1: offers: are accepted: 2 !== 3 (and 1 more)",
+    );
+    assert.equal(failed({ code: 0, timedOut: true }), "the test did not end within 60 s");
+    assert.equal(failed({ code: undefined, signal: "SIGSEGV" }), "the test was ended by SIGSEGV");
+  });
+
+  it("passes a cell with an upgrade when that was over, and says at which step it broke", () => {
+    const step = (text: string): CellEvent => ({ at: "2026-01-01T00:00:00.000Z", source: "upgrade", text });
+    const upgrade = {
+      to: "1.11.0",
+      steps: [step("master-1 changes"), step("agent-1 changes")],
+      over: true,
+      failure: undefined,
+    };
+    assert.equal(judgeCell({ ...passed, upgrade }, 60).verdict, "passed");
+    const early = judgeCell({ ...passed, upgrade: { ...upgrade, over: false } }, 60);
+    assert.equal(early.verdict, "failed");
+    assert.match(early.reason, /ended before the upgrade to 1\.11\.0 was over/);
+    const broken = judgeCell({ ...passed, test: { ...passed.test!, code: 1 }, upgrade }, 60);
+    assert.match(broken.reason, /the last step of the upgrade before: agent-1 changes \(step 2\)$/);
+    const stopped = judgeCell({ ...passed, upgrade: { ...upgrade, over: false, failure: "no leader" } }, 60);
+    assert.deepEqual(
+      [stopped.verdict, stopped.reason],
+      ["not-ready", "the upgrade to 1.11.0 stopped: no leader"],
+    );
+  });
+
+  it("tells a cluster that is not ready from one that is wrong or cannot start", () => {
+    const up = (kind: "not-ready" | "wrong-version" | "precondition" | "error"): [string, number] => {
+      const { verdict, exitCode } = judgeCell({ ...passed, test: undefined, up: { kind, message: "m" } }, 60);
+      return [verdict, exitCode];
+    };
+    assert.deepEqual(up("not-ready"), ["not-ready", 4]);
+    assert.deepEqual(up("wrong-version"), ["error", 1]);
+    assert.deepEqual(up("precondition"), ["error", 3]);
+    assert.deepEqual(up("error"), ["error", 1]);
+  });
+
+  it("takes the first that applies of 130, 1, 5, 4, 3, 2 for the run, and never 0 when nothing passed", () => {
+    const code = (...codes: number[]): number => runExitCode(codes.map((exitCode) => cell({ exitCode })));
+    assert.equal(code(0, 0), 0);
+    assert.equal(code(0, 4, 5), 5);
+    assert.equal(code(5, 1), 1);
+    assert.equal(code(1, 130), 130);
+    assert.equal(code(3, 4), 4);
+    assert.equal(runExitCode([]), 1);
+    assert.equal(runExitCode([cell({ verdict: "skipped" })]), 1);
+  });
+});
+
+describe("the verdict table", () => {
+  it("shows every cell, the reasons, and that the simulator ran", () => {
+    const cells = [
+      cell({}),
+      cell({
+        displayName: "mesos=1.8.0-rc3",
+        verdict: "failed",
+        reason: "GET /state.json of the leading master: 404 Not Found",
+        exitCode: 5,
+      }),
+    ];
+    const table = verdictTable(runReport(cells));
+    assert.match(table, /^✓ +mesos=1\.7\.1 +passed +41\.2 s/m);
+    assert.match(
+      table,
+      /^✗ +mesos=1\.8\.0-rc3 +failed +41\.2 s {2}GET \/state\.json of the leading master: 40…$/m,
+    );
+    assert.match(table, /^ {2}GET \/state\.json of the leading master: 404 Not Found$/m);
+    const longest = Math.max(...table.split("\n").map((line) => line.length));
+    assert.ok(longest <= 80, `${longest} columns`);
+    assert.match(table, /1 of 2 cells passed/);
+    assert.match(table, /2 of 2 cells ran the simulator, not a real Mesos/);
+  });
+
+  it("has room for what a test said, and for more of it on a wide terminal", () => {
+    const said = `GET http://10.0.0.2:5050/state.json: 404 Not Found ${"x".repeat(60)}`;
+    const report = runReport([
+      cell({ verdict: "failed", reason: `the test ended with exit code 1: ${said}`, exitCode: 5 }),
+    ]);
+    assert.match(verdictTable(report), /^✗ .* s {2}GET http:\/\/10\.0\.0\.2:5050\/state\.json/m);
+    assert.ok(verdictTable(report, 160).split("\n")[0]?.endsWith(said));
+  });
+
+  it("says once where to look for more about cells whose cause is not known", () => {
+    const cause = { id: "unknown", text: "unknown: none of the 18 known causes fits" };
+    const failed = cell({ verdict: "failed", reason: "exit code 1", exitCode: 5, cause });
+    const table = verdictTable(runReport([failed, { ...failed, displayName: "other" }]));
+    assert.doesNotMatch(table, /likely cause/);
+    assert.equal(table.match(/for more about 2 cells/g)?.length, 1);
+  });
+
+  it("counts no cell as one of a real Mesos that was stopped before there was one", () => {
+    const stopped = cell({ verdict: "interrupted", reason: "interrupted", simulated: false, phases: [] });
+    assert.doesNotMatch(verdictTable(runReport([stopped])), /a real Mesos/);
+  });
+
+  it("says no more than a line of a cell that was stopped, where that holds all", () => {
+    const stopped = (reason: string): string =>
+      verdictTable(runReport([cell({ verdict: "skipped", reason })]));
+    assert.equal(stopped("not started: interrupted").match(/interrupted/g)?.length, 1);
+    assert.match(
+      stopped(`not started: ${"x".repeat(90)}`),
+      /^mesos=1\.7\.1: skipped\n {2}not started: x{90}$/m,
+    );
+  });
+
+  it("lets no terminal escape of a test through", () => {
+    const table = verdictTable(runReport([cell({ verdict: "failed", reason: "\u001b[2J\u0007gone" })]));
+    // eslint-disable-next-line no-control-regex -- the characters that must not be there
+    assert.doesNotMatch(table, /[\u001b\u0007]/);
+    assert.equal(printable("a\u001bb\u202ec"), "a\\x1bb\\u{202e}c");
+  });
+});
+
+describe("names of cells", () => {
+  it("are valid, short and unique for any place and run", () => {
+    const seen = new Map<string, string>();
+    fc.assert(
+      fc.property(fc.string(), fc.string(), (place, run) => {
+        const name = cellName("matrix", place, run);
+        assert.match(name, /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/);
+        assert.ok(name.length <= 40);
+        const key = JSON.stringify([place, run]);
+        assert.equal(seen.get(name) ?? key, key);
+        seen.set(name, key);
+      }),
+    );
+    assert.equal(cellName("m", "mesos=1.7.1", "r"), cellName("m", "mesos=1.7.1", "r"));
+    assert.notEqual(cellName("m", "mesos=1.7.1", "r"), cellName("m", "mesos=1.7.1", "s"));
+  });
+});

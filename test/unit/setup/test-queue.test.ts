@@ -1,0 +1,124 @@
+import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
+import { load } from "./machine";
+
+interface Counts {
+  readonly passed: number;
+  readonly failed: number;
+}
+interface Job {
+  readonly phase: string;
+  readonly name: string;
+  readonly cores: number;
+  readonly compiled?: boolean;
+  readonly uses?: readonly string[];
+  readonly alone?: boolean;
+  readonly setUp?: boolean;
+  readonly needsSetUp?: boolean;
+  readonly work: () => Promise<Counts>;
+}
+const { runJobs } = load("packages/toolchain/test-queue.js") as {
+  runJobs: (
+    jobs: readonly Job[],
+    options: {
+      cores: number;
+      most?: number;
+      compile: Promise<boolean>;
+      ended: (job: Job, counts: Counts) => void;
+      print: () => void;
+    },
+  ) => Promise<void>;
+};
+
+describe("the queue of test files", () => {
+  let running: Set<string>;
+  /** Who ran beside whom, in the order in which they began. */
+  let beside: Map<string, string[]>;
+  let ended: string[];
+
+  beforeEach(() => {
+    running = new Set();
+    beside = new Map();
+    ended = [];
+  });
+
+  const job = (name: string, settings: Partial<Job> = {}): Job => ({
+    ...{ phase: "p", name, cores: 0.5 },
+    ...settings,
+    work: async () => {
+      beside.set(name, [...running]);
+      for (const other of running) beside.get(other)?.push(name);
+      running.add(name);
+      await pause(20);
+      running.delete(name);
+      return { passed: 1, failed: 0 };
+    },
+  });
+  const run = (jobs: readonly Job[], compile = Promise.resolve(true), most = 4): Promise<void> =>
+    runJobs(jobs, {
+      ...{ cores: 2, most, compile },
+      ended: ({ name }) => ended.push(name),
+      print: () => undefined,
+    });
+
+  it("begins no more at once than it may, however little each takes", async () => {
+    await run(
+      ["a", "b", "c", "d"].map((name) => job(name)),
+      undefined,
+      3,
+    );
+    assert.deepEqual(beside.get("a")?.slice(0, 2), ["b", "c"]);
+    assert.equal(beside.get("a")?.includes("d"), false);
+  });
+
+  it("runs two of those that wait for each core, in order, and begins the next when one ends", async () => {
+    await run(["a", "b", "c", "d", "e"].map((name) => job(name)));
+    assert.deepEqual([...beside.keys()], ["a", "b", "c", "d", "e"]);
+    assert.deepEqual(beside.get("a")?.slice(0, 3), ["b", "c", "d"]);
+    assert.equal(ended.length, 5);
+  });
+
+  it("gives what keeps a core busy a core, and lets smaller ones pass it that fit", async () => {
+    await run([job("lint", { cores: 1 }), job("a"), job("unit", { cores: 1 }), job("b")]);
+    assert.deepEqual([...beside.keys()], ["lint", "a", "b", "unit"]);
+  });
+
+  it("never runs two that use the same thing", async () => {
+    const uses = ["garbage"];
+    await run([job("a", { uses }), job("b", { uses }), job("c")]);
+    assert.deepEqual([...beside.keys()], ["a", "c", "b"]);
+    assert.ok(!beside.get("a")?.includes("b"));
+  });
+
+  it("runs those that need the machine when all others have ended, one by one", async () => {
+    await run([job("x", { alone: true }), job("y", { alone: true }), job("a")]);
+    assert.deepEqual(
+      [...beside],
+      [
+        ["a", []],
+        ["x", []],
+        ["y", []],
+      ],
+    );
+  });
+
+  it("sets up what is missing beside the tests that need none of it, and leaves out the others where that fails", async () => {
+    const setUp = (failed: number): Job => {
+      const made = job("set-up", { cores: 1, setUp: true });
+      return { ...made, work: async () => ({ ...(await made.work()), failed }) };
+    };
+    const others = [job("cluster", { needsSetUp: true }), job("unit", { cores: 1 })];
+    await run([setUp(0), ...others]);
+    assert.deepEqual([beside.get("set-up"), ended.at(-1)], [["unit"], "cluster"]);
+    ended = [];
+    await run([setUp(1), ...others]);
+    assert.deepEqual(ended.toSorted(), ["set-up", "unit"]);
+  });
+
+  it("does not wait for the compiler with what needs none, and leaves out the rest where it fails", async () => {
+    await run([job("a", { compiled: true }), job("format", { cores: 1 })], pause(40, false));
+    assert.deepEqual(ended, ["format"]);
+    await run([job("b", { compiled: true })], pause(40, true));
+    assert.deepEqual(ended, ["format", "b"]);
+  });
+});
