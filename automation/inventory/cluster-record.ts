@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterSpec } from "../../config/spec";
 import { nameRule } from "../../config/fields/name";
@@ -6,6 +6,7 @@ import type { Ownership } from "../../plan/inputs";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import type { ClusterPlan } from "../../plan/types";
 import { stackFolder } from "../pulumi/stack";
+import { replaceFile } from "../system/replace-file";
 
 /** What this machine knows of a cluster that was made from here, without asking Docker or Pulumi. */
 export interface ClusterRecord {
@@ -100,12 +101,9 @@ export function readRecord(name: string): ClusterRecord | undefined {
   }
 }
 
-/** Whole or not at all: a runner may be killed at any moment. */
 function write(record: ClusterRecord): void {
-  const file = fileOf(record.name);
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(`${file}.${process.pid}`, `${JSON.stringify(record)}\n`);
-  renameSync(`${file}.${process.pid}`, file);
+  mkdirSync(stackFolder(record.name), { recursive: true });
+  replaceFile(fileOf(record.name), `${JSON.stringify(record)}\n`);
 }
 
 function fileOf(name: string): string {

@@ -1,7 +1,8 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterPlan, SshHostPlan } from "../../plan/types";
 import { stateDir } from "../system/paths";
+import { replaceFile } from "../system/replace-file";
 
 /** A host of a cluster, as it is kept here. */
 export interface RecordedHost extends SshHostPlan {
@@ -12,12 +13,8 @@ export interface RecordedHost extends SshHostPlan {
 }
 
 /** Where clusters on other machines are: what ls, logs, gc and down look at, also when a cluster never got ready. */
-function folder(): string {
-  return path.join(stateDir(), "hosts");
-}
-
 function fileOf(cluster: string): string {
-  return path.join(folder(), `${cluster}.json`);
+  return path.join(stateDir(), "hosts", `${cluster}.json`);
 }
 
 /** Keeps the hosts of a cluster until it is removed. A host that it had before stays: something may be left there. */
@@ -36,8 +33,8 @@ export function recordMadeHost(cluster: string, host: SshHostPlan, until: string
 function keep(cluster: string, hosts: readonly RecordedHost[]): void {
   if (hosts.length === 0) return;
   const earlier = recordedHosts(cluster).filter(({ ip }) => hosts.every((host) => host.ip !== ip));
-  mkdirSync(folder(), { recursive: true });
-  writeFileSync(fileOf(cluster), JSON.stringify([...hosts, ...earlier]));
+  mkdirSync(path.dirname(fileOf(cluster)), { recursive: true });
+  replaceFile(fileOf(cluster), JSON.stringify([...hosts, ...earlier]));
 }
 
 /** The hosts of a cluster; none for one on this machine. */
@@ -53,5 +50,5 @@ export function recordedHosts(cluster: string): RecordedHost[] {
 export function forgetHosts(cluster: string, keys?: readonly string[]): void {
   const left = keys === undefined ? [] : recordedHosts(cluster).filter((host) => !keys.includes(host.key));
   if (left.length === 0) rmSync(fileOf(cluster), { force: true });
-  else writeFileSync(fileOf(cluster), JSON.stringify(left));
+  else replaceFile(fileOf(cluster), JSON.stringify(left));
 }

@@ -3,6 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { ConcurrentUpdateError } from "@pulumi/pulumi/automation";
 import { lockFolder } from "./backend";
+import { processExists } from "../system/process-name";
 
 interface LockFile {
   readonly pid?: number;
@@ -56,13 +57,7 @@ function readLock(file: string): LockFile | undefined {
 }
 
 function lives(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-  } catch (error) {
-    // It lives, but is somebody else's.
-    if ((error as NodeJS.ErrnoException).code !== "EPERM") return false;
-  }
-  return mayBePulumi(pid);
+  return processExists(pid) && mayBePulumi(pid);
 }
 
 /** Process ids are used again: another program's holds no lock of ours. */

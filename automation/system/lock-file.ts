@@ -1,16 +1,6 @@
-import { randomBytes } from "node:crypto";
-import {
-  closeSync,
-  linkSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { rmSync } from "node:fs";
 import * as os from "node:os";
-import * as path from "node:path";
+import { launchScript } from "./launch";
 import { lifeOf, ofAnotherBoot, ownProcess, pidOf } from "./process-name";
 
 /** Who holds a lock, as the lock's file says. */
@@ -42,44 +32,38 @@ export class LockedError extends Error {
   }
 }
 
-/** Seconds: taking over a dead process's lock is the work of a moment. */
-const takeoverSeconds = 10;
-const pauseMilliseconds = 20;
+const { tryLock, lockText } = launchScript("lock");
 
 /**
- * Takes the lock of that file, or one that a dead process left. The file exists only with its whole content.
+ * Takes the lock of that file, or one that a dead process left.
  * @throws LockedError where a process that lives, or may live on another machine, holds it
  */
 export function takeLock(file: string, work: string): Lock {
-  mkdirSync(path.dirname(file), { recursive: true });
-  const own = ownProcess();
   const holder: LockHolder = {
-    process: own,
+    process: ownProcess(),
     pid: process.pid,
     host: os.hostname(),
     since: new Date().toISOString(),
     work,
   };
-  const draft = `${file}.${randomBytes(4).toString("hex")}`;
-  writeFileSync(draft, `${JSON.stringify(holder)}\n`);
-  try {
-    for (;;) {
-      if (linked(draft, file)) return lockOf(file, own);
-      const other = readHolder(file);
-      // It was released this moment.
-      if (other === undefined && !exists(file)) continue;
-      if (other !== undefined && !isDead(other)) throw new LockedError(other, file);
-      removeStale(file, other);
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMilliseconds);
-    }
-  } finally {
-    rmSync(draft, { force: true });
-  }
+  const text = `${JSON.stringify(holder)}\n`;
+  const other = tryLock(file, text, livingHolder);
+  if (other !== undefined) throw new LockedError(other, file);
+  return {
+    release: () => {
+      // Whoever took it over meanwhile keeps it.
+      if (lockText(file) === text) rmSync(file, { force: true });
+    },
+  };
 }
 
 /** Who holds the lock of that file now: nobody where there is none, or its process is dead. */
 export function lockHolderOf(file: string): LockHolder | undefined {
-  const holder = readHolder(file);
+  return livingHolder(lockText(file) ?? "");
+}
+
+function livingHolder(text: string): LockHolder | undefined {
+  const holder = parseHolder(text);
   return holder === undefined || isDead(holder) ? undefined : holder;
 }
 
@@ -94,56 +78,10 @@ function isDead({ process: name, host, since }: LockHolder): boolean {
   return before || lifeOf(name) === "dead";
 }
 
-function lockOf(file: string, own: string): Lock {
-  return {
-    release: () => {
-      // Whoever took it over meanwhile keeps it.
-      if (readHolder(file)?.process === own) rmSync(file, { force: true });
-    },
-  };
-}
-
-/** Only one of those who see a dead lock may remove it: the next one's would be removed by whoever is late. */
-function removeStale(file: string, seen: LockHolder | undefined): void {
-  const claim = `${file}.takeover`;
+/** Undefined: it is damaged. */
+function parseHolder(text: string): LockHolder | undefined {
   try {
-    closeSync(openSync(claim, "wx"));
-  } catch {
-    const age = (Date.now() - (statSync(claim, { throwIfNoEntry: false })?.mtimeMs ?? Date.now())) / 1000;
-    if (age > takeoverSeconds) rmSync(claim, { force: true });
-    return;
-  }
-  try {
-    if (readHolder(file)?.process === seen?.process) rmSync(file, { force: true });
-  } finally {
-    rmSync(claim, { force: true });
-  }
-}
-
-function linked(draft: string, file: string): boolean {
-  try {
-    linkSync(draft, file);
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
-    throw error;
-  }
-}
-
-function exists(file: string): boolean {
-  return statSync(file, { throwIfNoEntry: false }) !== undefined;
-}
-
-/** Undefined: there is none, or it is damaged. */
-function readHolder(file: string): LockHolder | undefined {
-  try {
-    const {
-      process: name,
-      pid,
-      host,
-      since,
-      work,
-    } = JSON.parse(readFileSync(file, "utf8")) as Partial<LockHolder>;
+    const { process: name, pid, host, since, work } = JSON.parse(text) as Partial<LockHolder>;
     if (typeof name !== "string" || !/^\d+\.\d+@\S+$/.test(name)) return undefined;
     return { process: name, pid: pid ?? pidOf(name), host: host ?? "", since: since ?? "", work: work ?? "" };
   } catch {

@@ -1,5 +1,8 @@
 import { readFileSync, readlinkSync } from "node:fs";
 import * as os from "node:os";
+import { launchScript } from "./launch";
+
+export const { processExists } = launchScript("lock");
 
 /**
  * Name of this process for good: `<pid>.<start>@<place>`. Process ids are used again, but not with the same start in
@@ -16,7 +19,7 @@ export type Life = "lives" | "dead" | "elsewhere";
 export function lifeOf(name: string): Life {
   const [, pid = "", start = "", where = ""] = /^(\d+)\.(\d+)@(\S+)$/.exec(name) ?? [];
   if (where !== place()) return "elsewhere";
-  return exists(Number(pid)) && startOf(Number(pid)) === start ? "lives" : "dead";
+  return processExists(Number(pid)) && startOf(Number(pid)) === start ? "lives" : "dead";
 }
 
 /** Whether the process of that name belongs to another boot, of this machine or of another one. */
@@ -51,15 +54,5 @@ function startOf(pid: number): string {
     return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19] ?? "0";
   } catch {
     return "0";
-  }
-}
-
-function exists(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    // It lives, but is somebody else's.
-    return (error as NodeJS.ErrnoException).code === "EPERM";
   }
 }

@@ -1,12 +1,4 @@
-import {
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  readdirSync,
-  renameSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError, type Problem } from "../../../config/problems/problem";
 import { printable, show } from "../../../config/problems/wording";
@@ -17,6 +9,7 @@ import { junitReport } from "../../report/formats/junit";
 import { markdownReport } from "../../report/formats/markdown";
 import { reportSchema, runReportSchema, type RunReport } from "../../report/run-report";
 import { defaultOut } from "../../system/paths";
+import { replaceFile } from "../../system/replace-file";
 
 /** The data; every other report is made from it. */
 export const dataFile = "report.json";
@@ -54,15 +47,15 @@ function keepOutOfGit(folder: string): void {
 
 /** Writes `report.json` alone: what is known so far. */
 export function writeData(report: RunReport, folder: string): void {
-  replace(path.join(folder, dataFile), jsonReport(report));
+  replaceFile(path.join(folder, dataFile), jsonReport(report));
 }
 
 /** Writes every report of a run into its folder, the data first. */
 export function writeReports(report: RunReport, folder: string): void {
   writeData(report, folder);
-  replace(path.join(folder, "junit.xml"), junitReport(report));
-  replace(path.join(folder, "report.md"), markdownReport(report));
-  replace(path.join(folder, "report.html"), htmlReport(report));
+  replaceFile(path.join(folder, "junit.xml"), junitReport(report));
+  replaceFile(path.join(folder, "report.md"), markdownReport(report));
+  replaceFile(path.join(folder, "report.html"), htmlReport(report));
 }
 
 /** Reads a run's `report.json`. @throws ConfigError with all that is wrong with it */
@@ -155,10 +148,4 @@ function broken(file: string, message: string, cure: string): ConfigError {
 
 function problem(file: string, message: string, cure: string, at = ""): Problem {
   return { place: { file, line: 0, column: 0 }, path: printable(at), message: printable(message), cure };
-}
-
-/** A report that is being written never stands there half. */
-function replace(file: string, text: string): void {
-  writeFileSync(`${file}.new`, text);
-  renameSync(`${file}.new`, file);
 }

@@ -1,0 +1,28 @@
+import { createRequire } from "node:module";
+import * as path from "node:path";
+import { packageRoot } from "./paths";
+
+/** What compiled code uses of `launch/`, which is plain JavaScript. `files` in package.json names each of them. */
+interface Scripts {
+  readonly decision: { readonly readDecision: () => unknown };
+  readonly environment: { readonly environmentOf: (decision: unknown) => Record<string, string> };
+  readonly "lean-packages": { readonly withoutDebugging: () => void };
+  readonly lock: {
+    readonly tryLock: <Holder>(
+      file: string,
+      text: string,
+      livingHolder: (text: string) => Holder | undefined,
+    ) => Holder | undefined;
+    readonly lockText: (file: string) => string | undefined;
+    readonly processExists: (pid: number) => boolean;
+  };
+  readonly secrets: {
+    readonly statePresent: () => boolean;
+    readonly makeState: (say: (line: string) => void) => void;
+  };
+}
+
+/** Loads `launch/<name>.js`. */
+export function launchScript<Name extends keyof Scripts>(name: Name): Scripts[Name] {
+  return createRequire(path.join(packageRoot, "package.json"))(`./launch/${name}.js`) as Scripts[Name];
+}
