@@ -106,7 +106,12 @@ export default defineConfig({
       rules: { "no-undef": "off" },
     },
     {
-      files: ["index.ts", ...rooms.map((room) => `${room}/**/*.ts`)],
+      files: [
+        "index.ts",
+        ...rooms.map((room) => `${room}/**/*.ts`),
+        "packages/simulator/src/**/*.ts",
+        "images/**/*.ts",
+      ],
       rules: { "import/no-cycle": ["error", { ignoreExternal: true, ignoreTypes: false }] },
     },
     ...rooms.map((room, i) =>

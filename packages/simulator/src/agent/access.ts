@@ -4,7 +4,7 @@ import { aclsOf } from "../security/acl-flag";
 import { readCredential, readCredentials } from "../security/credentials";
 import { httpAccess, type HttpAccess } from "../security/http-access";
 import { secretsOf } from "../security/secrets";
-import type { AuthenticationConfig } from "./connection/authentication";
+import type { AuthenticationConfig } from "./model";
 import { readTokenKey } from "./executors/executor-token";
 
 /** Whom an agent lets in, and by what masters let it in. */

@@ -3,7 +3,7 @@ import { checksByNetwork, hasChecks } from "../../../../mesos/changes/wire";
 import { LONGEST_TIMER_MS } from "../timer";
 import { checkType, isTerminal, type CheckStatus } from "../wire/messages";
 import type { AgentStep, CheckProgress, CheckResult, Run } from "./model";
-import { kill } from "./processes/processes";
+import { kill } from "./processes/kill";
 import { report } from "./updates";
 
 /** Seconds where a check does not say. Source: HealthCheck, CheckInfo in include/mesos/v1/mesos.proto. */

@@ -6,8 +6,7 @@ import type { Flags } from "../flags/flags";
 import type { AgentInfo } from "../protocol";
 import { parseAttributes } from "../resources/attributes";
 import { agentResources } from "../resources/defaults";
-import type { AuthenticationConfig } from "./connection/authentication";
-import type { AgentConfig } from "./model";
+import type { AgentConfig, AuthenticationConfig } from "./model";
 import { runsDocker } from "./processes/docker-check";
 
 type Env = Readonly<Record<string, string | undefined>>;

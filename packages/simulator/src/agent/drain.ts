@@ -2,7 +2,7 @@ import { maintenanceHas } from "../releases/maintenance";
 import type { DrainConfig } from "../protocol";
 import { killCustom } from "./executors/custom-executors";
 import type { AgentStep, Run } from "./model";
-import { kill } from "./processes/processes";
+import { kill } from "./processes/kill";
 
 /** The leader has the agent drained: its tasks are killed, new ones refused until it is done. Source: Slave::drain in src/slave/slave.cpp. */
 export function drain(step: AgentStep, config: DrainConfig): void {

@@ -1,9 +1,4 @@
-import { executorKey, type AgentState, type AgentStep, type Executor } from "./model";
-
-/** An executor's sandbox that nobody works in any more; those of the agent's predecessors on its work_dir are such, too. */
-export interface OldSandbox extends Pick<Executor, "frameworkId" | "id" | "containerId"> {
-  readonly agentId: string;
-}
+import { executorKey, type AgentState, type AgentStep, type Executor, type OldSandbox } from "./model";
 
 /** An {@link OldSandbox} as a new life of the agent finds it. */
 export interface FoundSandbox extends OldSandbox {

@@ -25,15 +25,8 @@ import {
   type CheckResult,
 } from "./model";
 import { operationAcknowledged, operationApplied, sendOperations } from "./operations";
-import {
-  endOverdue,
-  exited,
-  killAll,
-  killOverdue,
-  notStarted,
-  shutDownFramework,
-  started,
-} from "./processes/processes";
+import { exited, killOverdue, notStarted, shutDownFramework, started } from "./processes/processes";
+import { endOverdue, killAll } from "./processes/kill";
 import { cleanUp, endRecovery, leaveIfClean, reconnect } from "./recovery";
 import { detected, lostMaster, registered, tryToRegister } from "./connection/registration";
 import { subscribe, type Subscription } from "./executors/subscription";

@@ -11,10 +11,15 @@ import type {
 import type { MasterInfo } from "../zk/master-info";
 import type { FatalError } from "../fatal";
 import type { JsonObject } from "../wire/json";
-import type { AuthenticationConfig } from "./connection/authentication";
 import type { ExecutorEvent } from "./executors/executor-events";
-import type { OldSandbox } from "./garbage";
-import type { DoneOperation } from "./operations";
+import type { Credential } from "../../../../mesos/flags/credentials";
+
+/** By what an agent proves who it is, and how long a master may take at first and at most. */
+export interface AuthenticationConfig {
+  readonly credential: Credential;
+  readonly minTimeoutMs: number;
+  readonly maxTimeoutMs: number;
+}
 
 /** What of flags and environment the state machine goes by; times in ms. */
 export interface AgentConfig {
@@ -129,6 +134,18 @@ export interface Run {
 
 /** What a check of a task came to: an exit code, a status code, whether it connected; or why it said nothing. */
 export type CheckResult = CheckStatus | { readonly failure: string };
+
+/** An executor's sandbox that nobody works in any more; those of the agent's predecessors on its work_dir are such, too. */
+export interface OldSandbox extends Pick<Executor, "frameworkId" | "id" | "containerId"> {
+  readonly agentId: string;
+}
+
+/** An operation that is done, and whose end nobody acknowledged yet. Times in ms. */
+export interface DoneOperation {
+  readonly held: HeldOperation;
+  retryMs: number;
+  retryAt: number;
+}
 
 export interface AgentState {
   readonly config: AgentConfig;

@@ -1,13 +1,6 @@
 import type { HeldOperation, MasterMessage } from "../protocol";
-import type { AgentStep } from "./model";
+import type { AgentStep, DoneOperation } from "./model";
 import { RETRY_MAX_MS, RETRY_MIN_MS, uuidBytes } from "./updates";
-
-/** An operation that is done, and whose end nobody acknowledged yet. Times in ms. */
-export interface DoneOperation {
-  readonly held: HeldOperation;
-  retryMs: number;
-  retryAt: number;
-}
 
 /** An operation of an earlier life of the agent: its status is sent as soon as there is a master. */
 export function recoveredOperation(held: HeldOperation, now: number): DoneOperation {

@@ -1,6 +1,7 @@
 import { drain } from "./drain";
 import { executorKey, runKey, type AgentState, type AgentStep, type Executor, type Run } from "./model";
-import { shutDown, killAll } from "./processes/processes";
+import { shutDown } from "./processes/processes";
+import { killAll } from "./processes/kill";
 import { startOver } from "./connection/registration";
 import { noteFramework } from "./frameworks";
 import { isPid } from "../libprocess/pid";

@@ -14,36 +14,20 @@ import { endpointOf } from "../http/routing";
 import { answered } from "../http/wording";
 import { buildInfo } from "../identity";
 import { answerLibprocess } from "../libprocess/endpoints";
-import { receivedMessage, type Received } from "../libprocess/message";
+import { receivedMessage } from "../libprocess/message";
 import { AGENT_PROCESS } from "../libprocess/pid";
-import { answerLoggingToggle, type LoggingLevel } from "../logging-level";
-import type { Acls } from "../security/acls";
+import { answerLoggingToggle } from "../logging-level";
 import { wrongTimeout } from "../metrics-timeout";
 import { systemMetrics, systemStats } from "../system-metrics";
 import type { Json, JsonObject } from "../wire/json";
 import { agentSight } from "./views/agent-sight";
 import { agentAttachments } from "./views/attachments";
-import { judgeExecutorCall, type JudgedExecutorCall } from "./executors/executor-api";
+import { judgeExecutorCall } from "./executors/executor-api";
 import type { AgentState } from "./model";
-import type { NestedContainers } from "./containers/nested";
 import { answerOperator } from "./views/operator-api";
 import { containersView, statisticsView } from "./views/statistics";
-import { agentMetrics, agentStateView, type AgentSurroundings } from "./views/views";
-
-/** What the routes see of the running agent. */
-export interface AgentFacts {
-  readonly state: AgentState;
-  readonly around: AgentSurroundings;
-  readonly now: number;
-  readonly logging: LoggingLevel;
-  readonly nested: NestedContainers;
-  /** Absent where everybody may do everything. */
-  readonly acls?: Acls | undefined;
-  /** Carries out a call of `/api/v1/executor` that was found valid. */
-  readonly execute: (call: Exclude<JudgedExecutorCall, { kind: "refused" }>) => HttpReply;
-  /** Takes a message of a libprocess peer. */
-  readonly fromPeer: (received: Received) => void;
-}
+import { agentMetrics, agentStateView } from "./views/views";
+import type { AgentFacts } from "./facts";
 
 /** Answers one request as this version's agent would. */
 export function answerAgent(facts: AgentFacts, request: HttpRequest): HttpReply {

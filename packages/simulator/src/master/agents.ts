@@ -17,7 +17,8 @@ import { machineKey, machineOf } from "./maintenance/machines";
 import { endFilters, endFiltersOfOther, rescindAgent } from "./allocation/offers";
 import { loseOperations, recoverOperations } from "./operations/operation-status";
 import { forgetUnreachable, loseTasks, sendReturned } from "./tasks";
-import { hasCapability, newAgentId, taskKey, toldFramework, type Agent, type Step, type Task } from "./model";
+import { hasCapability, newAgentId, taskKey, toldFramework, type Agent, type Task } from "./model";
+import type { Step } from "./step";
 
 /** A new agent, or one that did not hear that it is registered: by its address it gets the id it has. */
 export function register(step: Step, info: AgentInfo, made: Resources = []): void {

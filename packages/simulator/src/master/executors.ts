@@ -2,7 +2,8 @@ import type { HeldExecutor } from "../protocol";
 import { readResource } from "../resources/message";
 import { sum, type Resources } from "../resources/resources";
 import type { ExecutorInfo, SchedulerCall, TaskInfo } from "../wire/messages";
-import { taskKey, type Agent, type Framework, type Step } from "./model";
+import { taskKey, type Agent, type Framework } from "./model";
+import type { Step } from "./step";
 
 /** Binds tasks to an executor as the agent holds it: it is noted with its first task. */
 export function bind(

@@ -14,7 +14,8 @@ import { frameworkRolesError, suppressedRolesError, unknownRolesError } from "./
 import { constraintsError, readConstraints } from "./allocation/offer-constraints";
 import { offerFiltersError } from "./allocation/offer-filters";
 import { finishTask } from "./tasks";
-import { newFrameworkId, rolesOf, toldFramework, type Framework, type MasterState, type Step } from "./model";
+import { newFrameworkId, rolesOf, toldFramework, type Framework, type MasterState } from "./model";
+import type { Step } from "./step";
 
 /** Seconds between heartbeats on an event stream. Source: DEFAULT_HEARTBEAT_INTERVAL in src/master/constants.hpp. */
 export const HEARTBEAT_SECONDS = 15;

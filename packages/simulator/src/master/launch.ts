@@ -16,15 +16,8 @@ import { dropOperation } from "./operations/operation-status";
 import { readableOperations, tasksOf } from "./operations/readable-operations";
 import { taskProblem } from "./validation/task-validation";
 import { sendMasterStatus } from "./tasks";
-import {
-  hasCapability,
-  taskKey,
-  toldFramework,
-  type Agent,
-  type Framework,
-  type Offer,
-  type Step,
-} from "./model";
+import { hasCapability, taskKey, toldFramework, type Agent, type Framework, type Offer } from "./model";
+import type { Step } from "./step";
 
 /**
  * ACCEPT: the offers are used up whatever happens. Tasks that fit go to the agent, others end in TASK_ERROR; launched on

@@ -1,53 +1,25 @@
 import type { AgentMessage } from "../protocol";
-import type { FrameworkInfo, SchedulerCall } from "../wire/messages";
+import type { SchedulerCall } from "../wire/messages";
 import { exited, expireRecovered, ping, register, reregister, unregister } from "./agents";
 import { forgetPrincipal } from "./security/authentication";
-import { countEvent } from "./counting";
+import { countEvent } from "./message-counters";
 import { executorExited, fromExecutor, shutDownExecutor, toExecutor } from "./executors";
 import { checkDrained, resumeDrain } from "./maintenance/drain";
-import type { DriverMessage } from "./drivers/driver-calls";
 import { fromDriver } from "./drivers/drivers";
-import {
-  disconnected,
-  HEARTBEAT_SECONDS,
-  removeFramework,
-  subscribe,
-  updateFramework,
-  type SubscribeOptions,
-} from "./frameworks";
+import { disconnected, HEARTBEAT_SECONDS, removeFramework, subscribe, updateFramework } from "./frameworks";
 import { makeInverseOffers, settleInverse } from "./maintenance/inverse-offers";
 import { accept } from "./launch";
 import { decline, makeOffers, rescindExpired } from "./allocation/offers";
 import { acknowledgeOperation, operationUpdated, reconcileOperations } from "./operations/operation-status";
-import { recoverRegistry, type Registry } from "./registry-form";
+import { recoverRegistry } from "./registry-form";
 import { nextPruning, pruneRegistry } from "./registry-pruning";
 import { revive, suppress } from "./allocation/roles";
 import { acknowledge, kill, reconcile } from "./task-calls";
 import { forwardUpdate } from "./tasks";
 import { nextBeat, tellSubscribers, unsubscribeOperator } from "./operator/subscribers";
-import { Step, type Effect, type Framework, type MasterState } from "./model";
-
-/** What happens to a master. */
-export type MasterEvent =
-  /** It leads, and knows what the registry held. */
-  | { readonly kind: "recovered"; readonly registry: Registry }
-  | { readonly kind: "agent"; readonly message: AgentMessage }
-  /** The link to an agent broke. */
-  | { readonly kind: "exited"; readonly agentId: string }
-  | {
-      readonly kind: "subscribe";
-      readonly connection: string;
-      readonly framework: FrameworkInfo;
-      readonly options?: SubscribeOptions;
-    }
-  /** A message that a driver sent, from its pid. */
-  | { readonly kind: "driver"; readonly from: string; readonly message: DriverMessage }
-  /** The event stream of a framework or an operator, or the link to a driver broke. */
-  | { readonly kind: "disconnected"; readonly connection: string }
-  /** A call that was found valid, of a framework that is subscribed. */
-  | { readonly kind: "call"; readonly frameworkId: string; readonly call: SchedulerCall }
-  /** Something is due: see {@link nextDue}. */
-  | { readonly kind: "tick" };
+import type { Framework, MasterState } from "./model";
+import { Step, type Effect } from "./step";
+import type { MasterEvent } from "./events";
 
 /** Takes the master one step on: changes `state`, answers what is to be done, in this order. */
 export function advance(state: MasterState, event: MasterEvent, now: number): readonly Effect[] {

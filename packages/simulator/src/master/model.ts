@@ -1,8 +1,6 @@
 import { idStyle } from "../../../../mesos/changes/wire";
-import type { AgentInfo, HeldOperation, MasterMessage, ToldFramework } from "../protocol";
-import { totalOf } from "./operations/agent-resources";
+import type { AgentInfo, HeldOperation, ToldFramework } from "../protocol";
 import { sum, without, type Resources } from "../resources/resources";
-import type { JsonObject } from "../wire/json";
 import {
   isTerminal,
   type ExecutorInfo,
@@ -14,12 +12,23 @@ import {
 import type { Acls } from "../security/acls";
 import type { MasterInfo } from "../zk/master-info";
 import type { AllocatorFlags } from "./allocation/allocator-flags";
-import { nobodyProven, type AuthenticationConfig, type Authentications } from "./security/authentication";
+import {
+  nobodyProven,
+  type AuthenticationConfig,
+  type Authentications,
+} from "./security/authentication-state";
 import type { OfferConstraints } from "./allocation/offer-constraints";
 import { newOperatorState, type OperatorState } from "./operator/operator-state";
-import { registryOf, type Registry } from "./registry-form";
-import type { PruningConfig } from "./registry-pruning";
-import { newSubscribers, type Subscribers } from "./operator/subscribers";
+import { withMade } from "../resources/made";
+import type { Sight } from "../security/sight";
+
+/** How long and how many agents that are unreachable or gone stay known; times in ms. */
+export interface PruningConfig {
+  readonly intervalMs: number;
+  readonly maxAgeMs: number;
+  /** Of unreachable agents, and as many gone ones. */
+  readonly maxCount: number;
+}
 
 /** What of the flags the state machine goes by; times in ms. */
 export interface MasterConfig {
@@ -139,7 +148,40 @@ export function toldFramework({ info, pid }: Framework): ToldFramework {
   return { framework: info, ...(pid === undefined ? {} : { pid }) };
 }
 
-/** Everything a master knows. Lives in memory only, but for what {@link Effect} `store` keeps. */
+/** How a task was when it was last told of. */
+export interface ToldTask {
+  readonly state: Task["state"];
+  readonly last: TaskStatus | undefined;
+  /** How many statuses it had. */
+  readonly count: number;
+}
+
+export type FrameworkAsTold = Pick<Framework, "info" | "connection" | "reregisteredAt">;
+
+/** What subscribers of the operator API know of a master. */
+export interface Told {
+  readonly tasks: Map<Task, ToldTask>;
+  readonly agents: Set<Agent>;
+  readonly frameworks: Map<Framework, FrameworkAsTold>;
+}
+
+/** One client of SUBSCRIBE. */
+interface Subscriber {
+  /** When its next heartbeat is due, in ms since 1970. */
+  beatAt: number;
+  /** Of what changes, before 1.5 everything. */
+  readonly hears: Sight;
+}
+
+/** Clients of the operator API's SUBSCRIBE. */
+export interface Subscribers {
+  /** By stream, the oldest first. */
+  readonly streams: Map<string, Subscriber>;
+  /** What all of them know. */
+  told: Told | undefined;
+}
+
+/** Everything a master knows. Lives in memory only, but for what the effect `store` keeps. */
 export interface MasterState {
   readonly config: MasterConfig;
   readonly startedAt: number;
@@ -179,19 +221,6 @@ export interface MasterState {
   allocatedAt: number;
 }
 
-/** What the state machine wants done. */
-export type Effect =
-  | { readonly kind: "event"; readonly connection: string; readonly event: JsonObject }
-  | { readonly kind: "close"; readonly connection: string }
-  | { readonly kind: "link-driver"; readonly pid: string }
-  /** A libprocess message, to whoever it is. */
-  | { readonly kind: "send"; readonly pid: string; readonly type: string; readonly message: JsonObject }
-  | { readonly kind: "link"; readonly agentId: string; readonly ip: string; readonly port: number }
-  | { readonly kind: "unlink"; readonly agentId: string }
-  | { readonly kind: "agent"; readonly agentId: string; readonly message: MasterMessage }
-  | { readonly kind: "store"; readonly registry: Registry }
-  | { readonly kind: "log"; readonly text: string };
-
 /** A master that knows nothing yet. */
 export function newMasterState(config: MasterConfig, now: number): MasterState {
   return {
@@ -218,55 +247,8 @@ export function newMasterState(config: MasterConfig, now: number): MasterState {
   };
 }
 
-/** Thousands of tasks that end together must not have thousands of allocations made. */
-const MOMENT_MS = 50;
-
-/** One step of the machine: the time it happens at, and what it wants done. */
-export class Step {
-  readonly effects: Effect[] = [];
-
-  constructor(
-    readonly state: MasterState,
-    readonly now: number,
-  ) {}
-
-  log(text: string): void {
-    this.effects.push({ kind: "log", text });
-  }
-
-  /** Sends an event where the framework is subscribed. */
-  event(framework: Framework, event: JsonObject): void {
-    if (framework.connection === undefined) return;
-    this.effects.push({ kind: "event", connection: framework.connection, event });
-    this.count(`${frameworkKey(framework)}events`);
-    if (typeof event.type === "string")
-      this.count(`${frameworkKey(framework)}events/${event.type.toLowerCase()}`);
-  }
-
-  /** Tells an agent, where it is connected. */
-  tell(agent: Agent, message: MasterMessage): void {
-    if (agent.connected) this.effects.push({ kind: "agent", agentId: agent.id, message });
-  }
-
-  /** Has the registry as it is now stored. */
-  store(): void {
-    this.effects.push({ kind: "store", registry: registryOf(this.state) });
-  }
-
-  count(key: string, more = 1): void {
-    this.state.counters.set(key, (this.state.counters.get(key) ?? 0) + more);
-  }
-
-  /** Has offers made at once. */
-  allocateNow(): void {
-    this.state.allocateAt = this.now;
-  }
-
-  /** Has offers made soon: one time for all that happens within a moment. */
-  allocateSoon(): void {
-    const { state, now } = this;
-    state.allocateAt = Math.min(state.allocateAt, Math.max(now, state.allocatedAt + MOMENT_MS));
-  }
+function newSubscribers(): Subscribers {
+  return { streams: new Map(), told: undefined };
 }
 
 /** Key of a task or executor among those of an agent: their ids are unique within a framework only. */
@@ -281,6 +263,11 @@ export function frameworkKey({ id, info }: Pick<Framework, "id" | "info">): stri
     (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
   );
   return `master/frameworks/${name}/${id}/`;
+}
+
+/** What an agent has, with what operations made of it. */
+export function totalOf({ info, made }: Pick<Agent, "info" | "made">): Resources {
+  return withMade(info.resources, made);
 }
 
 /** Resources of tasks that still hold them. */

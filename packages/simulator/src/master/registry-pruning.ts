@@ -1,16 +1,9 @@
 import { acceptsFlag } from "../../../../mesos/flags/flags";
 import { taskHas } from "../releases/task-life";
 import type { Flags } from "../flags/flags";
-import type { MasterState, Step } from "./model";
+import type { MasterState, PruningConfig } from "./model";
+import type { Step } from "./step";
 import { forgetUnreachable } from "./tasks";
-
-/** How long and how many agents that are unreachable or gone stay known; times in ms. */
-export interface PruningConfig {
-  readonly intervalMs: number;
-  readonly maxAgeMs: number;
-  /** Of unreachable agents, and as many gone ones. */
-  readonly maxCount: number;
-}
 
 /** What the flags say of it; undefined where the version forgets no agent. */
 export function pruningFlags(flags: Flags): PruningConfig | undefined {

@@ -11,26 +11,24 @@ import {
   unavailable,
   type HttpReply,
   type HttpRequest,
-  type RequestHead,
 } from "../http/message";
 import { mesosJson } from "../http/mesos-json";
-import { answerLoggingToggle, type LoggingLevel } from "../logging-level";
+import { answerLoggingToggle } from "../logging-level";
 import { wrongTimeout } from "../metrics-timeout";
 import { endpointOf } from "../http/routing";
 import { answered } from "../http/wording";
 import { buildInfo, SIMULATED_USER } from "../identity";
 import { answerLibprocess } from "../libprocess/endpoints";
-import { receivedMessage, type Received } from "../libprocess/message";
+import { receivedMessage } from "../libprocess/message";
 import { AGENT_MESSAGES_PATH, type AgentMessage } from "../protocol";
 import { systemMetrics, systemStats } from "../system-metrics";
-import type { Codec } from "../wire/codec";
 import type { JsonObject } from "../wire/json";
 import type { MasterInfo } from "../zk/master-info";
 import { masterAttachments } from "./views/attachments";
 import { readAgentMessage } from "./agent-messages";
 import { answerMaintenance } from "./maintenance/maintenance-routes";
 import { masterMetrics, type MasterVitals } from "./views/metrics";
-import type { MasterState, Step } from "./model";
+import type { MasterState } from "./model";
 import { answerObserve } from "./views/observe";
 import { oldStats } from "./views/old-stats";
 import { forbidden, mayTearDown } from "./security/authorization";
@@ -42,34 +40,8 @@ import { answerQuota, answerWeights } from "./quota/quota-endpoints";
 import { selected, taskQuery } from "./views/queries";
 import { registryView } from "./views/registry-view";
 import { rolesView } from "./views/roles-view";
-import {
-  frameworksView,
-  slavesView,
-  stateView,
-  summaryView,
-  tasksView,
-  type Surroundings,
-} from "./views/views";
-
-/** What the routes see of the running master. */
-export interface MasterFacts {
-  readonly state: MasterState;
-  readonly around: Surroundings;
-  readonly vitals: MasterVitals;
-  /** It leads and has recovered the registry. */
-  readonly ready: boolean;
-  readonly logging: LoggingLevel;
-  /** Takes what an agent says, with the headers that tell whether it said so before. */
-  readonly fromAgent: (message: AgentMessage, headers: RequestHead["headers"]) => void;
-  /** Takes what a driver says. */
-  readonly fromDriver: (message: Received) => void;
-  /** Answers `/api/v1/scheduler`. */
-  readonly schedule: (request: HttpRequest) => HttpReply;
-  /** Answers SUBSCRIBE of the operator API, in the encoding asked for. */
-  readonly watch: (codec: Codec, principal: string | undefined) => HttpReply;
-  /** Has an operator change something, as a step of the state machine. */
-  readonly operate: <T>(change: (step: Step) => T) => T;
-}
+import { frameworksView, slavesView, stateView, summaryView, tasksView } from "./views/views";
+import type { MasterFacts } from "./facts";
 
 /** Endpoints that a standby master from 1.0.0 on leaves to the leader. */
 const LEADER_ONLY = new Set([

@@ -24,9 +24,12 @@ import { clusterFlags, machineConfig, ownMasterInfo, type ClusterFlags } from ".
 import { HeardMessages } from "./heard-messages";
 import { Leadership } from "./leadership";
 import { AgentLinks } from "./links";
-import { happen, nextDue, operate, type MasterEvent } from "./machine";
-import { newMasterState, type Effect, type MasterState, type Step } from "./model";
-import { answerMaster, type MasterFacts } from "./routes";
+import { happen, nextDue, operate } from "./machine";
+import type { MasterEvent } from "./events";
+import { newMasterState, type MasterState } from "./model";
+import type { Effect, Step } from "./step";
+import { answerMaster } from "./routes";
+import type { MasterFacts } from "./facts";
 import { capabilityError } from "./registry-form";
 import { judgeCall, subscribeOptions } from "./scheduler-api";
 import { ALLOCATIONS } from "./allocation/offers";

@@ -1,6 +1,7 @@
 import { schedulerHas } from "../releases/scheduler-wire";
 import { isTerminal, type SchedulerCall, type TaskState } from "../wire/messages";
-import { hasCapability, taskKey, type Framework, type Step, type Task } from "./model";
+import { hasCapability, taskKey, type Framework, type Task } from "./model";
+import type { Step } from "./step";
 import { masterStatus, moveToCompleted, sendStatus } from "./tasks";
 
 /** ACKNOWLEDGE: told to the agent; after a terminal update the task is completed. */

@@ -4,15 +4,8 @@ import { noteStatus } from "../task-statuses";
 import type { JsonObject } from "../wire/json";
 import { isTerminal, type TaskState, type TaskStatus } from "../wire/messages";
 import { countEnd } from "./counting";
-import {
-  hasCapability,
-  taskKey,
-  type Agent,
-  type Framework,
-  type MasterState,
-  type Step,
-  type Task,
-} from "./model";
+import { hasCapability, taskKey, type Agent, type Framework, type MasterState, type Task } from "./model";
+import type { Step } from "./step";
 
 /** A status that the master itself speaks: it carries no uuid, so nobody acknowledges it. */
 export interface MasterStatus {

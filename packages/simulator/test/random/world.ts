@@ -2,7 +2,7 @@ import { recoveredOperation } from "../../src/agent/operations";
 import type { AgentEffect } from "../../src/agent/model";
 import { nextAgentDue } from "../../src/agent/machine";
 import { readAgentMessage } from "../../src/master/agent-messages";
-import type { Effect } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import type { Registry } from "../../src/master/registry-form";
 import type { AgentInfo, HeldOperation, OperationStatus } from "../../src/protocol";
 import type { Resources } from "../../src/resources/resources";

@@ -4,7 +4,7 @@ import { forbidden, mayTearDown, operationRefusal } from "../../src/master/secur
 import { removeQuota, updateQuotas } from "../../src/master/quota/quota";
 import { updateWeights } from "../../src/master/quota/weights";
 import { operateAsOperator } from "../../src/master/operations/operator-operations";
-import type { MasterFacts } from "../../src/master/routes";
+import type { MasterFacts } from "../../src/master/facts";
 import { Flags } from "../../src/flags/flags";
 import { aclsOf } from "../../src/security/acl-flag";
 import { isAllowed, readAcls, type Acls } from "../../src/security/acls";

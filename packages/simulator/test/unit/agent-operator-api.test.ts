@@ -6,7 +6,7 @@ import { knowsCall } from "../../../../mesos/api/calls";
 import { allVersions } from "../../../../mesos/versions";
 import { answerOperator } from "../../src/agent/views/operator-api";
 import { NestedContainers } from "../../src/agent/containers/nested";
-import type { AgentFacts } from "../../src/agent/routes";
+import type { AgentFacts } from "../../src/agent/facts";
 import { agentStateView, type AgentSurroundings } from "../../src/agent/views/views";
 import { LoggingLevel } from "../../src/logging-level";
 import { SEES_ALL } from "../../src/security/sight";

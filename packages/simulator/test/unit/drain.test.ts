@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { newMasterState, type Effect } from "../../src/master/model";
+import { newMasterState } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import { capabilityError, registryOf, type Registry } from "../../src/master/registry-form";
 import type { JsonObject } from "../../src/wire/json";
 import type { FrameworkInfo } from "../../src/wire/messages";

@@ -3,7 +3,7 @@ import { encodeMessage, receivedMessage } from "../../src/libprocess/message";
 import { parsePid } from "../../src/libprocess/pid";
 import { readDriverMessage } from "../../src/master/drivers/driver-calls";
 import { driverEvents } from "../../src/master/drivers/driver-events";
-import type { Effect } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import type { JsonObject } from "../../src/wire/json";
 import { libprocessMessages } from "../../src/wire/libprocess-messages";
 import { leadingMaster, status, task, type Master } from "./fixtures";

@@ -3,14 +3,10 @@ import { findVersion } from "../../../../mesos/versions";
 import type { AgentConfig } from "../../src/agent/model";
 import { Flags } from "../../src/flags/flags";
 import { allocatorFlags } from "../../src/master/allocation/allocator-flags";
-import { advance, operate, type MasterEvent } from "../../src/master/machine";
-import {
-  newMasterState,
-  type Effect,
-  type MasterConfig,
-  type MasterState,
-  type Step,
-} from "../../src/master/model";
+import { advance, operate } from "../../src/master/machine";
+import type { MasterEvent } from "../../src/master/events";
+import { newMasterState, type MasterConfig, type MasterState } from "../../src/master/model";
+import type { Effect, Step } from "../../src/master/step";
 import type { AgentInfo, MasterMessage } from "../../src/protocol";
 import { parseResources } from "../../src/resources/parse";
 import type { JsonObject } from "../../src/wire/json";

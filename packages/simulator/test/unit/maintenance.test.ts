@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { nextDue } from "../../src/master/machine";
-import { newMasterState, type Effect } from "../../src/master/model";
+import { newMasterState } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import { registryOf, type Registry } from "../../src/master/registry-form";
 import type { Json, JsonObject } from "../../src/wire/json";
 import { agentInfo, events, leadingMaster, Master, NOW, offered, statuses, told } from "./fixtures";

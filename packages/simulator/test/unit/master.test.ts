@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { nextDue } from "../../src/master/machine";
-import { offersOn, usedResources, type Effect } from "../../src/master/model";
+import { offersOn, usedResources } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import { parseResources } from "../../src/resources/parse";
 import { contains, sum } from "../../src/resources/resources";
 import { taskEnded, withRunningTask } from "./scenes";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { AgentEffect } from "../../src/agent/model";
 import { agentStateView } from "../../src/agent/views/views";
 import { operationMessage } from "../../src/info-messages";
-import type { Effect } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import { operationsResponse } from "../../src/master/operations/operation-records";
 import type { AgentMessage } from "../../src/protocol";
 import { SEES_ALL } from "../../src/security/sight";

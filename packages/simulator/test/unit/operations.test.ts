@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { agentView } from "../../src/master/views/agent-view";
-import { totalOf } from "../../src/master/operations/agent-resources";
 import { operate as change } from "../../src/master/machine";
-import { offersOn, usedOn } from "../../src/master/model";
+import { offersOn, totalOf, usedOn } from "../../src/master/model";
 import { operateAsOperator } from "../../src/master/operations/operator-operations";
 import { contains, sum } from "../../src/resources/resources";
 import { SEES_ALL } from "../../src/security/sight";

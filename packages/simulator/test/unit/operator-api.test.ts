@@ -6,7 +6,7 @@ import { knowsCall } from "../../../../mesos/api/calls";
 import { allVersions } from "../../../../mesos/versions";
 import { LoggingLevel } from "../../src/logging-level";
 import { answerOperator } from "../../src/master/operator/operator-api";
-import type { MasterFacts } from "../../src/master/routes";
+import type { MasterFacts } from "../../src/master/facts";
 import type { JsonObject } from "../../src/wire/json";
 import { v1Messages } from "../../src/wire/message-set";
 import { leadingMaster, NOW, operatorOf } from "./fixtures";

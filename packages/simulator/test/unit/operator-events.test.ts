@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Effect } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import { subscribeOperator } from "../../src/master/operator/subscribers";
 import { operate } from "../../src/master/machine";
 import type { JsonObject } from "../../src/wire/json";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { operate } from "../../src/master/machine";
-import type { Effect } from "../../src/master/model";
-import { answerMaster, type MasterFacts } from "../../src/master/routes";
+import type { Effect } from "../../src/master/step";
+import { answerMaster } from "../../src/master/routes";
+import type { MasterFacts } from "../../src/master/facts";
 import type { HttpReply } from "../../src/http/message";
 import type { JsonObject } from "../../src/wire/json";
 import { v1Messages } from "../../src/wire/message-set";

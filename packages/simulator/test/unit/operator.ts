@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import type { HttpReply } from "../../src/http/message";
 import { LoggingLevel } from "../../src/logging-level";
 import { operate } from "../../src/master/machine";
-import type { Effect } from "../../src/master/model";
-import { answerMaster, type MasterFacts } from "../../src/master/routes";
+import type { Effect } from "../../src/master/step";
+import { answerMaster } from "../../src/master/routes";
+import type { MasterFacts } from "../../src/master/facts";
 import type { Json, JsonObject } from "../../src/wire/json";
 import { operatorOf, type Master } from "./fixtures";
 

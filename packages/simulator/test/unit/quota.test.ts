@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { atLeast } from "../../../../mesos/versions";
-import { answerMaster, type MasterFacts } from "../../src/master/routes";
+import { answerMaster } from "../../src/master/routes";
+import type { MasterFacts } from "../../src/master/facts";
 import { scalar } from "../../src/resources/resources";
 import type { JsonObject } from "../../src/wire/json";
 import { v1Messages } from "../../src/wire/message-set";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parseAttributes } from "../../src/resources/attributes";
 import type { HeldTask } from "../../src/protocol";
 import type { FrameworkInfo } from "../../src/wire/messages";
-import type { Effect } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import { agentInfo, events, framework, leadingMaster, offered, status, statuses, told } from "./fixtures";
 import type { Master } from "./fixtures";
 import { taskEnded, withRunningTask } from "./scenes";

@@ -12,10 +12,10 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { noteOldSandboxes, type OldSandbox } from "../../src/agent/garbage";
+import { noteOldSandboxes } from "../../src/agent/garbage";
 import { ExecutorStore } from "../../src/agent/executors/executor-store";
 import { nextAgentDue } from "../../src/agent/machine";
-import type { AgentEffect } from "../../src/agent/model";
+import type { AgentEffect, OldSandbox } from "../../src/agent/model";
 import { OldSandboxes } from "../../src/agent/processes/old-sandboxes";
 import { makeSandbox, sandboxPath } from "../../src/agent/processes/sandbox";
 import { restore, save } from "../../src/agent/recovery";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readDriverMessage } from "../../src/master/drivers/driver-calls";
-import type { Effect } from "../../src/master/model";
+import type { Effect } from "../../src/master/step";
 import { judgeCall, subscribeOptions } from "../../src/master/scheduler-api";
 import type { JsonObject } from "../../src/wire/json";
 import { libprocessMessages } from "../../src/wire/libprocess-messages";

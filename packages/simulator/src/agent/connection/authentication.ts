@@ -1,19 +1,11 @@
 import { authenticationHas } from "../../releases/authentication";
 import { maintenanceHas } from "../../releases/maintenance";
-import type { Credential } from "../../../../../mesos/flags/credentials";
 import { FatalError } from "../../fatal";
 import { agentPid } from "../../libprocess/pid";
 import { answerChallenge, CRAM_MD5 } from "../../security/cram-md5";
 import { stringOf, type JsonObject } from "../../wire/json";
 import { masterPid } from "../../zk/master-info";
 import type { AgentState, AgentStep } from "../model";
-
-/** By what an agent proves who it is, and how long a master may take at first and at most. */
-export interface AuthenticationConfig {
-  readonly credential: Credential;
-  readonly minTimeoutMs: number;
-  readonly maxTimeoutMs: number;
-}
 
 /** What a master says while the agent proves who it is, by the name of the libprocess message. */
 export interface FromAuthenticator {

@@ -1,9 +1,5 @@
-import type { AgentInfo } from "../../protocol";
-import { writeAttributes } from "../../resources/attributes";
-import { writeResources } from "../../resources/message";
 import type { JsonObject } from "../../wire/json";
 import type { ExecutorInfo, FrameworkInfo, TaskInfo } from "../../wire/messages";
-import type { AgentState, Executor } from "../model";
 
 interface Id {
   readonly value: string;
@@ -41,27 +37,4 @@ interface Subscribed {
   readonly framework_info: FrameworkInfo;
   readonly agent_info: JsonObject;
   readonly container_id: Id;
-}
-
-/** The first event of a link; `again` for a driver that comes back. */
-export function subscribedEvent(state: AgentState, executor: Executor, again: boolean): ExecutorEvent {
-  return {
-    type: again ? "RESUBSCRIBED" : "SUBSCRIBED",
-    subscribed: {
-      executor_info: executor.info,
-      framework_info: state.frameworks.get(executor.frameworkId) ?? executor.framework,
-      agent_info: agentInfoMessage(state.config.info, state.agentId),
-      container_id: { value: executor.containerId },
-    },
-  };
-}
-
-function agentInfoMessage(info: AgentInfo, id: string | undefined): JsonObject {
-  return {
-    hostname: info.hostname,
-    port: info.port,
-    resources: writeResources(info.resources),
-    attributes: writeAttributes(info.attributes),
-    ...(id === undefined ? {} : { id: { value: id } }),
-  };
 }

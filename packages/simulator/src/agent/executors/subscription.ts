@@ -1,10 +1,14 @@
 import { executorHas } from "../../releases/executor-wire";
 import type { TaskStatus } from "../../wire/messages";
 import { update } from "./custom-executors";
-import { subscribedEvent } from "./executor-events";
+import type { ExecutorEvent } from "./executor-events";
 import { dropRuns, sendTasks } from "../launch";
-import { executorKey, type AgentStep, type Executor } from "../model";
+import { executorKey, type AgentState, type AgentStep, type Executor } from "../model";
 import { shutDown } from "../processes/processes";
+import type { AgentInfo } from "../../protocol";
+import { writeAttributes } from "../../resources/attributes";
+import { writeResources } from "../../resources/message";
+import type { JsonObject } from "../../wire/json";
 
 /** What a custom executor says when it (re-)connects. */
 export interface Subscription {
@@ -90,4 +94,27 @@ function refuse(
     { kind: "tell-executor", link, event: { type: "SHUTDOWN" } },
     { kind: "close-executor", link },
   );
+}
+
+/** The first event of a link; `again` for a driver that comes back. */
+function subscribedEvent(state: AgentState, executor: Executor, again: boolean): ExecutorEvent {
+  return {
+    type: again ? "RESUBSCRIBED" : "SUBSCRIBED",
+    subscribed: {
+      executor_info: executor.info,
+      framework_info: state.frameworks.get(executor.frameworkId) ?? executor.framework,
+      agent_info: agentInfoMessage(state.config.info, state.agentId),
+      container_id: { value: executor.containerId },
+    },
+  };
+}
+
+function agentInfoMessage(info: AgentInfo, id: string | undefined): JsonObject {
+  return {
+    hostname: info.hostname,
+    port: info.port,
+    resources: writeResources(info.resources),
+    attributes: writeAttributes(info.attributes),
+    ...(id === undefined ? {} : { id: { value: id } }),
+  };
 }

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, realpathSync, rmSync, statfsSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { basename, dirname, join, sep } from "node:path";
-import type { FoundSandbox, OldSandbox } from "../garbage";
+import type { FoundSandbox } from "../garbage";
+import type { OldSandbox } from "../model";
 import { removeEmpty, sandboxPath } from "./sandbox";
 
 /** The sandboxes of executors that have ended, on the disk. */

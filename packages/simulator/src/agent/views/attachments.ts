@@ -4,7 +4,7 @@ import { attached, type Attachments } from "../../files/attachments";
 import type { Identity } from "../../http/message";
 import { mayDo } from "../../security/acls";
 import type { AgentState, Executor } from "../model";
-import type { AgentFacts } from "../routes";
+import type { AgentFacts } from "../facts";
 import { sandboxPath } from "../processes/sandbox";
 
 /** What the files API of an agent shows: the sandboxes of its executors, under their names, and its log. Source: src/slave/slave.cpp. */

@@ -28,7 +28,7 @@ import {
   tasksResponse,
 } from "./operator-views";
 import { configureProvider, forgetProvider } from "./resource-providers";
-import type { AgentFacts } from "../routes";
+import type { AgentFacts } from "../facts";
 import { agentMetrics } from "./views";
 
 /** Answers the operator API of an agent. Source: Http::api in src/slave/http.cpp. */

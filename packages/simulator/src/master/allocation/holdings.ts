@@ -2,8 +2,7 @@ import { amountsOf, countsOf, sumAmounts, without, type Amounts } from "../../re
 import { toldRole } from "../../resources/message";
 import type { Resource, Resources } from "../../resources/resources";
 import { isTerminal, type ExecutorInfo, type TaskInfo } from "../../wire/messages";
-import { totalOf } from "../operations/agent-resources";
-import { knownFramework, rolesOf, type MasterState } from "../model";
+import { knownFramework, rolesOf, totalOf, type MasterState } from "../model";
 
 /** What a framework has for a role on an agent. */
 export interface Holding {

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from "node:util";
 import { quotaHas } from "../../releases/quota";
 import type { AgentInfo } from "../../protocol";
 import { contains, scalar, type Resources } from "../../resources/resources";
-import { totalOf } from "../operations/agent-resources";
 import { allocate, type Taker } from "./allocator";
 import { allocationRules } from "./allocation-rules";
 import { isActive } from "../maintenance/drain-state";
@@ -15,12 +14,13 @@ import {
   newOfferId,
   offersOn,
   rolesOf,
+  totalOf,
   type Agent,
   type Framework,
   type MasterState,
   type Offer,
-  type Step,
 } from "../model";
+import type { Step } from "../step";
 import { ownMinimum } from "./offer-filters";
 import { offerToFramework, understandsRefinement } from "./offer-message";
 import { refusedMs } from "./refuse-seconds";

@@ -2,7 +2,8 @@ import { quotaHas } from "../../releases/quota";
 import { schedulerHas } from "../../releases/scheduler-wire";
 import type { FrameworkInfo } from "../../wire/messages";
 import { forgetInverseFilters } from "../maintenance/inverse-offers";
-import { hasCapability, rolesOf, type Framework, type MasterConfig, type Step } from "../model";
+import { hasCapability, rolesOf, type Framework, type MasterConfig } from "../model";
+import type { Step } from "../step";
 
 /** Why a role's name is refused, in the words of the version. Source: roles::validate in src/common/roles.cpp. */
 export function roleError(tag: string, role: string): string | undefined {

@@ -13,7 +13,8 @@ import {
   updateError,
   type SubscribeOptions,
 } from "../frameworks";
-import { rolesOf, toldFramework, type Framework, type MasterState, type Step } from "../model";
+import { rolesOf, toldFramework, type Framework, type MasterState } from "../model";
+import type { Step } from "../step";
 import { dropOffers, rescind } from "../allocation/offers";
 
 /** A call that the sender may make, for the state machine to carry out. */

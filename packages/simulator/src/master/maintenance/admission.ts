@@ -1,6 +1,6 @@
 import type { AgentInfo } from "../../protocol";
 import { machineOf, scheduledMachine } from "./machines";
-import type { Step } from "../model";
+import type { Step } from "../step";
 
 /** Whether an operator keeps an agent out: one that is gone for good, or whose machine is down. It is told to end. Source: registerSlave, reregisterSlave in src/master/master.cpp. */
 export function isTurnedAway(step: Step, info: AgentInfo, agentId?: string): boolean {

@@ -6,7 +6,8 @@ import { forgetDrain } from "./drain-state";
 import { markGone } from "./gone";
 import { machineKey, machineOf } from "./machines";
 import { forbidden, mayMaintain } from "../security/authorization";
-import type { Agent, MasterState, Step } from "../model";
+import type { Agent, MasterState } from "../model";
+import type { Step } from "../step";
 import { rescindAgent } from "../allocation/offers";
 
 /** What a registry says that holds deactivated agents: masters without the capability do not lead with it. */

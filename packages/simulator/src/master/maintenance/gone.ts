@@ -4,7 +4,7 @@ import { done } from "../../operator-api";
 import { shutDownAgent } from "../agents";
 import { forgetDrain } from "./drain-state";
 import { forbidden, mayMaintain } from "../security/authorization";
-import type { Step } from "../model";
+import type { Step } from "../step";
 import { endUnreachable } from "../tasks";
 
 const WHY = "Agent has been marked gone";

@@ -4,7 +4,8 @@ import { isTerminal, type SchedulerCall } from "../../wire/messages";
 import { isActive } from "./drain-state";
 import type { InverseOffer } from "./inverse-state";
 import { unavailabilityOf } from "./machines";
-import { newOfferId, offersOn, type Agent, type Framework, type MasterState, type Step } from "../model";
+import { newOfferId, offersOn, type Agent, type Framework, type MasterState } from "../model";
+import type { Step } from "../step";
 import { refusedMs } from "../allocation/refuse-seconds";
 
 /**

@@ -7,7 +7,7 @@ import { startMaintenance, stopMaintenance, updateSchedule } from "./maintenance
 import { scheduleOf } from "./maintenance-routes";
 import { maintenanceStatus, scheduleView } from "./maintenance-views";
 import type { MachineId } from "../operator/operator-state";
-import type { CallFacts } from "../operations/operation-endpoints";
+import type { CallFacts } from "../facts";
 
 /** Calls of the operator API about the maintenance of machines and the removal of agents. */
 export const maintenanceCalls: Readonly<Record<string, OperatorAnswer<CallFacts>>> = {

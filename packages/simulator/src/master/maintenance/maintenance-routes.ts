@@ -6,7 +6,7 @@ import { v1Messages } from "../../wire/message-set";
 import { startMaintenance, stopMaintenance, updateSchedule } from "./maintenance";
 import { maintenanceStatus, scheduleView } from "./maintenance-views";
 import type { MachineId, Schedule } from "../operator/operator-state";
-import type { MasterFacts } from "../routes";
+import type { MasterFacts } from "../facts";
 import { parseJson } from "../../wire/parse-json";
 
 /** Answers `/maintenance/...` and `/machine/...`. Source: Master::Http::maintenanceSchedule and below in src/master/http.cpp. */

@@ -4,20 +4,12 @@ import { readResource, type ResourceMessage } from "../../resources/message";
 import { contains, isShared, isVolume, type Resource } from "../../resources/resources";
 import { printResources } from "../../resources/text";
 import { isObject } from "../../wire/json";
-import type { FrameworkInfo, Operation } from "../../wire/messages";
+import type { Operation } from "../../wire/messages";
 import { hasCapability, usedOn, type Agent } from "../model";
 import { missingPrincipal, reserverProblem, volumeOwnerProblem } from "../security/principals";
-import { useError } from "./resource-checks";
+import { useError, volumeError } from "./resource-checks";
 import { resizeError } from "./volume-sizes";
-
-/** Who asks for an operation, and where. */
-export interface Asker {
-  readonly tag: string;
-  readonly agent: Agent;
-  readonly principal: string | undefined;
-  /** A framework, and the role that the resources were offered to; an operator where there is none. */
-  readonly framework?: { readonly id: string; readonly info: FrameworkInfo; readonly role: string };
-}
+import type { Asker } from "./asker";
 
 /** Why an operation is refused, in the words of the version. Source: operation::validate in src/master/validation.cpp. */
 export function operationError(asker: Asker, operation: Operation): string | undefined {
@@ -172,27 +164,6 @@ function listError(tag: string, sent: readonly ResourceMessage[], allocatedTo?: 
   return sent.length === 0 && operationHas("countsProviders", tag)
     ? "Invalid resources: The resources have multiple resource providers: "
     : undefined;
-}
-
-/** Source: resource::validatePersistentVolume in src/master/validation.cpp. */
-export function volumeError(
-  tag: string,
-  sent: readonly ResourceMessage[],
-  allocatedTo?: string,
-): string | undefined {
-  for (const volume of sent) {
-    const { disk } = volume;
-    const why =
-      disk === undefined
-        ? `Resource ${printResources(tag, [readResource(volume)], allocatedTo)} does not have DiskInfo`
-        : disk.persistence === undefined
-          ? "'persistence' is not set in DiskInfo"
-          : isObject(disk.volume) && disk.volume.mode === "RO"
-            ? "Read-only persistent volume not supported"
-            : undefined;
-    if (why !== undefined) return `Not a persistent volume: ${why}`;
-  }
-  return undefined;
 }
 
 function agentProblem(

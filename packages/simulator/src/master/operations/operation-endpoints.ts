@@ -4,13 +4,12 @@ import { readForm } from "../../http/form";
 import { badRequest, methodNotAllowed, type HttpReply, type HttpRequest } from "../../http/message";
 import { invalid, type OperatorAnswer } from "../../operator-api";
 import { resourceMessage, type ResourceMessage } from "../../resources/message";
-import type { Sight } from "../../security/sight";
 import type { Json, JsonObject } from "../../wire/json";
 import { v1Messages } from "../../wire/message-set";
 import { operation as readOperation } from "../../wire/messages";
 import { operateAsOperator, unknownAgent } from "./operator-operations";
 import { resourceError } from "./resource-checks";
-import type { MasterFacts } from "../routes";
+import type { CallFacts, MasterFacts } from "../facts";
 import { parseJson } from "../../wire/parse-json";
 
 /** What an endpoint does, and the parameter that holds its resources. */
@@ -59,13 +58,6 @@ export function answerOperation(
   } catch (error) {
     return badRequest(textOf(error));
   }
-}
-
-/** What answers to calls see: the master, and whom the call comes from. */
-export interface CallFacts extends MasterFacts {
-  readonly principal: string | undefined;
-  /** What the caller may see. */
-  readonly sight: Sight;
 }
 
 /** The operator API's calls that change an agent's resources. */

@@ -7,7 +7,8 @@ import { readResource, writeResources, type ResourceMessage } from "../../resour
 import { seenOperations, type Sight } from "../../security/sight";
 import type { JsonObject } from "../../wire/json";
 import type { Operation } from "../../wire/messages";
-import type { Agent, MasterState, Step } from "../model";
+import type { Agent, MasterState } from "../model";
+import type { Step } from "../step";
 
 /** Who asked for an operation: a framework, with the role of the resources that it was offered. */
 export interface Requester {

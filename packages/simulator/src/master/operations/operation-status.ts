@@ -3,7 +3,8 @@ import { schedulerHas } from "../../releases/scheduler-wire";
 import type { HeldOperation, OperationStatus } from "../../protocol";
 import type { JsonObject } from "../../wire/json";
 import type { Operation, SchedulerCall } from "../../wire/messages";
-import type { Agent, Framework, PendingOperation, Step } from "../model";
+import type { Agent, Framework, PendingOperation } from "../model";
+import type { Step } from "../step";
 
 /** Why an operation's id is refused. Source: Master::accept in src/master/master.cpp at 1.6.0, 1.8.0. */
 export function feedbackError(step: Step, agent: Agent, { id }: Operation): string | undefined {

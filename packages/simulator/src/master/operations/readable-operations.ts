@@ -1,7 +1,8 @@
 import { operationHas } from "../../releases/operation-wire";
 import type { ResourceMessage } from "../../resources/message";
 import type { Operation, TaskInfo } from "../../wire/messages";
-import type { Agent, Framework, Step } from "../model";
+import type { Agent, Framework } from "../model";
+import type { Step } from "../step";
 import { sendMasterStatus } from "../tasks";
 import { dropOperation, feedbackError } from "./operation-status";
 import { resourcesError } from "./resource-checks";

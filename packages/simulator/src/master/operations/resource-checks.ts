@@ -1,5 +1,5 @@
 import { operationHas } from "../../releases/operation-wire";
-import { isCountable, uncheckedResource, type ResourceMessage } from "../../resources/message";
+import { isCountable, readResource, uncheckedResource, type ResourceMessage } from "../../resources/message";
 import { printResources } from "../../resources/text";
 import { isObject, stringOf } from "../../wire/json";
 import { idError } from "../frameworks";
@@ -168,4 +168,25 @@ function nameOf(tag: string, sent: ResourceMessage): string {
   const printed = isOld ? { ...resource, made: { ...resource.made, reservations: [] } } : resource;
   const role = isObject(sent.allocation_info) ? stringOf(sent.allocation_info.role) : undefined;
   return printResources(tag, [printed], role);
+}
+
+/** Source: resource::validatePersistentVolume in src/master/validation.cpp. */
+export function volumeError(
+  tag: string,
+  sent: readonly ResourceMessage[],
+  allocatedTo?: string,
+): string | undefined {
+  for (const volume of sent) {
+    const { disk } = volume;
+    const why =
+      disk === undefined
+        ? `Resource ${printResources(tag, [readResource(volume)], allocatedTo)} does not have DiskInfo`
+        : disk.persistence === undefined
+          ? "'persistence' is not set in DiskInfo"
+          : isObject(disk.volume) && disk.volume.mode === "RO"
+            ? "Read-only persistent volume not supported"
+            : undefined;
+    if (why !== undefined) return `Not a persistent volume: ${why}`;
+  }
+  return undefined;
 }

@@ -5,8 +5,8 @@ import { printResources } from "../../resources/text";
 import { isObject } from "../../wire/json";
 import type { Operation } from "../../wire/messages";
 import { withoutVolume } from "../../resources/conversions";
-import { volumeError, type Asker } from "./operation-checks";
-import { resourceError } from "./resource-checks";
+import type { Asker } from "./asker";
+import { resourceError, volumeError } from "./resource-checks";
 
 /** Why a volume cannot grow or shrink like this. Source: operation::validate in src/master/validation.cpp at 1.6.0. */
 export function resizeError({ tag, agent }: Asker, operation: Operation): string | undefined {

@@ -15,7 +15,7 @@ import { masterSight } from "../security/master-sight";
 import { tearDownFramework } from "../frameworks";
 import { maintenanceCalls } from "../maintenance/maintenance-calls";
 import { masterMetrics } from "../views/metrics";
-import { operationAnswers, type CallFacts } from "../operations/operation-endpoints";
+import { operationAnswers } from "../operations/operation-endpoints";
 import { operationsResponse } from "../operations/operation-records";
 import {
   agentsResponse,
@@ -26,7 +26,7 @@ import {
 } from "./operator-views";
 import { quotaAnswers } from "../quota/quota-calls";
 import { rolesResponse } from "../views/roles-view";
-import type { MasterFacts } from "../routes";
+import type { CallFacts, MasterFacts } from "../facts";
 import type { JsonObject } from "../../wire/json";
 import type { MasterState } from "../model";
 

@@ -1,23 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { TaskStatus } from "../../wire/messages";
-import type { Agent, Framework, MasterState, Task } from "../model";
-
-/** How a task was when it was last told of. */
-export interface ToldTask {
-  readonly state: Task["state"];
-  readonly last: TaskStatus | undefined;
-  /** How many statuses it had. */
-  readonly count: number;
-}
-
-type ToldFramework = Pick<Framework, "info" | "connection" | "reregisteredAt">;
-
-/** What subscribers of the operator API know of a master. */
-export interface Told {
-  readonly tasks: Map<Task, ToldTask>;
-  readonly agents: Set<Agent>;
-  readonly frameworks: Map<Framework, ToldFramework>;
-}
+import type { Agent, Framework, FrameworkAsTold, MasterState, Task, Told, ToldTask } from "../model";
 
 /** What became of a master since they were told. */
 export interface Changes {
@@ -105,7 +87,7 @@ function frameworkChanges(
   return { newFrameworks, updatedFrameworks, removedFrameworks };
 }
 
-function isUpdated(framework: Framework, before: ToldFramework | undefined): boolean {
+function isUpdated(framework: Framework, before: FrameworkAsTold | undefined): boolean {
   const { connection, reregisteredAt, info } = framework;
   if (connection !== undefined && reregisteredAt !== undefined) {
     if (connection !== before?.connection || reregisteredAt !== before.reregisteredAt) return true;

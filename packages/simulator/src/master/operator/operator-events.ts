@@ -3,8 +3,8 @@ import { frameworkInfoMessage, statusMessage } from "../../info-messages";
 import { SEES_ALL, type Sight } from "../../security/sight";
 import type { JsonObject } from "../../wire/json";
 import type { TaskStatus } from "../../wire/messages";
-import type { Agent, Framework, MasterState, Task } from "../model";
-import type { Changes, ToldTask } from "./operator-changes";
+import type { Agent, Framework, MasterState, Task, ToldTask } from "../model";
+import type { Changes } from "./operator-changes";
 import { agentMessage, taskMessageOf, timeInfo, totalMessages } from "./operator-views";
 
 /** An event as the versions with its type send it. */

@@ -8,7 +8,6 @@ import type { AgentInfo } from "../../protocol";
 import { SEES_ALL, seesResource, type Sight } from "../../security/sight";
 import { protobufCodec, type Codec } from "../../wire/codec";
 import type { JsonObject } from "../../wire/json";
-import { totalOf } from "../operations/agent-resources";
 import { keptOffer } from "../allocation/offer-message";
 import { offered, showAllocations, used, type Allocation } from "../allocation/allocations";
 import { isActive } from "../maintenance/drain-state";
@@ -16,6 +15,7 @@ import { roleOf } from "../views/framework-view";
 import { seenAllocations, seenTasks } from "../security/master-sight";
 import {
   knownFramework,
+  totalOf,
   type Agent,
   type Executor,
   type Framework,

@@ -5,31 +5,12 @@ import { SEES_ALL, type Sight } from "../../security/sight";
 import type { Codec } from "../../wire/codec";
 import type { JsonObject } from "../../wire/json";
 import { HEARTBEAT_SECONDS } from "../frameworks";
-import type { MasterState, Step } from "../model";
+import type { MasterState, Subscribers } from "../model";
+import type { Step } from "../step";
 import { masterSight, seenChanges } from "../security/master-sight";
-import { takeChanges, toldNothing, type Told } from "./operator-changes";
+import { takeChanges, toldNothing } from "./operator-changes";
 import { eventsOf } from "./operator-events";
 import { stateResponse } from "./operator-views";
-
-/** One client of SUBSCRIBE. */
-interface Subscriber {
-  /** When its next heartbeat is due, in ms since 1970. */
-  beatAt: number;
-  /** Of what changes, before 1.5 everything. */
-  readonly hears: Sight;
-}
-
-/** Clients of the operator API's SUBSCRIBE. */
-export interface Subscribers {
-  /** By stream, the oldest first. */
-  readonly streams: Map<string, Subscriber>;
-  /** What all of them know. */
-  told: Told | undefined;
-}
-
-export function newSubscribers(): Subscribers {
-  return { streams: new Map(), told: undefined };
-}
 
 /** SUBSCRIBE: the whole state, then whatever changes. Source: Master::subscribe in src/master/master.cpp. */
 export function subscribeOperator(step: Step, connection: string, principal?: string, codec?: Codec): void {

@@ -1,7 +1,7 @@
 import { badRequest, type HttpReply } from "../../http/message";
 import type { OperatorAnswer } from "../../operator-api";
 import { isObject, type Json, type JsonObject } from "../../wire/json";
-import type { CallFacts } from "../operations/operation-endpoints";
+import type { CallFacts } from "../facts";
 import { quotaStatus, removeQuota, setQuota, updateQuotas } from "./quota";
 import { quotaRequest, readQuotaConfig } from "./quota-messages";
 import { updateWeights, weightInfos } from "./weights";

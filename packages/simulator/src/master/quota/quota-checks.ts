@@ -11,8 +11,7 @@ import {
 import { readResource, type ResourceMessage } from "../../resources/message";
 import { printResources } from "../../resources/text";
 import type { Resources } from "../../resources/resources";
-import { totalOf } from "../operations/agent-resources";
-import type { MasterState } from "../model";
+import { totalOf, type MasterState } from "../model";
 import type { Quantities } from "../operator/operator-state";
 import type { QuotaConfig, QuotaRequest } from "./quota-messages";
 import { roleError } from "../allocation/roles";

@@ -7,7 +7,7 @@ import { quotaStatus, removeQuota, setQuota } from "./quota";
 import { quotaRequest, type QuotaRequest } from "./quota-messages";
 import { isKnownRole } from "../allocation/roles";
 import { masterSight } from "../security/master-sight";
-import type { MasterFacts } from "../routes";
+import type { MasterFacts } from "../facts";
 import { updateWeights, weightInfos } from "./weights";
 import { parseJson } from "../../wire/parse-json";
 

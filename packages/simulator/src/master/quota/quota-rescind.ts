@@ -9,7 +9,8 @@ import {
 } from "../../resources/amounts";
 import { sum } from "../../resources/resources";
 import { holdings, isWithin, roleResources } from "../allocation/holdings";
-import { offersOn, rolesOf, type Step } from "../model";
+import { offersOn, rolesOf } from "../model";
+import type { Step } from "../step";
 import { rescind } from "../allocation/offers";
 import type { Quantities } from "../operator/operator-state";
 import type { QuotaConfig } from "./quota-messages";

@@ -3,7 +3,8 @@ import { done } from "../../operator-api";
 import type { Sight } from "../../security/sight";
 import type { JsonObject } from "../../wire/json";
 import { forbidden, mayChangeRoles } from "../security/authorization";
-import { rolesOf, type MasterState, type Step } from "../model";
+import { rolesOf, type MasterState } from "../model";
+import type { Step } from "../step";
 import { rescind } from "../allocation/offers";
 import { isKnownRole, roleError } from "../allocation/roles";
 

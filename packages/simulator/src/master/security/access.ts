@@ -8,7 +8,7 @@ import type { Acls } from "../../security/acls";
 import { readCredentials } from "../../security/credentials";
 import { httpAccess, type HttpAccess } from "../../security/http-access";
 import { secretsOf } from "../../security/secrets";
-import type { AuthenticationConfig } from "./authentication";
+import type { AuthenticationConfig } from "./authentication-state";
 
 /** Whom a master lets in. */
 export interface MasterAccess {

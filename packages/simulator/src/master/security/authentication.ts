@@ -4,47 +4,16 @@ import { schedulerHas } from "../../releases/scheduler-wire";
 import type { AgentInfo } from "../../protocol";
 import { agentPid } from "../../libprocess/pid";
 import { CRAM_MD5, judgeAnswer } from "../../security/cram-md5";
-import type { Secrets } from "../../security/secrets";
 import type { FrameworkInfo } from "../../wire/messages";
 import type { JsonObject } from "../../wire/json";
-import type { Step } from "../model";
-
-/** Which drivers and agents have to prove who they are, and by what. */
-export interface AuthenticationConfig {
-  readonly drivers: boolean;
-  readonly agents: boolean;
-  readonly secrets: Secrets;
-  /** Makes challenges that nobody can foresee. */
-  readonly key: string;
-  readonly timeoutMs: number;
-}
-
-/** How far somebody has come in proving who he is. */
-interface Session {
-  /** The driver or agent that it is about. */
-  readonly pid: string;
-  readonly until: number;
-  challenge?: string;
-}
-
-/** Who has proven what. */
-export interface Authentications {
-  /** Principals by the pid of their driver or agent. */
-  readonly proven: Map<string, string>;
-  /** By the pid of the process that speaks for a driver or an agent. */
-  readonly sessions: Map<string, Session>;
-  challenges: number;
-}
+import type { Step } from "../step";
+import type { Session } from "./authentication-state";
 
 /** Messages by which drivers and agents prove who they are. Source: src/messages/messages.proto. */
 export type AuthenticationMessage =
   | { readonly kind: "authenticate"; readonly pid: string }
   | { readonly kind: "authentication-start"; readonly mechanism: string; readonly data: string }
   | { readonly kind: "authentication-step"; readonly data: string };
-
-export function nobodyProven(): Authentications {
-  return { proven: new Map(), sessions: new Map(), challenges: 0 };
-}
 
 /**
  * One step of SASL with a process that speaks for a driver or an agent. Source: Master::authenticate in src/master/master.cpp,

@@ -9,7 +9,8 @@ import { isObject } from "../../wire/json";
 import type { FrameworkInfo, Operation, TaskInfo, TaskState } from "../../wire/messages";
 import { agentPid } from "../../libprocess/pid";
 import type { Quota } from "../operator/operator-state";
-import { rolesOf, type Framework, type MasterState, type Step } from "../model";
+import { rolesOf, type Framework, type MasterState } from "../model";
+import type { Step } from "../step";
 
 /** Why a framework may not register with its roles. Source: Master::authorizeFramework, Master::_subscribe in src/master/master.cpp. */
 export function registrationRefusal({ config }: MasterState, info: FrameworkInfo): string | undefined {

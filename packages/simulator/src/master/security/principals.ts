@@ -1,7 +1,7 @@
 import { operationHas } from "../../releases/operation-wire";
 import type { Resource } from "../../resources/resources";
 import { isObject } from "../../wire/json";
-import type { Asker } from "../operations/operation-checks";
+import type { Asker } from "../operations/asker";
 
 /** Why who has no principal reserves or unreserves nothing, before 0.28. Source: src/master/validation.cpp at 0.24.0 to 0.28.0. */
 export function missingPrincipal(

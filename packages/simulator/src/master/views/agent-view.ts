@@ -7,11 +7,10 @@ import { sum, type Resources } from "../../resources/resources";
 import type { AgentInfo } from "../../protocol";
 import { seesResource, type Sight } from "../../security/sight";
 import type { JsonObject } from "../../wire/json";
-import { totalOf } from "../operations/agent-resources";
 import { offered, showAllocations, used, type Allocation } from "../allocation/allocations";
 import { isActive } from "../maintenance/drain-state";
 import { seenAllocations } from "../security/master-sight";
-import { offersOn, usedOn, type Agent, type MasterState } from "../model";
+import { offersOn, totalOf, usedOn, type Agent, type MasterState } from "../model";
 import { drainJson } from "./registry-view";
 
 /** One agent as `/state` and `/state-summary` show it. */

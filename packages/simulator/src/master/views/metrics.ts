@@ -1,4 +1,3 @@
-import { totalOf } from "../operations/agent-resources";
 import { isActive } from "../maintenance/drain-state";
 import { hasMetric } from "../../../../../mesos/api/metrics";
 import { scalar, sum } from "../../resources/resources";
@@ -7,7 +6,7 @@ import { dominantShare } from "../allocation/fair-order";
 import { holdings } from "../allocation/holdings";
 import { ALLOCATIONS } from "../allocation/offers";
 import { amountsOf, sumAmounts, type Amounts } from "../../resources/amounts";
-import { offersOn, rolesOf, usedOn, type MasterState } from "../model";
+import { offersOn, rolesOf, totalOf, usedOn, type MasterState } from "../model";
 import { quotaMetrics } from "../quota/quota-metrics";
 import { registryOf } from "../registry-form";
 

@@ -1,8 +1,7 @@
-import { totalOf } from "../operations/agent-resources";
 import { scalar, sum } from "../../resources/resources";
 import type { JsonObject } from "../../wire/json";
 import type { MasterVitals } from "./metrics";
-import { usedOn, type MasterState } from "../model";
+import { totalOf, usedOn, type MasterState } from "../model";
 import { taskCounters } from "./views";
 
 /** What `/stats.json` (up to 0.22) has beside the metrics. Source: Master::Http::stats in src/master/http.cpp at 0.22.2. */

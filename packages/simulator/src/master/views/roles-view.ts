@@ -6,9 +6,8 @@ import { sum, type Resources } from "../../resources/resources";
 import type { Sight } from "../../security/sight";
 import type { JsonObject } from "../../wire/json";
 import { hasGpus } from "./agent-view";
-import { totalOf } from "../operations/agent-resources";
 import { holdings, roleResources, rolesAbove, type Holding } from "../allocation/holdings";
-import { rolesOf, type MasterState } from "../model";
+import { rolesOf, totalOf, type MasterState } from "../model";
 
 /**
  * Roles that a master knows of, sorted: those of `--roles`, or else of frameworks, weights, quotas and, from 1.9 on,
