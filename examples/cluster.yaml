@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../schema/cluster.json
-# One cluster, with every default written out. Remove a `# ` at the start of a line to use what stands behind it.
-#   mesos-matrix check FILE   shows mistakes            mesos-matrix plan FILE   shows what would be made
-#   mesos-matrix up FILE      makes the cluster         mesos-matrix down NAME   removes it
+# One cluster, with every default written out. Remove a `# ` at the start of a line to use that setting.
+#   mesos-matrix check FILE   shows errors              mesos-matrix plan FILE   shows what would be created
+#   mesos-matrix up FILE      creates the cluster       mesos-matrix down NAME   removes it
 apiVersion: mesos-matrix/v1
 kind: Cluster
-# The name of the stack and the beginning of every container's name: a-z, 0-9 and hyphens. Default: the file's.
+# The name of the stack and the beginning of every container's name: a-z, 0-9 and hyphens. Default: the file name.
 # name: my-cluster
 
 cluster:
@@ -27,11 +27,11 @@ cluster:
     count: 1
     # If masters and agents differ.
     # version: "1.11.0"
-    # Flags of Mesos without `--`. `mesos-matrix explain FLAG` tells which versions have a flag, and its values.
+    # Flags of Mesos without `--`. `mesos-matrix explain FLAG` shows which versions have a flag, and its values.
     flags: {}
     # flags: { max_completed_frameworks: 5 }
     env: {}
-  # Groups of agents that are alike.
+  # Groups of identical agents.
   agents:
     - count: 1
       # What each agent offers. Default: all that the machine has, which is wrong if several agents share it.
@@ -44,7 +44,7 @@ cluster:
   flags: {}
   # `fast` makes Mesos notice failures in seconds. `default` keeps Mesos' own timings.
   timings: default
-  # Rules to switch off. `mesos-matrix explain RULE` tells what a rule is about.
+  # Rules to switch off. `mesos-matrix explain RULE` shows what a rule is about.
   allow: []
   # Dangers that you accept when this file changes while the cluster runs. `mesos-matrix preview` names them.
   confirm: []
@@ -52,7 +52,7 @@ cluster:
   readyTimeout: 2m
   # When `mesos-matrix gc` may remove it. Default: never.
   # ttl: 8h
-  # These are made only if you write them.
+  # These are created only if you write them.
   # marathon: { version: "1.8.222", count: 1 }
   # mesosDns: { version: "0.7.0-rc2", domain: mesos }
   # loadBalancer: { image: haproxy, groups: [external], mode: events }

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/cluster.json
-# An old Mesos with everything around it, on machines that are made in Google Cloud and deleted when their time is up.
+# An old Mesos with everything around it, on machines that are created in Google Cloud and deleted when their time is up.
 # `target: local` runs the same cluster on this machine's Docker.
 apiVersion: mesos-matrix/v1
 kind: Cluster
@@ -27,5 +27,5 @@ cluster:
     version: "0.8.2"
     image: { custom: { repository: registry.example/marathon, tag: "v{version}" } }
   mesosDns: { version: "0.6.0" }
-  # This Marathon has no event stream yet, so it is asked again and again.
+  # This Marathon has no event stream yet, so it is polled.
   loadBalancer: { image: haproxy, mode: poll }

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schema/matrix.json
 # One test against several versions of Mesos, each on its own cluster. Remove the `# ` before a key to use it.
-#   mesos-matrix check FILE   shows mistakes, or the cells      mesos-matrix run FILE   runs it
+#   mesos-matrix check FILE   shows errors, or the cells        mesos-matrix run FILE   runs it
 apiVersion: mesos-matrix/v1
 kind: Matrix
-# The name of the matrix: a-z, 0-9 and hyphens. Default: the file's.
+# The name of the matrix: a-z, 0-9 and hyphens. Default: the file name.
 # name: my-matrix
 
 # What all cells have in common: every key of a cluster file, except what an axis sets.
@@ -30,16 +30,16 @@ axes:
 # exclude: [{ mesos: "1.4.3" }]
 # include: [{ mesos: "1.6.2" }]
 
-# What runs against each cluster when it is ready: a list of words, without a shell. It passes with exit code 0. It finds
+# What runs against each cluster when it is ready: a list of arguments, without a shell. It passes with exit code 0. It finds
 # its cluster in the environment: MESOS_MATRIX_MASTER is host:port of the leading master.
 test:
   command: [npm, test]
   timeout: 10m
-  # Compiles the test once, before any cluster is made. All cells run their tests in this folder, at the same time.
+  # Compiles the test once, before any cluster is created. All cells run their tests in this folder, at the same time.
   # build: [make, tests]
-  # For a test that wants the address in a variable of its own; a URL is "http://${MESOS_MATRIX_MASTER}".
+  # For a test that needs the address in a variable of its own; a URL is "http://${MESOS_MATRIX_MASTER}".
   # env: { MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }
-  # While the test runs, its cluster becomes another release. The test must last until that is over: docs/matrix.md.
+  # While the test runs, its cluster changes to another release. The test must last until that is over: docs/matrix.md.
   # upgrade: { to: "1.11.0", after: 10s }
   # Run the test in a container of this image, not on this machine.
   # image: node:24

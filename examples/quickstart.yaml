@@ -7,8 +7,8 @@ name: quickstart
 
 # What all cells have in common.
 cluster:
-  # `apache` runs what the Apache Mesos project published of 14 releases, 1.4.3 to 1.11.0, on x86-64. For others there
-  # are images of registries, and `simulator`, a stand-in for every release and candidate, on every machine.
+  # `apache` runs what the Apache Mesos project published for 14 releases, 1.4.3 to 1.11.0, on x86-64. For others there
+  # are images from registries, and `simulator`, a stand-in for every release and candidate, on every machine.
   mesos: { image: apache }
   zookeeper: { count: 1 }
   masters: { count: 1 } # 1, 3 or 5: the masters elect a leader by majority
@@ -25,7 +25,7 @@ axes:
   mesos: ["1.4.3", "1.8.1", "1.11.0"]
 
 # What is run against each cluster once it is ready. Exit code 0 means the cell passed. The command is a list of
-# words, without a shell; it finds its cluster in environment variables such as MESOS_MATRIX_MASTER (host:port of
+# arguments, without a shell; it finds its cluster in environment variables such as MESOS_MATRIX_MASTER (host:port of
 # the leading master) and MESOS_MATRIX_ZK (zk://.../mesos).
 test:
   command: [node, examples/node-framework/main.js]

@@ -19,7 +19,7 @@ jobs:
       RUN: ${{ github.event.workflow_run.id }}
       HEAD: ${{ github.event.workflow_run.head_repository.owner.login }}:${{ github.event.workflow_run.head_branch }}
       COMMIT: ${{ github.event.workflow_run.head_sha }}
-      MARK: "<!-- mesos-matrix preview -->" # by this the comment is found again; GitHub does not show it
+      MARK: "<!-- mesos-matrix preview -->" # used to find the comment again; GitHub does not show it
     steps:
       - run: gh run download "$RUN" --name mesos-matrix-preview --dir preview
       # The number of a fork's pull request is not in the event; a file of that run could name any.

@@ -1,6 +1,6 @@
-# What a pull request changes about a cluster, in the words of Mesos. Copy it to .github/workflows/, together with
+# What a pull request changes about a cluster, in Mesos terms. Copy it to .github/workflows/, together with
 # github-preview-comment.yml, which posts it. It runs the pull request's code, forks' too, and so has no secrets and may
-# only read: two revisions of a file are compared, and no cluster is asked.
+# only read: two revisions of a file are compared, and no cluster is contacted.
 name: mesos-matrix preview
 on: pull_request
 permissions:

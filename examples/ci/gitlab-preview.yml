@@ -1,6 +1,6 @@
-# What a merge request changes about a cluster, in the words of Mesos, as one note that is kept up to date. Include it
+# What a merge request changes about a cluster, in Mesos terms, as one note that is kept up to date. Include it
 # in .gitlab-ci.yml. PREVIEW_TOKEN is a masked variable: a project access token with the scope api. GitLab does not give
-# it to forks' pipelines, whose preview then stands in the job's log and artifact alone; who starts a fork's pipeline in the
+# it to forks' pipelines, whose preview then is only in the job's log and artifact; whoever starts a fork's pipeline in the
 # parent project gives it to the fork's code.
 mesos-matrix-preview:
   image: node:24

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A workflow of Toil, whose part for Mesos needs Python 3.10: have one in /opt/toil, with the package toil[mesos]. Then, in this
+# A Toil workflow. Toil's Mesos support needs Python 3.10: have one in /opt/toil, with the package toil[mesos]. Then, in this
 # folder: mkdir -p /tmp/toil-jobs && mesos-matrix run matrix.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
