@@ -85,8 +85,8 @@ function idleOverrides(cluster: unknown, { version, image }: ClusterOverrides): 
   return Object.entries({ version, image }).flatMap(([key, wanted]): Fault[] => {
     const why = wanted === undefined ? undefined : untaken(cluster, ["mesos", key]);
     if (why === undefined) return [];
-    const message = `the ${key} ${show(wanted)} that the command line wants would change nothing: ${why}`;
-    const cure = `take these out, or give no ${key} on the command line`;
+    const message = `the ${key} ${show(wanted)} from the command line would change nothing: ${why}`;
+    const cure = `remove these, or give no ${key} on the command line`;
     return [{ path: ["cluster", "masters", key], at: "value", message, cure }];
   });
 }

@@ -146,15 +146,13 @@ export const clusterSchema = field(
               resources: resources.optional(),
               attributes: attributes.optional(),
               install: field(ruled(z.string(), installRule), {
-                wanted: "lines of a shell, run as root once for each image",
+                wanted: "shell commands, run as root once for each image",
                 example: '"apt-get update && apt-get install -y python3-venv"',
                 cureFor: (value) =>
-                  Array.isArray(value)
-                    ? "one text of several lines: install: | and the lines below"
-                    : undefined,
+                  Array.isArray(value) ? "a multi-line string: install: | and the lines below" : undefined,
               }).optional(),
               containerizers: field(ruled(z.string(), containerizersRule), {
-                wanted: "how tasks are contained: mesos, or docker,mesos",
+                wanted: "the containerizers for tasks: mesos, or docker,mesos",
                 example: '"docker,mesos"',
               }).optional(),
               flags: mesosFlags("agent").optional(),
@@ -193,7 +191,7 @@ export const clusterSchema = field(
         }),
       ),
       {
-        wanted: "a list of rules that do not count",
+        wanted: "a list of rules to switch off",
         example: "[agent-newer-than-master]",
         cureFor: allowCure,
       },
@@ -203,7 +201,7 @@ export const clusterSchema = field(
         field(ruled(z.string(), dangerIdRule), { wanted: "the id of a danger", example: "tasks-lost" }),
       ),
       {
-        wanted: "a list of dangers that a change may bring",
+        wanted: "a list of dangers that you accept in a change",
         example: "[tasks-lost]",
         cureFor: confirmCure,
       },

@@ -42,17 +42,17 @@ const testSchema = field(
   z
     .strictObject({
       command: field(ruled(z.array(word), commandRule), {
-        wanted: "a list of words, the program and its arguments, since no shell reads it",
+        wanted: "a list of strings, the program and its arguments, since no shell reads it",
         example: "[node, my-test.js]",
         cureFor: listOfWords,
       }),
       build: field(ruled(z.array(word), commandRule), {
-        wanted: "a list of words: a command that runs once, before any cluster is made",
+        wanted: "a list of strings: a command that runs once, before any cluster is created",
         example: "[mvn, test-compile]",
         cureFor: listOfWords,
       }).optional(),
       image: field(ruled(z.string(), referenceRule), {
-        wanted: "the name of a Docker image, in a container of which the command then runs",
+        wanted: "the name of a Docker image to run the command in",
         example: "node:24",
       }).optional(),
       timeout: durationSchema("10m").optional(),
@@ -66,7 +66,7 @@ const testSchema = field(
           after: durationSchema("10s").optional(),
         }),
         {
-          wanted: "a mapping with the release that the cluster becomes while the test runs",
+          wanted: "a mapping with the release that the cluster changes to while the test runs",
           example: '{ to: "1.11.0" }',
         },
       ).optional(),
@@ -81,8 +81,8 @@ const testSchema = field(
     })
     .superRefine(({ image, mounts }, context) => {
       if (mounts === undefined || image !== undefined) return;
-      const message = "the test runs on this machine itself, where every folder is in its place";
-      context.addIssue(customIssue({ message, cure: "take mounts out, or write image: too" }, ["mounts"]));
+      const message = "the test runs on this machine itself, where every folder is already available";
+      context.addIssue(customIssue({ message, cure: "remove mounts, or write image: too" }, ["mounts"]));
     }),
   { wanted: "a mapping with the command", example: "{ command: [node, my-test.js] }", cureFor: commandOnly },
 );
@@ -158,7 +158,7 @@ function kindRule(kind: string): Rule<string> {
   return (given) =>
     given === kind
       ? undefined
-      : { message: `${show(given)} is no kind of file that is known here`, cure: `write kind: ${kind}` };
+      : { message: `${show(given)} is not a known kind of file`, cure: `write kind: ${kind}` };
 }
 
 /** Cells run at once, each with an output folder of its own; anywhere else their files would be mixed up. */
@@ -166,7 +166,7 @@ function junitGlobRule(glob: string): Finding | undefined {
   if (glob !== "" && !/^(?:\/|[A-Za-z]:)|\\|\0/.test(glob) && !glob.split("/").includes(".."))
     return undefined;
   return {
-    message: `${show(glob)} is no pattern of files below the folder MESOS_MATRIX_OUT, which every cell has of its own`,
+    message: `${show(glob)} is not a pattern of files below the folder MESOS_MATRIX_OUT, which is separate for each cell`,
     cure: 'let the test write its JUnit files there, and write junit: "**/*.xml"',
   };
 }

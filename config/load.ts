@@ -33,7 +33,7 @@ const MOST_BYTES = 1024 * 1024;
 const WHY: Readonly<Record<string, string>> = {
   EACCES: "permission denied",
   ENOTDIR: "a part of its path is a file, not a directory",
-  ELOOP: "its symbolic links go round in a circle",
+  ELOOP: "its symbolic links form a loop",
   ENAMETOOLONG: "its path is too long",
 };
 
@@ -177,7 +177,7 @@ function readText(file: string): string {
       utf16 ? "the file is UTF-16, and must be UTF-8" : "the file is not UTF-8 text",
       utf16
         ? "save it as UTF-8 (PowerShell: Out-File -Encoding utf8)"
-        : "save it as UTF-8, and look whether it is the right file",
+        : "save it as UTF-8, and check whether it is the right file",
     );
   }
 }
@@ -189,7 +189,11 @@ function readBytes(file: string): Uint8Array {
     const stat = fstatSync(descriptor);
     if (stat.isDirectory()) throw refused(file, "this is a directory", "give the path of a file in it");
     if (!stat.isFile())
-      throw refused(file, "this is no regular file", "write its text to a file, and give that file's path");
+      throw refused(
+        file,
+        "this is not a regular file",
+        "write its text to a file, and give that file's path",
+      );
     const buffer = Buffer.alloc(MOST_BYTES + 1);
     let length = 0;
     for (;;) {
@@ -200,8 +204,8 @@ function readBytes(file: string): Uint8Array {
         const size = `${(Math.max(stat.size, length) / MOST_BYTES).toFixed(1)} MiB`;
         throw refused(
           file,
-          `the file is larger than 1 MiB (${size}), which no config is`,
-          "look whether it is the right file",
+          `the file is larger than 1 MiB (${size}), too large for a config`,
+          "check whether it is the right file",
         );
       }
     }

@@ -18,7 +18,7 @@ const sockets = ["/run/docker.sock", "/var/run/docker.sock"];
 /** Why a path of a machine is not mounted; undefined: it may be. */
 export function mountFinding(source: string, found: MountedPath | undefined): Finding | undefined {
   if (found === undefined)
-    return { message: `${show(source)} is not there`, cure: "make the folder, or correct its path" };
+    return { message: `${show(source)} does not exist`, cure: "create the folder, or correct its path" };
   const { real, kind } = found;
   if (real === "/")
     return { message: `${show(source)} is the whole machine`, cure: "name the folder that is needed" };
@@ -53,12 +53,15 @@ export function withMountedPaths(spec: ClusterSpec, file: string, look: Look): C
         if (target.kind === "local") return mountFinding(source, look(source));
         if (target.kind === "gcp")
           return {
-            message: `${show(source)} cannot be on a machine that is made for the cluster`,
-            cure: "take the mount out, or use target: ssh with machines that have the folder",
+            message: `${show(source)} cannot be on a machine that is created for the cluster`,
+            cure: "remove the mount, or use target: ssh with machines that have the folder",
           };
         return isAbsolute(source)
           ? undefined
-          : { message: `${show(source)} is no whole path of a host`, cure: "write one that begins with /" };
+          : {
+              message: `${show(source)} is not an absolute path on a host`,
+              cure: "write one that begins with /",
+            };
       }),
     ),
   );

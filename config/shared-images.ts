@@ -63,7 +63,7 @@ export function oneImageForMany(uses: readonly ImageUse[]): Fault[] {
     if (versions.size < 2 || JSON.stringify(source).includes("{version}")) return [];
     const [first, second, ...more] = [...versions];
     const others = more.length === 0 ? "" : ` and ${more.length} more`;
-    const message = `one image cannot be ${program} ${first ?? ""}, ${second ?? ""}${others}, and {version} stands in no part of this one`;
+    const message = `one image cannot be ${program} ${first ?? ""}, ${second ?? ""}${others}, and {version} does not appear in this one`;
     return [
       { path, at: "value", message, cure: `write {version} where the version belongs: ${example(source)}` },
     ];

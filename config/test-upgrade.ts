@@ -10,7 +10,7 @@ export function upgradeRule(version: string): Finding | undefined {
   if (apacheVersions().includes(version)) return undefined;
   const message =
     findVersion(version) === undefined
-      ? `${show(version)} is no version of Mesos that is known here`
+      ? `${show(version)} is not a known Mesos version`
       : `image: apache has no Mesos ${version}`;
   return { message, cure: `write one of ${apacheVersions().join(", ")}` };
 }
@@ -31,7 +31,7 @@ export function upgradeFaults(cells: readonly CellSpec[], document: View): Fault
   );
   if (wrong === undefined) return [];
   const message = `the cluster of ${wrong.displayName} cannot be upgraded while it runs: only image: apache without install: can`;
-  const cure = "write image: apache for masters and agents, or take upgrade out";
+  const cure = "write image: apache for masters and agents, or remove upgrade";
   return [{ path: document.toDocument(["test", "upgrade"]), at: "key", message, cure }];
 }
 

@@ -10,26 +10,26 @@ const groups: Readonly<
     run: ["run a test against a cluster of each version", "run matrix.yaml --only 'mesos=1.8.*'"],
     bisect: ["find the version that broke a test", "bisect matrix.yaml --good 1.4.3 --bad 1.11.0"],
     report: ["print the report of a run again", "report .mesos-matrix/runs/48e3b501 --format markdown"],
-    merge: ["join the reports of workers that shared a matrix", "merge shard-1 shard-2 --out whole"],
+    merge: ["merge the reports of workers that shared a matrix", "merge shard-1 shard-2 --out whole"],
   },
   "One cluster:": {
     up: ["start a cluster, and wait until it is ready", "up --mesos 1.11.0 --name try"],
     upgrade: ["change the version of Mesos while tasks run", "upgrade try --to 1.11.0 --plan"],
     env: ["print the variables that a test needs to find a cluster", 'eval "$(mesos-matrix env try)"'],
     status: ["show every node of a cluster", "status try"],
-    logs: ["print what the containers of a cluster wrote", "logs try master-1"],
+    logs: ["print the logs of a cluster's containers", "logs try master-1"],
     wait: ["wait until a cluster is ready again", "wait try --timeout 1m"],
     kill: ["kill a node, to see what your framework does", "kill try leader"],
     connect: ["open tunnels to a cluster on other machines", "connect try -- npm test"],
     down: ["remove a cluster", "down try"],
     ls: ["list all clusters", "ls"],
-    extend: ["let a cluster live longer", "extend try --ttl 8h"],
+    extend: ["extend a cluster's lifetime", "extend try --ttl 8h"],
     gc: ["remove expired clusters, and what crashed runs left behind", "gc --dry-run"],
   },
   "Before you start or change something:": {
-    init: ["write a file to start from", "init matrix.yaml"],
-    check: ["show every mistake in a file", "check matrix.yaml"],
-    plan: ["show every container that a file would make", "plan cluster.yaml"],
+    init: ["write a starter file", "init matrix.yaml"],
+    check: ["show every error in a file", "check matrix.yaml"],
+    plan: ["show every container that a file would create", "plan cluster.yaml"],
     preview: ["show what a change means for a running cluster", "preview cluster.yaml --against HEAD"],
     doctor: ["check this machine, and say how to fix what is missing", "doctor"],
   },
@@ -67,6 +67,6 @@ To start with:
   mesos-matrix init matrix.yaml
   mesos-matrix run matrix.yaml
 
-"mesos-matrix COMMAND --help" has the options of a command, and an example.`,
+"mesos-matrix COMMAND --help" shows the options of a command, and an example.`,
     );
 }

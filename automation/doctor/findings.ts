@@ -34,7 +34,7 @@ export function judgeMachine(machine: Machine): Finding[] {
     memory(machine),
     ...limits(machine),
     machine.ssh
-      ? good("ssh", "an ssh client is there")
+      ? good("ssh", "an ssh client is installed")
       : warn(
           "ssh",
           "there is no ssh client",
@@ -46,7 +46,7 @@ export function judgeMachine(machine: Machine): Finding[] {
 
 function node({ node: version }: Machine): Finding {
   if (gte(version, oldestNode)) return good("node", `Node ${version}`);
-  const why = `packages that are ES modules only are loaded by require, which Node can from ${oldestNode} on`;
+  const why = `packages that are ES modules only are loaded by require, which Node supports from ${oldestNode} on`;
   return block("node", `Node ${version} is too old`, why, setUp);
 }
 
@@ -68,17 +68,12 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
       const check = `plugin-${name}`;
       if (plugins[name]?.includes(wanted) === true) return good(check, `plugin ${name} ${wanted}`);
       const other =
-        plugins[name] === undefined ? "is not there" : `is there as ${plugins[name].join(", ")} only`;
+        plugins[name] === undefined ? "is not installed" : `is installed as ${plugins[name].join(", ")} only`;
       const what = `the plugin ${name} ${wanted} ${other}`;
       const mend = `pulumi plugin install resource ${name} ${wanted}`;
       return fetchesPlugins
-        ? warn(check, what, "Pulumi fetches it at the first up, where it reaches the internet", mend)
-        : block(
-            check,
-            what,
-            "it makes the containers, and Pulumi was told to fetch nothing by itself",
-            setUp,
-          );
+        ? warn(check, what, "Pulumi fetches it at the first up, if it reaches the internet", mend)
+        : block(check, what, "it creates the containers, and Pulumi's automatic downloads are off", setUp);
     }),
     ...Object.entries(cloudPlugins).map(([name, wanted]): Finding => {
       const check = `plugin-${name}`;
@@ -86,8 +81,8 @@ function pulumi({ pulumi: version, plugins, fetchesPlugins }: Machine): Finding[
       if (fetchesPlugins) return good(check, `plugin ${name} ${wanted} is fetched when target: gcp needs it`);
       return warn(
         check,
-        `the plugin ${name} ${wanted} is not there`,
-        "target: gcp needs it, and Pulumi was told to fetch nothing by itself",
+        `the plugin ${name} ${wanted} is not installed`,
+        "target: gcp needs it, and Pulumi's automatic downloads are off",
         `pulumi plugin install resource ${name} ${wanted}`,
       );
     }),
@@ -98,7 +93,12 @@ function dockerFindings(machine: Machine): Finding[] {
   const { client, engine, noEngine, platform } = machine;
   if (client === undefined) {
     return [
-      block("docker-client", "there is no docker client on PATH", "every engine is asked through it", setUp),
+      block(
+        "docker-client",
+        "there is no docker client on PATH",
+        "every engine is accessed through it",
+        setUp,
+      ),
     ];
   }
   const clientIsThere = good("docker-client", `docker client ${client}`);
@@ -159,12 +159,12 @@ function dockerFindings(machine: Machine): Finding[] {
 function oldImages(version: string): Finding {
   const major = Number(version.split(".")[0]);
   const check = "schema-1-images";
-  if (!(major >= 26)) return good(check, "the engine pulls images of every age");
+  if (!(major >= 26)) return good(check, "the engine pulls both old and new images");
   const gone = !satisfies(versionOf(version), "<28.2.0");
   return warn(
     check,
-    `Docker Engine ${version} ${gone ? "pulls no images of before 2016" : "pulls images of before 2016 only when told to"}`,
-    `concerns mesosphere's images up to 0.26 and redjack's: ${hostNeeds.schema1.fact}`,
+    `Docker Engine ${version} ${gone ? "pulls no images from before 2016" : "pulls images from before 2016 only if configured to"}`,
+    `affects mesosphere's images up to 0.26 and redjack's: ${hostNeeds.schema1.fact}`,
     gone
       ? "skopeo copy --format v2s2 docker://SOURCE docker://YOUR-REGISTRY/mesos:TAG   # then image: custom"
       : "systemctl edit docker   # [Service] Environment=DOCKER_ENABLE_DEPRECATED_PULL_SCHEMA_1_IMAGE=1, then systemctl restart docker",
@@ -179,7 +179,7 @@ function oldClients({ version, oldestApi }: Engine): Finding {
   return warn(
     check,
     `Docker Engine ${version} speaks API ${oldestApi ?? ""} and newer only`,
-    `concerns Docker tasks of agents whose image has a client of 17.05 or older, as images of Mesos up to 1.2 do: ${hostNeeds.dockerApi.fact}`,
+    `affects Docker tasks of agents whose image has a client of 17.05 or older, as images of Mesos up to 1.2 do: ${hostNeeds.dockerApi.fact}`,
     "systemctl edit docker   # [Service] Environment=DOCKER_MIN_API_VERSION=1.24, then systemctl restart docker",
   );
 }
@@ -188,13 +188,13 @@ function cgroup(version: Engine["cgroup"], { bootOptions }: Machine): Finding {
   if (version !== "v2") return good("cgroup", `cgroup ${version ?? "of an unknown version"}`);
   const { options, goneSince } = cgroupV1Boot;
   const mend = {
-    grubby: `grubby --update-kernel=ALL --args="${options}"   # then boot again`,
-    "update-grub": `mkdir -p /etc/default/grub.d && echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX ${options}"' >/etc/default/grub.d/cgroup-v1.cfg && update-grub   # then boot again`,
+    grubby: `grubby --update-kernel=ALL --args="${options}"   # then reboot`,
+    "update-grub": `mkdir -p /etc/default/grub.d && echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX ${options}"' >/etc/default/grub.d/cgroup-v1.cfg && update-grub   # then reboot`,
   };
   return warn(
     "cgroup",
     "the engine's machine has cgroup v2",
-    "concerns agents with the docker containerizer (every version), and cgroups/* and namespaces/* isolation up to 1.11; masters and agents as mesos-matrix starts them work;" +
+    "affects agents with the docker containerizer (every version), and cgroups/* and namespaces/* isolation up to 1.11; masters and agents as mesos-matrix starts them work;" +
       ` systemd knows cgroup v1 up to ${goneSince - 1}`,
     bootOptions === undefined ? "" : mend[bootOptions],
   );
@@ -219,7 +219,7 @@ function disk({ what, folder, free }: Machine["disks"][number]): Finding {
 function memory({ memory: bytes }: Machine): Finding {
   const said = `${(bytes / GIB).toFixed(1)} GiB of memory are free`;
   const why =
-    "the smallest cluster takes 1.1 GiB while it is made, each further one as much at the same time";
+    "the smallest cluster takes 1.1 GiB while it is created, each further one as much at the same time";
   if (bytes < 0.7 * GIB) return block("memory", said, why, "docker ps   # stop what is not needed");
   return bytes < 2 * GIB
     ? warn("memory", said, why, "docker ps   # stop what is not needed")
@@ -257,7 +257,7 @@ function limits({ limits: found, openFiles }: Machine): Finding[] {
       : warn(
           "open-files",
           `${openFiles} open files for each process`,
-          "a run of many cells holds more",
+          "a run of many cells needs more",
           "ulimit -n 4096",
         );
   return [...kernel, files];

@@ -72,7 +72,7 @@ export async function gather(
         }),
       ),
     ).catch((error: unknown) => {
-      found.warnings.push(`the containers could not be looked at: ${reason(error)}`);
+      found.warnings.push(`the containers could not be inspected: ${reason(error)}`);
       return [];
     }),
     treeOf(plan),

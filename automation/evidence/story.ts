@@ -139,7 +139,7 @@ function withoutPrefix(text: string): string {
 }
 
 function said(action: string, exitCode: number | undefined, signal: string | undefined): string {
-  if (action === "die") return `ends with exit code ${exitCode ?? "?"}`;
+  if (action === "die") return `exits with code ${exitCode ?? "?"}`;
   if (action === "kill") return `gets signal ${signal ?? "?"}`;
   if (action === "oom") return "runs out of memory";
   return action === "start" ? "starts" : action;
@@ -161,9 +161,9 @@ function fromTest({ test }: Evidence): CellEvent[] {
 
 function endOf(outcome: NonNullable<Evidence["test"]>["outcome"]): string {
   if (outcome === undefined) return "the test could not be run";
-  if (outcome.timedOut) return "the test is ended at its deadline";
+  if (outcome.timedOut) return "the test is stopped at its deadline";
   if (outcome.signal !== undefined) return `the test is ended by ${outcome.signal}`;
-  return `the test ends with exit code ${outcome.code ?? "?"}`;
+  return `the test exits with code ${outcome.code ?? "?"}`;
 }
 
 /** A node that says one thing again and again says it once, with the number of times. */

@@ -134,7 +134,7 @@ function howToWrite(name: string): Fact[] {
     { label: "write", text: `flags: { ${name}: ... } ${place}` },
     ...(asFile === undefined
       ? []
-      : [{ label: "", text: `or { file: PATH } with a file of this machine, which is uploaded${secret}` }]),
+      : [{ label: "", text: `or { file: PATH } with a file on this machine, which is uploaded${secret}` }]),
     ...envFacts(name),
   ];
 }

@@ -12,8 +12,8 @@ const roles = ["master", "agent"] as const;
 
 /** Sources of images that are no registry's. */
 const others: Readonly<Record<string, string>> = {
-  apache: `a real Mesos that is built here of what the Apache Mesos project publishes: ${apacheVersions().join(", ")}`,
-  clusterd: `Clusterd, which goes on where Apache Mesos ended, of its publisher's packages: ${clusterdVersions().join(", ")}`,
+  apache: `a real Mesos that is built here from what the Apache Mesos project publishes: ${apacheVersions().join(", ")}`,
+  clusterd: `Clusterd, which continues where Apache Mesos ended, from its publisher's packages: ${clusterdVersions().join(", ")}`,
   simulator: "a stand-in for Mesos that is built here: real ZooKeeper, real HTTP, no real Mesos",
   custom: "an image of your own, of a registry or on the engine",
   archive: "a saved image (docker save), which is loaded on every host that needs it",
@@ -75,7 +75,7 @@ function repositoryTopic(repository: string, tag: string): Topic | undefined {
   if (repository === "mesosphere/marathon") return marathonTopic(name, tag);
   const meant = misspeltTag(repository, tag);
   if (meant !== undefined) {
-    const text = `a slip of its publisher; the right one is ${repository}:${meant}`;
+    const text = `a typo by its publisher; the right one is ${repository}:${meant}`;
     const source = "https://hub.docker.com/r/mesosphere/mesos-master/tags";
     return { kind: "image", name, title: "a published image", facts: [{ label: "careful", text, source }] };
   }
@@ -148,7 +148,7 @@ function quirks(vendor: ImageVendor, version: string): Fact[] {
     { label: "fact", text: traits.fact, source: traits.source },
     ...(entry.length === 0
       ? []
-      : [{ label: "starts", text: `${entry.join(", ")}; mesos-matrix gives its own words` }]),
+      : [{ label: "starts", text: `${entry.join(", ")}; mesos-matrix passes its own arguments` }]),
     {
       label: "docker",
       text: traits.dockerCli ? "the docker client is in it" : "no docker client is known to be in it",

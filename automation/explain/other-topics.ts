@@ -17,8 +17,8 @@ import type { Subject } from "./topic";
 
 const says = {
   refuse: "refused: it is known not to work",
-  warn: "warned of: it works badly, or not as it is written",
-  unknown: "told as unknown: nobody has said that it works",
+  warn: "warning: it works badly, or not as it is written",
+  unknown: "unknown: it is not known to work",
 } as const;
 
 /** Rules over a cluster, by id. */
@@ -168,7 +168,7 @@ export const mesosDnsSubject: Subject = {
         { label: "config", text: mesosDnsKeys(release.version).join(", "), source: release.source },
         {
           label: "careful",
-          text: "any other key in its config is ignored without a word",
+          text: "any other key in its config is ignored silently",
           source: release.source,
         },
       ],

@@ -65,7 +65,7 @@ function versionTopic(version: MesosVersion): Topic {
       },
       {
         label: "reports",
-        text: `${reports} as its version${tag === reports ? "" : ", so that it cannot be told from others by it"}`,
+        text: `${reports} as its version${tag === reports ? "" : ", which is not unique to it"}`,
       },
       ...(candidates.length === 0 ? [] : [{ label: "candidates", text: candidates.join(", ") }]),
       ...imageFacts(tag),
@@ -83,7 +83,7 @@ function titleOf({ tag, kind, reports }: MesosVersion): string {
     case "candidate":
       return `candidate ${after.slice("-rc".length)} for the release ${reports} of Mesos`;
     case "clusterd":
-      return `release ${after.slice(1)} of Clusterd, which goes on where Apache's releases end`;
+      return `release ${after.slice(1)} of Clusterd, which continues where Apache's releases end`;
     case "release":
       return "a release of Mesos";
   }
@@ -140,7 +140,7 @@ function changesSince(before: string, tag: string): Fact[] {
   const capabilities = (of: (version: string) => string[]): string[] =>
     of(tag).filter((name) => !of(before).includes(name));
   return [
-    { label: "before", text: `what follows is against ${before}` },
+    { label: "before", text: `what follows is compared with ${before}` },
     ...wireChanges()
       .filter(({ since }) => atLeast(tag, since) && !atLeast(before, since))
       .map(({ fact, source: at }) => ({ label: "new", text: fact, source: at })),
@@ -187,7 +187,7 @@ function behaviour(tag: string): Fact[] {
     },
     {
       label: "docker",
-      text: cli?.fact ?? `its docker containerizer wants a client of ${dockerCliMinimum(tag)} or newer`,
+      text: cli?.fact ?? `its docker containerizer needs a client of ${dockerCliMinimum(tag)} or newer`,
       source: hostNeeds.oldDockerCli.source,
     },
     ...(marathon.length === 0

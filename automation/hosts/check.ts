@@ -24,7 +24,7 @@ export async function checkHost(link: SshLink, spec: ClusterSpec): Promise<HostC
   const { code, stdout, stderr } = await link.try("sh", "-c", script(["check"], variables));
   const problems = own(stderr, name).map((line) => new HostError(line));
   if (code !== 0 && problems.length === 0)
-    throw new HostError(`${name}: looking at it ended with ${code}: ${stderr.trim()}`);
+    throw new HostError(`${name}: the check exited with code ${code}: ${stderr.trim()}`);
   return { problems, plans: own(stdout, name) };
 }
 

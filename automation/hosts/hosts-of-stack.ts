@@ -27,7 +27,7 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
   const given = hostsSchema.safeParse(outputs.hosts?.value);
   if (!given.success) {
     throw new PreconditionError(
-      `the stack ${stack} has no output hosts with a list of hosts; bring it up first, or look at what it makes`,
+      `the stack ${stack} has no output hosts with a list of hosts; bring it up first, or check its outputs`,
     );
   }
   return given.data.map(({ privateKey, ...rest }, i) => {
@@ -35,7 +35,7 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
     const host = hostSchema.safeParse({ ...rest, ...identity });
     if (host.success) return buildHost(host.data, i);
     const wrong = host.error.issues.map(({ path: at, message }) => `${at.join(".")}: ${message}`).join("; ");
-    throw new PreconditionError(`hosts[${i}] of the stack ${stack} is no host (${wrong})`);
+    throw new PreconditionError(`hosts[${i}] of the stack ${stack} is not a host (${wrong})`);
   });
 }
 

@@ -24,6 +24,6 @@ async function findBase(options: ImageOptions): Promise<string> {
   const answer = await lookUp(references, { ...options, refresh: false });
   if (!isFailed(answer)) return answer.id;
   throw new PreconditionError(
-    `the engine has no ${localBase}, and no registry gives ${references.join(" or ")}; run: node packages/toolchain/setup.js --only base-image`,
+    `the engine has no ${localBase}, and no registry serves ${references.join(" or ")}; run: node packages/toolchain/setup.js --only base-image`,
   );
 }

@@ -77,7 +77,7 @@ async function refuseOtherPlatform(
   ).trim();
   if (own === platform || own.startsWith(`${platform}/`)) return;
   throw new PreconditionError(
-    `host ${key} runs containers of ${platform}, and ${reference} is for ${own}; take hosts of one kind`,
+    `host ${key} runs containers of ${platform}, and ${reference} is for ${own}; use hosts of one kind`,
   );
 }
 

@@ -155,7 +155,7 @@ async function stillThere(
   const failure = await pull(kept.digest, options.registry, options);
   if (failure === undefined && (await findImage(kept.id)) !== undefined) return true;
   throw new PreconditionError(
-    `${owner}: the engine has lost ${kept.reference} (${kept.digest}), and no registry gives it again` +
+    `${owner}: the engine has lost ${kept.reference} (${kept.digest}), and no registry serves it again` +
       `${failure === undefined ? "" : ` (${failure.said})`}; --refresh-images takes what its tag names now`,
   );
 }

@@ -54,8 +54,8 @@ export function onPool(cell: CellSpec, pools: readonly Pool[]): CellSpec | strin
   const { target } = cell.cluster;
   if (target.kind !== "gcp") return cell;
   const pool = pools.find((one) => kindOf(one.target) === kindOf(target));
-  if (pool === undefined) return "the machines for its run were not made";
-  if (pool.failure !== undefined) return `the machines for its run could not be made: ${pool.failure}`;
+  if (pool === undefined) return "the machines for its run were not created";
+  if (pool.failure !== undefined) return `the machines for its run could not be created: ${pool.failure}`;
   const { firewall } = target;
   const there: SshTarget = { kind: "ssh", hosts: [], hostsFrom: pool.name, prepare: false, firewall };
   return { ...cell, cluster: { ...cell.cluster, target: there } };
@@ -97,7 +97,7 @@ async function makePool(target: GcpTargetSpec, words: string, options: PoolOptio
   const { matrix, run, program, say, signal, giveUp } = options;
   const name = cellName(matrix, words, run);
   say(
-    `making ${target.count} ${target.count === 1 ? "machine" : "machines"} for the cells of this run: ${name}`,
+    `creating ${target.count} ${target.count === 1 ? "machine" : "machines"} for the cells of this run: ${name}`,
   );
   const ownership = { run, cell: words, expires: after(new Date(), target.ttl), owner: ownProcess() };
   const job = { kind: "hosts" as const, name, target, ownership, program };

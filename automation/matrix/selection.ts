@@ -99,7 +99,7 @@ function failedCells(cells: readonly CellSpec[], report: RunReport): readonly Ce
   throw mistake(
     "--rerun",
     `${why}, so there is nothing to run again`,
-    "leave --rerun out to run the cells anew",
+    "leave --rerun out to run the cells again",
   );
 }
 
@@ -114,7 +114,7 @@ function matchesNothing(only: readonly string[], cells: readonly CellSpec[]): Co
   });
   return mistake(
     "--only",
-    `${only.map(show).join(", ")} fits none of the ${cells.length} cells`,
+    `${only.map(show).join(", ")} matches none of the ${cells.length} cells`,
     offered.join("; "),
   );
 }
@@ -130,7 +130,7 @@ function unknownAxis(text: string, pair: string, axes: readonly string[]): Confi
       `write ${near ?? axes[0] ?? "axis"}=VALUE; the axes are ${oneOf(axes)}`,
     );
   }
-  return mistake("--only", `${show(name)} is no axis of this matrix`, cure);
+  return mistake("--only", `${show(name)} is not an axis of this matrix`, cure);
 }
 
 /** A mistake on the command line, or in the options of a program. */

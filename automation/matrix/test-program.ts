@@ -35,7 +35,7 @@ export async function prepareTest(
   const found = await lookUp([test.image], { ...options, registry: undefined, refresh: false });
   if (isFailed(found)) {
     throw new PreconditionError(
-      `test.image: ${test.image} is not on the Docker engine, and no registry gives it out to this machine; build or load it first`,
+      `test.image: ${test.image} is not on the Docker engine, and no registry serves it to this machine; build or load it first`,
     );
   }
   // A path below the folder that is mounted is this machine's.
@@ -111,6 +111,6 @@ async function containerHas(container: string, file: string): Promise<boolean> {
 
 function where(program: string): string {
   return program.includes("/")
-    ? `a path counts from the folder ${process.cwd()}`
+    ? `a path is relative to the folder ${process.cwd()}`
     : "test.command begins with the name of a program on PATH, or with its path";
 }

@@ -61,7 +61,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   const after = prepared.plan;
   if (stack === undefined || deployed === undefined) {
     const { changes, steps } = changesBetween(emptyPlan(after), after);
-    const remarks = [`there is no stack ${spec.name} yet: everything is made new`];
+    const remarks = [`there is no stack ${spec.name} yet: everything will be created`];
     return { against: whatIsDeployed, doubts: [], changes, steps, remarks, pulumi: undefined };
   }
   if (own) stack.workspace.program = async () => ({ ...(await declareCluster(prepared)) });
@@ -93,7 +93,7 @@ async function explainRest(
   const { more, disagreements } = compare(operations, pulumi, { after, unknown, running });
   if (disagreements.length > 0) {
     throw new Error(
-      `this preview and Pulumi's own disagree, which is a mistake of mesos-matrix:\n${disagreements.map((line) => `  - ${line}`).join("\n")}`,
+      `this preview and Pulumi's own disagree, which is a bug in mesos-matrix:\n${disagreements.map((line) => `  - ${line}`).join("\n")}`,
     );
   }
   return more;

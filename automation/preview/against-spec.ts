@@ -32,7 +32,7 @@ export function againstSpec(
     pulumi: undefined,
     remarks: [
       ...renamed,
-      "two configs are compared: tags that moved, contents of files and secrets, and what is deployed are not looked at",
+      "two configs are compared: tags that moved, contents of files and secrets, and what is deployed are not checked",
     ],
   };
 }

@@ -81,9 +81,12 @@ function explanation(
   if (uncertain.has(`${kind} ${name}`)) {
     return {
       ...about,
-      reasons: [{ what: "what an `up` that did not end left of it is not known", key: "the stack's state" }],
+      reasons: [{ what: "its state is unknown after an unfinished `up`", key: "the stack's state" }],
       consequences: [
-        { about: "tasks", text: `it is taken to its plan (${operation}); what runs on it now may end` },
+        {
+          about: "tasks",
+          text: `it is changed to match its plan (${operation}); what runs on it now may end`,
+        },
       ],
       dangers: operation === "create" ? [] : ["tasks-lost"],
     };
@@ -95,8 +98,8 @@ function explanation(
     if (operation === "replace" && opaque && found.properties.every((property) => property === "uploads")) {
       return {
         ...about,
-        reasons: [{ what: "another content of a secret or of a file", key: fileNames(container) }],
-        consequences: [{ about: "tasks", text: `${name} is made again, as for any change of its files` }],
+        reasons: [{ what: "changed content of a secret or of a file", key: fileNames(container) }],
+        consequences: [{ about: "tasks", text: `${name} is recreated, as for any change of its files` }],
         dangers: container.role === "agent" ? ["tasks-lost"] : [],
       };
     }
@@ -118,7 +121,7 @@ function explanation(
     return {
       ...about,
       reasons: [{ what: `the ${kind} is gone from the engine`, key: "nothing: done by hand" }],
-      consequences: [{ about: "data", text: "it is made again, empty" }],
+      consequences: [{ about: "data", text: "it is recreated, empty" }],
     };
   }
   return undefined;

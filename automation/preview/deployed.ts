@@ -42,12 +42,12 @@ export function deployedOf(exported: Deployment): Deployed {
   const plan = planIn(state.resources ?? []);
   const pending = state.pending_operations ?? [];
   const cutOff =
-    pending.length > 0 ? [`an update was cut off in the middle of ${pending.length} operations`] : [];
+    pending.length > 0 ? [`an update was interrupted in the middle of ${pending.length} operations`] : [];
   if (known.size + pending.length === 0) return { plan: undefined, unknown: [], doubts: [] };
   if (plan === undefined || !canRead(plan)) {
     const why =
       plan === undefined
-        ? "the stack keeps no plan: its first `up` did not end, or an older release made it"
+        ? "the stack keeps no plan: its first `up` did not end, or an older release created it"
         : "the stack keeps a plan that another release wrote";
     return { plan: undefined, unknown: [...known.keys()].sort(), doubts: [why, ...cutOff] };
   }

@@ -44,7 +44,7 @@ export function dangerWarning(
       `  ${subject}: ${reasons.map(({ what }) => what).join(", ")}`,
       ...consequences.map(({ text }) => `    ${text}`),
     ]),
-    `if that is meant, write confirm: [${open.map(({ id }) => id).join(", ")}], and this is not said again`,
+    `if that is intended, write confirm: [${open.map(({ id }) => id).join(", ")}] to hide this warning`,
   ]
     .map(printable)
     .join("\n");

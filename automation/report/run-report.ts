@@ -20,7 +20,7 @@ const time = z
   .string()
   .regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/)
   .describe("UTC, with milliseconds");
-const seconds = z.number().min(0).describe("seconds, measured by a clock that never jumps");
+const seconds = z.number().min(0).describe("seconds, measured by a monotonic clock");
 const lines = z.array(z.string()).describe("lines as they were written; they may hold terminal escapes");
 
 const file = z
@@ -33,7 +33,7 @@ const phaseSpan = z.strictObject({ phase: z.enum(phases), started: time, seconds
 
 const event = z.strictObject({
   at: time,
-  source: z.string().describe("what the news is from: a phase, or a node"),
+  source: z.string().describe("the source of the event: a phase, or a node"),
   text: z.string(),
 });
 
@@ -64,7 +64,7 @@ const testCase = z.strictObject({
   outcome: z.enum(["passed", "failed", "error", "skipped"]),
   seconds: z.number().min(0).describe("seconds, as the test's own tool says"),
   message: z.string(),
-  detail: z.string().describe("a failure's text, such as a stack trace; cut where it is long"),
+  detail: z.string().describe("a failure's text, such as a stack trace; cut if it is long"),
 });
 
 const tests = z.strictObject({
@@ -73,11 +73,11 @@ const tests = z.strictObject({
   failures: z.int().min(0),
   errors: z.int().min(0),
   skipped: z.int().min(0),
-  cases: z.array(testCase).describe("those that did not pass first where there are too many to keep"),
+  cases: z.array(testCase).describe("those that did not pass first if there are too many to keep"),
 });
 
 const cell = z.strictObject({
-  index: z.int().min(0).describe("place among all cells of the run, counted from 0"),
+  index: z.int().min(0).describe("index among all cells of the run, counted from 0"),
   name: z
     .string()
     .regex(/^[a-z0-9-]{1,40}$/)
@@ -93,15 +93,15 @@ const cell = z.strictObject({
   verdict: z.enum(verdicts),
   reason: z.string().describe("why, in words; empty when it passed"),
   exitCode: z.int().describe("the exit code that this cell alone would give"),
-  cause: cause.nullable().describe("why a cell did not pass, as far as its evidence tells"),
+  cause: cause.nullable().describe("why a cell did not pass, as far as its evidence shows"),
   kept: z.boolean().describe("whether its cluster was left running on purpose"),
   attempts: z.array(attempt).describe("attempts before the last one, in their order"),
   started: time.nullable().describe("null: it was never started"),
   seconds,
   phases: z.array(phaseSpan).describe("in the order in which they began"),
-  events: z.array(event).describe("what happened, in the order of time"),
+  events: z.array(event).describe("what happened, in time order"),
   testTail: lines.describe("the last lines of the test's output"),
-  tests: tests.nullable().describe("what the JUnit files of the test tell; null: there are none"),
+  tests: tests.nullable().describe("what the JUnit files of the test report; null: there are none"),
   logs: z.array(z.strictObject({ file, tail: lines })).describe("the last lines of the containers' logs"),
   evidence: z.array(file).describe("every file that was kept, sorted"),
   warnings: z.array(z.string()).describe("what went wrong without changing the verdict"),

@@ -83,7 +83,7 @@ function unused(cells: readonly CellResult[]): string[] {
         `in ${which} ${allSkipped}: test.log may say why; they may wait for a variable, or a switch of their tool`,
       ]
     : [
-        `in ${which} ${noFramework}: if yours should have, does it get MESOS_MATRIX_MASTER as it wants it? That is host:port, without http://`,
+        `in ${which} ${noFramework}: if yours should have, does it get MESOS_MATRIX_MASTER in the right form? That is host:port, without http://`,
       ];
 }
 

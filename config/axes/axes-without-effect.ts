@@ -33,7 +33,7 @@ export function idleAxes(axes: readonly Axis[], cluster: unknown, document: View
     if (why === undefined) return [];
     const message = `this axis changes nothing: ${why}`;
     const path = document.toDocument(["axes", name]);
-    return [{ path, at: "key", message, cure: "take these out, or take the axis out" }];
+    return [{ path, at: "key", message, cure: "remove these, or remove the axis" }];
   });
 }
 
@@ -51,7 +51,7 @@ export function alikeValues(axes: readonly Axis[], cells: readonly CellSpec[]): 
       const twin = first.get(key);
       if (twin === undefined) first.set(key, text);
       if (twin === undefined || made.length === 0) return [];
-      const message = `${show(text)} makes the same cluster as ${show(twin)} on this axis`;
+      const message = `${show(text)} gives the same cluster as ${show(twin)} on this axis`;
       return [{ path, at: "value", message, cure: "keep one of the two" }];
     });
   });

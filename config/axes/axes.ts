@@ -66,14 +66,14 @@ export function readAxes(view: View, cluster: unknown): Axes {
 export function readValue(value: unknown, path: Path, view: View): AxisValue | Finding {
   if (typeof value !== "string" && typeof value !== "number") {
     return {
-      message: `${show(value)} stands here, but the value of an axis must be text or a number`,
+      message: `${show(value)} was given, but the value of an axis must be text or a number`,
       cure: typeof value === "boolean" ? `write "${value}"` : 'write it like "1.11.0"',
     };
   }
   const text = typeof value === "number" ? (view.textAt(path) ?? String(value)) : value;
   if (text === "" || text.length > 100 || printable(text) !== text) {
     return {
-      message: `${show(text)} cannot name a cell: 1 to 100 characters that can be printed`,
+      message: `${show(text)} cannot name a cell: 1 to 100 characters that are printable`,
       cure: "write a shorter or plainer value",
     };
   }
@@ -127,13 +127,13 @@ function readValues(
   if (items === undefined) {
     const example =
       typeof listed === "string" || typeof listed === "number" ? show(String(listed)) : '"1.11.0"';
-    const message = `${show(listed)} stands here, but the values of an axis must be a list`;
+    const message = `${show(listed)} was given, but the values of an axis must be a list`;
     fault([name], "value", { message, cure: `write ${printable(name)}: [${example}]` });
     return [];
   }
   if (items.length === 0) {
     const message = "the axis has no values, so the matrix would have no cells";
-    fault([name], "value", { message, cure: "give it values, or take the axis out" });
+    fault([name], "value", { message, cure: "give it values, or remove the axis" });
   }
   const values = new Map<string, AxisValue>();
   const single = new Set<string>();
@@ -155,7 +155,7 @@ function readValues(
     if ("message" in value) {
       fault(path, "value", value);
     } else if (single.has(value.text)) {
-      const message = `${show(value.text)} stands twice on this axis, and two cells would be the same`;
+      const message = `${show(value.text)} appears twice on this axis, and two cells would be the same`;
       fault(path, "value", { message, cure: "keep one of the two" });
     } else {
       single.add(value.text);

@@ -45,7 +45,7 @@ export function axisTargets(name: string, cluster: unknown): readonly Path[] | F
   if (parts[1] === "*") return Array.from({ length: groups }, (_, i) => ["agents", i, ...path.slice(2)]);
   if (Number(path[1]) < groups) return [path];
   return {
-    message: `${show(name)} means a group of agents that the cluster has not: it has ${groups}, counted from 0`,
+    message: `${show(name)} refers to a group of agents that the cluster does not have: it has ${groups}, counted from 0`,
     cure: `write agents[${groups - 1}] here, or add the group under cluster: agents:`,
   };
 }
@@ -92,7 +92,7 @@ function missingEntry(name: string, path: Path, cluster: unknown): Finding | und
   const list = valueAt(cluster, path.slice(0, at)) ?? [undefined];
   if (!Array.isArray(list) || Number(path[at]) < list.length) return undefined;
   return {
-    message: `${show(name)} means an entry that the list has not: it has ${list.length}, counted from 0`,
+    message: `${show(name)} refers to an entry that the list does not have: it has ${list.length}, counted from 0`,
     cure: `write the entry under cluster: ${formatPath(path.slice(0, at))}, and the axis replaces it`,
   };
 }
@@ -103,7 +103,7 @@ const ofTheFile = ["cluster", "exclude", "include", "test"];
 function unknownAxis(name: string): Finding {
   if (ofTheFile.includes(name)) {
     return {
-      message: `${show(name)} stands below axes:, but is no axis`,
+      message: `${show(name)} is under axes:, but is not an axis`,
       cure: `write ${name}: at the beginning of its line, with its keys below it`,
     };
   }
@@ -113,7 +113,7 @@ function unknownAxis(name: string): Finding {
   const candidates = [...Object.keys(SHORT), ...fields, ...fields.map((field) => field.replace("[0]", ".*"))];
   const near = nearest(name, candidates);
   return {
-    message: `${show(name)} is no axis: an axis is a field of the cluster`,
+    message: `${show(name)} is not an axis: an axis is a field of the cluster`,
     cure:
       near === undefined
         ? "write mesos, zookeeper, marathon, timings, or a path such as agents[0].version or masters.image"

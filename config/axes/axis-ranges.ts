@@ -49,11 +49,11 @@ export function expandRange(value: unknown, source: AxisSource): ExpandedRange |
   const { range, rc, clusterd, ...others } = isMapping(value) ? value : {};
   const stray = Object.keys(others)[0];
   if (stray !== undefined) {
-    const message = `${show(stray)} is no key of a range`;
+    const message = `${show(stray)} is not a key of a range`;
     return found([stray], message, `write { range: ${EXAMPLE}, rc: include }`);
   }
   if (typeof range !== "string") {
-    const message = `${show(range)} stands here, but a range must be text`;
+    const message = `${show(range)} was given, but a range must be text`;
     return found(["range"], message, `write range: ${EXAMPLE}`);
   }
   for (const [key, given, what] of [
@@ -61,7 +61,7 @@ export function expandRange(value: unknown, source: AxisSource): ExpandedRange |
     ["clusterd", clusterd, "Clusterd's releases"],
   ] as const) {
     if (given === undefined || given === "include" || given === "exclude") continue;
-    const message = `${show(given)} says not whether ${what} belong to the range`;
+    const message = `${show(given)} does not say whether ${what} belong to the range`;
     return found([key], message, `write ${key}: include, or leave it out for releases of Apache only`);
   }
   return expand(range, { rc: rc === "include", clusterd: clusterd === "include" }, ["range"], source);
@@ -80,7 +80,7 @@ function expand(
     return version === undefined
       ? found(
           path,
-          `${show(range.wrong)} is no part of a range: bounds such as >=1.4, and latest-patch`,
+          `${show(range.wrong)} is not a part of a range: bounds such as >=1.4, and latest-patch`,
           `write it like ${EXAMPLE}`,
         )
       : found(
@@ -99,7 +99,7 @@ function expand(
   const [first] = absent;
   if (first !== undefined) {
     const message = `${name} has no ${what} in the range ${show(text)}`;
-    const cure = `widen it: near ${first} there are ${oneOf(nearestWith(has, first))}; or take another image source`;
+    const cure = `widen it: near ${first} there are ${oneOf(nearestWith(has, first))}; or use another image source`;
     return found(path, message, cure);
   }
   return found(

@@ -36,8 +36,8 @@ export function readCells(axes: readonly Axis[], axesAreSound: boolean, document
   const cells = all.filter((cell) => !excluded.entries.some(({ values }) => matches(cell, values)));
   for (const { path, values } of excluded.entries) {
     if (all.some((cell) => matches(cell, values))) continue;
-    const message = `${describe(axes, values)} is excluded, but no cell is like that`;
-    faults.push({ path, at: "value", message, cure: "correct the values or take the entry out" });
+    const message = `${describe(axes, values)} is excluded, but no cell matches it`;
+    faults.push({ path, at: "value", message, cure: "correct the values or remove the entry" });
   }
   if (cells.length === 0 && included.entries.length === 0 && faults.length === 0) {
     const message = "every cell is excluded, so there is nothing to run";
@@ -82,7 +82,7 @@ function readEntries(
     for (const key of Object.keys(item).filter((name) => !names.includes(name))) {
       const near = nearest(key, names);
       const cure = near === undefined ? `the axes are ${oneOf(names)}` : `did you mean ${near}?`;
-      fault([i, key], "key", { message: `${show(key)} is no axis of this matrix`, cure });
+      fault([i, key], "key", { message: `${show(key)} is not an axis of this matrix`, cure });
     }
     const values = names.map((name) => {
       if (!Object.hasOwn(item, name)) return undefined;
@@ -93,7 +93,7 @@ function readEntries(
     });
     if (Object.keys(item).length === 0) {
       fault([i], "value", {
-        message: "the entry is empty, so it means no cell",
+        message: "the entry is empty, so it matches no cell",
         cure: `name an axis: ${oneOf(names)}`,
       });
     }
@@ -132,7 +132,7 @@ function misfit(
   if (!cells.some((other) => matches(other, cell))) return undefined;
   return {
     message: `the cell ${describe(axes, cell)} is in the matrix already`,
-    cure: "take this entry out, or change a value",
+    cure: "remove this entry, or change a value",
   };
 }
 
@@ -141,7 +141,7 @@ function tooMany(size: number, document: View): Fault {
     path: document.toDocument(["axes"]),
     at: "key",
     message: `the axes make ${size} cells, more than the ${MOST_CELLS} that one matrix may have`,
-    cure: "take values out, or split the matrix into several files",
+    cure: "remove values, or split the matrix into several files",
   };
 }
 

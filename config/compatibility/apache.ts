@@ -10,7 +10,7 @@ import type { ClusterRule, Hit } from "./rule";
 import { nodesOn, variablesOf, type Node } from "./settings";
 
 const library = {
-  fact: "the Apache Mesos project publishes its library for 14 releases, and image: apache is made of that",
+  fact: "the Apache Mesos project publishes its library for 14 releases, and image: apache is built from it",
   source: "apache/mesos src/python/scheduler/setup.py.in",
 };
 
@@ -28,17 +28,17 @@ export const apacheRules: readonly ClusterRule[] = [
         const others = [
           ...realSources(version),
           "an image of your own (custom, archive, build, installTree)",
-          "simulator, which is no real Mesos",
+          "simulator, which is not a real Mesos",
         ];
-        const cure = `take ${near}, the nearest that it has; or for ${version} another image: ${oneOf(others)}`;
+        const cure = `use ${near}, the nearest that it has; or for ${version} another image: ${oneOf(others)}`;
         return [{ path: [...path, "version"], why: `${label} of Mesos ${version} with image: apache`, cure }];
       }),
   },
   {
     id: "apache-flag",
-    title: "a flag that image: apache cannot carry out",
+    title: "a flag that image: apache does not support",
     verdict: "refuse",
-    fact: "the program that starts the published library has no modules and only Mesos' own parts, and ends with a message where a flag wants others",
+    fact: "the program that starts the published library has no modules and only Mesos' own parts, and exits with a message if a flag needs others",
     source: "mesos-matrix images/mesos/README.md",
     check: (spec) =>
       onApache(spec).flatMap((node) =>
@@ -49,8 +49,8 @@ export const apacheRules: readonly ClusterRule[] = [
           if (limit === undefined) return [];
           if (limit.versions?.includes(node.version) === false) return [];
           if (value !== undefined && limit.allowed.includes(value)) return [];
-          const cures = ["take the flag out", ...limit.allowed.slice(0, 1).map((text) => `write ${text}`)];
-          const cure = oneOf([...cures, "use an image of a registry or of your own"]);
+          const cures = ["remove the flag", ...limit.allowed.slice(0, 1).map((text) => `write ${text}`)];
+          const cure = oneOf([...cures, "use an image from a registry or of your own"]);
           return [{ path, at: "key", why: `--${name} for ${node.label} of image: apache`, cure }];
         }),
       ),
@@ -64,7 +64,7 @@ export const apacheRules: readonly ClusterRule[] = [
       onApache(spec).flatMap((node) =>
         variablesOf(node, "LIBPROCESS").flatMap(({ variable, flag, value, path }): Hit[] => {
           if (flag !== "ssl_enabled" || /^(?:0|false)$/i.test(value ?? "")) return [];
-          const cure = "take the variable out, or use an image of a registry or of your own that has TLS";
+          const cure = "remove the variable, or use an image from a registry or of your own that has TLS";
           return [{ path, at: "key", why: `${variable} for ${node.label} of image: apache`, cure }];
         }),
       ),
@@ -73,7 +73,7 @@ export const apacheRules: readonly ClusterRule[] = [
     id: "apache-emulated",
     title: "image: apache is for x86-64, and this engine emulates it if it can",
     verdict: "warn",
-    fact: "the published library is for x86-64 alone; an engine on another processor may run it by emulation, which is slow",
+    fact: "the published library is for x86-64 only; an engine on another processor may run it by emulation, which is slow",
     source: "https://docs.docker.com/build/building/multi-platform/",
     check: (spec, { architecture }) =>
       architecture === undefined || architecture === "x86_64"
@@ -83,7 +83,7 @@ export const apacheRules: readonly ClusterRule[] = [
             .map(({ path, label }) => ({
               path: [...path, "image"],
               why: `${label} of image: apache on ${architecture}`,
-              cure: `use a machine with x86-64, Clusterd (version: "${clusterdVersions().at(-1) ?? ""}"), which has packages for arm64, or image: simulator for no real Mesos`,
+              cure: `use a machine with x86-64, Clusterd (version: "${clusterdVersions().at(-1) ?? ""}"), which has packages for arm64, or image: simulator, which is not a real Mesos`,
             })),
   },
 ];

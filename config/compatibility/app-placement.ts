@@ -9,7 +9,7 @@ import { agentSetting, resourcesOf } from "./settings";
 export const appPlacementRules: readonly ClusterRule[] = [
   {
     id: "app-constraint-unmet",
-    title: "an app whose constraints leave it fewer agents than it needs waits for ever",
+    title: "an app whose constraints leave it fewer agents than it needs waits forever",
     verdict: "refuse",
     fact: "Marathon starts a task only on an agent that meets every constraint, and UNIQUE allows one task for each value",
     source: "mesosphere/marathon docs/docs/constraints.md",
@@ -17,7 +17,7 @@ export const appPlacementRules: readonly ClusterRule[] = [
   },
   {
     id: "app-port-not-offered",
-    title: "an app that wants a port of its machine which no agent offers waits for ever",
+    title: "an app that wants a port of its machine which no agent offers waits forever",
     verdict: "refuse",
     fact: "a hostPort, and every port of an app with requirePorts, must be among the ports that an agent offers",
     source: "mesosphere/marathon docs/docs/ports.md",
@@ -25,7 +25,7 @@ export const appPlacementRules: readonly ClusterRule[] = [
   },
   {
     id: "app-role-not-offered",
-    title: "an app that accepts only resources of a role which no agent has waits for ever",
+    title: "an app that accepts only resources of a role which no agent has waits forever",
     verdict: "refuse",
     fact: "acceptedResourceRoles names the roles whose resources an app takes; * is for resources that nobody reserved",
     source: "mesosphere/marathon docs/docs/recipes.md",
@@ -48,7 +48,7 @@ function unmetConstraints({ path, id, app, instances }: PlacedApp, spec: Cluster
       {
         path: [...path, "constraints", i],
         why: `the constraint ${words}, which lets ${room} of ${instances} instances of the app ${id} run on these agents`,
-        cure: room === 0 ? `${cure}, or take the constraint out` : `write instances: ${room}, or ${cure}`,
+        cure: room === 0 ? `${cure}, or remove the constraint` : `write instances: ${room}, or ${cure}`,
       },
     ];
   });

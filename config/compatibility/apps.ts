@@ -27,7 +27,7 @@ const DEFAULTS: Readonly<Record<string, number>> = { cpus: 1, mem: 128 };
 export const appRules: readonly ClusterRule[] = [
   {
     id: "app-without-docker",
-    title: "an app of type DOCKER waits for ever where no agent runs Docker tasks",
+    title: "an app of type DOCKER waits forever if no agent runs Docker tasks",
     verdict: "refuse",
     fact: "an agent launches a task with Docker's container information only if its --containerizers names docker",
     source: "apache/mesos docs/containerizers.md",
@@ -48,7 +48,7 @@ export const appRules: readonly ClusterRule[] = [
   },
   {
     id: "app-never-fits",
-    title: "an app that asks for more than any agent has waits for ever",
+    title: "an app that asks for more than any agent has waits forever",
     verdict: "refuse",
     fact: "a task runs on one agent, and takes all that it asks for from the offers of that agent",
     source: "mesosphere/marathon docs/docs/waiting.md",
@@ -70,7 +70,7 @@ export const appRules: readonly ClusterRule[] = [
               return [
                 {
                   path: [...path, ...place],
-                  why: `service port ${port} of the app ${id}, which the load balancer has for ${use}`,
+                  why: `service port ${port} of the app ${id}, which the load balancer uses for ${use}`,
                   cure: "write another port such as 10080, or 0 and the label HAPROXY_0_VHOST with the app's host name",
                 },
               ];

@@ -5,7 +5,7 @@ import type { ClusterRule, Hit } from "./rule";
 import { nodesOn } from "./settings";
 
 const packaged = {
-  fact: "Clusterd's build makes packages of its own releases, for x86-64, and from 0.7.0 on for arm64",
+  fact: "Clusterd's build creates packages of its own releases, for x86-64, and from 0.7.0 on for arm64",
   source: "m3scluster/clusterd CMakeLists.txt",
 };
 
@@ -23,7 +23,7 @@ export const clusterdRules: readonly ClusterRule[] = [
           ...realSources(version),
           "an image of your own (custom, archive, build, installTree)",
         ];
-        const cure = `take ${clusterdVersions().at(-1) ?? ""}; or for ${version} another image: ${oneOf(others)}`;
+        const cure = `use ${clusterdVersions().at(-1) ?? ""}; or for ${version} another image: ${oneOf(others)}`;
         return [
           { path: [...path, "version"], why: `${label} of Mesos ${version} with image: clusterd`, cure },
         ];
@@ -40,12 +40,12 @@ export const clusterdRules: readonly ClusterRule[] = [
         : nodesOn(spec, "clusterd").map(({ path, label }) => ({
             path: [...path, "image"],
             why: `${label} of image: clusterd on ${architecture}`,
-            cure: "use a machine with x86-64 or arm64, or image: simulator for no real Mesos",
+            cure: "use a machine with x86-64 or arm64, or image: simulator, which is not a real Mesos",
           })),
   },
   {
     id: "clusterd-arm64-unknown",
-    title: "no package for arm64 is known of this release of Clusterd",
+    title: "no package for arm64 is known about this release of Clusterd",
     verdict: "unknown",
     ...packaged,
     check: (spec, { architecture }) =>
@@ -53,7 +53,7 @@ export const clusterdRules: readonly ClusterRule[] = [
         ? []
         : nodesOn(spec, "clusterd").flatMap(({ version, path, label }): Hit[] => {
             if (sourceHas("clusterd", version) !== true || clusterdOnArm(version)) return [];
-            const cure = "take 1.11.0-0.7.0 or newer, or a machine with x86-64";
+            const cure = "use 1.11.0-0.7.0 or newer, or a machine with x86-64";
             return [{ path: [...path, "version"], why: `${label} of Clusterd ${version} on arm64`, cure }];
           }),
   },

@@ -19,16 +19,16 @@ const PARSED = ["bool", "int", "double", "duration", "bytes"];
 export const environmentRules: readonly ClusterRule[] = [
   {
     id: "env-no-flag",
-    title: "a MESOS_ variable that is no flag is ignored",
+    title: "a MESOS_ variable that is not a flag is ignored",
     verdict: "warn",
-    fact: "master and agent pick up only variables that name a flag of theirs and ignore every other without a word",
+    fact: "master and agent pick up only variables that name a flag of theirs and ignore every other silently",
     source: "apache/mesos 3rdparty/stout/include/stout/flags/flags.hpp",
     check: (spec) =>
       flags(spec).flatMap((given) => {
         const { node, flag } = given;
         if (acceptsFlag(node.role, node.version, flag) || isNegated(given) || NO_FLAGS.includes(flag))
           return [];
-        const why = `${show(given.variable)} is no flag of ${node.role}s of Mesos ${node.version}`;
+        const why = `${show(given.variable)} is not a flag of ${node.role}s of Mesos ${node.version}`;
         return [{ path: given.path, at: "key", why, cure: meantFlag(node.role, node.version, flag) }];
       }),
   },
@@ -55,7 +55,7 @@ export const environmentRules: readonly ClusterRule[] = [
   },
   {
     id: "env-registry-strict",
-    title: "registry_strict ends masters from 1.0 on",
+    title: "registry_strict stops masters from 1.0 on",
     verdict: "refuse",
     fact: "masters from 1.0 on exit when registry_strict is true: the strict registry was never finished",
     source: "apache/mesos src/master/flags.cpp, docs/upgrades.md",
@@ -64,7 +64,7 @@ export const environmentRules: readonly ClusterRule[] = [
         const strict =
           node.role === "master" && flag === "registry_strict" && /^(?:true|1|)$/.test(value ?? "false");
         if (!strict || !atLeast(node.version, "1.0.0-rc1")) return [];
-        return [{ path, why: `${variable} for masters of Mesos ${node.version}`, cure: "take it out" }];
+        return [{ path, why: `${variable} for masters of Mesos ${node.version}`, cure: "remove it" }];
       }),
   },
   {
@@ -81,7 +81,7 @@ export const environmentRules: readonly ClusterRule[] = [
           path,
           at: "key",
           why: `${variable} for ${node.label}`,
-          cure: "take it out: `env NAME` and `status NAME` tell the addresses at which the cluster is reached",
+          cure: "remove it: `env NAME` and `status NAME` show the addresses at which the cluster is reached",
         })),
   },
   {
@@ -98,7 +98,7 @@ export const environmentRules: readonly ClusterRule[] = [
           path,
           at: "key",
           why: `${variable} for ${node.label} of Mesos ${node.version}`,
-          cure: "take it out: containers of a local cluster have addresses that everyone in it reaches",
+          cure: "remove it: containers of a local cluster have addresses that everyone in it reaches",
         })),
   },
 ];

@@ -24,7 +24,7 @@ const agentResources = {
 export const hostRules: readonly ClusterRule[] = [
   {
     id: "docker-cgroup-v2",
-    title: "the docker containerizer does not start where there is only cgroup v2",
+    title: "the docker containerizer does not start with only cgroup v2",
     verdict: "refuse",
     ...hostNeeds.cgroupV1,
     check: (spec, host) =>
@@ -53,14 +53,14 @@ export const hostRules: readonly ClusterRule[] = [
             startsOnCgroupV2(spec, group)
               ? undefined
               : [
-                  "containerizers with docker on a host of which nothing is known",
-                  "use containerizers=mesos, or look whether /sys/fs/cgroup/cpu exists on the host",
+                  "containerizers with docker on a host about which nothing is known",
+                  "use containerizers=mesos, or check whether /sys/fs/cgroup/cpu exists on the host",
                 ],
           ),
   },
   {
     id: "isolation-cgroup-v2",
-    title: "isolators of cgroups and namespaces do not start where there is only cgroup v2",
+    title: "isolators of cgroups and namespaces do not start with only cgroup v2",
     verdict: "refuse",
     ...hostNeeds.cgroupV1Isolation,
     check: (spec, host) =>
@@ -78,7 +78,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "cgroups-read-only",
     title: "the Linux launcher, or isolators of cgroups, on agents that run no Docker tasks",
     verdict: "refuse",
-    fact: "an agent's container may change the cgroups of its machine only where it runs Docker tasks",
+    fact: "an agent's container may change the cgroups of its machine only if it runs Docker tasks",
     source: "mesos-matrix docs/services.md",
     check: (spec) =>
       realGroups(spec, (group) => {
@@ -93,7 +93,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "image-providers-posix-launcher",
     title: "images for tasks of the Mesos containerizer, and the launcher of other systems",
     verdict: "refuse",
-    fact: "an agent with --image_providers exits where its launcher is not linux, and ours have posix where nobody says otherwise",
+    fact: "an agent with --image_providers exits if its launcher is not linux, and ours use posix by default",
     source: "apache/mesos src/slave/containerizer/mesos/containerizer.cpp",
     check: (spec) =>
       realGroups(spec, (group) => {
@@ -114,14 +114,14 @@ export const hostRules: readonly ClusterRule[] = [
         isolatorsOf(spec, group).flatMap((name): Hit[] => {
           const since = isolatorSince(name);
           if (since === undefined || atLeast(group.version, `${since}-rc1`)) return [];
-          const why = `isolation ${name} of Mesos ${group.version}, which came with ${since}`;
-          return [{ path: ["agents", i], why, cure: `take ${name} out, or agents of ${since} or newer` }];
+          const why = `isolation ${name} of Mesos ${group.version}, which was added in ${since}`;
+          return [{ path: ["agents", i], why, cure: `remove ${name}, or use agents of ${since} or newer` }];
         }),
       ),
   },
   {
     id: "docker-client-too-new",
-    title: "agents up to 0.22.1 take no docker client from 1.8 on",
+    title: "agents up to 0.22.1 accept no docker client from 1.8 on",
     verdict: "warn",
     ...hostNeeds.oldDockerCli,
     check: (spec) =>
@@ -130,14 +130,14 @@ export const hostRules: readonly ClusterRule[] = [
         wantsOldDockerCli(group.version) && agentSetting(spec, group, "docker") !== undefined
           ? [
               `the flag docker in Mesos ${group.version}`,
-              "take the flag out, 0.22.2 or 0.23.1, or make it a wrapper that prints `Client version:`",
+              "remove the flag, use 0.22.2 or 0.23.1, or make it a wrapper that prints `Client version:`",
             ]
           : undefined,
       ),
   },
   {
     id: "docker-client-too-old",
-    title: "this Docker engine does not speak with the docker clients of before 2017",
+    title: "this Docker engine does not support docker clients from before 2017",
     verdict: "warn",
     ...hostNeeds.dockerApi,
     check: (spec, { engine = "", oldestApi }) =>
@@ -162,7 +162,7 @@ export const hostRules: readonly ClusterRule[] = [
         agentsOnOneEngine(spec) > 1 && !atLeast(version, "0.23.0-rc1")
           ? [
               `${agentsOnOneEngine(spec)} agents with docker tasks on one engine, some of Mesos ${version}`,
-              "run one agent, or take 0.23.1 or newer",
+              "run one agent, or use 0.23.1 or newer",
             ]
           : undefined,
       ),
@@ -180,7 +180,7 @@ export const hostRules: readonly ClusterRule[] = [
         !/^(?:false|0)$/.test(agentSetting(spec, group, "docker_kill_orphans") ?? "false")
           ? [
               `${agentsOnOneEngine(spec)} agents with docker tasks on one engine, and docker_kill_orphans not false`,
-              "take the flag docker_kill_orphans out, or write false",
+              "remove the flag docker_kill_orphans, or write false",
             ]
           : undefined,
       ),
@@ -219,7 +219,7 @@ export const hostRules: readonly ClusterRule[] = [
     id: "firewall-unmanaged",
     title: "the cluster's ports are open to whoever reaches its hosts",
     verdict: "warn",
-    fact: "masters, agents and ZooKeeper take requests of anybody unless they are told to authenticate, and who may launch a task may run any command",
+    fact: "masters, agents and ZooKeeper accept requests from anybody unless authentication is on, and whoever may launch a task may run any command",
     source: "apache/mesos docs/authentication.md",
     check: ({ target }) =>
       target.kind !== "ssh" || target.firewall

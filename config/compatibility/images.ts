@@ -10,7 +10,7 @@ import type { ClusterRule, Hit } from "./rule";
 import { usesDocker } from "./settings";
 
 const otherSources =
-  "or an image of your own (custom, archive, build, installTree), or image: simulator for no real Mesos";
+  "or an image of your own (custom, archive, build, installTree), or image: simulator, which is not a real Mesos";
 
 /** What is known of the images that a cluster asks for, before any registry is asked. */
 export const imageRules: readonly ClusterRule[] = [
@@ -18,26 +18,26 @@ export const imageRules: readonly ClusterRule[] = [
     id: "image-unknown",
     title: "no image of this version is known at this vendor",
     verdict: "unknown",
-    fact: "the tags known here are those that public files use; nobody lists what a vendor published",
+    fact: "the tags known here are those that public files use; there is no list of what a vendor published",
     source: "mesosphere/docker-containers mesos/Makefile",
     check: (spec) =>
       each(spec, ({ image, version, role, path }) => {
         if (!isVendor(image.kind)) return [];
         if (vendorImage(image.kind, role, version) !== undefined) return [];
-        const cure = `take ${oneOf(nearestOf(image.kind, version))} from ${image.kind}, ${otherSources}`;
-        return [{ path, why: `no tag of ${image.kind} is known of Mesos ${version}`, cure }];
+        const cure = `use ${oneOf(nearestOf(image.kind, version))} from ${image.kind}, ${otherSources}`;
+        return [{ path, why: `no tag of ${image.kind} is known for Mesos ${version}`, cure }];
       }),
   },
   {
     id: "image-schema-1",
-    title: "images of before 2016 cannot be pulled by every engine",
+    title: "images from before 2016 cannot be pulled by every engine",
     verdict: "warn",
     ...hostNeeds.schema1,
     check: (spec, host) => (host.engine === undefined ? schema1(spec, undefined) : []),
   },
   {
     id: "image-schema-1-engine",
-    title: "this Docker engine does not pull images of before 2016",
+    title: "this Docker engine does not pull images from before 2016",
     verdict: "refuse",
     ...hostNeeds.schema1,
     check: (spec, host) =>
@@ -56,7 +56,7 @@ export const imageRules: readonly ClusterRule[] = [
         return [
           {
             path,
-            why: `${image.repository}:${image.tag} is a slip of its publisher`,
+            why: `${image.repository}:${image.tag} is a typo by its publisher`,
             cure: `write ${meant}`,
           },
         ];
@@ -75,7 +75,7 @@ export const imageRules: readonly ClusterRule[] = [
         if (imageTraits(image.kind, "agent", version).dockerCli) return [];
         const why = `${image.kind}'s image of Mesos ${version} with the docker containerizer`;
         const cure =
-          "have the static docker client first on PATH, or take mesosphere's image of 1.0.0 or newer, or one of your own with a client";
+          "have the static docker client first on PATH, or use mesosphere's image of 1.0.0 or newer, or one of your own with a client";
         return [{ path: ["agents", i, "image"], why, cure }];
       }),
   },
@@ -135,7 +135,7 @@ function schema1(spec: ClusterSpec, engine: string | undefined): Hit[] {
     return [
       {
         path,
-        why: engine === undefined ? `${of} is of before 2016` : `${of} at Docker Engine ${engine}`,
+        why: engine === undefined ? `${of} is from before 2016` : `${of} at Docker Engine ${engine}`,
         cure: engine === undefined ? pulls(undefined) : pulls(engine),
       },
     ];
@@ -147,7 +147,7 @@ function pulls(engine: string | undefined): string {
   const gone = engine !== undefined && (majorOf(engine) > 28 || /^28\.(?:[2-9]|\d\d)/.test(engine));
   return gone
     ? `use an engine before 28.2, ${later}`
-    : `start the engine with DOCKER_ENABLE_DEPRECATED_PULL_SCHEMA_1_IMAGE=1 where it is 26.0 to 28.1, ${later}`;
+    : `start the engine with DOCKER_ENABLE_DEPRECATED_PULL_SCHEMA_1_IMAGE=1 if it is 26.0 to 28.1, ${later}`;
 }
 
 function majorOf(engine: string): number {

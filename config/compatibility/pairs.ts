@@ -23,7 +23,7 @@ const compatibility = "mesosphere/marathon docs/docs/mesos-compatibility.md";
 const rules = {
   unknownRelease: info(
     "marathon-unknown",
-    "nothing is known of this release of Marathon",
+    "nothing is known about this release of Marathon",
     "unknown",
     `the release lines known here are ${marathonLines()
       .map(({ line }) => line)
@@ -60,7 +60,7 @@ const rules = {
   ),
   untested: info(
     "marathon-untested",
-    "nobody says that this Marathon works with a Mesos so much newer",
+    "this Marathon is not known to work with a much newer Mesos",
     "unknown",
     "Marathon declares no newest Mesos; Mesos promises that clients and masters of 1.x work together, and says nothing of a libmesos of 0.x with masters of 1.x",
     "apache/mesos docs/versioning.md",
@@ -69,12 +69,12 @@ const rules = {
     "mesos-dns-no-state",
     "Mesos-DNS asks for a path that the masters do not serve",
     "refuse",
-    "Mesos-DNS up to 0.6.0 fetches /master/state.json, which Mesos 1.8 removed; from 0.7.0-rc1 on it fetches /master/state, which came with Mesos 0.25",
+    "Mesos-DNS up to 0.6.0 fetches /master/state.json, which Mesos 1.8 removed; from 0.7.0-rc1 on it fetches /master/state, which was added in Mesos 0.25",
     "mesosphere/mesos-dns records/generator.go, records/state/client/cli.go",
   ),
   dnsUnknown: info(
     "mesos-dns-unknown",
-    "nothing is known of this release of Mesos-DNS",
+    "nothing is known about this release of Mesos-DNS",
     "unknown",
     `the tags known here are ${mesosDnsReleases()
       .map(({ version }) => version)
@@ -85,7 +85,7 @@ const rules = {
     "load-balancer-no-events",
     "this Marathon has no event stream that the load balancer can follow",
     "refuse",
-    "marathon-lb in sse mode follows Marathon's event stream, which came with Marathon 0.11",
+    "marathon-lb in sse mode follows Marathon's event stream, which was added in Marathon 0.11",
     "mesosphere/marathon-lb README.md",
   ),
   growth: info(
@@ -106,7 +106,7 @@ export const servicePairRules: readonly RuleInfo[] = pairRules.filter(({ id }) =
 /** What is known of a release of Marathon (`1.4.12`) at masters of a known version of Mesos. */
 export function marathonMesos(marathon: string, mesos: string): PairFinding[] {
   const line = marathonLine(marathon);
-  if (line === undefined) return [found(rules.unknownRelease, `Marathon ${marathon}`, "take a known line")];
+  if (line === undefined) return [found(rules.unknownRelease, `Marathon ${marathon}`, "use a known line")];
   const why = `Marathon ${marathon} and masters of Mesos ${mesos}`;
   const bad = marathonKnownBad(marathon);
   const broken =
@@ -116,25 +116,25 @@ export function marathonMesos(marathon: string, mesos: string): PairFinding[] {
           found(
             { ...rules.broken, source: bad.source },
             `Marathon ${marathon}: ${bad.why}`,
-            `take another release of ${line.line}`,
+            `use another release of ${line.line}`,
           ),
         ];
   if (line.minimum !== undefined && isOlder(mesos, line.minimum)) {
     return [
       ...broken,
-      found(rules.tooOld, why, `take Mesos ${line.minimum} or newer, or ${newestFor(mesos)}`),
+      found(rules.tooOld, why, `use Mesos ${line.minimum} or newer, or ${newestFor(mesos)}`),
     ];
   }
   const libmesos = marathonLibmesos(marathon) ?? line.libmesos[0]?.[1] ?? line.recommended;
   if (!readableLabels(libmesos).includes(masterInfoLabel(mesos))) {
-    return [...broken, found(rules.blind, why, "take Mesos 0.23.1 or older, or Marathon 0.11 or newer")];
+    return [...broken, found(rules.blind, why, "use Mesos 0.23.1 or older, or Marathon 0.11 or newer")];
   }
   const below = isOlder(mesos, line.recommended)
-    ? [found(rules.below, why, `take Mesos ${line.recommended} or newer, or ${newestFor(mesos)}`)]
+    ? [found(rules.below, why, `use Mesos ${line.recommended} or newer, or ${newestFor(mesos)}`)]
     : [];
   const beyond = !atLeast(libmesos, "1.0.0") && atLeast(mesos, "1.0.0-rc1");
   const untested = beyond
-    ? [found(rules.untested, why, "take Marathon 1.3 or newer, or Mesos 0.28.3 or older")]
+    ? [found(rules.untested, why, "use Marathon 1.3 or newer, or Mesos 0.28.3 or older")]
     : [];
   return [...broken, ...below, ...untested];
 }
@@ -152,8 +152,8 @@ export function mesosDnsMesos(mesosDns: string, mesos: string): PairFinding[] {
   const why = `Mesos-DNS ${mesosDns} fetches ${release.statePath}, and masters of Mesos ${mesos} do not serve it`;
   const cure =
     release.statePath === "/master/state"
-      ? "take Mesos-DNS 0.6.0, or Mesos 0.25.0 or newer"
-      : "take Mesos-DNS 0.7.0-rc2, or Mesos 1.7.3 or older";
+      ? "use Mesos-DNS 0.6.0, or Mesos 0.25.0 or newer"
+      : "use Mesos-DNS 0.7.0-rc2, or Mesos 1.7.3 or older";
   return [found(rules.dns, why, cure)];
 }
 
@@ -165,13 +165,13 @@ export function loadBalancerMarathon(name: string, mode: "events" | "poll", mara
   const order = marathonLines().map((row) => row.line);
   if (order.indexOf(line) >= order.indexOf(since)) return [];
   const why = `${name} by events and Marathon ${marathon}`;
-  return [found(rules.stream, why, `take Marathon ${since} or newer, or poll`)];
+  return [found(rules.stream, why, `use Marathon ${since} or newer, or poll`)];
 }
 
 /** Whether a running cluster can go from one number of masters to another. */
 export function mastersChange(from: number, to: number): PairFinding[] {
   if (from !== 1 || to <= 1) return [];
-  return [found(rules.growth, `${from} master and then ${to}`, `make a new cluster of ${to} masters`)];
+  return [found(rules.growth, `${from} master and then ${to}`, `create a new cluster of ${to} masters`)];
 }
 
 /** Whether a known version is older than a release; a candidate for it counts as the release, whose code it mostly is. */

@@ -50,7 +50,7 @@ export function ruleIdRule(id: string): Finding | undefined {
     allRules().map((rule) => rule.id),
   );
   return {
-    message: `${show(id)} is no rule`,
+    message: `${show(id)} is not a rule`,
     cure: near === undefined ? "write the id that a refusal names after allow:" : `did you mean ${near}?`,
   };
 }

@@ -17,7 +17,7 @@ export const serviceRules: readonly ClusterRule[] = [
   })),
   {
     id: "marathon-simulated-masters",
-    title: "a real Marathon has never been seen with simulated masters",
+    title: "a real Marathon has never been tested with simulated masters",
     verdict: "refuse",
     fact: "Marathon connects through its libmesos; simulated masters take the messages of drivers: mesos-go's is tested, that of libmesos itself was tried by hand (1.4.3 and 1.11.0, on masters of 0.28.3, 1.4.3 and 1.11.0), a Marathon never",
     source: "mesos-matrix packages/simulator/README.md",
@@ -36,7 +36,7 @@ export const serviceRules: readonly ClusterRule[] = [
     id: "marathon-simulated-old-masters",
     title: "the simulated Marathon needs the scheduler API of Mesos 0.24",
     verdict: "refuse",
-    fact: "the simulated Marathon speaks the v1 scheduler API, which came with Mesos 0.24, where the real one has a libmesos",
+    fact: "the simulated Marathon speaks the v1 scheduler API, which was added in Mesos 0.24, where the real one has a libmesos",
     source: "apache/mesos docs/scheduler-http-api.md",
     check: ({ marathon, masters }) =>
       marathon?.image.kind !== "simulator" || servesEndpoint("master", masters.version, "/api/v1/scheduler")
@@ -45,7 +45,7 @@ export const serviceRules: readonly ClusterRule[] = [
             {
               path: ["marathon", "image"],
               why: `the simulated Marathon and masters of Mesos ${masters.version}`,
-              cure: "take Mesos 0.24.2 or newer, or a real Marathon and real masters",
+              cure: "use Mesos 0.24.2 or newer, or a real Marathon and real masters",
             },
           ],
   },

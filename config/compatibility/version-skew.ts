@@ -12,7 +12,7 @@ export const skewRules: readonly ClusterRule[] = [
     id: "agent-ignored",
     title: "masters from 1.2.1 on ignore agents older than 1.0",
     verdict: "refuse",
-    fact: "masters from 1.2.1 on ignore the registration of agents older than 1.0.0, for ever and without an answer: the agent stays up with slave/registered=0",
+    fact: "masters from 1.2.1 on ignore the registration of agents older than 1.0.0, forever and without an answer: the agent stays up with slave/registered=0",
     source: "apache/mesos src/master/constants.hpp, src/master/master.cpp",
     check: (spec) =>
       pairs(spec, (agent, master) =>
@@ -70,7 +70,7 @@ export const skewRules: readonly ClusterRule[] = [
           return undefined;
         if (!readableLabels(agent).includes(masterInfoLabel(master))) return undefined;
         return minorIndex(master) - minorIndex(agent) > 1
-          ? "take agents of the minor release before the masters', or allow it"
+          ? "use agents of the minor release before the masters', or allow it"
           : undefined;
       }),
   },
@@ -78,7 +78,7 @@ export const skewRules: readonly ClusterRule[] = [
     id: "old-agent-fast-pings",
     title: "timings: fast changes pings that agents before 0.23 do not know of",
     verdict: "warn",
-    fact: "agents before 0.23 are not told of a changed slave_ping_timeout and wait 75 s for a master that is gone; upgrade agents before changing it",
+    fact: "agents before 0.23 are not informed of a changed slave_ping_timeout and wait 75 s for a master that is gone; upgrade agents before changing it",
     source: "apache/mesos docs/upgrades.md",
     check: (spec) =>
       spec.timings !== "fast" || !changesPings(spec)

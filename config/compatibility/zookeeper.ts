@@ -26,7 +26,7 @@ export const zookeeperRules: readonly ClusterRule[] = [
   },
   {
     id: "zookeeper-line-unknown",
-    title: "nothing is known of this release line of ZooKeeper",
+    title: "nothing is known about this release line of ZooKeeper",
     verdict: "unknown",
     fact: `the release lines known here are ${zookeeperLines().join(", ")}`,
     source: "https://zookeeper.apache.org/releases.html",
@@ -36,8 +36,8 @@ export const zookeeperRules: readonly ClusterRule[] = [
         : [
             {
               path: ["zookeeper", "version"],
-              why: `ZooKeeper ${version} is of no known line`,
-              cure: 'write "3.6", or leave the version out to take what this machine can have',
+              why: `ZooKeeper ${version} is not in a known release line`,
+              cure: 'write "3.6", or omit the version to use one available on this machine',
             },
           ],
   },

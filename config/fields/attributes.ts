@@ -69,7 +69,7 @@ function pairFault(
   }
   if (before.has(name))
     return {
-      message: `the attribute ${show(name)} stands twice`,
+      message: `the attribute ${show(name)} appears twice`,
       cure: "write it once, such as rack:{a,b} for a set",
     };
   return attributeNameRule(name) ?? attributeValueRule(value);

@@ -20,7 +20,7 @@ export function parseDuration(text: string): number | undefined {
 export const durationRule: Rule<string> = (text) => {
   const { fault, seconds } = read(text);
   if (fault !== undefined) return fault;
-  if (seconds === 0) return { message: `${show(text)} leaves no time at all`, cure: "write at least 1s" };
+  if (seconds === 0) return { message: `${show(text)} is too short`, cure: "write at least 1s" };
   if (seconds > DAY) return { message: `${show(text)} is longer than a day`, cure: "write 24h or less" };
   return undefined;
 };
@@ -47,7 +47,7 @@ function read(text: string): { readonly fault: ReturnType<Rule<string>>; readonl
   }
   const guess = guessed(text);
   const cure = guess === undefined ? HOW : `write ${guess}`;
-  const message = `${show(text)} is no time: whole hours, minutes and seconds, in this order`;
+  const message = `${show(text)} is not a duration: whole hours, minutes and seconds, in this order`;
   return { fault: { message, cure }, seconds: 0 };
 }
 

@@ -38,7 +38,7 @@ export const testEnvNameRule: Rule<string> = (name) => {
   if (name.startsWith("MESOS_MATRIX_")) {
     return {
       message: `${show(name)} is one of the names that mesos-matrix itself gives the test command`,
-      cure: "take a name that does not begin with MESOS_MATRIX_",
+      cure: "use a name that does not begin with MESOS_MATRIX_",
     };
   }
   return envNameRule(name) ?? fatalForMesos(name, "a framework that uses libmesos");
@@ -55,7 +55,7 @@ function fatalForMesos(name: string, who: string): Finding | undefined {
     message: `${show(name)} is fatal: Mesos reads it as the flag --${flag}, and ${who} exits at once`,
     cure:
       flag === "version"
-        ? "take it out (masters and agents get their version from `version:`), or use a name such as MY_MESOS_VERSION"
-        : "take it out, or use another name",
+        ? "remove it (masters and agents get their version from `version:`), or use a name such as MY_MESOS_VERSION"
+        : "remove it, or use another name",
   };
 }

@@ -32,8 +32,8 @@ export const mesosVersionRule: Rule<string> = (version) => {
 export const zookeeperVersionRule: Rule<string> = (version) => {
   if (/^3\.\d{1,2}(?:\.\d{1,2})?$/.test(version)) return undefined;
   return {
-    message: `${show(version)} is no release of ZooKeeper: they look like 3.6 or 3.6.4`,
-    cure: 'write "3.6", or leave the version out to take what this machine can have',
+    message: `${show(version)} is not a release of ZooKeeper: they look like 3.6 or 3.6.4`,
+    cure: 'write "3.6", or omit the version to use one available on this machine',
   };
 };
 
@@ -47,10 +47,10 @@ export const agentsCountRule: Rule<number> = (count) => {
     message:
       count < 1
         ? `a group of ${count} agents offers no resources`
-        : `${count} agents are more than ${MOST_AGENTS}, for which the network has addresses in one group`,
+        : `${count} agents are more than ${MOST_AGENTS}, the network's address limit for one group`,
     cure:
       count < 1
-        ? "write 1 or more, or take the group out"
+        ? "write 1 or more, or remove the group"
         : `write ${MOST_AGENTS} or less, and the others in a group of their own`,
   };
 };
@@ -64,7 +64,7 @@ export const agentGroupsRule: Rule<readonly unknown[]> = (groups) => {
   }
   if (groups.length <= MOST_GROUPS) return undefined;
   return {
-    message: `${groups.length} groups of agents are more than ${MOST_GROUPS}, for which the network has addresses`,
+    message: `${groups.length} groups of agents are more than ${MOST_GROUPS}, the network's address limit`,
     cure: `write ${MOST_GROUPS} groups or less: agents that are alike are one group with their count`,
   };
 };
@@ -73,7 +73,7 @@ export const imageNameRule: Rule<string> = (name) => {
   if (IMAGES.includes(name)) return undefined;
   if (/[/:]/.test(name) || name === "custom") {
     return {
-      message: `${show(name)} is no image source: an image of your own needs its repository`,
+      message: `${show(name)} is not an image source: an image of your own needs its repository`,
       cure: 'write image: { custom: { repository: my/mesos, tag: "{version}" } }',
     };
   }
@@ -89,7 +89,7 @@ export const apiVersionRule: Rule<string> = (version) =>
   version === "mesos-matrix/v1"
     ? undefined
     : {
-        message: `${show(version)} is no version of the file format that this mesos-matrix reads`,
+        message: `${show(version)} is not a version of the file format that this mesos-matrix reads`,
         cure: "write apiVersion: mesos-matrix/v1",
       };
 
@@ -97,8 +97,8 @@ export const apiVersionRule: Rule<string> = (version) =>
 export const processTextRule: Rule<string> = (text) =>
   text.includes("\0")
     ? {
-        message: `${show(text)} holds a NUL character, and no process can be given one`,
-        cure: "take the NUL character out",
+        message: `${show(text)} contains a NUL character, and no process can be given one`,
+        cure: "remove the NUL character",
       }
     : undefined;
 
@@ -107,7 +107,7 @@ export const filePathRule: Rule<string> = (path) =>
 
 export const installRule: Rule<string> = (lines) =>
   lines.trim() === ""
-    ? { message: "install says nothing", cure: "write the lines that install something, or take it out" }
+    ? { message: "install is empty", cure: "write the lines that install something, or remove it" }
     : processTextRule(lines);
 
 /** How many there may be at all; that an even number helps nobody is a rule of its own (compatibility/quorum.ts). */
@@ -135,7 +135,7 @@ export function dangerIdRule(id: string): Finding | undefined {
   if (ids.includes(id)) return undefined;
   const near = nearest(id, ids);
   return {
-    message: `${show(id)} is no danger`,
+    message: `${show(id)} is not a danger`,
     cure: near === undefined ? `write one of ${ids.join(", ")}` : `did you mean ${near}?`,
   };
 }

@@ -22,7 +22,7 @@ export const secretSchema = field(
     .superRefine((value, context) => {
       const given = Object.values(value).filter((part) => part !== undefined).length;
       if (given === 1 || context.issues.length > 0) return;
-      const message = given === 0 ? "the secret says not where to read it" : "the secret is given twice";
+      const message = given === 0 ? "the secret does not say where to read it" : "the secret is given twice";
       context.addIssue(customIssue({ message, cure: "write either env: NAME or file: PATH" }));
     }),
   { wanted: "a place to read the secret from", example: "{ env: MY_PASSWORD }" },

@@ -7,7 +7,7 @@ export const commitRule: Rule<string> = (commit) => {
   if (/^[0-9a-f]{7,40}$/.test(commit)) return undefined;
   const lower = commit.toLowerCase();
   return {
-    message: `${show(commit)} is no commit: 7 to 40 of the digits 0-9 and a-f`,
+    message: `${show(commit)} is not a commit: 7 to 40 of the digits 0-9 and a-f`,
     cure: /^[0-9a-f]{7,40}$/.test(lower)
       ? `write "${lower}"`
       : "write what git rev-parse HEAD prints where it was built",
@@ -36,14 +36,14 @@ export function commitFaults(mesos: MesosKeys): { finding: Finding; path: string
     return fault("version", message, `write base: "${version}" in place of version:`);
   }
   if (base === undefined) {
-    const message = `of commit ${commit} nobody knows the flags and endpoints`;
-    const cure = 'add the version that they are like, such as base: "1.11.0" or base: master';
+    const message = `the flags and endpoints of commit ${commit} are unknown`;
+    const cure = 'add the version that it is based on, such as base: "1.11.0" or base: master';
     return fault("commit", message, cure);
   }
   if (isMapping(image) && image.clusterd === undefined) return [];
   const what = image === undefined ? "the default image" : show(image);
   const cure = 'write image: { installTree: "builds/{version}" }, or custom:, archive: or build:';
-  return fault(image === undefined ? "commit" : "image", `${what} holds no commit ${commit}`, cure);
+  return fault(image === undefined ? "commit" : "image", `${what} does not contain commit ${commit}`, cure);
 }
 
 /** Where a cluster as a user wrote it gives the version of Mesos for all: of a commit, its base. */

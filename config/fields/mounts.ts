@@ -16,7 +16,7 @@ export const mountsSchema = field(
       field(
         z.strictObject({
           source: field(ruled(z.string(), filePathRule), {
-            wanted: "the path of a folder or file of the machine",
+            wanted: "the path of a folder or file on the machine",
             example: "shared",
           }),
           target: field(ruled(z.string(), targetRule), {
@@ -24,12 +24,12 @@ export const mountsSchema = field(
             example: "/shared",
           }),
           readOnly: field(z.boolean(), {
-            wanted: "true, or false where the container may write there",
+            wanted: "true, or false if the container may write there",
             example: "false",
           }).optional(),
         }),
         {
-          wanted: "a folder of the machine and its place in the container",
+          wanted: "a folder on the machine and its path in the container",
           example: "{ source: shared, target: /shared }",
           cureFor: shortForm,
         },
@@ -39,13 +39,13 @@ export const mountsSchema = field(
       const targets = mounts.map(({ target }) => posix.normalize(`${target}/`));
       for (const [i, target] of targets.entries()) {
         if (targets.indexOf(target) === i) continue;
-        const message = `${show(mounts[i]?.target)} is the place of two folders`;
+        const message = `${show(mounts[i]?.target)} is the target of two folders`;
         context.addIssue(
           customIssue({ message, cure: "give each a target of its own" }, [i, "target"], "value"),
         );
       }
     }),
-  { wanted: "a list of folders of the machine", example: "[{ source: shared, target: /shared }]" },
+  { wanted: "a list of folders on the machine", example: "[{ source: shared, target: /shared }]" },
 );
 
 /** Mounts as a part of a spec; nothing where there are none. */
@@ -59,7 +59,10 @@ export function buildMounts(input: z.output<typeof mountsSchema> | undefined): {
 function targetRule(target: string): ReturnType<Rule<string>> {
   const place = posix.normalize(`${target}/`);
   if (!place.startsWith("/") || place === "/" || target.includes("\0"))
-    return { message: `${show(target)} is no place in a container`, cure: "write a path such as /shared" };
+    return {
+      message: `${show(target)} is not a valid path in a container`,
+      cure: "write a path such as /shared",
+    };
   const ours = taken.find((path) => place.startsWith(`${path}/`) || `${path}/`.startsWith(place));
   if (ours === undefined) return undefined;
   return {

@@ -12,7 +12,7 @@ export const nameRule: Rule<string> = (name) => {
   const why =
     name.length > LONGEST
       ? `has ${name.length} characters, and a container's name has room for ${LONGEST}`
-      : "is no name that Docker and DNS both take: a-z, 0-9 and inner hyphens, at most 40 characters";
+      : "is not a name that Docker and DNS both accept: a-z, 0-9 and inner hyphens, at most 40 characters";
   return { message: `${show(name)} ${why}`, cure: `write ${nearestName(name)}` };
 };
 

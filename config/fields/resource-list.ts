@@ -34,7 +34,7 @@ export const resourceListRule: Rule<readonly unknown[]> = (list) => {
 
 function memberFault(resource: unknown): Finding | undefined {
   if (!isMapping(resource) || typeof resource.name !== "string")
-    return { message: `${show(resource)} is no resource with a name`, cure: `write it like ${EXAMPLE}` };
+    return { message: `${show(resource)} is not a resource with a name`, cure: `write it like ${EXAMPLE}` };
   const { name, type } = resource;
   const known = Object.keys(MEMBERS);
   const member = typeof type === "string" ? MEMBERS[type] : undefined;

@@ -56,10 +56,10 @@ function jsonFault(text: string): Finding | undefined {
     const list: unknown = JSON.parse(text);
     return Array.isArray(list)
       ? resourceListRule(list)
-      : { message: `${show(text)} is no list of resources`, cure };
+      : { message: `${show(text)} is not a list of resources`, cure };
   } catch (error) {
     const why = error instanceof SyntaxError ? error.message : String(error);
-    return { message: `${show(text)} begins like JSON and is none: ${printable(why.slice(0, 200))}`, cure };
+    return { message: `${show(text)} looks like JSON but is invalid: ${printable(why.slice(0, 200))}`, cure };
   }
 }
 
@@ -76,7 +76,7 @@ function resourceFault(part: string): Finding | undefined {
   const name = part.slice(0, colon);
   const value = part.slice(colon + 1);
   if (!NAME.test(name)) {
-    const cause = value.includes(":") || part.includes(",") ? "; resources are parted by semicolons" : "";
+    const cause = value.includes(":") || part.includes(",") ? "; resources are separated by semicolons" : "";
     return {
       message: `${show(name)} cannot name a resource${cause}`,
       cure: 'write it like "cpus:1;mem:512"',
@@ -100,21 +100,21 @@ function amountFault(name: string, value: string): Finding | undefined {
     if (RANGES.test(value)) return backwards(value);
     const port = /^\[?(\d+)\]?$/.exec(value)?.[1];
     return {
-      message: `${show(value)} is no list of port ranges`,
+      message: `${show(value)} is not a list of port ranges`,
       cure: `write ports:[${port === undefined ? "31000-31099" : `${port}-${port}`}]`,
     };
   }
   if (SCALAR.test(value)) return undefined;
   if (["cpus", "mem", "disk", "gpus"].includes(plain)) {
     return {
-      message: `${show(value)} is no amount of ${plain}${unitHint(plain)}`,
+      message: `${show(value)} is not an amount of ${plain}${unitHint(plain)}`,
       cure: amountCure(plain, value),
     };
   }
   if (RANGES.test(value)) return backwards(value);
   if (SET.test(value)) return undefined;
   return {
-    message: `${show(value)} is no amount: a number, ranges [1-5] or a set {a,b}`,
+    message: `${show(value)} is not an amount: a number, ranges [1-5] or a set {a,b}`,
     cure: `write it like ${nearest(plain, ["cpus"]) ?? printable(plain)}:1`,
   };
 }

@@ -13,7 +13,7 @@ export function testValueRule(value: string): Finding | undefined {
   const bare = /\$(MESOS_MATRIX_\w+)/.exec(value)?.[1];
   if (bare !== undefined && names.includes(bare))
     return {
-      message: `${show(`$${bare}`)} reaches the test as it stands, for no shell reads it`,
+      message: `${show(`$${bare}`)} reaches the test unchanged, because no shell reads it`,
       cure: `write \${${bare}}`,
     };
   // Of Mesos' own names, too: a framework's MESOS_MASTER is easily taken for ours.

@@ -19,7 +19,7 @@ const NEEDED: readonly {
   },
   {
     acl: "get_endpoints",
-    why: "nobody may read /metrics/snapshot, which tells when the cluster is ready",
+    why: "nobody may read /metrics/snapshot, which shows when the cluster is ready",
     rule: '"get_endpoints": [{"principals": {"type": "ANY"}, "paths": {"values": ["/metrics/snapshot"]}}]',
   },
 ];
@@ -32,7 +32,7 @@ export function aclFinding(role: MesosRole, version: string, text: string): Find
   } catch (error) {
     // Node quotes the text itself after a comma, and it may be a secret.
     const why = error instanceof Error ? printable(error.message.replace(/, (?:\.{3})?".*$/s, "")) : "";
-    return { message: `the ACLs are no JSON (${why})`, cure: "mend the JSON" };
+    return { message: `the ACLs are not valid JSON (${why})`, cure: "fix the JSON" };
   }
   if (!isMapping(acls) || acls.permissive !== false) return undefined;
   const missing = NEEDED.filter(

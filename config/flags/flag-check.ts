@@ -140,7 +140,7 @@ function buildFinding(name: string, holders: readonly Holder[]): Finding | undef
     if (image === "clusterd" && option === "--enable-ssl") continue;
     return {
       message: `only a Mesos configured with ${option} has --${name}; that of ${image} may lack it, and would exit`,
-      cure: "use an image that was built so (image: { custom: { repository: ..., tag: ... } }), or take it out",
+      cure: "use an image that was built with it (image: { custom: { repository: ..., tag: ... } }), or remove it",
     };
   }
   return undefined;
@@ -186,8 +186,8 @@ function togetherFaults(holder: Holder, levels: readonly Level[], view: View): F
       {
         path,
         at: "key",
-        message: `--${name} ${kind === "needs" ? "needs" : "cannot stand beside"} --${names.join()}: ${why}`,
-        cure: kind === "needs" ? `add ${names.join()}:, or take ${name} out` : "keep one of the two",
+        message: `--${name} ${kind === "needs" ? "needs" : "cannot be used with"} --${names.join()}: ${why}`,
+        cure: kind === "needs" ? `add ${names.join()}:, or remove ${name}` : "keep one of the two",
       },
     ];
   });

@@ -16,13 +16,13 @@ export interface FlagTaker {
 export const RESERVED: Readonly<Record<MesosRole, Readonly<Record<string, string>>>> = {
   master: {
     ...addressFlags(),
-    zk: "take it out: the masters are told where the ZooKeeper servers of zookeeper: are",
-    quorum: "take it out: it is the majority of masters: { count: ... }",
+    zk: "remove it: the masters get the ZooKeeper addresses from zookeeper:",
+    quorum: "remove it: it is the majority of masters: { count: ... }",
     cluster: "write name: instead",
   },
   agent: {
     ...addressFlags(),
-    master: "take it out: the agents are told where the ZooKeeper servers of zookeeper: are",
+    master: "remove it: the agents get the ZooKeeper addresses from zookeeper:",
     resources: "write resources: in the group below agents:",
     attributes: "write attributes: in the group below agents:",
   },
@@ -40,7 +40,7 @@ export function flagNameFault(
     const message = `--${name} makes a master or an agent print something and exit`;
     return {
       message,
-      cure: name === "version" ? "take it out; a version stands below mesos:" : "take it out",
+      cure: name === "version" ? "remove it; a version goes under mesos:" : "remove it",
     };
   }
   const standings = takers.map((taker) => ({
@@ -66,7 +66,7 @@ export function takerName({ role, version }: FlagTaker): string {
 
 /** Since when, or until when, a version nearby has what this one lacks: `it came with 1.5.0-rc1`. */
 export function absenceOf({ before, after }: Extract<FlagStanding, { kind: "absent" }>): string {
-  if (before === undefined) return `it came with ${after ?? "none"}`;
+  if (before === undefined) return `it was added in ${after ?? "none"}`;
   if (after === undefined) return `the last version with it is ${before}`;
   return `${before} has it, and then ${after}`;
 }
@@ -75,7 +75,7 @@ function renamedFinding(name: string, taker: FlagTaker, to: string, isOld: boole
   const relation = isOld ? `the old name of ${to}` : `the later name of ${to}`;
   return {
     message: `${show(name)} is ${relation}, and ${takerName(taker)} want ${to}`,
-    cure: `write ${to}; or both names with one value, and every version gets the one that it wants`,
+    cure: `write ${to}; or both names with one value, and every version gets the one that it needs`,
   };
 }
 
@@ -101,8 +101,8 @@ function absentFinding(
     ),
   ];
   return {
-    message: `--${name} is no flag here: ${told.slice(0, 4).join(", ")}`,
-    cure: `take it out, or use a version that has it, such as ${oneOf(versions.slice(0, 4))}`,
+    message: `--${name} is not a flag here: ${told.slice(0, 4).join(", ")}`,
+    cure: `remove it, or use a version that has it, such as ${oneOf(versions.slice(0, 4))}`,
   };
 }
 
@@ -127,12 +127,12 @@ function unknownFinding(name: string, takers: readonly FlagTaker[], roles: reado
     const old = takers.some(({ version }) => !atLeast(version, "1.0.0-rc1"));
     const wanted = bare.toUpperCase().replace(/^SSL_/, old ? "SSL_" : "LIBPROCESS_SSL_");
     return {
-      message: `${show(name)} is no flag of Mesos: libprocess reads it from the environment only`,
+      message: `${show(name)} is not a flag of Mesos: libprocess reads it from the environment only`,
       cure: `write it under env:, as ${wanted}`,
     };
   }
   const who = [...new Set(takers.map(takerName))].slice(0, 3);
-  const message = `${show(name)} is no flag of ${who.length === 0 ? oneOf(roles.map((role) => `${role}s`)) : oneOf(who)}`;
+  const message = `${show(name)} is not a flag of ${who.length === 0 ? oneOf(roles.map((role) => `${role}s`)) : oneOf(who)}`;
   return { message: `${message}, nor of any other version`, cure: cureForUnknown(bare, takers, roles) };
 }
 
@@ -148,20 +148,20 @@ function cureForUnknown(bare: string, takers: readonly FlagTaker[], roles: reado
     return `did you mean ${elsewhere}? It is a flag of ${roles[0] === "master" ? "agents" : "masters"}`;
   }
   return anywhere === undefined
-    ? "take it out; Mesos exits when it is given a flag that it does not know"
+    ? "remove it; Mesos exits when it is given a flag that it does not know"
     : `did you mean ${anywhere}, which other versions have?`;
 }
 
 function addressFlags(): Readonly<Record<string, string>> {
-  const address = "take it out: every container has an address of its own, which is its hostname too";
+  const address = "remove it: every container has an address of its own, which is its hostname too";
   return {
     ip: address,
     hostname: address,
     advertise_ip: address,
     advertise_port: address,
     ip_discovery_command: address,
-    port: "take it out: masters listen on 5050 and agents on 5051 at addresses of their own",
-    work_dir: "take it out: it is a volume that lives as long as the cluster",
+    port: "remove it: masters listen on 5050 and agents on 5051 at addresses of their own",
+    work_dir: "remove it: it is a volume that lives as long as the cluster",
   };
 }
 

@@ -55,17 +55,17 @@ function textFinding(name: string, text: string, taker: FlagTaker): Finding | un
   // Whoever wrote yes must not be told to write true, only to be refused again.
   const good = fault === undefined ? text : (fault.meant ?? fault.example);
   if (name === "registry_strict" && /^(?:true|1|)$/.test(good) && atLeast(version, "1.0.0-rc1")) {
-    return { message: `registry_strict: true makes ${takerName(taker)} exit`, cure: "take it out" };
+    return { message: `registry_strict: true makes ${takerName(taker)} exit`, cure: "remove it" };
   }
   if (fault === undefined) {
     return name === "acls" && text.trimStart().startsWith("{") ? aclFinding(role, version, text) : undefined;
   }
   // Whoever writes a password where its file belongs must not find it in a log.
   const shown = flagFileIsSecret(name) ? "the value" : show(text);
-  const message = `${shown} is ${fault.why}, which --${name} wants`;
+  const message = `${shown} is ${fault.why}, which --${name} requires`;
   const isName = !flagFileIsSecret(name) && /^[\w./@-]+$/.test(text);
   if (form === "path" || (form === "url" && isName)) {
-    const cure = `write ${name}: { file: ${isName ? text.slice(0, 60) : "PATH"} } for a file of this machine`;
+    const cure = `write ${name}: { file: ${isName ? text.slice(0, 60) : "PATH"} } for a file on this machine`;
     return { message, cure };
   }
   return { message, cure: `write ${name}: ${good}` };

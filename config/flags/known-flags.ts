@@ -17,8 +17,8 @@ export function meantFlag(role: MesosRole, version: string, name: string): strin
   if (standing.kind === "renamed") return `write ${variable(standing.to)}, as this version calls it`;
   if (standing.kind === "absent") {
     const { before, after } = standing;
-    if (before === undefined) return `take it out: --${name} came with ${after ?? "a later version"}`;
-    return `take it out: the last version with --${name} before this one is ${before}`;
+    if (before === undefined) return `remove it: --${name} was added in ${after ?? "a later version"}`;
+    return `remove it: the last version with --${name} before this one is ${before}`;
   }
   const other: MesosRole = role === "master" ? "agent" : "master";
   if (acceptsFlag(other, version, name)) {
@@ -27,7 +27,7 @@ export function meantFlag(role: MesosRole, version: string, name: string): strin
   const slip = Object.hasOwn(SLIPS, name) ? SLIPS[name] : undefined;
   const near =
     slip !== undefined && acceptsFlag(role, version, slip) ? slip : nearest(name, flagNames(role, version));
-  return near === undefined ? "take it out" : `did you mean ${variable(near)}?`;
+  return near === undefined ? "remove it" : `did you mean ${variable(near)}?`;
 }
 
 function variable(flag: string): string {

@@ -20,7 +20,7 @@ export function roleFinding(flag: string, text: string, version: string): Findin
   const trimmed = text.replace(/\s+/g, "");
   const works = trimmed !== text && roleFinding(flag, trimmed, version) === undefined;
   return {
-    message: `${show(wrong)} is no role that Mesos takes: no spaces, no - in front, and no name that is empty, . or ..`,
+    message: `${show(wrong)} is not a role that Mesos accepts: no spaces, no - in front, and no name that is empty, . or ..`,
     cure: works
       ? `write ${flag}: ${show(trimmed)}`
       : `write it like ${flag}: ${flag === "weights" ? "web=2" : "web"}`,

@@ -23,7 +23,7 @@ export const repositoryRule: Rule<string> = (repository) => {
   const colon = repository.lastIndexOf(":");
   if (colon > repository.lastIndexOf("/") && isRepository(repository.slice(0, colon))) {
     return {
-      message: `${show(repository)} holds a tag`,
+      message: `${show(repository)} contains a tag`,
       cure: `write repository: ${repository.slice(0, colon)} and tag: ${show(repository.slice(colon + 1))}`,
     };
   }
@@ -41,7 +41,7 @@ export const tagRule: Rule<string> = (tag) => {
   const unknown = /\{[^}]*\}?/.exec(tag.replaceAll("{version}", ""))?.[0];
   if (unknown !== undefined) {
     return {
-      message: `${show(tag)} holds ${show(unknown)}, and only {version} is filled in`,
+      message: `${show(tag)} contains ${show(unknown)}, and only {version} is filled in`,
       cure: 'write "{version}" where the Mesos version belongs',
     };
   }

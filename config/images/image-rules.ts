@@ -12,7 +12,7 @@ export const placeholderRule: Rule<string> = (text) => {
   const unknown = /\$?\{\w*\}/.exec(text.replaceAll(/(?<!\$)\{version\}/g, ""))?.[0];
   if (unknown === undefined) return processTextRule(text);
   return {
-    message: `${show(text)} holds ${show(unknown)}, and only {version} is filled in`,
+    message: `${show(text)} contains ${show(unknown)}, and only {version} is filled in`,
     cure: "write {version} where the version belongs",
   };
 };
@@ -27,7 +27,7 @@ export const packagesRule: Rule<string> = (text) => {
   const address = URL.canParse(url) ? new URL(url) : undefined;
   if (address !== undefined && (address.username !== "" || address.password !== "")) {
     return {
-      message: "the address of the packages holds a login, for everybody who sees this file",
+      message: "the address of the packages contains a login, visible to everybody who sees this file",
       cure: "name a mirror that needs none",
     };
   }
@@ -46,7 +46,7 @@ export const keyRule: Rule<string> = (key) => {
   if (address?.protocol === "https:" || (address?.protocol === "http:" && isLoopback(address.hostname)))
     return undefined;
   return {
-    message: `${show(key)} is no https address, and on its way a key could be changed`,
+    message: `${show(key)} is not an https address, and the key could be changed in transit`,
     cure: "write its https address, or the path of a file that holds it",
   };
 };
@@ -60,7 +60,7 @@ export function isLoopback(hostname: string): boolean {
 export const buildArgNameRule: Rule<string> = (name) => {
   if (/^[A-Za-z_]\w*$/.test(name)) return undefined;
   return {
-    message: `${show(name)} is no name of an ARG: letters, digits and _, no digit first`,
+    message: `${show(name)} is not a valid ARG name: letters, digits and _, no digit first`,
     cure: `write it like ${printable(name.replace(/\W/g, "_").replace(/^(?=\d|$)/, "_"))}`,
   };
 };

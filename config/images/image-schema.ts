@@ -58,7 +58,7 @@ const installTree = field(
     z.strictObject({
       folder: path('"builds/{version}"'),
       base: field(ruled(z.string(), baseImageRule), {
-        wanted: "an image that is there to build on, of the system on which Mesos was built",
+        wanted: "an existing base image with the system on which Mesos was built",
         example: '"ubuntu:22.04"',
       }).optional(),
     }),
@@ -73,7 +73,7 @@ const clusterd = field(
       example: "support_aventer.asc",
     }).optional(),
     packages: field(ruled(z.string(), packagesRule), {
-      wanted: "where the packages are, as apt takes it: URL, suite, component",
+      wanted: "where the packages are, as apt expects it: URL, suite, component",
       example: '"http://mirror.example.com/Ubuntu/noble noble main"',
     }).optional(),
     base: field(ruled(z.string(), baseImageRule), {

@@ -24,7 +24,7 @@ export const registryRule: Rule<string> = (address) => {
 };
 
 const address = field(ruled(z.string(), registryRule), {
-  wanted: "the address of a registry, with a path if images stand below one there",
+  wanted: "the address of a registry, with a path if images are stored under one",
   example: "registry.example.com:5000",
 });
 
@@ -32,11 +32,11 @@ const login = z
   .strictObject({
     address,
     username: field(ruled(z.string(), usernameRule), {
-      wanted: "the name with which to log in",
+      wanted: "the user name for the login",
       example: "robot",
     }).optional(),
     password: field(z.union([ruled(z.string(), clearTextRule), z.strictObject({ secret: secretSchema })]), {
-      wanted: "the place of a secret, since a password stands in no file of ours",
+      wanted: "a reference to a secret, since a password must not be in this file",
       example: "{ secret: { env: REGISTRY_PASSWORD } }",
     }).optional(),
   })
@@ -71,13 +71,13 @@ export function buildRegistry(
 /** A colon ends the name in the header that carries both (RFC 7617). */
 function usernameRule(name: string): ReturnType<Rule<string>> {
   if (name !== "" && !name.includes(":")) return processTextRule(name);
-  return { message: `${show(name)} is no name for a login`, cure: "write a name without a colon" };
+  return { message: `${show(name)} is not a valid login name`, cure: "write a name without a colon" };
 }
 
 /** The text itself is in no message. */
 function clearTextRule(): Finding {
   return {
-    message: "the password stands here in clear text, for everybody who sees this file",
+    message: "the password is in clear text, visible to everybody who sees this file",
     cure: "write password: { secret: { env: NAME } } or { secret: { file: PATH } }, and change the password",
   };
 }

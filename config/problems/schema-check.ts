@@ -99,5 +99,5 @@ function cureFor(key: string, known: readonly string[], value: unknown, home: z.
     return `it belongs to ${oneOf([...places].slice(0, 4))}`;
   }
   const all = [...new Set(known)];
-  return all.length === 0 ? "take it out" : `the keys here are ${all.join(", ")}`;
+  return all.length === 0 ? "remove it" : `the keys here are ${all.join(", ")}`;
 }

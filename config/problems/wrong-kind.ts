@@ -21,7 +21,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault 
       path: ["kind"],
       at: "value",
       message: "this file describes a matrix, and one cluster is needed here",
-      cure: "use `mesos-matrix run` for a matrix, or write kind: Cluster and take axes: and test: out",
+      cure: "use `mesos-matrix run` for a matrix, or write kind: Cluster and remove axes: and test:",
     };
   }
   if ("config" in value && !("kind" in value)) {

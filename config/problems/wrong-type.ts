@@ -17,7 +17,7 @@ export function wrongType(path: Path, schema: z.ZodType, view: View): Fault {
   const key = view.toDocument(path).at(-1);
   const keyed = (text: string): string =>
     typeof key === "string" && key === path.at(-1) ? `${key}: ${text}` : text;
-  const example = hint === undefined ? "take it out" : `write ${keyed(hint.example)}`;
+  const example = hint === undefined ? "remove it" : `write ${keyed(hint.example)}`;
   const at = "value";
 
   if (value === undefined) {
@@ -34,7 +34,7 @@ export function wrongType(path: Path, schema: z.ZodType, view: View): Fault {
   const special = hint?.cureFor?.(value);
   if (typeof value === "object") {
     const cure = special === undefined ? example : `write ${keyed(special)}`;
-    return { path, at, message: `${show(value)} stands here, but ${wanted}`, cure };
+    return { path, at, message: `${show(value)} was given, but ${wanted}`, cure };
   }
   const typed = view.textAt(path) ?? show(value);
   const cure = special === undefined ? undefined : `write ${keyed(special)}`;
@@ -56,7 +56,7 @@ function said(value: unknown, typed: string): string {
     const read = typed === String(value) ? "" : `, which YAML reads as ${value}`;
     return `${printable(typed.slice(0, 60))} is a number${read}`;
   }
-  return typeof value === "boolean" ? `${value} is a yes-or-no value` : `${show(value)} is text`;
+  return typeof value === "boolean" ? `${value} is a boolean` : `${show(value)} is text`;
 }
 
 /** The cure when the same characters, with or without quotes, would be of the right type. */
@@ -72,7 +72,7 @@ function retyped(
     const result = schema.safeParse(other);
     if (result.success) {
       return typeof other === "number"
-        ? `take the quotes off: ${keyed(String(other))}`
+        ? `remove the quotes: ${keyed(String(other))}`
         : `put it in quotes: ${keyed(printable(JSON.stringify(other.slice(0, 60))))}`;
     }
     const cure = ruleCure(result.error);

@@ -20,7 +20,7 @@ export function withAppFiles(spec: ClusterSpec, read: (file: string) => string):
     const id = absoluteId(typeof definition.id === "string" ? definition.id : "/");
     const other = seen.get(id);
     if (other !== undefined) {
-      throw problem(where, `the app ${show(id)} stands in ${other} too`, "give each an id of its own");
+      throw problem(where, `the app ${show(id)} is in ${other} too`, "give each an id of its own");
     }
     seen.set(id, where);
     return { definition };
@@ -34,7 +34,7 @@ function appsIn(file: string, text: string): { readonly definition: JsonObject }
   if (!isMapping(value)) {
     throw problem(
       file,
-      `${show(value)} stands here, but an app or a group must be an object`,
+      `${show(value)} was given, but an app or a group must be an object`,
       'write {"id": "/web", ...}',
     );
   }

@@ -33,7 +33,7 @@ export function appFindings(app: Readonly<Record<string, unknown>>): AppFinding[
   if (app.file !== undefined) {
     const beside = Object.keys(app).filter((key) => key !== "file");
     if (beside.length === 0) return [];
-    const message = `${show(beside[0])} stands beside file:, which holds the whole app`;
+    const message = `${show(beside[0])} is used with file:, which holds the whole app`;
     const cure = "write it in the file, or the app here without file:";
     return [{ path: [beside[0] ?? ""], at: "key", finding: { message, cure } }];
   }
@@ -87,11 +87,11 @@ function idFinding(id: unknown, path: Path): AppFinding | undefined {
   const cure = "write it like /web or /shop/web: words of a-z, 0-9 and hyphens";
   if (id === undefined) return valueAt(path, "an app has no id", `add id: /web`);
   if (typeof id !== "string")
-    return valueAt(path, `${show(id)} stands here, but an app's id must be text`, cure);
+    return valueAt(path, `${show(id)} was given, but an app's id must be text`, cure);
   const parts = id.replace(/^\//, "").replace(/\/$/, "").split("/");
   return parts.every((part) => ID_PART.test(part)) && id.length <= 256
     ? undefined
-    : valueAt(path, `${show(id)} is no id that Marathon takes`, cure);
+    : valueAt(path, `${show(id)} is not an id that Marathon accepts`, cure);
 }
 
 /** A token that looks like one of ours and is none would reach Marathon as it stands. */
@@ -103,11 +103,11 @@ function tokenFindings(value: unknown, path: Path): AppFinding[] {
   if (typeof value !== "string") return [];
   return unknownTokens(value, APP_TOKENS).map((name) => {
     if (name === "MESOS_MATRIX_MASTER") {
-      const message = `${show(`\${${name}}`)} is the leading master, which may be another by the time that the app runs`;
+      const message = `${show(`\${${name}}`)} is the leading master, which may change before the app runs`;
       return valueAt(path, message, "write ${MESOS_MATRIX_ZK}, or ${MESOS_MATRIX_MASTERS}");
     }
     const cure = tokenCure(name, APP_TOKENS, "tokens");
-    return valueAt(path, `${show(`\${${name}}`)} is no token of an app`, cure);
+    return valueAt(path, `${show(`\${${name}}`)} is not a token of an app`, cure);
   });
 }
 

@@ -16,13 +16,13 @@ import { show } from "../problems/wording";
 
 /** Flags that the plan sets, with what to write instead. */
 export const MARATHON_RESERVED: Readonly<Record<string, string>> = {
-  master: "take it out: Marathon is told where the masters' ZooKeeper is",
-  zk: "take it out: Marathon's state stands in the cluster's ZooKeeper, at /marathon",
-  zk_hosts: "take it out: Marathon's state stands in the cluster's ZooKeeper",
-  zk_state: "take it out: Marathon's state stands in the cluster's ZooKeeper, at /marathon",
-  hostname: "take it out: mesos-matrix chooses addresses",
-  http_address: "take it out: mesos-matrix chooses addresses and ports",
-  http_port: "take it out: mesos-matrix chooses addresses and ports",
+  master: "remove it: Marathon gets the address of the masters' ZooKeeper",
+  zk: "remove it: Marathon's state is stored in the cluster's ZooKeeper, at /marathon",
+  zk_hosts: "remove it: Marathon's state is stored in the cluster's ZooKeeper",
+  zk_state: "remove it: Marathon's state is stored in the cluster's ZooKeeper, at /marathon",
+  hostname: "remove it: mesos-matrix chooses addresses",
+  http_address: "remove it: mesos-matrix chooses addresses and ports",
+  http_port: "remove it: mesos-matrix chooses addresses and ports",
 };
 
 /**
@@ -50,7 +50,7 @@ export function checkMarathonFlags(view: View): Fault[] {
     faults.push({
       path: view.toDocument(["marathon", "env", name]),
       at: "value",
-      message: `${show(name)} would stand in Marathon's environment, where docker inspect shows it: no Marathon reads a variable from a file`,
+      message: `${show(name)} would be in Marathon's environment, where docker inspect shows it: no Marathon reads a variable from a file`,
       cure: "write a flag that names a file, such as flags: { mesos_authentication_secret_file: { secret: ... } }",
     });
   }
@@ -66,7 +66,7 @@ function nameFinding(name: string, version: string | undefined): Finding | undef
       cure:
         name === "mesos_authentication_secret"
           ? "write mesos_authentication_secret_file: { secret: { file: PATH } }"
-          : "take it out",
+          : "remove it",
     };
   }
   if (version === undefined) {
@@ -85,15 +85,15 @@ function nameFinding(name: string, version: string | undefined): Finding | undef
   }
   return {
     message: `Marathon ${version} has no flag ${show(name)}: ${absenceOf({ kind: "absent", before, after })}`,
-    cure: `take it out, or take a Marathon that has it`,
+    cure: `remove it, or use a Marathon that has it`,
   };
 }
 
 function unknown(name: string, names: readonly string[], who: string): Finding {
   const near = nearest(name, names);
   return {
-    message: `${show(name)} is no flag of ${who}`,
-    cure: near === undefined ? "take it out, or look at marathon --help" : `did you mean ${near}?`,
+    message: `${show(name)} is not a flag of ${who}`,
+    cure: near === undefined ? "remove it, or look at marathon --help" : `did you mean ${near}?`,
   };
 }
 
@@ -116,7 +116,7 @@ function valueFinding(
   if (type === "int" && !/^-?\d{1,18}$/.test(text)) {
     const ms = /^(\d{1,9})\s*(?:s|secs?|seconds?)$/.exec(text)?.[1];
     return {
-      message: `${shown} for --${name} is no whole number; times are in milliseconds, but for failover_timeout`,
+      message: `${shown} for --${name} is not a whole number; times are in milliseconds, except for failover_timeout`,
       cure: ms === undefined ? `write ${name}: 1000` : `write ${name}: ${ms}000`,
     };
   }
@@ -126,7 +126,7 @@ function valueFinding(
   if (type === "bool" && text === "false") {
     return {
       message: `--${name} of Marathon ${version} can only be turned on`,
-      cure: "take it out to leave it as it is by default",
+      cure: "remove it to leave it as it is by default",
     };
   }
   return undefined;

@@ -59,15 +59,15 @@ function nameFinding(version: string, key: string): Finding | undefined {
     const known = mesosDnsKeys(version);
     const near = nearest(key, known) ?? known.find((name) => name.toLowerCase() === key.toLowerCase());
     return {
-      message: `Mesos-DNS ${version} reads no key ${show(key)}, and would ignore it without a word`,
+      message: `Mesos-DNS ${version} reads no key ${show(key)}, and would ignore it silently`,
       cure: near === undefined ? `its keys are ${oneOf(known)}` : `did you mean ${near}?`,
     };
   }
   const owner = RESERVED[key];
-  if (owner !== undefined) return { message: `${key} is set from ${owner}`, cure: "take it out" };
+  if (owner !== undefined) return { message: `${key} is set from ${owner}`, cure: "remove it" };
   if (key !== "mesosCredentials") return undefined;
   return {
-    message: "mesosCredentials holds a secret, and the config of Mesos-DNS is no secret file",
+    message: "mesosCredentials holds a secret, and the config of Mesos-DNS is not a secret file",
     cure: "leave the masters' state readable, or use an image of your own that has them",
   };
 }
@@ -76,7 +76,7 @@ function valueFinding(version: string, key: string, value: unknown): Finding | u
   const type = mesosDnsKeyType(version, key) ?? "text";
   const example = AT_LEAST_ONE.includes(key) ? "1" : "what its documentation says";
   if (!isOfType(value, type)) {
-    return { message: `${show(value)} stands here, but ${key} is ${WANTED[type]}`, cure: `write ${example}` };
+    return { message: `${show(value)} was given, but ${key} is ${WANTED[type]}`, cure: `write ${example}` };
   }
   if (AT_LEAST_ONE.includes(key) && value === 0) {
     return { message: `${key} must be at least 1 second`, cure: "write 1" };
@@ -107,7 +107,7 @@ function ipSourcesFinding(sources: readonly string[]): Finding | undefined {
     message:
       wrong === undefined
         ? "IPSources must name each source once"
-        : `${show(wrong)} is no source of addresses`,
+        : `${show(wrong)} is not a source of addresses`,
     cure: `write some of ${oneOf(mesosDnsIpSources)}`,
   };
 }
@@ -117,7 +117,8 @@ function resolversFinding(resolvers: readonly string[]): Finding | undefined {
   const wrong = resolvers.find((text) => !/^\d{1,3}(?:\.\d{1,3}){3}(?::\d{1,5})?$/.test(text));
   if (wrong === undefined && new Set(resolvers).size === resolvers.length) return undefined;
   return {
-    message: wrong === undefined ? "a resolver stands twice" : `${show(wrong)} is no IP address or IP:port`,
+    message:
+      wrong === undefined ? "a resolver appears twice" : `${show(wrong)} is not an IP address or IP:port`,
     cure: "write [10.0.0.2], the addresses of your own DNS servers",
   };
 }
@@ -133,8 +134,8 @@ function resolverFaults(
     {
       path: view.toDocument(["mesosDns"]),
       at: "value",
-      message: `Mesos-DNS ${version} forwards all other names, to 8.8.8.8 unless it is told where`,
-      cure: "write mesosDns: { config: { resolvers: [...] } } with your own DNS servers, or take 0.1.2 or newer",
+      message: `Mesos-DNS ${version} forwards all other names, to 8.8.8.8 unless resolvers are set`,
+      cure: "write mesosDns: { config: { resolvers: [...] } } with your own DNS servers, or use 0.1.2 or newer",
     },
   ];
 }

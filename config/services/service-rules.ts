@@ -22,9 +22,9 @@ export const marathonVersionRule: Rule<string> = (version) => {
 export const marathonCountRule: Rule<number> = (count) => {
   if (count >= 1 && count <= MOST_MARATHONS) return undefined;
   return count < 1
-    ? { message: `${count} Marathons start no application`, cure: "write 1 or more, or take marathon out" }
+    ? { message: `${count} Marathons start no application`, cure: "write 1 or more, or remove marathon" }
     : {
-        message: `${count} Marathons are more than ${MOST_MARATHONS}: one leads, and the others only wait for its end`,
+        message: `${count} Marathons are more than ${MOST_MARATHONS}: one leads, and the others only stand by`,
         cure: `write ${MOST_MARATHONS} or less`,
       };
 };
@@ -46,7 +46,7 @@ export const domainRule: Rule<string> = (domain) => {
   const label = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";
   if (domain.length <= 100 && new RegExp(`^${label}(?:\\.${label})*$`).test(domain)) return undefined;
   return {
-    message: `${show(domain)} is no domain: words of a-z, 0-9 and hyphens, joined by dots`,
+    message: `${show(domain)} is not a domain: words of a-z, 0-9 and hyphens, joined by dots`,
     cure: "write it like mesos",
   };
 };
@@ -55,7 +55,7 @@ export const loadBalancerVersionRule: Rule<string> = (version) =>
   /^\d{1,2}\.\d{1,3}(?:\.\d{1,3})?$/.test(version)
     ? undefined
     : {
-        message: `${show(version)} is no version of HAProxy or of marathon-lb`,
+        message: `${show(version)} is not a version of HAProxy or of marathon-lb`,
         cure: 'write it like "2.6" for haproxy or "1.15.0" for marathon-lb',
       };
 
@@ -65,14 +65,14 @@ export const loadBalancerImageRule: Rule<string> = (name) =>
 export const loadBalancerModeRule: Rule<string> = (mode) =>
   mode === "events" || mode === "poll"
     ? undefined
-    : notOneOf(mode, ["events", "poll"], "a way to hear of changes");
+    : notOneOf(mode, ["events", "poll"], "a way to detect changes");
 
 /** A value of the label HAPROXY_GROUP; `*` stands for every app. */
 export const groupNameRule: Rule<string> = (group) =>
   /^(?:\*|[\w.-]{1,100})$/.test(group)
     ? undefined
     : {
-        message: `${show(group)} is no value of the label HAPROXY_GROUP: letters, digits, _ . and -`,
+        message: `${show(group)} is not a value of the label HAPROXY_GROUP: letters, digits, _ . and -`,
         cure: "write external, or the group that your apps name",
       };
 
@@ -80,7 +80,7 @@ function imageName(name: string, names: readonly string[], example: string): Ret
   if (names.includes(name)) return undefined;
   if (/[/:]/.test(name) || name === "custom") {
     return {
-      message: `${show(name)} is no image source: an image of your own needs its repository`,
+      message: `${show(name)} is not an image source: an image of your own needs its repository`,
       cure: `write image: { custom: { repository: ${example}, tag: "{version}" } }`,
     };
   }

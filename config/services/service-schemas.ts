@@ -120,7 +120,7 @@ export const loadBalancerSchema = field(
         command: field(
           z.array(field(ruled(z.string(), processTextRule), { wanted: "a word", example: "-v" })),
           {
-            wanted: "a list of words for an image of your own",
+            wanted: "a list of arguments for an image of your own",
             example: '["--marathon", "${MESOS_MATRIX_MARATHON}"]',
           },
         ).optional(),
@@ -138,12 +138,12 @@ function balancerRules<S extends z.ZodObject<Record<"image" | "groups" | "mode" 
     if (command === undefined || context.issues.length > 0) return;
     if (typeof image !== "object") {
       const message = "command: is for an image of your own, and this one is ours or mesosphere's";
-      context.addIssue(customIssue({ message, cure: "take command: out, or name your image" }, ["command"]));
+      context.addIssue(customIssue({ message, cure: "remove command:, or name your image" }, ["command"]));
     }
     for (const key of ["groups", "mode"] as const) {
       if (rest[key] === undefined) continue;
-      const message = `with command: nobody is told of ${key}:`;
-      context.addIssue(customIssue({ message, cure: "say it in the words of command:" }, [key]));
+      const message = `command: overrides ${key}:`;
+      context.addIssue(customIssue({ message, cure: "pass it in the arguments of command:" }, [key]));
     }
   });
 }
@@ -165,7 +165,7 @@ export const appsSchema = field(
           }
         }),
       {
-        wanted: "an app or a group as Marathon takes it, or { file: PATH } of one in JSON",
+        wanted: "an app or a group as Marathon accepts it, or { file: PATH } of one in JSON",
         example: "{ id: /web, cmd: ./serve, instances: 3 }",
       },
     ),

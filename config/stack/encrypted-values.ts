@@ -59,7 +59,7 @@ function refusal(path: Path, key: string): Pick<Fault, "message" | "cure"> {
   }
   if (path[0] === "marathon" && path[1] === "env") {
     return {
-      message: `${show(path.at(-1))} would stand in Marathon's environment, where docker inspect shows it: no Marathon reads a variable from a file`,
+      message: `${show(path.at(-1))} would be in Marathon's environment, where docker inspect shows it: no Marathon reads a variable from a file`,
       cure: `encrypt a flag that names a file: pulumi config set --secret --path '${key}.marathon.flags.mesos_authentication_secret_file'`,
     };
   }

@@ -36,7 +36,7 @@ export function stackKeys(document: unknown, key: string): StackKeys {
 export function noCluster(document: unknown, key: string, written: unknown): Fault {
   const example = `config: { "${key}": { mesos: "1.11.0" } }`;
   if (!isMapping(document)) {
-    const message = `${show(document)} stands here, but a stack's config must be a mapping`;
+    const message = `${show(document)} was given, but a stack's config must be a mapping`;
     return { path: [], at: "value", message, cure: `write ${example}` };
   }
   const config = document.config;
@@ -46,7 +46,7 @@ export function noCluster(document: unknown, key: string, written: unknown): Fau
     return { path: ["config"], at: "value", message: "config: is missing", cure };
   }
   if (!isMapping(config)) {
-    const message = `${show(config)} stands here, but config must be a mapping`;
+    const message = `${show(config)} was given, but config must be a mapping`;
     return { path: ["config"], at: "value", message, cure: `write ${example}` };
   }
   const place = { path: ["config", key], at: "value" } as const;
@@ -58,13 +58,13 @@ export function noCluster(document: unknown, key: string, written: unknown): Fau
     return {
       ...place,
       message:
-        "the cluster is text that holds JSON, and a mapping is wanted, in which each problem has a line",
+        "the cluster is text that holds JSON, and a mapping is required, in which each problem has a line",
       cure: `write its keys below ${key}: one by one, or use pulumi config set --path '${key}.mesos' 1.11.0`,
     };
   }
   return {
     ...place,
-    message: `${show(written)} stands here, but the cluster must be a mapping`,
+    message: `${show(written)} was given, but the cluster must be a mapping`,
     cure: `write its keys below ${key}:, such as mesos: "1.11.0"`,
   };
 }
@@ -74,7 +74,7 @@ function unread(name: string, meant: string | undefined, key: string): Fault {
   return {
     path: ["config", name],
     at: "key",
-    message: `${show(name)} is no config key of this project`,
-    cure: right === undefined ? `the cluster's settings stand below ${key}:` : `did you mean ${right}?`,
+    message: `${show(name)} is not a config key of this project`,
+    cure: right === undefined ? `the cluster's settings go under ${key}:` : `did you mean ${right}?`,
   };
 }

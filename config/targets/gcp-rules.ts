@@ -14,15 +14,15 @@ export const projectRule: Rule<string> = (id) =>
   /^[a-z][a-z0-9-]{4,28}[a-z0-9]$/.test(id)
     ? undefined
     : {
-        message: `${show(id)} is no project id: 6 to 30 of a-z, 0-9 and hyphens, beginning with a letter`,
-        cure: "write what `gcloud projects list` shows as PROJECT_ID, or leave it out where GOOGLE_PROJECT names it",
+        message: `${show(id)} is not a project id: 6 to 30 of a-z, 0-9 and hyphens, beginning with a letter`,
+        cure: "write what `gcloud projects list` shows as PROJECT_ID, or leave it out if GOOGLE_PROJECT names it",
       };
 
 export const regionRule: Rule<string> = (region) => {
   if (/^[a-z]+-[a-z]+\d{1,2}$/.test(region)) return undefined;
   const zone = /^([a-z]+-[a-z]+\d{1,2})-[a-z]$/.exec(region);
   return {
-    message: `${show(region)} is ${zone === null ? "no region of Google Cloud" : "a zone, not a region"}`,
+    message: `${show(region)} is ${zone === null ? "not a Google Cloud region" : "a zone, not a region"}`,
     cure:
       zone === null
         ? "write one such as europe-west1"
@@ -33,12 +33,12 @@ export const regionRule: Rule<string> = (region) => {
 export const zoneRule: Rule<string> = (zone) =>
   /^[a-z]+-[a-z]+\d{1,2}-[a-z]$/.test(zone)
     ? undefined
-    : { message: `${show(zone)} is no zone of Google Cloud`, cure: "write one such as europe-west1-b" };
+    : { message: `${show(zone)} is not a Google Cloud zone`, cure: "write one such as europe-west1-b" };
 
 export const machineCountRule: Rule<number> = (count) =>
   count >= 1 && count <= MOST_MACHINES
     ? undefined
-    : { message: `${count} machines cannot be made`, cure: `write a number from 1 to ${MOST_MACHINES}` };
+    : { message: `${count} machines cannot be created`, cure: `write a number from 1 to ${MOST_MACHINES}` };
 
 /** Families whose processors are Arm. Source: https://cloud.google.com/compute/docs/instances/arm-on-compute */
 const arm = ["t2a", "c4a", "n4a"];
@@ -49,7 +49,7 @@ const small = ["e2-micro", "e2-small", "f1-micro", "g1-small"];
 export const machineTypeRule: Rule<string> = (type) => {
   const cure = "write e2-standard-2, or leave it out";
   if (!/^[a-z][a-z0-9]*(?:-[a-z0-9]+)+$/.test(type))
-    return { message: `${show(type)} is no type of a machine of Google Cloud`, cure };
+    return { message: `${show(type)} is not a Google Cloud machine type`, cure };
   if (arm.includes(type.split("-")[0] ?? ""))
     return { message: `${show(type)} has an Arm processor, and images of Mesos are for amd64`, cure };
   if (small.includes(type))
@@ -65,7 +65,7 @@ export const machineImageRule: Rule<string> = (image) =>
   /^(?:[a-z][a-z0-9-]*[a-z0-9])\/[a-z][a-z0-9-]*$/.test(image)
     ? undefined
     : {
-        message: `${show(image)} is no image of Google Cloud: a project, a slash, a family or an image`,
+        message: `${show(image)} is not a Google Cloud image: a project, a slash, a family or an image`,
         cure: "write debian-cloud/debian-12, or leave it out",
       };
 
@@ -75,7 +75,7 @@ export const diskTypeRule: Rule<string> = (type) => {
   if (diskTypes.includes(type)) return undefined;
   const near = nearest(type, diskTypes);
   const cure = near === undefined ? `write ${oneOf(diskTypes)}` : `did you mean ${near}?`;
-  return { message: `${show(type)} is no type of a disk`, cure };
+  return { message: `${show(type)} is not a disk type`, cure };
 };
 
 export const diskSizeRule: Rule<number> = (size) =>
@@ -91,11 +91,11 @@ export const labelNameRule: Rule<string> = (name) => {
   if (name.startsWith("mesos-matrix"))
     return {
       message: `labels that begin with mesos-matrix are set by mesos-matrix`,
-      cure: "take another name",
+      cure: "use another name",
     };
   if (/^[a-z][a-z0-9_-]{0,62}$/.test(name)) return undefined;
   return {
-    message: `${show(name)} is no name of a label that Google takes: up to 63 of a-z, 0-9, _ and -, beginning with a letter`,
+    message: `${show(name)} is not a label name that Google accepts: up to 63 of a-z, 0-9, _ and -, beginning with a letter`,
     cure: "write one such as team",
   };
 };
@@ -104,7 +104,7 @@ export const labelTextRule: Rule<string> = (text) =>
   /^[a-z0-9_-]{0,63}$/.test(text)
     ? undefined
     : {
-        message: `${show(text)} is no text of a label that Google takes: up to 63 of a-z, 0-9, _ and -`,
+        message: `${show(text)} is not a label value that Google accepts: up to 63 of a-z, 0-9, _ and -`,
         cure: "write one such as schedulers",
       };
 
@@ -114,11 +114,13 @@ export const sourceRangeRule: Rule<string> = (range) => {
   const parts = match?.[1]?.split(".").map(Number) ?? [];
   const bits = match?.[2] === undefined ? undefined : Number(match[2]);
   if (match === null || parts.some((part) => part > 255) || (bits ?? 0) > 32) {
-    const why = range.includes(":") ? "an IPv6 range, and the machines have IPv4 addresses" : "no IPv4 range";
+    const why = range.includes(":")
+      ? "an IPv6 range, and the machines have IPv4 addresses"
+      : "not an IPv4 range";
     return { message: `${show(range)} is ${why}`, cure: "write one such as 203.0.113.7/32" };
   }
   if (bits === undefined)
-    return { message: `${show(range)} says not how many addresses it means`, cure: `write ${range}/32` };
+    return { message: `${show(range)} does not say how many addresses it means`, cure: `write ${range}/32` };
   if (bits === 0)
     return {
       message: `${show(range)} lets everybody reach ssh`,
@@ -128,7 +130,7 @@ export const sourceRangeRule: Rule<string> = (range) => {
   const first = value - (value % 2 ** (32 - bits));
   if (first === value) return undefined;
   const start = [24, 16, 8, 0].map((shift) => Math.floor(first / 2 ** shift) % 256).join(".");
-  return { message: `${show(range)} has bits behind its /${bits}`, cure: `write ${start}/${bits}` };
+  return { message: `${show(range)} has bits set after its /${bits}`, cure: `write ${start}/${bits}` };
 };
 
 /** Time until Google deletes the machines. */
@@ -136,7 +138,7 @@ export const machineTtlRule: Rule<string> = (text) => {
   const seconds = parseDuration(text);
   if (seconds === undefined)
     return {
-      message: `${show(text)} is no time: whole hours, minutes and seconds, in this order`,
+      message: `${show(text)} is not a duration: whole hours, minutes and seconds, in this order`,
       cure: "write it like 8h",
     };
   if (seconds < SHORTEST_TTL)
@@ -146,7 +148,7 @@ export const machineTtlRule: Rule<string> = (text) => {
     };
   if (seconds > LONGEST_TTL)
     return {
-      message: `${show(text)} is longer than Google lets a machine live that it is to delete`,
+      message: `${show(text)} is longer than Google's limit for automatic deletion of a machine`,
       cure: "write 2880h (120 days) or less",
     };
   return undefined;

@@ -20,11 +20,11 @@ import { field, ruled, ruledKeys } from "../problems/hints";
 /** The keys of `target: { kind: gcp, ... }` beside those that it shares with others. */
 export const gcpFields = {
   project: field(ruled(z.string(), projectRule), {
-    wanted: "the id of a project of Google Cloud",
+    wanted: "a Google Cloud project id",
     example: "my-project",
   }).optional(),
   region: field(ruled(z.string(), regionRule), {
-    wanted: "a region of Google Cloud",
+    wanted: "a Google Cloud region",
     example: "europe-west1",
   }).optional(),
   zones: field(z.array(field(ruled(z.string(), zoneRule), { wanted: "a zone", example: "europe-west1-b" })), {
@@ -40,7 +40,7 @@ export const gcpFields = {
     example: "e2-standard-2",
   }).optional(),
   machineImage: field(ruled(z.string(), machineImageRule), {
-    wanted: "a project and a family of images of Debian",
+    wanted: "a project and a Debian image family",
     example: "debian-cloud/debian-12",
   }).optional(),
   disk: field(
@@ -56,7 +56,10 @@ export const gcpFields = {
   spot: field(z.boolean(), { wanted: "true or false", example: "true" }).optional(),
   labels: field(
     ruledKeys(
-      field(ruled(z.string(), labelTextRule), { wanted: "text in Google's letters", example: "schedulers" }),
+      field(ruled(z.string(), labelTextRule), {
+        wanted: "a Google Cloud label value",
+        example: "schedulers",
+      }),
       labelNameRule,
     ),
     { wanted: "a mapping from names to text", example: "{ team: schedulers }" },

@@ -30,7 +30,7 @@ export const firewallRule: Rule<string> = (word) =>
   word === "managed" || word === "unmanaged"
     ? undefined
     : {
-        message: `${show(word)} says not who closes the cluster's ports on its hosts`,
+        message: `${show(word)} does not say who closes the cluster's ports on its hosts`,
         cure: "write managed (the cluster's own rules) or unmanaged (yours)",
       };
 
@@ -46,28 +46,28 @@ export const addressRule: Rule<string> = (address) =>
 export const ipRule: Rule<string> = (address) =>
   /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?!$)|$)){4}$/.test(address)
     ? undefined
-    : { message: `${show(address)} is no IPv4 address`, cure: "write four numbers such as 10.0.0.11" };
+    : { message: `${show(address)} is not an IPv4 address`, cure: "write four numbers such as 10.0.0.11" };
 
 export const loginUserRule: Rule<string> = (user) =>
   /^[A-Za-z_][A-Za-z0-9_.-]{0,31}$/.test(user)
     ? undefined
     : {
-        message: `${show(user)} is no name of a user`,
+        message: `${show(user)} is not a valid user name`,
         cure: "write the user's name on the host, such as root",
       };
 
 export const portRule: Rule<number> = (port) =>
   port >= 1 && port <= 65_535
     ? undefined
-    : { message: `${port} is no port`, cure: "write a number from 1 to 65535; ssh's own is 22" };
+    : { message: `${port} is not a port`, cure: "write a number from 1 to 65535; ssh's own is 22" };
 
 /** As a line of a known_hosts file holds it, without the host and the comment. */
 export const hostKeyRule: Rule<string> = (key) =>
   /^(?:ssh|ecdsa|sk)-[a-z0-9@.-]+ [A-Za-z0-9+/]+={0,2}$/.test(key)
     ? undefined
     : {
-        message: `${show(key)} is no public key of a host`,
-        cure: "write the first two words of the host's /etc/ssh/ssh_host_ed25519_key.pub",
+        message: `${show(key)} is not a public key of a host`,
+        cure: "write the first two fields of the host's /etc/ssh/ssh_host_ed25519_key.pub",
       };
 
 export const placementRule: Rule<string> = (role) => {
@@ -75,7 +75,7 @@ export const placementRule: Rule<string> = (role) => {
   const near = nearest(role, placements);
   const known = `known: ${placements.join(", ")}`;
   return {
-    message: `${show(role)} is nothing that a host could run`,
+    message: `${show(role)} is not a host role`,
     cure: near === undefined ? known : `did you mean ${near}?`,
   };
 };
@@ -99,6 +99,6 @@ export function missingHosts(target: Target): Finding | undefined {
   if (hostsFrom !== undefined || (hosts !== undefined && hosts.length > 0)) return undefined;
   return {
     message: "target ssh names no hosts",
-    cure: "write hosts: [192.0.2.10], or hostsFrom: and the name of the stack that made them",
+    cure: "write hosts: [192.0.2.10], or hostsFrom: and the name of the stack that created them",
   };
 }

@@ -74,7 +74,7 @@ export const targetSchema = field(
       .strictObject({
         kind,
         hosts: field(z.array(hostSchema), { wanted: "a list of hosts", example: "[192.0.2.10]" }).optional(),
-        hostsFrom: name("the name of the stack that made the hosts", "my-hosts").optional(),
+        hostsFrom: name("the name of the stack that created the hosts", "my-hosts").optional(),
         ...login,
         ...gcpFields,
         prepare: field(z.boolean(), { wanted: "true or false", example: "true" }).optional(),
@@ -92,7 +92,7 @@ export const targetSchema = field(
             known.length === 0
               ? `target ${target.kind} takes no settings`
               : `target ${target.kind} takes no ${key}`;
-          context.addIssue(customIssue({ message, cure: "take this key out" }, [key]));
+          context.addIssue(customIssue({ message, cure: "remove this key" }, [key]));
         }
         const missing = missingHosts(target);
         if (missing !== undefined) context.addIssue(customIssue(missing));

@@ -125,7 +125,7 @@ function bareBraces(line: string): { column: number; message: string; cure: stri
     ? undefined
     : {
         column: found.index + 1,
-        message: "this is not YAML: ${...} stands here without quotes",
+        message: "this is not YAML: ${...} is not in quotes",
         cure: `write "${printable(found[0])}"`,
       };
 }
@@ -137,8 +137,8 @@ function indented({ line, has, wants }: MovedLine, file: string): Problem {
   return {
     place: { file, line, column: has + 1 },
     path: "",
-    message: `this line begins after ${spaces(has)}, which fits no line around it`,
-    cure: `let it begin after ${spaces(wants)}, with the lines that belong to it`,
+    message: `this line is indented by ${spaces(has)}, which fits no line around it`,
+    cure: `indent it by ${spaces(wants)}, with the lines that belong to it`,
   };
 }
 
@@ -184,11 +184,11 @@ function explained({ code, message }: YAMLError): { message: string; cure: strin
   const known: Partial<Record<YAMLError["code"], [string, string]>> = {
     MULTIPLE_DOCS: [
       "a second YAML document begins here",
-      "write one document per file: take --- and what follows out",
+      "write one document per file: remove --- and what follows",
     ],
-    TAB_AS_INDENT: ["this is not YAML: a tab stands where spaces must", "indent with spaces"],
+    TAB_AS_INDENT: ["this is not YAML: a tab is used instead of spaces", "indent with spaces"],
     RESOURCE_EXHAUSTION: tooDeep,
-    TAG_RESOLVE_FAILED: [`YAML tags mean nothing here (${printable(message)})`, "take the tag, !..., out"],
+    TAG_RESOLVE_FAILED: [`YAML tags mean nothing here (${printable(message)})`, "remove the !... tag"],
     BLOCK_AS_IMPLICIT_KEY: [
       "this is not YAML: a second `key: value` begins on one line",
       "put the value in quotes if it holds a colon and a space, or begin a new line",

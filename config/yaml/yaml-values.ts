@@ -37,7 +37,7 @@ class Reader {
     if (depth > DEEPEST) {
       this.refused = {
         offset,
-        message: `lists and mappings are nested more than ${DEEPEST} deep here, or an alias holds itself`,
+        message: `lists and mappings are nested more than ${DEEPEST} deep here, or an alias contains itself`,
         cure: "write what a cluster needs; its deepest key has less than 10 levels",
       };
       return undefined;
@@ -92,15 +92,15 @@ class Reader {
       isScalar<string | number | boolean | null>(key) && key.value !== null ? String(key.value) : undefined;
     if (text === undefined) {
       this.#fault(path, "value", {
-        message: "a key here is no plain text",
+        message: "a key here is not plain text",
         cure: "write every key as a word",
       });
       return undefined;
     }
     if (text === "__proto__") {
       this.#fault([...path, text], "key", {
-        message: '"__proto__" is no key that can be used',
-        cure: "take it out",
+        message: '"__proto__" is not allowed as a key',
+        cure: "remove it",
       });
       return undefined;
     }

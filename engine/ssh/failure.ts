@@ -12,7 +12,7 @@ const causes: readonly {
     said: /REMOTE HOST IDENTIFICATION HAS CHANGED|key .* has changed|Host key for .* has changed/i,
     tell: async (host) =>
       `its host key is not the one that is pinned; it shows ${await offered(host)}. Somebody may be answering in its place; ` +
-      "if it was installed anew, compare that with the host's own and write the new hostKey, or mend known_hosts",
+      "if it was reinstalled, compare that with the host's own and write the new hostKey, or fix known_hosts",
   },
   {
     said: /No .* host key is known|Host key verification failed/,
@@ -32,7 +32,7 @@ const causes: readonly {
   },
   {
     said: /Could not resolve hostname/,
-    tell: ({ login }) => `no name server knows ${login.address}; look for a slip in the address`,
+    tell: ({ login }) => `no name server knows ${login.address}; look for a typo in the address`,
   },
   {
     said: /Connection refused/,
@@ -51,7 +51,7 @@ const causes: readonly {
   {
     said: /kex_exchange_identification|Connection (?:closed|reset)/,
     tell: () =>
-      "it closed the connection before the login; its sshd is overloaded (MaxStartups) or bars this machine",
+      "it closed the connection before the login; its sshd is overloaded (MaxStartups) or blocks this machine",
   },
 ];
 
@@ -73,7 +73,7 @@ async function refused({ user, identity }: Reachable["login"]): Promise<string> 
     return `there is no private key ${identity}; write the path of the key as identity:`;
   // Nobody is there to type it, and ssh says nothing of that.
   if (!(await opensAlone(identity)))
-    return `it does not let user ${user} in with the key ${identity}, which wants a passphrase; give the key to ssh's agent (ssh-add), and see that its .pub is in that user's ~/.ssh/authorized_keys`;
+    return `it does not let user ${user} in with the key ${identity}, which needs a passphrase; give the key to ssh's agent (ssh-add), and check that its .pub is in that user's ~/.ssh/authorized_keys`;
   return `it does not let user ${user} in with the key ${identity}; put the key's .pub into that user's ~/.ssh/authorized_keys, or write the right user: and identity:`;
 }
 

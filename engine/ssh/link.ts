@@ -62,7 +62,9 @@ export class SshLink {
   async run(...argv: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await this.try(...argv);
     if (code === 0) return stdout;
-    throw new HostError(`${this.host.key}: ${argv[0] ?? ""} ended with ${code} there: ${stderr.trim()}`);
+    throw new HostError(
+      `${this.host.key}: ${argv[0] ?? ""} exited with code ${code} there: ${stderr.trim()}`,
+    );
   }
 
   /** Runs a command there; any exit code is an answer. The words reach it as they are. */

@@ -75,7 +75,7 @@ function consequencesOf(old: AppPlan | undefined, now: AppPlan | undefined): Con
     {
       about: "tasks",
       text: scaled
-        ? `Marathon starts or ends tasks of ${now.id} until their number is right; the others run on`
+        ? `Marathon starts or ends tasks of ${now.id} until their number is right; the others keep running`
         : `Marathon replaces the tasks of ${now.id}, within its upgradeStrategy`,
     },
   ];

@@ -111,7 +111,7 @@ function networkChange(
   const consequences: Consequence[] =
     network.operation === "create"
       ? []
-      : [{ about: "endpoints", text: "the network and every container on it are made again" }];
+      : [{ about: "endpoints", text: "the network and every container on it are recreated" }];
   return [{ subject: "network", reasons, touched: [], consequences, dangers: [] }];
 }
 
@@ -125,7 +125,7 @@ function readinessChange(
   const [was, is] = [before.readiness.timeoutSeconds, after.readiness.timeoutSeconds];
   const reasons =
     was === is
-      ? [{ what: "what is proven before the cluster counts as ready", key: "mesos-matrix itself" }]
+      ? [{ what: "what is checked before the cluster counts as ready", key: "mesos-matrix itself" }]
       : [{ what: `deadline ${was} s -> ${is} s`, key: "readyTimeout" }];
   return [{ subject: "readiness", reasons, touched: [], consequences: [], dangers: [] }];
 }

@@ -145,7 +145,7 @@ function imageKey({ name, role }: Owner): string {
 
 function change(from: string | undefined, to: string | undefined): string {
   if (from === undefined) return `set to ${short(to ?? "")}`;
-  return to === undefined ? `${short(from)} taken away` : `${short(from)} -> ${short(to)}`;
+  return to === undefined ? `${short(from)} removed` : `${short(from)} -> ${short(to)}`;
 }
 
 function short(text: string): string {

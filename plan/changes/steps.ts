@@ -24,30 +24,27 @@ export function stepsOf(
     ...all(deleted, "stop what is no longer planned"),
     ...(network === undefined ? [] : [networkSteps[network]]),
     ...(volumes.length > 0 ? [`make ${count(volumes.length, "fresh volume")}: ${list(volumes)}`] : []),
-    ...all(replaced, "remove, then make again, all at the same time"),
-    ...all(created, "make, at the same time"),
+    ...all(replaced, "remove, then recreate, all at the same time"),
+    ...all(created, "create, at the same time"),
     ...all(updated, "change in place"),
-    ...all(
-      living,
-      "change Mesos in its container, one after another, whichever master leads as the last of them",
-    ),
+    ...all(living, "change Mesos in its container, one after another, the leading master last"),
     ...(ready === undefined || ready.operation === "delete"
       ? []
       : [
-          `prove readiness of ${count(after.readiness.nodes.length, "container")}, within ${after.readiness.timeoutSeconds} s`,
+          `check readiness of ${count(after.readiness.nodes.length, "container")}, within ${after.readiness.timeoutSeconds} s`,
         ]),
     ...all(
       [...keys("app", "create"), ...keys("app", "update"), ...keys("app", "replace")].map(appName),
-      "give to Marathon, and wait until healthy",
+      "send to Marathon, and wait until healthy",
     ),
-    ...all(keys("app", "delete").map(appName), "take from Marathon"),
-    ...all(deleted, "remove for good"),
+    ...all(keys("app", "delete").map(appName), "remove from Marathon"),
+    ...all(deleted, "remove permanently"),
   ];
 }
 
 const networkSteps: Readonly<Record<Operation, string>> = {
-  create: "make the network",
-  replace: "remove every container and the network, and make the network again",
+  create: "create the network",
+  replace: "remove every container and the network, and recreate the network",
   update: "change the network in place",
   delete: "leave the network, which is removed at the end",
 };

@@ -105,7 +105,7 @@ describe("mesos-matrix check, plan, explain, init, doctor, schema and versions",
       assert.doesNotMatch(check.stdout, /"rule"/);
       const again = await cli(["init", file, "--kind", kind]);
       assert.equal(again.code, 3);
-      assert.match(again.stderr, /is there already/);
+      assert.match(again.stderr, /already exists/);
     }
   });
 

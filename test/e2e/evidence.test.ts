@@ -62,8 +62,8 @@ describe("a cell that fails", function () {
     };
     assert.ok(place("master-1", "Elected as the leading master") < place("master-1", "Registered agent"));
     assert.ok(place("master-1", "Registered agent") < place("test", "the test starts"));
-    assert.ok(place("test", "the test starts") < place("agent-1", "ends with exit code 137"));
-    assert.ok(place("agent-1", "ends with exit code 137") < place("test", "the test ends with exit code 1"));
+    assert.ok(place("test", "the test starts") < place("agent-1", "exits with code 137"));
+    assert.ok(place("agent-1", "exits with code 137") < place("test", "the test exits with code 1"));
   });
 
   it("stays with --keep on-failure, and env, logs and down reach it from a new shell; a passed one does not", async () => {

@@ -176,7 +176,7 @@ describe("mesos-matrix gc, ls, extend, status and wait", function () {
       const longer = await cli(["extend", cell, "--ttl", "1h"], { env });
       assert.equal(longer.stdout, `${cell} lives until ${until}\n`);
       const same = await cli(["extend", endless, "--ttl", "1h"], { env });
-      assert.equal(same.stdout, `${endless} has no end: it lives until you remove it\n`);
+      assert.equal(same.stdout, `${endless} never expires: it runs until you remove it\n`);
       const { stdout } = await cli(["gc", "--dry-run"], { env });
       assert.match(stdout, new RegExp(`^${cell}: stays: it lives until ${until}$`, "m"));
       assert.match(stdout, new RegExp(`^${endless}: stays: it has no expiry date$`, "m"));

@@ -116,7 +116,7 @@ describe("mesos-matrix run, cut short", function () {
         report.cells.map(({ verdict }) => verdict),
         ["passed", "passed"],
       );
-      assert.match(report.cells[1]?.warnings.join("\n") ?? "", /test\.log does not hold everything: ENOSPC/);
+      assert.match(report.cells[1]?.warnings.join("\n") ?? "", /test\.log is incomplete: ENOSPC/);
       assert.match(report.warnings.join("\n"), /the reports in .* are not complete: ENOSPC/);
       const kept = JSON.parse(readFileSync(path.join(report.out, "report.json"), "utf8")) as RunReport;
       assert.equal(kept.cells[0]?.verdict, "passed", "what was written before is whole");

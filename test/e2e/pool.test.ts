@@ -150,7 +150,7 @@ test: { command: [node, ${test}], timeout: 5m }
           kept.some((name) => name.endsWith(file)),
           `${file} is not in ${kept.join(" ")}`,
         );
-      assert.match(stderr, /making 2 machines for the cells of this run: hosts-[0-9a-f]{8}\n/);
+      assert.match(stderr, /creating 2 machines for the cells of this run: hosts-[0-9a-f]{8}\n/);
       assert.deepEqual(lines(), whole);
       assert.deepEqual(await onHosts(), ["", ""]);
       assert.deepEqual(await ofRun(), []);

@@ -36,7 +36,7 @@ describe("mesos-matrix preview", function () {
     const file = write(agents("a"));
     const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);
     assert.equal(code, 10, stderr);
-    assert.match(stdout, new RegExp(`there is no stack ${name} yet: everything is made new`));
+    assert.match(stdout, new RegExp(`there is no stack ${name} yet: everything will be created`));
     assert.match(stdout, /^ {2}\+ agent-1$/m);
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
@@ -90,7 +90,7 @@ describe("mesos-matrix preview", function () {
     assert.equal(up.code, 4, up.stderr);
     const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);
     assert.ok(code === 10 || code === 11, stdout + stderr);
-    assert.match(stdout, /^not all is known: the last `up` did not end: .*container agent-1/m);
+    assert.match(stdout, /^incomplete information: the last `up` did not end: .*container agent-1/m);
   });
 
   it("compares with a revision of git, asking neither Docker nor Pulumi", async () => {

@@ -27,7 +27,7 @@ describe("mesos-matrix report and merge", function () {
     const damaged = await cli(["report", scratch.path, "--format", "junit"]);
     assert.equal(damaged.code, 2);
     assert.equal(damaged.stdout, "");
-    assert.match(damaged.stderr, /report\.json: is no JSON .*; it was cut off or changed/);
+    assert.match(damaged.stderr, /report\.json: is not valid JSON .*; it was cut off or changed/);
     scratch.file("report.json", '{"schema": 9}');
     const newer = await cli(["report", scratch.path]);
     assert.equal(newer.code, 2);

@@ -58,15 +58,15 @@ describe("the choice of cells of mesos-matrix run", function () {
     for (const [flags, answer] of [
       [
         ["--only", "mesos=2.*"],
-        /"mesos=2\.\*" fits none of the 3 cells; mesos is 1\.4\.3, 1\.8\.1 or 1\.11\.0/,
+        /"mesos=2\.\*" matches none of the 3 cells; mesos is 1\.4\.3, 1\.8\.1 or 1\.11\.0/,
       ],
       [["--shard", "4/3"], /'4\/3' is invalid.*i from 1 to n, such as 2\/3/],
       [["--concurrency", "0"], /'0' is invalid/],
       [["--retry", "-1"], /'-1' is invalid/],
-      [["--rerun", "failed"], /report\.json: is no JSON .*; it was cut off or changed/],
+      [["--rerun", "failed"], /report\.json: is not valid JSON .*; it was cut off or changed/],
       [
         ["--rerun", "failed", "--out", nowhere],
-        /nowhere: holds no results of an earlier run of the matrix m; name/,
+        /nowhere: contains no results of an earlier run of the matrix m; name/,
       ],
       [["--timings", nowhere], /report\.json: is not there/],
     ] as const) {

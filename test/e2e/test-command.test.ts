@@ -45,7 +45,7 @@ describe("the test command of mesos-matrix run", function () {
     assert.deepEqual([cell?.tests?.total, cell?.tests?.failures], [1, 1]);
     assert.match(
       cell?.warnings.join("\n") ?? "",
-      /test\.junit: junit\/b\.xml is no JUnit file: its root is html/,
+      /test\.junit: junit\/b\.xml is not a JUnit file: its root is html/,
     );
     const junit = readFileSync(path.join(report.out, "junit.xml"), "utf8");
     await assertValidJunit(junit);
@@ -74,7 +74,7 @@ describe("the test command of mesos-matrix run", function () {
     const nowhere = `mesos-matrix-test/${uniqueName("nowhere")}:1`;
     for (const [command, image, answer] of [
       [["no-such-program"], undefined, /there is no program "no-such-program" for the test on this machine/],
-      [["./no/such.sh"], undefined, /no program "\.\/no\/such\.sh".*; a path counts from the folder/],
+      [["./no/such.sh"], undefined, /no program "\.\/no\/such\.sh".*; a path is relative to the folder/],
       [[plain], undefined, /there is no program ".*plain\.txt"/],
       [["no-such-program"], base, /no program "no-such-program" in the image mesos-matrix\/debian:bookworm/],
       [["true"], nowhere, /test\.image: mesos-matrix-test\/nowhere-.*:1 is not on the Docker engine/],

@@ -202,7 +202,7 @@ describe("the likely cause of a failure that was planted in real containers", fu
     };
     assert.ok(at(/zookeeper-1 +container: starts/) < at(/master-1 +election: Elected as the leading master/));
     assert.ok(at(/Elected as the leading/) < at(/master-1 +registration: Registered agent/));
-    assert.ok(at(/Registered agent/) < at(/agent-5 +container: ends with exit code 137/));
+    assert.ok(at(/Registered agent/) < at(/agent-5 +container: exits with code 137/));
     at(/master-1 +registration: Ignoring registration of agent .* 0\.28\.3/);
     at(/master-1 +offers: Processing DECLINE call/);
     at(/^likely cause: agent-2 exits because/m);
@@ -289,9 +289,7 @@ describe("the likely cause of a failure that was planted in real containers", fu
     assert.equal(cause.id, "zookeeper-down", cause.text);
     assert.match(cause.text, /ZooKeeper is down: zookeeper-1 \(exit code 143\)/);
     assert.ok(
-      storyOf(third).some(
-        ({ source, text }) => source === "zookeeper-1" && text.includes("ends with exit code"),
-      ),
+      storyOf(third).some(({ source, text }) => source === "zookeeper-1" && text.includes("exits with code")),
     );
   });
 });

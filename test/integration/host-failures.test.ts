@@ -99,7 +99,7 @@ describe("a host that cannot be used", () => {
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "secret", "-f", file("locked"));
     assert.match(
       await said(1, { identity: file("locked") }),
-      /in with the key \S+locked, which wants a passphrase; give the key to ssh's agent \(ssh-add\)/,
+      /in with the key \S+locked, which needs a passphrase; give the key to ssh's agent \(ssh-add\)/,
     );
     assert.match(await said(1, { identity: file("none") }), /there is no private key .*none; write/);
     writeFileSync(file("rubbish"), "this is no key\n", { mode: 0o600 });

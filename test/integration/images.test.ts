@@ -191,7 +191,10 @@ describe("images of a registry that wants a login", function () {
   it("are refused without one, and with a wrong one, each with what to look at", async () => {
     const without = { address: registry.address, login: undefined };
     const text = await refusal(resolveImages(spec("1.7.1", custom, without), quiet));
-    assert.match(text, /wants a login, .*registry: \{ address, username, password \}, or docker login 127/);
+    assert.match(
+      text,
+      /requires a login, .*registry: \{ address, username, password \}, or docker login 127/,
+    );
     const wrong = await refusal(resolveImages(spec("1.7.1", custom, login("wrong-one-9")), quiet));
     assert.match(wrong, /refuses the login of robot; look at registry: username and password/);
     assert.doesNotMatch(wrong, /wrong-one-9/);

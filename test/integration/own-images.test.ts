@@ -143,14 +143,14 @@ describe("images of the user's own", function () {
       await resolved(archive("none.tar")),
       /there is no file .*none\.tar; docker save -o none\.tar/,
     );
-    assert.match(await resolved(archive(".")), /is no file, and must be a saved image/);
+    assert.match(await resolved(archive(".")), /is not a file, and must be a saved image/);
     sources.file("text.tar", "no archive at all");
-    assert.match(await resolved(archive("text.tar")), /the engine takes .*text\.tar for no saved image/);
-    await sources.archive("two.tar", await sources.image("1.8.0"), await sources.image("1.9.0"));
     assert.match(
-      await resolved(archive("two.tar")),
-      /two\.tar holds 2 images .*save the one that is meant alone/,
+      await resolved(archive("text.tar")),
+      /the engine does not accept .*text\.tar as a saved image/,
     );
+    await sources.archive("two.tar", await sources.image("1.8.0"), await sources.image("1.9.0"));
+    assert.match(await resolved(archive("two.tar")), /two\.tar holds 2 images .*save only the one you need/);
   });
 
   it("of a Dockerfile that cannot be built are refused with the last lines of its build", async () => {

@@ -83,7 +83,7 @@ describe("pulumi up", function () {
     try {
       await stack.must("stack", "import", "--file", scratch.file("old.json", JSON.stringify(old)));
       const { code, stdout, stderr } = await cli(["preview", "--stack", stack.name, "--detailed-exitcode"]);
-      assert.match(stdout, /^not all is known: the stack keeps no plan/m, stderr);
+      assert.match(stdout, /^incomplete information: the stack keeps no plan/m, stderr);
       assert.ok(code === 10 || code === 11, `${code}: ${stdout}`);
     } finally {
       await stack.must("stack", "import", "--file", scratch.file("state.json", state));

@@ -28,10 +28,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     )
     .argument("[file]", "cluster file, matrix file or Pulumi.<stack>.yaml")
     .option("--stack <name>", "a stack of this folder's Pulumi project, instead of a file")
-    .option(
-      "--against <what>",
-      "deployed, a revision of git, or a file (default: deployed; for a matrix HEAD)",
-    )
+    .option("--against <what>", "deployed, a git revision, or a file (default: deployed; for a matrix HEAD)")
     .addOption(new Option("--format <format>", "what to print").choices(previewFormats).default("text"))
     .option(
       "--detailed-exitcode",
@@ -51,7 +48,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .usage("[options] [FILE] [-- CMD...]")
     .argument(
       "[words...]",
-      "cluster file, and a command; without a file: one ZooKeeper server, and as many masters and agents as you say",
+      "cluster file, and a command; without a file: one ZooKeeper server, and as many masters and agents as you specify",
     )
     .option(
       "--mesos <version>",
@@ -66,7 +63,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--agents <n>", "without a file: how many agents (default: 1)", positive)
     .option("--name <name>", "name of the cluster and its stack")
     .option("--yes", "change a running cluster even if that is dangerous")
-    .option("--keep", "leave the cluster running after CMD, or if it does not get ready")
+    .option("--keep", "leave the cluster running after CMD, or if it does not become ready")
     .option("--fixed-ports", "use the usual ports on this machine: the master is at localhost:5050")
     .addOption(json)
     .action((words: string[], options: UpCommandOptions) =>
@@ -75,12 +72,12 @@ export function addClusterCommands(root: Command, act: Act): void {
   root
     .command("upgrade")
     .description(
-      "change the version of Mesos in a running cluster: first the masters, then the agents; tasks keep running. If it was stopped, run it again to go on",
+      "change the version of Mesos in a running cluster: first the masters, then the agents; tasks keep running. If it was stopped, run it again to continue",
     )
     .argument("<name>", "name of the cluster")
     .requiredOption("--to <version>", "the new version; it may also be an older one")
     .option("--plan", "only show the steps, and what each of them interrupts")
-    .option("--file <file>", "the cluster's file (default: that of the last up)")
+    .option("--file <file>", "the cluster's file (default: the one used by the last up)")
     .option("--yes", "do it even if that is dangerous")
     .action((name: string, options: UpgradeCommandOptions) =>
       act(async (i) => (await import("./upgrade.js")).upgradeCommand(checkedName(name), options, i)),
@@ -119,7 +116,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     );
   root
     .command("logs")
-    .description("print what a cluster's containers wrote, in the order of time")
+    .description("print the logs of a cluster's containers, in time order")
     .argument("<name>", "name of the cluster")
     .argument("[node]", "leader for the leading master, or a node such as agent-1 (default: all)")
     .option("-f, --follow", "keep printing new lines, until Ctrl-C or until the cluster is removed")
@@ -143,7 +140,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .argument("<name>", "name of the cluster")
     .option(
       "--timeout <time>",
-      "how long at most, such as 30s or 5m (default: the cluster's readyTimeout)",
+      "maximum wait, such as 30s or 5m (default: the cluster's readyTimeout)",
       duration,
     )
     .addOption(json)
@@ -153,7 +150,7 @@ export function addClusterCommands(root: Command, act: Act): void {
   root
     .command("kill")
     .description(
-      "end a node as a crash would, and start it again; a leading master stays down until another one leads",
+      "kill a node as a crash would, and start it again; a leading master stays down until another one leads",
     )
     .argument("<name>", "name of the cluster")
     .argument("<node>", "leader for the leading master, or a node such as agent-1")
@@ -164,7 +161,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     );
   root
     .command("extend")
-    .description("let a cluster live longer, counted from now")
+    .description("extend a cluster's lifetime, counted from now")
     .argument("<name>", "name of the cluster")
     .requiredOption("--ttl <time>", "how long, such as 90m or 8h", ttl)
     .addOption(json)
@@ -192,7 +189,7 @@ function split(words: readonly string[]): { file: string | undefined; command: r
   const ours = words.slice(0, words.length - theirs);
   if (ours.length > 1) {
     throw new InvalidArgumentError(
-      `one FILE at most, but there are ${ours.join(" ")}; a command stands after --`,
+      `one FILE at most, but there are ${ours.join(" ")}; a command goes after --`,
     );
   }
   return { file: ours[0], command: words.slice(words.length - theirs) };

@@ -82,7 +82,7 @@ function describe(endpoints: Endpoints): string {
       : [
           row("proxy", `socks5h://${socks}`),
           "",
-          "The proxy stands in the cluster: with it the addresses in Mesos' own pages work,",
+          "The proxy runs in the cluster: with it the addresses in Mesos' own pages work,",
           `for example  curl --proxy socks5h://${socks} http://${leader.address}/state`,
         ]),
     "",

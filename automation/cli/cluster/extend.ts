@@ -8,7 +8,7 @@ export async function extendCommand(
   { ttl, json }: { readonly ttl: number; readonly json?: boolean },
 ): Promise<number> {
   const expires = await extendCluster(name, after(new Date(), ttl));
-  const end = expires === undefined ? "has no end: it lives until you remove it" : `lives until ${expires}`;
+  const end = expires === undefined ? "never expires: it runs until you remove it" : `lives until ${expires}`;
   answer({ json }, { cluster: name, expires }, `${name} ${end}\n`);
   return 0;
 }

@@ -43,7 +43,7 @@ export async function gcCommand(options: GcCommandOptions, interruption: Interru
     }
   }
   for (const name of abandonedTempFolders()) {
-    const why = "the process that made it is dead";
+    const why = "the process that created it is dead";
     if (!dry) removeTempFolder(name);
     tell({ kind: "folder", name, outcome: dry ? "would be removed" : "removed", why });
   }

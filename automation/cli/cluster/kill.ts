@@ -81,7 +81,7 @@ export async function killCommand(
       { cluster: name, killed: key, leader: after?.key ?? null },
       [
         `${key} was killed${led}`,
-        `${key} starts again at its old address (only its port at 127.0.0.1 may be another one); to wait for it: mesos-matrix wait ${name}`,
+        `${key} starts again at its old address (only its port at 127.0.0.1 may change); to wait for it: mesos-matrix wait ${name}`,
         ...(successor ? [`for a test that begins now:  eval "$(mesos-matrix env ${name})"`] : []),
         "",
       ].join("\n"),

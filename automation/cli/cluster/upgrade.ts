@@ -31,7 +31,7 @@ export async function upgradeCommand(
   const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
   if (given === undefined) {
     throw new PreconditionError(
-      `nothing says of which file ${name} was made; give it: mesos-matrix upgrade ${name} --to ${to} --file FILE`,
+      `cannot find the file from which ${name} was created; pass it: mesos-matrix upgrade ${name} --to ${to} --file FILE`,
     );
   }
   refuseDetour(before, to);
@@ -62,7 +62,7 @@ function refuseDetour({ cluster, readiness }: ClusterPlan, to: string): void {
     if (between === undefined) continue;
     const { release, rule } = between;
     throw new InvalidArgumentError(
-      `Mesos ${from} cannot become ${to} in one step: ${rule.fact} (${rule.source}); call mesos-matrix upgrade ${cluster} --to ${release}, then the same with --to ${to}`,
+      `Mesos ${from} cannot change to ${to} in one step: ${rule.fact} (${rule.source}); call mesos-matrix upgrade ${cluster} --to ${release}, then the same with --to ${to}`,
     );
   }
 }
@@ -84,7 +84,7 @@ async function stepsText(before: ClusterPlan, spec: ClusterSpec, signal: AbortSi
   const { steps, warnings } = await upgradeSteps(before, plan, signal);
   const lines = [
     steps.length === 0
-      ? `${spec.name} is as it would be`
+      ? `${spec.name} needs no change`
       : `${spec.name} becomes Mesos ${spec.masters.version}:`,
     ...steps.map((step, i) => `  ${i + 1}.  ${step}`),
     ...warnings.map((warning) => `  !   ${warning}`),

@@ -13,7 +13,7 @@ interface Json {
 export function addInfoCommands(root: Command, act: Act): void {
   root
     .command("check")
-    .description("show every mistake in a file, or what it describes; nothing is started")
+    .description("show every error in a file, or what it describes; nothing is started")
     .argument("<file>", "matrix file, cluster file or Pulumi.<stack>.yaml")
     .addOption(json)
     .action((file: string, options: Json) =>
@@ -21,7 +21,7 @@ export function addInfoCommands(root: Command, act: Act): void {
     );
   root
     .command("plan")
-    .description("show every container that a file would make; neither Docker nor a registry is asked")
+    .description("show every container that a file would create; needs neither Docker nor a registry")
     .argument("<file>", "matrix file, cluster file or Pulumi.<stack>.yaml")
     .addOption(json)
     .action((file: string, options: Json) =>
@@ -29,10 +29,10 @@ export function addInfoCommands(root: Command, act: Act): void {
     );
   root
     .command("init")
-    .description("write a file to start from, with every default and a comment on each key")
+    .description("write a starter file, with every default and a comment on each key")
     .argument("[file]", "new file, such as matrix.yaml (default: cluster.yaml)")
     .addOption(
-      new Option("--kind <kind>", "what it describes (default: as the file's name says)").choices([
+      new Option("--kind <kind>", "what it describes (default: taken from the file name)").choices([
         "cluster",
         "matrix",
       ]),

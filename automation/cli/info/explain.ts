@@ -26,6 +26,6 @@ function unknown(word: string): string {
   const cure =
     near.length > 0
       ? `did you mean ${near.join(", ")}?`
-      : `known are names of ${topicKinds.join(", ")}; a kind may stand before the name: rule:env-no-flag`;
-  return `${show(word)} is nothing that is known here; ${cure}`;
+      : `you can look up ${topicKinds.join(", ")}; a kind may precede the name: rule:env-no-flag`;
+  return `${show(word)} is not a known topic; ${cure}`;
 }

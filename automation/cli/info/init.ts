@@ -32,14 +32,14 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   if (kind === "matrix") {
     say(
       test === undefined
-        ? `no file here says how to run your tests: write your command into ${printable(target)}, behind "command:"`
+        ? `no file here says how to run your tests: write your command into ${printable(target)}, after "command:"`
         : `the test is: ${test.command.join(" ")} (because of ${test.file})`,
     );
     say(
       variable === undefined
         ? readsOurVariable(process.cwd())
           ? "it finds the master in MESOS_MATRIX_MASTER"
-          : `no code here reads MESOS_MATRIX_MASTER, which has the master's address: write the variable that yours reads behind "env:" in ${printable(target)}, or "\${MESOS_MATRIX_MASTER}" as a word of the command`
+          : `no code here reads MESOS_MATRIX_MASTER, which has the master's address: write the variable that yours reads after "env:" in ${printable(target)}, or "\${MESOS_MATRIX_MASTER}" as an argument of the command`
         : `it finds the master in ${variable.name}, which ${printable(variable.file)} reads: see "env:" in ${printable(target)}`,
     );
   }
@@ -88,9 +88,9 @@ function refusal(file: string, cause: unknown): PreconditionError {
   const { code } = cause as NodeJS.ErrnoException;
   const why =
     code === "EEXIST"
-      ? "is there already, and init overwrites nothing; give another name"
+      ? "already exists, and init overwrites nothing; give another name"
       : code === "ENOENT"
-        ? "cannot be written: there is no such folder; make it, or give another path"
+        ? "cannot be written: there is no such folder; create it, or give another path"
         : `cannot be written (${code ?? String(cause)}); give another path`;
   return new PreconditionError(`${file} ${why}`, { cause });
 }

@@ -41,7 +41,7 @@ function clusterLines(spec: ClusterSpec): string[] {
     ...(plan.network === undefined
       ? []
       : [
-          `network ${plan.network.name}: a free /20 is chosen when it is made; ${sampleSubnet} stands for it here`,
+          `network ${plan.network.name}: a free /20 is chosen when it is created; ${sampleSubnet} is a placeholder`,
         ]),
     ...plan.containers.flatMap(containerLines),
     "",

@@ -24,13 +24,12 @@ export function addMatrixCommands(root: Command, act: Act): void {
   )
     .argParser(count)
     .default(0);
-  const out = new Option(
-    "--out <dir>",
-    "folder for reports and logs; each run makes its own in there",
-  ).default(defaultOut);
+  const out = new Option("--out <dir>", "folder for reports and logs; each run gets a subfolder").default(
+    defaultOut,
+  );
   root
     .command("run")
-    .description("make a cluster for each cell of a matrix, run the test against it, and remove it again")
+    .description("create a cluster for each cell of a matrix, run the test against it, and remove it again")
     .argument("<file>", "matrix file")
     .option(
       "--concurrency <n>",
@@ -72,7 +71,7 @@ export function addMatrixCommands(root: Command, act: Act): void {
   root
     .command("bisect")
     .description("find the version of Mesos with which a test began to fail, or to pass")
-    .argument("<file>", "matrix file with an axis mesos")
+    .argument("<file>", "matrix file with a mesos axis")
     .requiredOption("--good <version>", "a version on which the test passes, older or newer than the other")
     .requiredOption("--bad <version>", "one on which it fails; the search is between the two")
     .option("--only <cells>", "which value of the other axes, such as 'timings=fast'", collect)
@@ -90,14 +89,18 @@ export function addMatrixCommands(root: Command, act: Act): void {
     .description("print the report of a run again, from its report.json")
     .argument("<dir>", "folder of the run")
     .addOption(new Option("--format <format>", "what to print").choices(reportFormats).default("table"))
-    .option("--limit <n>", "longest Markdown, in characters; details that do not fit are left out", positive)
+    .option(
+      "--limit <n>",
+      "Markdown size limit, in characters; details that do not fit are left out",
+      positive,
+    )
     .addOption(json)
     .action((dir: string, options: ReportCommandOptions) =>
       act(async () => (await import("./report.js")).reportCommand(dir, options)),
     );
   root
     .command("merge")
-    .description("join the reports of workers that shared a matrix; the exit code is that of the whole run")
+    .description("merge the reports of workers that shared a matrix; the exit code is that of the whole run")
     .argument("<dir...>", "folders of the shards' runs")
     .requiredOption("--out <dir>", "new folder for the whole run")
     .addOption(json)

@@ -20,7 +20,7 @@ export const clusterCauses: readonly Cause[] = [
           isKnown(version) && isKnown(by) && !admitsAgent(by, version) && metrics["slave/registered"] !== 1,
       );
       if (by === undefined || ignored === undefined) return undefined;
-      return `${ignored.plan.key} of Mesos ${ignored.version ?? ""} is ignored by masters of ${by}, which take no agent older than 1.0.0 and never answer it; use a newer agent, or masters up to 1.2.0`;
+      return `${ignored.plan.key} of Mesos ${ignored.version ?? ""} is ignored by masters of ${by}, which accept no agent older than 1.0.0 and never answer it; use a newer agent, or masters up to 1.2.0`;
     },
   },
   {
@@ -72,16 +72,16 @@ export const clusterCauses: readonly Cause[] = [
       const short = said?.node.argv.some((word) => /^--zk_session_timeout=[1-4]secs$/.test(word));
       return said === undefined || short !== true
         ? undefined
-        : `${said.node.plan.key} gave up ZooKeeper again and again: its sessions are too short for a busy machine; take out timings: fast, or run fewer cells at once`;
+        : `${said.node.plan.key} repeatedly lost ZooKeeper: its sessions are too short for a busy machine; remove timings: fast, or run fewer cells at once`;
     },
   },
   {
     id: "wrong-version",
-    title: "an image that holds another version",
+    title: "an image that contains another version",
     source: "/version of masters and agents",
     find: ({ up }) =>
       up.kind === "wrong-version"
-        ? "an image holds another version of Mesos than its name says; use another tag or another source of images"
+        ? "an image contains another version of Mesos than its name says; use another tag or another source of images"
         : undefined,
   },
 ];

@@ -12,7 +12,7 @@ export const startCauses: readonly Cause[] = [
       const found = firstLine(nodes, /Failed to load unknown flag '([^']+)'/);
       if (found === undefined) return undefined;
       const { node, match } = found;
-      return `${node.plan.key} exits because the ${node.plan.role}${ofVersion(node)} has no flag --${match[1] ?? ""}; take it out for this version`;
+      return `${node.plan.key} exits because the ${node.plan.role}${ofVersion(node)} has no flag --${match[1] ?? ""}; remove it for this version`;
     },
   },
   {
@@ -24,7 +24,7 @@ export const startCauses: readonly Cause[] = [
       const found = firstLine(nodes, /Failed to load flag '(version|help)'/);
       if (found === undefined) return undefined;
       const variable = `MESOS_${(found.match[1] ?? "").toUpperCase()}`;
-      return `${found.node.plan.key} exits because ${variable} is in its environment, which Mesos reads as its own flag of that name; name the variable otherwise, in the image too`;
+      return `${found.node.plan.key} exits because ${variable} is in its environment, which Mesos reads as its own flag of that name; rename the variable, in the image too`;
     },
   },
   {
@@ -39,17 +39,17 @@ export const startCauses: readonly Cause[] = [
   },
   {
     id: "port-taken",
-    title: "a port that another process has",
+    title: "a port that another process uses",
     source: "libprocess process.cpp; docker: 'port is already allocated'",
     find: ({ nodes, up }) => {
       const found = firstLine(nodes.filter(hadTrouble), /address already in use|EADDRINUSE/i);
       const said = up.kind === "ready" ? "" : up.message;
       const port = /(?:bind for|listen tcp4?) [^\s]*?:(\d+)/i.exec(said)?.[1];
       if (found !== undefined) {
-        return `${found.node.plan.key} cannot listen because another process has its port${portOf(found.node)}; end that one, or give this one another port`;
+        return `${found.node.plan.key} cannot listen because another process has its port${portOf(found.node)}; stop that one, or give this one another port`;
       }
       if (!/port is already allocated|address already in use/i.test(said)) return undefined;
-      return `the port${port === undefined ? "" : ` ${port}`} that a container is to be published at belongs to another process of this machine; end that one`;
+      return `the port${port === undefined ? "" : ` ${port}`} that a container is to be published at belongs to another process of this machine; stop that one`;
     },
   },
   {
@@ -65,14 +65,14 @@ export const startCauses: readonly Cause[] = [
       if (found === undefined) return undefined;
       const { node, match } = found;
       if (/cgroup/i.test(match[1] ?? "")) {
-        return `${node.plan.key} exits because its Docker containerizer finds no cgroup v1 hierarchy for cpu on this host; take docker out of containerizers, or use a host with cgroup v1`;
+        return `${node.plan.key} exits because its Docker containerizer finds no cgroup v1 hierarchy for cpu on this host; remove docker from containerizers, or use a host with cgroup v1`;
       }
-      return `${node.plan.key} exits because its Docker containerizer finds no docker program that it can use in the image; use an image with a docker client, or take docker out of containerizers`;
+      return `${node.plan.key} exits because its Docker containerizer finds no docker program that it can use in the image; use an image with a docker client, or remove docker from containerizers`;
     },
   },
   {
     id: "work-dir",
-    title: "an agent that refuses the work_dir of an earlier life",
+    title: "an agent that refuses the work_dir of an earlier run",
     source: "apache/mesos src/slave/slave.cpp, src/slave/compatibility.cpp",
     find: ({ nodes }) => {
       const found = firstLine(nodes, /Incompatible (?:agent|slave) info detected/);
@@ -116,12 +116,12 @@ export const startCauses: readonly Cause[] = [
       );
       if (name === undefined) return undefined;
       const host = name[1]?.replace(/[:,;'")]+$/, "");
-      return `the test cannot resolve the host name${host === undefined ? "" : ` ${host}`}; use the addresses in MESOS_MATRIX_* (host:port, with http:// only where a URL is wanted), or give the name to this machine's resolver`;
+      return `the test cannot resolve the host name${host === undefined ? "" : ` ${host}`}; use the addresses in MESOS_MATRIX_* (host:port, with http:// only if a URL is needed), or give the name to this machine's resolver`;
     },
   },
   {
     id: "no-program",
-    title: "an image without the program that is to run",
+    title: "an image without the program to run",
     source: "docker: exit codes 126 and 127, 'executable file not found'",
     find: ({ nodes, up }) => {
       const lacking = nodes.find(
@@ -132,7 +132,7 @@ export const startCauses: readonly Cause[] = [
           ),
       );
       if (lacking !== undefined) {
-        return `the image of ${lacking.plan.key} has no program ${lacking.plan.entrypoint[0] ?? "to start"}; use an image that holds Mesos`;
+        return `the image of ${lacking.plan.key} has no program ${lacking.plan.entrypoint[0] ?? "to start"}; use an image that contains Mesos`;
       }
       if (up.kind === "ready" || !/executable file not found/i.test(up.message)) return undefined;
       return `an image has no program ${/"([^"]+)": executable file not found/.exec(up.message)?.[1] ?? "to start"}; use one that holds Mesos`;
@@ -156,7 +156,7 @@ export const endCauses: readonly Cause[] = [
         evidence.engine.some((event) => event.node === key && event.action === "oom");
       return oom
         ? `${key} ran out of memory and was killed (exit code 137); give it or the machine more, or run fewer cells at once`
-        : `${key} was killed from outside (exit code 137, SIGKILL)${during(evidence, key)}; look for who did it: ${killers}`;
+        : `${key} was killed from outside (exit code 137, SIGKILL)${during(evidence, key)}; find out who did it: ${killers}`;
     },
   },
   {
@@ -170,7 +170,7 @@ export const endCauses: readonly Cause[] = [
       );
       if (found?.fate === undefined) return undefined;
       const last = found.log.at(-1)?.text;
-      const said = last === undefined ? "It said nothing" : `Its last line: ${last}`;
+      const said = last === undefined ? "It printed nothing" : `Its last line: ${last}`;
       return `the container ${found.plan.name} exits as soon as it starts, with code ${lastExit(found.plan.key, engine) ?? found.fate.exitCode}; run its image by hand (docker logs ${found.plan.name}). ${said}`;
     },
   },
@@ -226,7 +226,7 @@ export const killedMeanwhile: Cause = {
     const { key, role } = node.plan;
     const follow =
       role === "master"
-        ? "; a framework that asked it must turn to the new leading master, to which each master redirects"
+        ? "; a framework that asked it must switch to the new leading master, to which each master redirects"
         : "";
     return `${key} was killed while the test ran, and started again; it was ${killers}${follow}`;
   },

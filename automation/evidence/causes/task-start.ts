@@ -17,12 +17,12 @@ const refusals: readonly Refusal[] = [
   {
     said: /None of the enabled containerizers \(([^)]+)\) could create a container/,
     told: (containerizers) =>
-      `a task wants a container that its agent does not make: the agent has the containerizer ${containerizers} alone; for tasks in Docker write containerizers: "docker,mesos" in its group`,
+      `a task needs a container that its agent cannot create: the agent has the containerizer ${containerizers} alone; for tasks in Docker write containerizers: "docker,mesos" in its group`,
   },
   {
     said: /Failed to chown \S+ to '([^']+)': No such user/,
     told: (user) =>
-      `a task is to run as the user ${user}, whom the agent's image does not have; leave out the flag switch_user, or let the framework name a user who is there, such as root`,
+      `a task must run as the user ${user}, which the agent's image does not have; leave out the flag switch_user, or let the framework name an existing user, such as root`,
   },
 ];
 

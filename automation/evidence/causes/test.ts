@@ -36,7 +36,7 @@ export const testCauses: readonly Cause[] = [
       );
       if (asked === undefined) return undefined;
       const name = asked[1] === "2181" ? "ZK" : "MASTER";
-      return `the test looks for Mesos at this machine's port ${asked[1] ?? ""}, but its cluster is elsewhere: give it the address in MESOS_MATRIX_${name}; below test: in the file write env: { MY_ADDRESS: "\${MESOS_MATRIX_${name}}" }${name === "ZK" ? "" : ", and with http:// before it where a URL is wanted"}`;
+      return `the test looks for Mesos at this machine's port ${asked[1] ?? ""}, but its cluster is elsewhere: give it the address in MESOS_MATRIX_${name}; below test: in the file write env: { MY_ADDRESS: "\${MESOS_MATRIX_${name}}" }${name === "ZK" ? "" : ", and with http:// before it if a URL is needed"}`;
     },
   },
   {
@@ -68,7 +68,7 @@ export const testCauses: readonly Cause[] = [
       );
       return unknown === undefined
         ? `Mesos ${version} does not know the type of a call that the test sent, or the call has none; a newer release may know it; mesos-matrix explain with the call's name says which`
-        : `the test sends the call ${unknown.type}, which Mesos ${version} does not know: it came with ${unknown.range[0]}`;
+        : `the test sends the call ${unknown.type}, which Mesos ${version} does not know: it was added in ${unknown.range[0]}`;
     },
   },
   {
@@ -91,7 +91,7 @@ export const testCauses: readonly Cause[] = [
       );
       if (again === undefined) return undefined;
       const [, state = "", task = ""] = again.match;
-      return `the framework does not acknowledge status updates: ${again.node.plan.key} told of ${state} of the task ${task} again and again, and of nothing after it; send ACKNOWLEDGE for each update that has a uuid`;
+      return `the framework does not acknowledge status updates: ${again.node.plan.key} reported ${state} of the task ${task} repeatedly, and nothing after it; send ACKNOWLEDGE for each update that has a uuid`;
     },
   },
   {
@@ -127,13 +127,13 @@ export const testCauses: readonly Cause[] = [
   killedMeanwhile,
   {
     id: "unnamed-path",
-    title: "an answer 404 to a test that does not say what it asked for",
+    title: "a 404 response to a test that does not say what it asked for",
     source: "urllib of Python, curl: their messages of a 404 have no address",
     find: ({ test }) =>
       firstMatch(test?.lines ?? [], /\b(?:HTTP|status|error|code)\W{1,2}404\b|\b404 Not Found\b/i) ===
         undefined || askedInVain(test).length > 0
         ? undefined
-        : "the test was answered 404 and does not say for which path; let it print the address, then see which versions serve it: mesos-matrix explain /PATH",
+        : "the test got a 404 and does not say for which path; let it print the address, then see which versions serve it: mesos-matrix explain /PATH",
   },
 ];
 
@@ -150,7 +150,7 @@ function missingEndpoint(evidence: Evidence): string | undefined {
     .find(({ path }) => requests.some((text) => namesPath(text, path)));
   if (row === undefined) return neverServed(evidence, requests, version);
   const [first, last] = row.range;
-  const since = atLeast(version, first) ? `${last} was the last release with it` : `it came with ${first}`;
+  const since = atLeast(version, first) ? `${last} was the last release with it` : `it was added in ${first}`;
   const next = row.path.replace(/\.json$/, "");
   const cure = next !== row.path && serves(next) ? `; ask for ${next}` : "";
   return `the test asks for ${row.path}, which Mesos ${version} does not serve: ${since}${cure}`;

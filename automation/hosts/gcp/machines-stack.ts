@@ -37,7 +37,7 @@ export async function makeHostsStack(
     return { up: { kind: "ready" }, stack };
   } catch (error) {
     if (isLocked(error))
-      return { up: { kind: "locked", message: `another process makes ${job.name}` }, stack };
+      return { up: { kind: "locked", message: `another process is creating ${job.name}` }, stack };
     const said = error instanceof Error ? error.message : String(error);
     const message = errors.length > 0 ? [...new Set(errors)].join("\n") : said;
     return { up: { kind: isPrecondition(error) ? "precondition" : "error", message }, stack };
@@ -49,6 +49,6 @@ function machineOf({ resOutputsEvent }: EngineEvent): string | undefined {
   const { type = "", urn = "", op = "" } = resOutputsEvent?.metadata ?? {};
   const name = urn.split("::").at(-1) ?? "";
   if (op !== "create") return undefined;
-  if (type === "gcp:compute/instance:Instance") return `machine ${name} is made`;
+  if (type === "gcp:compute/instance:Instance") return `machine ${name} is created`;
   return name.endsWith("-prepared") ? `machine ${name.replace(/-prepared$/, "")} is prepared` : undefined;
 }

@@ -18,13 +18,13 @@ async function sentence({ reference, why, said }: PullFailure, options: ImageOpt
     case "absent":
       return `there is no image ${reference}${await near(repository, tag, options)}`;
     case "denied":
-      return `${reference} is not given out: ${denied(repository, options)}`;
+      return `${reference} is not accessible: ${denied(repository, options)}`;
     case "schema-1":
       return `this Docker engine does not pull ${reference}: ${hostNeeds.schema1.fact} (${hostNeeds.schema1.source})`;
     case "platform":
       return `${reference} holds nothing for the engine's platform (${said})`;
     case "limited":
-      return `${placeOf(repository).host} gives out no more images for now (${said}): log in there, or wait`;
+      return `${placeOf(repository).host} serves no more images for now (${said}): log in there, or wait`;
     case "unreachable":
       return `no registry answers for ${reference} (${said})`;
   }
@@ -44,7 +44,7 @@ function denied(repository: string, { registry }: ImageOptions): string {
   if (registry?.login !== undefined && registryHost(registry.address) === host) {
     return `${host} refuses the login of ${registry.login.username}; look at registry: username and password`;
   }
-  return `${host} wants a login, or has no such repository; write registry: { address, username, password }, or docker login ${host}`;
+  return `${host} requires a login, or has no such repository; write registry: { address, username, password }, or docker login ${host}`;
 }
 
 function parts(reference: string): { repository: string; tag: string } {

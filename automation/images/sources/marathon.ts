@@ -20,6 +20,6 @@ export async function marathonImage(
   if (!isFailed(answer)) return { ...answer, env: {} };
   throw new PreconditionError(
     `${await failureText(answer, options)}; ` +
-      "other sources: marathon: { image: simulator } (a stand-in, no real Marathon), or custom: {repository, tag} of an image of your own",
+      "other sources: marathon: { image: simulator } (a stand-in, not a real Marathon), or custom: {repository, tag} of an image of your own",
   );
 }

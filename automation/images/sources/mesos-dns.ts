@@ -37,7 +37,7 @@ export async function mesosDnsImage(
   const answer = await publishedOr(references, buildable ? ofModule : undefined, options);
   if (!isFailed(answer)) return answer;
   throw new PreconditionError(
-    `${await failureText(answer, options)}; take version ${mesosDnsBuilt}, which can be built, or write mesosDns: { ${another} }`,
+    `${await failureText(answer, options)}; use version ${mesosDnsBuilt}, which can be built, or write mesosDns: { ${another} }`,
   );
 }
 

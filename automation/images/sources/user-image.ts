@@ -30,4 +30,4 @@ export function isOwn(image: { readonly kind: string }): image is OwnImage {
 /** What else may be written where an image cannot be had. */
 export const otherSources =
   "other sources: custom: {repository, tag}, archive: a saved image, build: a Dockerfile, " +
-  "installTree: a make install, registry: a mirror, or image: simulator (a stand-in, no real Mesos)";
+  "installTree: a make install, registry: a mirror, or image: simulator (a stand-in, not a real Mesos)";

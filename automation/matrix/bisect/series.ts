@@ -50,7 +50,7 @@ function rankOf(version: string): number {
 }
 
 function unknown(option: string, version: string): ConfigError["problems"][number] {
-  const message = `${show(version)} is no version of Mesos that is known`;
+  const message = `${show(version)} is not a known Mesos version`;
   return problem(option, message, `the nearest are ${oneOf(nearestVersions(version))}`);
 }
 

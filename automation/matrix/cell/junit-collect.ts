@@ -26,7 +26,7 @@ export function collectTests(folder: string, glob: string, secrets: readonly str
   const found = globSync(glob, { cwd: folder })
     .filter((file) => lstatSync(path.join(folder, file), { throwIfNoEntry: false })?.isFile() === true)
     .sort();
-  if (found.length === 0) warnings.push(`test.junit: no file fits ${glob} below ${folder}`);
+  if (found.length === 0) warnings.push(`test.junit: no file matches ${glob} below ${folder}`);
   if (found.length > mostFiles)
     warnings.push(`test.junit: only ${mostFiles} of ${found.length} files are read`);
   const cases: TestCase[] = [];

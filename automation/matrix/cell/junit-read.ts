@@ -27,12 +27,12 @@ export function readJunit(bytes: Uint8Array, clean: (text: string) => string): T
   let inside: string | undefined;
   const parser = new SaxesParser<{ xmlns: false }>({ xmlns: false });
   parser.on("error", (error) => {
-    throw new Error(`is no well-formed XML (${error.message})`);
+    throw new Error(`is not well-formed XML (${error.message})`);
   });
   parser.on("opentag", ({ name, attributes }: SaxesTagPlain) => {
     root ??= name;
     if (root !== "testsuites" && root !== "testsuite")
-      throw new Error(`is no JUnit file: its root is ${short(name, 60)}, not testsuites or testsuite`);
+      throw new Error(`is not a JUnit file: its root is ${short(name, 60)}, not testsuites or testsuite`);
     const { [name]: outcome } = outcomes;
     if (name === "testsuite") suites.push(short(attributes.name, longestName));
     else if (name === "testcase") {

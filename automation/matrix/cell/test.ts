@@ -90,7 +90,7 @@ async function testAt(
       test.junit === undefined
         ? { tests: undefined, warnings: [] }
         : collectTests(out, test.junit, options.secrets);
-    const cut = end.incomplete === undefined ? [] : [`test.log does not hold everything: ${end.incomplete}`];
+    const cut = end.incomplete === undefined ? [] : [`test.log is incomplete: ${end.incomplete}`];
     return {
       code: end.code,
       signal: end.signal,
@@ -142,5 +142,5 @@ async function wasUnused({ masters }: Endpoints, seconds: number): Promise<boole
 function contradiction(code: number | undefined, tests: TestOutcome["tests"]): string[] {
   const bad = (tests?.failures ?? 0) + (tests?.errors ?? 0);
   if (code !== 0 || bad === 0) return [];
-  return [`the test ended with 0, but its JUnit files tell of ${bad} that did not pass`];
+  return [`the test exited with code 0, but its JUnit files report ${bad} that did not pass`];
 }

@@ -57,9 +57,9 @@ function foreign(first: Shard, folder: string, { matrix, total }: RunReport): Co
   const { report } = first;
   const differs =
     matrix !== report.matrix
-      ? `is of the matrix ${printable(matrix)}, and ${first.folder} is of ${printable(report.matrix)}`
+      ? `is from the matrix ${printable(matrix)}, and ${first.folder} is from ${printable(report.matrix)}`
       : total !== report.total
-        ? `is of a run of ${total} cells, and ${first.folder} is of one of ${report.total}`
+        ? `is from a run of ${total} cells, and ${first.folder} is from one of ${report.total}`
         : undefined;
   return differs === undefined ? [] : [problem(folder, differs, "merge the shards of one run")];
 }

@@ -35,7 +35,7 @@ export function previousReport(where: {
   }
   if (newest !== undefined) return { ...newest, cells: [...last.values()] };
   const place = { file: where.out, line: 0, column: 0 };
-  const message = `holds no results of an earlier run of the matrix ${where.matrix}`;
+  const message = `contains no results of an earlier run of the matrix ${where.matrix}`;
   const cure = "name the folder of one with --previous, or leave --rerun out";
   throw new ConfigError([{ place, path: "", message, cure }]);
 }

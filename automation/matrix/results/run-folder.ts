@@ -72,7 +72,7 @@ export function readReport(folder: string): RunReport {
   }
   const checked = runReportSchema.safeParse(value);
   if (!checked.success) {
-    const cure = "it is damaged or was changed by hand: take the file that the run wrote";
+    const cure = "it is damaged or was changed by hand: use the file that the run wrote";
     throw new ConfigError(
       checked.error.issues
         .slice(0, mostProblems)
@@ -84,8 +84,8 @@ export function readReport(folder: string): RunReport {
   if (once.size < 2 * cells.length || cells.some(({ index }) => index >= total)) {
     throw broken(
       file,
-      "two of its cells have one place, or a cell has a place beyond the last",
-      "take the file that the run wrote",
+      "two of its cells have the same index, or an index is out of range",
+      "use the file that the run wrote",
     );
   }
   return { ...checked.data, cells: cells.toSorted((a, b) => a.index - b.index) };
@@ -109,7 +109,7 @@ function readText(file: string, folder: string): string {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {
-    throw broken(file, "is no UTF-8 text", "take the file that the run wrote");
+    throw broken(file, "is not UTF-8 text", "use the file that the run wrote");
   }
 }
 
@@ -136,8 +136,8 @@ function parsed(text: string, file: string): unknown {
     const reason = error instanceof Error ? error.message : String(error);
     throw broken(
       file,
-      `is no JSON (${reason})`,
-      "it was cut off or changed: take the file that the run wrote",
+      `is not valid JSON (${reason})`,
+      "it was cut off or changed: use the file that the run wrote",
     );
   }
 }

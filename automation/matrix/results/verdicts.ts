@@ -40,7 +40,7 @@ function judgeWork(outcome: CellOutcome, testTimeout: number): Judged {
         ? ""
         : upgrade.steps.length > 1
           ? `also while its cluster changed to ${upgrade.to}`
-          : `its cluster was of Mesos ${upgrade.to} from the start`;
+          : `its cluster ran Mesos ${upgrade.to} from the start`;
     return { verdict: "passed", reason, exitCode: 0 };
   }
   const reason = passed
@@ -132,7 +132,7 @@ function testFailure(test: CellOutcome["test"], timeout: number): string {
   const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
   const last = failed === "" ? "" : `: ${failed}${others}`;
   if (test.timedOut)
-    return `the test did not end within ${timeout} s${last === "" ? "" : `; the last that it said${last}`}`;
+    return `the test did not end within ${timeout} s${last === "" ? "" : `; its last output${last}`}`;
   if (test.signal !== undefined) return `the test was ended by ${test.signal}${last}`;
   return `the test ended with exit code ${test.code ?? "?"}${last}`;
 }

@@ -22,7 +22,7 @@ export function markdownPreview(report: PreviewReport, limit = commentLimit): st
   const head = [
     `## mesos-matrix: ${word(headline(report))}`,
     "",
-    ...report.doubts.flatMap((doubt) => [`> ❓ not all is known: ${word(doubt)}`, ""]),
+    ...report.doubts.flatMap((doubt) => [`> ❓ incomplete information: ${word(doubt)}`, ""]),
   ].join("\n");
   const parts = partsOf(report);
   const tail = parts.tail.join("");

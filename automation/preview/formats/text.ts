@@ -10,7 +10,7 @@ import { headline, signs } from "./summary";
 export function textPreview(report: PreviewReport): string {
   const lines = [
     headline(report),
-    ...report.doubts.map((doubt) => `not all is known: ${doubt}`),
+    ...report.doubts.map((doubt) => `incomplete information: ${doubt}`),
     ...report.problems,
     ...(report.cluster === undefined ? [] : clusterLines(report.cluster, isEmpty(report))),
     ...(report.matrix === undefined ? [] : matrixLines(report.matrix)),
@@ -24,7 +24,7 @@ function clusterLines(cluster: ClusterPreview, empty: boolean): string[] {
   return [
     ...changes.flatMap((change) => ["", ...changeLines(change, cluster)]),
     ...(steps.length === 0 ? [] : ["", "In this order:", ...steps.map((step, i) => `  ${i + 1}. ${step}`)]),
-    ...(notes.length + remarks.length === 0 ? [] : ["", "To be known:"]),
+    ...(notes.length + remarks.length === 0 ? [] : ["", "Notes:"]),
     ...notes.map((note) => `  ${note.allowed ? "" : `${note.verdict}: `}${noteLine(note)}`),
     ...remarks.map((remark) => `  ${remark}`),
     ...(pulumi === undefined || empty ? [] : ["", ...pulumiLines(pulumi)]),

@@ -14,7 +14,7 @@ export function effectOnAgents(owner: Owner): Effect {
   if (living.length > 0) {
     consequences.push({
       about: "tasks",
-      text: `the tasks of ${list(living)} go on; each agent is away for some 7 s, and only frameworks without checkpoints lose their tasks`,
+      text: `the tasks of ${list(living)} keep running; each agent is down for about 7 s, and only frameworks without checkpoints lose their tasks`,
     });
   }
   if (returning.length > 0) {

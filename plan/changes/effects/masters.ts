@@ -24,8 +24,8 @@ function leadership({ after, replaced, deleted, created, living }: Owner): Effec
       about: "quorum",
       text:
         living.length === 1
-          ? `${list(living)} changes in its container: some 12 s without a leader where it leads`
-          : `${list(living)} change one after another, the leading one last: some 12 s without a leader, once`,
+          ? `${list(living)} changes in its container: about 12 s without a leader if it leads`
+          : `${list(living)} change one after another, the leading one last: about 12 s without a leader, once`,
     });
   }
   const dangers: DangerId[] = [];
@@ -36,14 +36,14 @@ function leadership({ after, replaced, deleted, created, living }: Owner): Effec
     consequences.push({
       about: "quorum",
       text: enough
-        ? `${list(replaced)} made again while ${count(staying, "master")} of quorum ${is} stay: at most a new election`
-        : `${count(replaced.length, "master")} made again at the same time: no leading master until ${is} of them are back`,
+        ? `${list(replaced)} recreated while ${count(staying, "master")} of quorum ${is} stay: at most a new election`
+        : `${count(replaced.length, "master")} recreated at the same time: no leading master until ${is} of them are back`,
     });
     if (!enough) dangers.push("quorum-loss");
     consequences.push(
       {
         about: "tasks",
-        text: "running tasks go on; agents register with the new leading master by themselves",
+        text: "running tasks continue; agents register with the new leading master by themselves",
       },
       { about: "frameworks", text: "schedulers are disconnected and must follow the new leading master" },
       { about: "endpoints", text: `new ports at 127.0.0.1 for ${list(replaced)}; addresses stay` },
@@ -111,7 +111,7 @@ function version({ versions, living }: Owner): Effect {
         })),
       ...back.map(({ from, fact, source }): Consequence => ({
         about: "data",
-        text: `a step back over ${from}: ${fact} (${source})`,
+        text: `a downgrade past ${from}: ${fact} (${source})`,
       })),
     ],
     // Where the containers stay, the registry is read before the first master changes.

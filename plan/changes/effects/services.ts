@@ -8,7 +8,7 @@ const whileAway: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
   marathon: [
     {
       about: "tasks",
-      text: "applications go on running; the new Marathon takes its state from ZooKeeper and registers under the same framework id",
+      text: "applications keep running; the new Marathon takes its state from ZooKeeper and registers under the same framework id",
     },
     { about: "endpoints", text: "Marathon's API does not answer until a new one leads" },
   ],
@@ -26,7 +26,7 @@ export function effectOnService({ role, before, replaced, deleted, after }: Owne
       consequences: [
         {
           about: "endpoints",
-          text: `${list(deleted)} ${deleted.length === 1 ? "is" : "are"} removed for good`,
+          text: `${list(deleted)} ${deleted.length === 1 ? "is" : "are"} removed permanently`,
         },
       ],
       dangers: [],

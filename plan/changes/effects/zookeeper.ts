@@ -20,16 +20,16 @@ export function effectOnZookeeper(owner: Owner): Effect {
   if (replaced.length > 0 && staying < is) {
     consequences.push({
       about: "quorum",
-      text: `${count(replaced.length, "ZooKeeper server")} made again at the same time: masters lose their sessions, the leading master ends and starts again, and one is elected when ${is} ${is === 1 ? "server is" : "servers are"} back`,
+      text: `${count(replaced.length, "ZooKeeper server")} recreated at the same time: masters lose their sessions, the leading master ends and starts again, and one is elected when ${is} ${is === 1 ? "server is" : "servers are"} back`,
     });
     dangers.push("quorum-loss");
   } else if (replaced.length > 0) {
     consequences.push({
       about: "quorum",
-      text: `${list(replaced)} made again while ${staying} of quorum ${is} stay: sessions move to the others`,
+      text: `${list(replaced)} recreated while ${staying} of quorum ${is} stay: sessions move to the others`,
     });
   }
-  if (replaced.length > 0) consequences.push({ about: "tasks", text: "running tasks go on" });
+  if (replaced.length > 0) consequences.push({ about: "tasks", text: "running tasks continue" });
   return finish(owner, consequences, dangers, deleted.length + owner.emptied.length);
 }
 
@@ -58,10 +58,10 @@ function joinAndLeave({ before, after, created, deleted }: Owner): Consequence[]
       : [
           {
             about: "order" as const,
-            text: `${list(deleted)} leave one after another before they stop; if one of them leads, masters may lose their sessions: another one leads some 20 s later`,
+            text: `${list(deleted)} leave one after another before they stop; if one of them leads, masters may lose their sessions: another one leads about 20 s later`,
           },
         ]),
-    { about: "tasks", text: "running tasks go on" },
+    { about: "tasks", text: "running tasks continue" },
   ];
 }
 

@@ -100,16 +100,16 @@ describe("explain", () => {
   it("tells what a version brought, took away, and asks for", () => {
     const text = textOf("1.8.0", "version");
     assert.match(text, /gone paths +\/state\.json/);
-    assert.match(text, /before +what follows is against 1\.7\.3/);
+    assert.match(text, /before +what follows is compared with 1\.7\.3/);
     assert.match(text, /candidates +1\.8\.0-rc1, 1\.8\.0-rc2, 1\.8\.0-rc3/);
     assert.match(
       textOf("1.8.0-rc2", "version"),
-      /reports +1\.8\.0 as its version, so that it cannot be told/,
+      /reports +1\.8\.0 as its version, which is not unique to it/,
     );
     assert.match(textOf("0.24.0", "version"), /new +masters write MasterInfo as JSON/);
     assert.match(textOf("v1.4", "version"), /^version 1\.4\.3: .*the newest of 1\.4$/m);
     assert.match(textOf("master", "version"), /1\.12\.0/);
-    assert.match(textOf("master", "version"), /against 1\.11\.0\n/);
+    assert.match(textOf("master", "version"), /compared with 1\.11\.0\n/);
     const clusterd = textOf("v1.11.0-0.4.0", "version");
     assert.match(clusterd, /release 0\.4\.0 of Clusterd/);
     assert.match(clusterd, /libmesos has no part for Java/);

@@ -91,7 +91,7 @@ describe("apps of a plan", () => {
     const [wrong] = refusals(() => withAppFiles(spec, () => '{\n  "id": "/A" }'));
     assert.deepEqual(wrong?.place, { file: "a.json", line: 2, column: 9 });
     const [twice] = refusals(() => withAppFiles(spec, () => '{ "id": "b" }'));
-    assert.match(twice?.message ?? "", /"\/b" stands in .*a\.json too/);
+    assert.match(twice?.message ?? "", /"\/b" is in .*a\.json too/);
     const [none] = refusals(() => withAppFiles(spec, () => "[]"));
     assert.match(none?.message ?? "", /must be an object/);
   });

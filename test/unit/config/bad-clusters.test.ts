@@ -83,7 +83,7 @@ const cases: readonly Case[] = [
   [
     "something that is no ZooKeeper version",
     `${MESOS}\nzookeeper: «latest`,
-    { path: "zookeeper", message: /"latest" is no release of ZooKeeper/, cure: /"3\.6"/ },
+    { path: "zookeeper", message: /"latest" is not a release of ZooKeeper/, cure: /"3\.6"/ },
   ],
   [
     "no masters",
@@ -126,7 +126,7 @@ const cases: readonly Case[] = [
   [
     "a mapping of agents instead of a list",
     `${MESOS}\nagents: «{ count: 2 }`,
-    { path: "agents", message: /a mapping stands here, but agents must be a list/, cure: /put - before/ },
+    { path: "agents", message: /a mapping was given, but agents must be a list/, cure: /put - before/ },
   ],
   [
     "an empty list of agents",
@@ -144,7 +144,7 @@ const cases: readonly Case[] = [
     {
       path: "agents[0].count",
       message: /"2" is text, but count must be a whole number/,
-      cure: /take the quotes off: count: 2/,
+      cure: /remove the quotes: count: 2/,
     },
   ],
   [
@@ -199,7 +199,7 @@ const cases: readonly Case[] = [
   [
     "a tag that YAML reads as a mapping",
     `${MESOS}\nmasters: { image: { custom: { repository: my/mesos, tag: «{version} } } }`,
-    { path: "masters.image.custom.tag", message: /a mapping stands here/, cure: /tag: "\{version\}"/ },
+    { path: "masters.image.custom.tag", message: /a mapping was given/, cure: /tag: "\{version\}"/ },
   ],
   [
     "a repository that Docker refuses",
@@ -209,7 +209,7 @@ const cases: readonly Case[] = [
   [
     "a name that Docker refuses",
     `name: «My_Cluster\n${MESOS}`,
-    { path: "name", message: /"My_Cluster" is no name that Docker/, cure: /write my-cluster/ },
+    { path: "name", message: /"My_Cluster" is not a name that Docker/, cure: /write my-cluster/ },
   ],
   [
     "hosts that ssh is to reach, but none is named",
@@ -219,7 +219,7 @@ const cases: readonly Case[] = [
   [
     "hosts of which nobody says who closes their ports",
     `target: { kind: ssh, hosts: [192.0.2.1], firewall: «none }\n${MESOS}`,
-    { path: "target.firewall", message: /says not who closes/, cure: /unmanaged/ },
+    { path: "target.firewall", message: /does not say who closes/, cure: /unmanaged/ },
   ],
   [
     "an empty list of hosts",
@@ -239,12 +239,12 @@ const cases: readonly Case[] = [
   [
     "a user that a shell would run",
     `target: { kind: ssh, hosts: [10.0.0.1], user: «"$(id)" }\n${MESOS}`,
-    { path: "target.user", message: /no name of a user/, cure: /such as root/ },
+    { path: "target.user", message: /not a valid user name/, cure: /such as root/ },
   ],
   [
     "a host key that is a fingerprint",
     `target: { kind: ssh, hosts: [{ address: a, hostKey: «"SHA256:abc" }] }\n${MESOS}`,
-    { path: "target.hosts[0].hostKey", message: /no public key of a host/, cure: /first two words/ },
+    { path: "target.hosts[0].hostKey", message: /not a public key of a host/, cure: /first two fields/ },
   ],
   [
     "two hosts of one address",
@@ -278,12 +278,12 @@ const cases: readonly Case[] = [
   [
     "a role that is none",
     `target: { kind: ssh, hosts: [{ address: a, roles: [«slave] }] }\n${MESOS}`,
-    { path: "target.hosts[0].roles[0]", message: /nothing that a host could run/, cure: /known: zookeeper/ },
+    { path: "target.hosts[0].roles[0]", message: /not a host role/, cure: /known: zookeeper/ },
   ],
   [
     "settings of a target that has none",
     `target: { kind: local, «hosts: [10.0.0.1] }\n${MESOS}`,
-    { path: "target.hosts", message: /local takes no settings/, cure: /take this key out/ },
+    { path: "target.hosts", message: /local takes no settings/, cure: /remove this key/ },
   ],
   [
     "unknown timings",
@@ -319,7 +319,7 @@ const cases: readonly Case[] = [
     `${MESOS}\nagents: [{ env: { MESOS_STRICT: «true } }]`,
     {
       path: "agents[0].env.MESOS_STRICT",
-      message: /true is a yes-or-no value/,
+      message: /true is a boolean/,
       cure: /MESOS_STRICT: "true"/,
     },
   ],
@@ -329,13 +329,13 @@ const cases: readonly Case[] = [
     {
       path: "agents[0].env.MESOS_VERSION",
       message: /fatal: Mesos reads it as the flag --version/,
-      cure: /take it out/,
+      cure: /remove it/,
     },
   ],
   [
     "the same in small letters, which Mesos reads too",
     `${MESOS}\nmasters: { env: { «MESOS_help: x } }`,
-    { path: "masters.env.MESOS_help", message: /--help/, cure: /take it out/ },
+    { path: "masters.env.MESOS_help", message: /--help/, cure: /remove it/ },
   ],
   [
     "a variable's name that no shell takes",
@@ -365,7 +365,7 @@ const cases: readonly Case[] = [
     `${MESOS}\nagents: [{ resources: «"cpus:1;mem:2GB" }]`,
     {
       path: "agents[0].resources",
-      message: /"2GB" is no amount of mem: Mesos counts megabytes/,
+      message: /"2GB" is not an amount of mem: Mesos counts megabytes/,
       cure: /write mem:2048/,
     },
   ],
@@ -395,7 +395,7 @@ const cases: readonly Case[] = [
   [
     "terminal escapes in a value",
     `name: «"\\e]0;x\\a"\n${MESOS}`,
-    { path: "name", message: /^"\\u001b\]0;x\\u0007" is no name/, cure: /write 0-x/ },
+    { path: "name", message: /^"\\u001b\]0;x\\u0007" is not a name/, cure: /write 0-x/ },
   ],
   [
     "a group with a fault, once and at its anchor, though an alias repeats it",
@@ -407,14 +407,14 @@ const cases: readonly Case[] = [
     `${MESOS}\nmasters: { env: { A: «"a\\0b" } }`,
     {
       path: "masters.env.A",
-      message: /^"a\\u0000b" holds a NUL character/,
-      cure: /take the NUL character out/,
+      message: /^"a\\u0000b" contains a NUL character/,
+      cure: /remove the NUL character/,
     },
   ],
   [
     "a __proto__ key",
     `${MESOS}\n«__proto__: { count: 1 }`,
-    { path: "__proto__", message: /"__proto__" is no key/, cure: /take it out/ },
+    { path: "__proto__", message: /"__proto__" is not allowed as a key/, cure: /remove it/ },
   ],
   [
     "a merge key",

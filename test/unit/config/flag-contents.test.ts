@@ -60,7 +60,7 @@ describe("the files that flags name", () => {
     const acls = { secret: { file: file("broken", "pw-71 and more") } };
     assert.throws(
       () => clusterSecrets(spec("1.11.0", { acls })),
-      /^PreconditionError: masters\.flags\.acls: the ACLs are no JSON \(Unexpected token 'p'\); mend the JSON$/,
+      /^PreconditionError: masters\.flags\.acls: the ACLs are not valid JSON \(Unexpected token 'p'\); fix the JSON$/,
     );
   });
 

@@ -11,7 +11,7 @@ const names: readonly Case[] = [
     `${mesos("1.11.0")}\nagents: [{ flags: { «isolator: posix/cpu } }]`,
     {
       path: "agents[0].flags.isolator",
-      message: /"isolator" is no flag of agents of 1\.11\.0, nor of any other version/,
+      message: /"isolator" is not a flag of agents of 1\.11\.0, nor of any other version/,
       cure: /^did you mean isolation\?$/,
     },
   ],
@@ -20,7 +20,7 @@ const names: readonly Case[] = [
     `${mesos("1.11.0")}\nmasters: { flags: { «isolator: posix/cpu } }`,
     {
       path: "masters.flags.isolator",
-      message: /is no flag of masters of 1\.11\.0/,
+      message: /is not a flag of masters of 1\.11\.0/,
       cure: /did you mean isolation\? It is a flag of agents/,
     },
   ],
@@ -29,7 +29,7 @@ const names: readonly Case[] = [
     `${mesos("1.11.0")}\nagents: [{ flags: { «check-point: true } }]`,
     {
       path: "agents[0].flags.check-point",
-      message: /is no flag of agents/,
+      message: /is not a flag of agents/,
       cure: /did you mean checkpoint, which other versions have\?/,
     },
   ],
@@ -38,28 +38,28 @@ const names: readonly Case[] = [
     `${mesos("1.11.0")}\nflags: { «xyzzy: 1 }`,
     {
       path: "flags.xyzzy",
-      message: /no flag of masters of 1\.11\.0 or agents of 1\.11\.0/,
-      cure: /take it out; Mesos exits/,
+      message: /not a flag of masters of 1\.11\.0 or agents of 1\.11\.0/,
+      cure: /remove it; Mesos exits/,
     },
   ],
   [
     "a name of an object's own property",
     `${mesos("1.11.0")}\nflags: { «constructor: 1 }`,
-    { path: "flags.constructor", message: /"constructor" is no flag/, cure: /take it out/ },
+    { path: "flags.constructor", message: /"constructor" is not a flag/, cure: /remove it/ },
   ],
   [
     "a name with dashes, as a command line has it",
     `${mesos("1.11.0")}\nflags: { «--zk-session-timeout: 2secs }`,
     {
       path: "flags.--zk-session-timeout",
-      message: /is no flag/,
+      message: /is not a flag/,
       cure: /did you mean zk_session_timeout\?/,
     },
   ],
   [
     "the negation of a flag",
     `${mesos("1.11.0")}\nagents: [{ flags: { «no-switch_user: true } }]`,
-    { path: "agents[0].flags.no-switch_user", message: /is no flag/, cure: /write switch_user: false/ },
+    { path: "agents[0].flags.no-switch_user", message: /is not a flag/, cure: /write switch_user: false/ },
   ],
   [
     "a setting of libprocess",
@@ -98,7 +98,7 @@ const names: readonly Case[] = [
     `${mesos("1.4.3")}\nagents: [{ flags: { «zk_session_timeout: 2secs } }]`,
     {
       path: "agents[0].flags.zk_session_timeout",
-      message: /agents of 1\.4\.3 do not have it yet \(it came with 1\.5\.0-rc1\)/,
+      message: /agents of 1\.4\.3 do not have it yet \(it was added in 1\.5\.0-rc1\)/,
       cure: /such as 1\.5\.0-rc1/,
     },
   ],
@@ -117,7 +117,7 @@ const names: readonly Case[] = [
     {
       path: "flags.checkpoint",
       message: /agents of 0\.22\.0 no longer have it \(the last version with it is 0\.21\.2\)/,
-      cure: /take it out, or use a version that has it, such as 0\.21\.2/,
+      cure: /remove it, or use a version that has it, such as 0\.21\.2/,
     },
   ],
   [
@@ -222,12 +222,12 @@ const values: readonly Case[] = [
   [
     "a role with a space",
     `${mesos("0.28.3")}\nmasters: { flags: { roles: «"swarm, public" } }`,
-    { path: "masters.flags.roles", message: /" public" is no role/, cure: /write roles: "swarm,public"/ },
+    { path: "masters.flags.roles", message: /" public" is not a role/, cure: /write roles: "swarm,public"/ },
   ],
   [
     "a role below another before there were such",
     `${mesos("1.2.3")}\nmasters: { flags: { weights: «"a/b=2" } }`,
-    { path: "masters.flags.weights", message: /"a\/b" is no role/, cure: /weights: web=2/ },
+    { path: "masters.flags.weights", message: /"a\/b" is not a role/, cure: /weights: web=2/ },
   ],
   [
     "ACLs that shut out the cluster's own agents",
@@ -249,7 +249,7 @@ const values: readonly Case[] = [
     {
       path: "flags.acls",
       message: /"acls\.json" is neither/,
-      cure: /acls: \{ file: acls\.json \} for a file of this/,
+      cure: /acls: \{ file: acls\.json \} for a file on this/,
     },
   ],
   [
@@ -292,7 +292,7 @@ const values: readonly Case[] = [
   [
     "a list",
     `${mesos("1.11.0")}\nflags: { roles: «[a, b] }`,
-    { path: "flags.roles", message: /a list stands here, but roles must be a value/, cure: /write roles:/ },
+    { path: "flags.roles", message: /a list was given, but roles must be a value/, cure: /write roles:/ },
   ],
   [
     "nothing",
@@ -311,7 +311,7 @@ const values: readonly Case[] = [
   [
     "the strict registry, from 1.0 on",
     `${mesos("1.0.0")}\nmasters: { flags: { registry_strict: «true } }`,
-    { path: "masters.flags.registry_strict", message: /makes masters of 1\.0\.0 exit/, cure: /take it out/ },
+    { path: "masters.flags.registry_strict", message: /makes masters of 1\.0\.0 exit/, cure: /remove it/ },
   ],
   [
     "the strict registry in other words, without advice that the next answer would refuse",
@@ -319,7 +319,7 @@ const values: readonly Case[] = [
     {
       path: "masters.flags.registry_strict",
       message: /makes masters of 1\.11\.0 exit/,
-      cure: /^take it out$/,
+      cure: /^remove it$/,
     },
   ],
 ];
@@ -327,7 +327,7 @@ const values: readonly Case[] = [
 const together: readonly Case[] = [
   ...(
     [
-      ["zk", "zk://x/y", /ZooKeeper servers/],
+      ["zk", "zk://x/y", /ZooKeeper addresses/],
       ["quorum", "1", /masters: \{ count/],
       ["cluster", "mine", /write name:/],
       ["ip", "10.0.0.1", /an address of its own/],
@@ -336,7 +336,7 @@ const together: readonly Case[] = [
       ["port", "1", /5050/],
       ["resources", '"cpus:1"', /resources: in the group below agents/],
       ["attributes", '"rack:a"', /attributes: in the group below agents/],
-      ["master", "zk://x/y", /ZooKeeper servers/],
+      ["master", "zk://x/y", /ZooKeeper addresses/],
       ["advertise_ip", "10.0.0.1", /an address of its own/],
     ] as const
   ).map(([name, value, cure]): Case => [
@@ -347,12 +347,12 @@ const together: readonly Case[] = [
   [
     "--version, after which Mesos exits",
     `${mesos("1.11.0")}\nflags: { «version: true }`,
-    { path: "flags.version", message: /print something and exit/, cure: /a version stands below mesos/ },
+    { path: "flags.version", message: /print something and exit/, cure: /a version goes under mesos/ },
   ],
   [
     "--help, after which Mesos exits",
     `${mesos("1.11.0")}\nagents: [{ flags: { «help: true } }]`,
-    { path: "agents[0].flags.help", message: /print something and exit/, cure: /take it out/ },
+    { path: "agents[0].flags.help", message: /print something and exit/, cure: /remove it/ },
   ],
   [
     "authentication of frameworks without credentials",
@@ -407,7 +407,7 @@ const together: readonly Case[] = [
   [
     "modules beside a folder of modules",
     `${mesos("1.11.0")}\nmasters: { flags: { «modules: '{"libraries": []}', modules_dir: /modules } }`,
-    { path: "masters.flags.modules", message: /cannot stand beside --modules_dir/, cure: /keep one/ },
+    { path: "masters.flags.modules", message: /cannot be used with --modules_dir/, cure: /keep one/ },
   ],
   [
     "masters that demand a credential which a group of agents has not",

@@ -24,7 +24,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "with something that is no region",
     target('region: «"Frankfurt"'),
-    { message: /no region of Google Cloud/, cure: /europe-west1/ },
+    { message: /not a Google Cloud region/, cure: /europe-west1/ },
   ],
   [
     "with a zone of another region",
@@ -39,7 +39,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "with a project's name in place of its id",
     target(`${REGION}, project: «"My Project"`),
-    { path: "cluster.target.project", message: /no project id/, cure: /PROJECT_ID/ },
+    { path: "cluster.target.project", message: /not a project id/, cure: /PROJECT_ID/ },
   ],
   [
     "with an Arm machine",
@@ -54,7 +54,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "with no machine",
     target(`${REGION}, count: «0`),
-    { message: /0 machines cannot be made/, cure: /1 to 100/ },
+    { message: /0 machines cannot be created/, cure: /1 to 100/ },
   ],
   [
     "with an image that names no project",
@@ -69,12 +69,12 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "with an unknown type of disk",
     target(`${REGION}, disk: { type: «pd-sdd }`),
-    { message: /no type of a disk/, cure: /pd-ssd/ },
+    { message: /not a disk type/, cure: /pd-ssd/ },
   ],
   [
     "with a label in letters that Google refuses",
     target(`${REGION}, labels: { «Team: a }`),
-    { message: /no name of a label that Google takes/, cure: /team/ },
+    { message: /not a label name that Google accepts/, cure: /team/ },
   ],
   [
     "with a label that is ours",
@@ -84,7 +84,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "with a label's text in letters that Google refuses",
     target(`${REGION}, labels: { team: «"A B" }`),
-    { message: /no text of a label/, cure: /schedulers/ },
+    { message: /not a label value/, cure: /schedulers/ },
   ],
   [
     "open to everybody",
@@ -99,7 +99,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
   [
     "with bits behind the range's mask",
     target(`${REGION}, sshFrom: [«203.0.113.7/24]`),
-    { message: /bits behind its \/24/, cure: /203\.0\.113\.0\/24/ },
+    { message: /bits set after its \/24/, cure: /203\.0\.113\.0\/24/ },
   ],
   [
     "with an IPv6 range",
@@ -112,16 +112,16 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
     { message: /before a cluster is ready/, cure: /10m/ },
   ],
   ["that lives too long", target(`${REGION}, ttl: «9999h`), { message: /longer than Google/, cure: /2880h/ }],
-  ["whose time has no unit", target(`${REGION}, ttl: «"8"`), { message: /is no time/, cure: /8h/ }],
+  ["whose time has no unit", target(`${REGION}, ttl: «"8"`), { message: /is not a duration/, cure: /8h/ }],
   [
     "with keys of another target",
     target(`${REGION}, «hosts: [192.0.2.1]`),
-    { path: "cluster.target.hosts", message: /target gcp takes no hosts/, cure: /take this key out/ },
+    { path: "cluster.target.hosts", message: /target gcp takes no hosts/, cure: /remove this key/ },
   ],
   [
     "whose firewall is in nobody's hands",
     target(`${REGION}, firewall: «off-duty`),
-    { message: /says not who closes/, cure: /managed/ },
+    { message: /does not say who closes/, cure: /managed/ },
   ],
 ];
 

@@ -14,26 +14,26 @@ describe("an axis that would name cells after what they do not run is refused:",
   it("one of Mesos versions where masters and all agents have their own, be it of one value", () => {
     const keys = `mesos: { image: simulator }\n${PINNED}`;
     const message = /changes nothing: masters and all agents have versions of their own/;
-    refused(keys, '«mesos: ["1.4.3", "1.11.0"]', message, /take these out/);
-    refused(keys, '«mesos: ["1.11.0"]', message, /take these out/);
+    refused(keys, '«mesos: ["1.4.3", "1.11.0"]', message, /remove these/);
+    refused(keys, '«mesos: ["1.11.0"]', message, /remove these/);
     const axes = '"masters.version": ["1.4.3", "1.5.0"], "agents.*.version": ["1.4.3"], «mesos: ["1.4.3"]';
-    refused("mesos: { image: simulator }", axes, message, /take these out/);
+    refused("mesos: { image: simulator }", axes, message, /remove these/);
   });
 
   it("one of images likewise", () => {
     const keys = 'mesos: "1.11.0"\nmasters: { image: simulator }\nagents: [{ image: simulator }]';
-    refused(keys, "«mesos.image: [simulator, mesosphere]", /have images of their own/, /take these out/);
+    refused(keys, "«mesos.image: [simulator, mesosphere]", /have images of their own/, /remove these/);
   });
 
   it("one of an entry that a list has not", () => {
     const keys = 'mesos: "1.11.0"\nmarathon: "1.8.222"\nloadBalancer: { image: haproxy, groups: [external] }';
-    const message = /an entry that the list has not: it has 1/;
+    const message = /an entry that the list does not have: it has 1/;
     refused(keys, '«"loadBalancer.groups[1]": [a, b]', message, /under cluster: loadBalancer\.groups/);
   });
 
   it("two values that mean the same", () => {
     const axes = "timings: [default, fast], readyTimeout: [60s, «1m, 2m]";
-    refused('mesos: "1.11.0"', axes, /"1m" makes the same cluster as "60s"/, /keep one/);
+    refused('mesos: "1.11.0"', axes, /"1m" gives the same cluster as "60s"/, /keep one/);
   });
 });
 
@@ -56,8 +56,8 @@ describe("what a command line wants in place of the file's", () => {
       'masters: { version: «"1.4.3" }\nagents: [{ version: "1.4.3" }]\nmesos: { image: simulator }',
     );
     const expected = {
-      message: /"1\.8\.0" that the command line wants would change nothing/,
-      cure: /take these out/,
+      message: /"1\.8\.0" from the command line would change nothing/,
+      cure: /remove these/,
     };
     assertRefused(read({ version: "1.8.0" }), file, expected);
     read({ image: "mesosphere" })(file.replace("«", ""));

@@ -42,11 +42,11 @@ describe("install of a group of agents", () => {
 
   it("is refused where it is empty or a list", () => {
     assertRefused(cluster, clusterFile('mesos: "1.11.0"\nagents: [{ install: «" " }]'), {
-      message: /says nothing/,
-      cure: /take it out/,
+      message: /install is empty/,
+      cure: /remove it/,
     });
     assertRefused(cluster, clusterFile('mesos: "1.11.0"\nagents: [{ install: «[jq] }]'), {
-      message: /must be lines of a shell/,
+      message: /must be shell commands/,
       cure: /install: \|/,
     });
   });
@@ -86,7 +86,7 @@ describe("an image of Clusterd's packages", () => {
     [
       "a key that anybody may change on its way",
       "key: «http://a.example/k.asc",
-      { message: /no https/, cure: /https/ },
+      { message: /not an https/, cure: /https/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {
@@ -203,7 +203,7 @@ describe("an image of the user's own", () => {
       ["«{ installTree: { folder: build } }", /installTree: "builds\/\{version\}"/],
     ];
     for (const [image, cure] of cases) {
-      const message = /cannot be Mesos 1\.9\.0, 1\.10\.0, and \{version\} stands in no part/;
+      const message = /cannot be Mesos 1\.9\.0, 1\.10\.0, and \{version\} does not appear in/;
       assertRefused(matrix, matrixText(image), { path: "cluster.mesos.image", message, cure });
     }
     assertRefused(matrix, matrixText("«{ archive: a.tar }", 'mesos: ">=1.7 latest-patch"'), {
@@ -283,7 +283,11 @@ describe("Mesos by commit", () => {
       `mesos: { commit: «1234567, base: master, ${image} }`,
       { message: /number/, cure: /quotes/ },
     ],
-    ["without a base", `mesos: { «commit: abcdef1, ${image} }`, { message: /nobody knows/, cure: /base:/ }],
+    [
+      "without a base",
+      `mesos: { «commit: abcdef1, ${image} }`,
+      { message: /flags and endpoints of commit .* are unknown/, cure: /base:/ },
+    ],
     [
       "beside a version",
       `mesos: { commit: abcdef1, «version: 1.9.0, ${image} }`,
@@ -292,7 +296,7 @@ describe("Mesos by commit", () => {
     [
       "of a vendor",
       "mesos: { commit: abcdef1, base: master, «image: mesosphere }",
-      { message: /"mesosphere" holds no commit/, cure: /installTree/ },
+      { message: /"mesosphere" does not contain commit/, cure: /installTree/ },
     ],
     [
       "of nobody's image",
@@ -345,7 +349,7 @@ describe("registry", () => {
     [
       "with a colon in its user",
       "registry: { address: r.example.com, username: «'a:b', password: { secret: { env: A } } }",
-      { message: /no name/, cure: /colon/ },
+      { message: /not a valid login name/, cure: /colon/ },
     ],
   ];
   for (const [title, keys, expected] of refused) {

@@ -113,12 +113,12 @@ describe("a config file", () => {
 
   it("that links to itself is refused", () => {
     symlinkSync("loop.yaml", join(folder, "loop.yaml"));
-    assert.match(refusal(join(folder, "loop.yaml")), /symbolic links go round/);
+    assert.match(refusal(join(folder, "loop.yaml")), /symbolic links form a loop/);
   });
 
   it("that is a named pipe is refused instead of waited for", () => {
     execFileSync("mkfifo", [join(folder, "pipe.yaml")]);
-    assert.match(refusal(join(folder, "pipe.yaml")), /no regular file/);
+    assert.match(refusal(join(folder, "pipe.yaml")), /not a regular file/);
   });
 
   it("of 10 MB is refused by its size, before anyone looks whether it is YAML", () => {

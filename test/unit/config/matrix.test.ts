@@ -52,7 +52,7 @@ describe("a matrix", () => {
     assertRefused(matrix, file("simulator", '«upgrade: { to: "1.11.0" }'), {
       path: "test.upgrade",
       message: /mesos=1\.8\.1 cannot be upgraded while it runs: only image: apache/,
-      cure: /take upgrade out/,
+      cure: /remove upgrade/,
     });
     assertRefused(matrix, file("apache", 'upgrade: { to: «"1.8.0-rc1" }'), {
       path: "test.upgrade.to",
@@ -172,34 +172,34 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     { path: "axes.timings", message: /no values/, cure: /give it values/ },
   ],
   [
-    "an axis that is no list",
+    "an axis that is not a list",
     `axes: { mesos: «1.9.0 }\n${TEST}`,
     { path: "axes.mesos", message: /must be a list/, cure: /mesos: \["1\.9\.0"\]/ },
   ],
   [
     "equal values on an axis",
     `axes: { mesos: [1.9.0, 1.11.0, «1.9.0] }\n${TEST}`,
-    { path: "axes.mesos[2]", message: /"1\.9\.0" stands twice/, cure: /keep one/ },
+    { path: "axes.mesos[2]", message: /"1\.9\.0" appears twice/, cure: /keep one/ },
   ],
   [
     "an axis nearly named right",
     `axes: { mesos: [1.9.0], «zookeper: ["3.8"] }\n${TEST}`,
-    { path: "axes.zookeper", message: /"zookeper" is no axis/, cure: /did you mean zookeeper\?/ },
+    { path: "axes.zookeper", message: /"zookeper" is not an axis/, cure: /did you mean zookeeper\?/ },
   ],
   [
     "a field's path nearly right",
     `axes: { mesos: [1.9.0], «"agents[0].verison": [1.9.0] }\n${TEST}`,
-    { message: /is no axis/, cure: /did you mean agents\[0\]\.version\?/ },
+    { message: /is not an axis/, cure: /did you mean agents\[0\]\.version\?/ },
   ],
   [
     "an axis like nothing else",
     `axes: { mesos: [1.9.0], «colour: [red] }\n${TEST}`,
-    { path: "axes.colour", message: /"colour" is no axis/, cure: /mesos, zookeeper, marathon, timings/ },
+    { path: "axes.colour", message: /"colour" is not an axis/, cure: /mesos, zookeeper, marathon, timings/ },
   ],
   [
     "an axis named like a part of every object",
     `axes: { mesos: [1.9.0], «constructor: [x] }\n${TEST}`,
-    { path: "axes.constructor", message: /"constructor" is no axis/, cure: /mesos/ },
+    { path: "axes.constructor", message: /"constructor" is not an axis/, cure: /mesos/ },
   ],
   [
     "agents without saying which",
@@ -207,9 +207,9 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     { message: /which group of agents/, cure: /agents\.\*\.version/ },
   ],
   [
-    "a group that the cluster has not",
+    "a group that the cluster does not have",
     `axes: { mesos: [1.9.0], «"agents[1].version": [1.9.0] }\n${TEST}`,
-    { message: /the cluster has not: it has 1/, cure: /agents\[0\]/ },
+    { message: /the cluster does not have: it has 1/, cure: /agents\[0\]/ },
   ],
   [
     "an axis that would make it another cluster",
@@ -243,7 +243,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "a value that is no scalar",
     `axes: { mesos: [1.9.0, «{ version: 1.8.0 }] }\n${TEST}`,
-    { path: "axes.mesos[1]", message: /a mapping stands here/, cure: /"1\.11\.0"/ },
+    { path: "axes.mesos[1]", message: /a mapping was given/, cure: /"1\.11\.0"/ },
   ],
   [
     "more masters on an axis than help",
@@ -251,12 +251,12 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     { message: /7 masters are too many/, cure: /write 5/ },
   ],
   [
-    "an included cell that is there already",
+    "an included cell that already exists",
     `${AXIS}\ninclude:\n  - «mesos: 1.9.0\n${TEST}`,
     {
       path: "include[0]",
       message: /the cell mesos=1\.9\.0 is in the matrix already/,
-      cure: /take this entry out/,
+      cure: /remove this entry/,
     },
   ],
   [
@@ -265,7 +265,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     { path: "include[1]", message: /mesos=1\.8\.0 is in the matrix already/, cure: /change a value/ },
   ],
   [
-    "an included cell that says not all",
+    "an included cell that does not say all",
     `axes: { mesos: [1.9.0], timings: [fast] }\ninclude: [«{ mesos: 1.8.0 }]\n${TEST}`,
     { path: "include[0]", message: /timings is missing/, cure: /add timings:/ },
   ],
@@ -277,12 +277,16 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "an excluded axis that is not there",
     `${AXIS}\nexclude: [{ «meso: 1.9.0 }]\n${TEST}`,
-    { path: "exclude[0].meso", message: /"meso" is no axis of this matrix/, cure: /did you mean mesos\?/ },
+    {
+      path: "exclude[0].meso",
+      message: /"meso" is not an axis of this matrix/,
+      cure: /did you mean mesos\?/,
+    },
   ],
   [
     "an exclusion that excludes nothing",
     `${AXIS}\nexclude: [«{ mesos: 1.8.0 }]\n${TEST}`,
-    { path: "exclude[0]", message: /mesos=1\.8\.0 is excluded, but no cell is like that/, cure: /correct/ },
+    { path: "exclude[0]", message: /mesos=1\.8\.0 is excluded, but no cell matches it/, cure: /correct/ },
   ],
   [
     "an empty exclusion",
@@ -309,7 +313,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `${AXIS}\ntest:\n  command: «npm test --silent`,
     {
       path: "test.command",
-      message: /is text, but command must be a list of words/,
+      message: /is text, but command must be a list of strings/,
       cure: /command: \[npm, test, "--silent"\]/,
     },
   ],
@@ -323,7 +327,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     },
   ],
   [
-    "a word of the command that YAML reads as a number",
+    "an argument of the command that YAML reads as a number",
     `${AXIS}\ntest: { command: [sleep, «10] }`,
     {
       path: "test.command[1]",
@@ -346,7 +350,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     `${AXIS}\ntest: { command: [x], junit: «"../build/*.xml" }`,
     {
       path: "test.junit",
-      message: /no pattern of files below the folder MESOS_MATRIX_OUT/,
+      message: /not a pattern of files below the folder MESOS_MATRIX_OUT/,
       cure: /write .*there/,
     },
   ],
@@ -367,7 +371,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "a variable without the braces that have it replaced",
     `${AXIS}\ntest: { command: [x], env: { A: «$MESOS_MATRIX_ZK } }`,
-    { path: "test.env.A", message: /reaches the test as it stands/, cure: /write \$\{MESOS_MATRIX_ZK\}/ },
+    { path: "test.env.A", message: /reaches the test unchanged/, cure: /write \$\{MESOS_MATRIX_ZK\}/ },
   ],
   [
     "a variable that is fatal to libmesos in the test",

@@ -26,15 +26,19 @@ describe("the configuration of Mesos-DNS", () => {
   it("is refused with a value that its release cannot use", () => {
     refused('{ version: "0.6.0", config: { ttl: «-1 } }', /number of 0 or more/, /write/);
     refused('{ version: "0.6.0", config: { refreshSeconds: «0 } }', /at least 1 second/, /write 1/);
-    refused('{ version: "0.6.0", config: { IPSources: «[hosts] } }', /no source/, /host/);
-    refused('{ version: "0.6.0", config: { resolvers: «[dns.example] } }', /no IP address/, /10\.0\.0\.2/);
+    refused('{ version: "0.6.0", config: { IPSources: «[hosts] } }', /not a source/, /host/);
+    refused(
+      '{ version: "0.6.0", config: { resolvers: «[dns.example] } }',
+      /not an IP address/,
+      /10\.0\.0\.2/,
+    );
   });
 
   it("does not move what the cluster decides", () => {
     refused(
       '{ version: "0.6.0", config: { «zk: "zk://x/mesos" } }',
       /set from the cluster's ZooKeeper/,
-      /out/,
+      /remove it/,
     );
     refused('{ version: "0.6.0", config: { «mesosCredentials: {} } }', /secret/, /image of your own/);
   });

@@ -62,7 +62,13 @@ describe("mounts", () => {
       found.map(({ path }) => path),
       [0, 1, 2, 3, 4].map((i) => `agents[0].mounts[${i}].source`),
     );
-    const wanted = [/not there/, /whole machine/, /whole machine/, /Docker's socket/, /neither a folder/];
+    const wanted = [
+      /does not exist/,
+      /whole machine/,
+      /whole machine/,
+      /Docker's socket/,
+      /neither a folder/,
+    ];
     for (const [i, message] of wanted.entries()) assert.match(found[i]?.message ?? "", message);
   });
 
@@ -74,11 +80,11 @@ describe("mounts", () => {
       cure: /another path/,
     });
     assertRefused(cluster, file("[{ source: a, target: «shared }]"), {
-      message: /no place in a container/,
+      message: /not a valid path in a container/,
       cure: /\/shared/,
     });
     assertRefused(cluster, file("[{ source: a, target: /a }, { source: b, target: «/a/ }]"), {
-      message: /place of two folders/,
+      message: /target of two folders/,
       cure: /target of its own/,
     });
     assertRefused(cluster, file('[«"a:/a:rw"]'), {

@@ -88,7 +88,7 @@ describe("a range on an axis of versions", () => {
     };
     assertRefused(matrix, file('mesos: ["1.7.1", «">=1.13"]'), { path: "axes.mesos[1]", ...bound });
     assertRefused(matrix, file('mesos: «">=1.4 newest"'), {
-      message: /"newest" is no part of a range/,
+      message: /"newest" is not a part of a range/,
       cure: /latest-patch/,
     });
     assertRefused(matrix, file("mesos: { range: «4 }"), {
@@ -100,14 +100,14 @@ describe("a range on an axis of versions", () => {
       cure: /write rc: include/,
     });
     assertRefused(matrix, file('mesos: { range: ">=1.4", rcs: «include }'), {
-      message: /"rcs" is no key of a range/,
+      message: /"rcs" is not a key of a range/,
       cure: /rc: include/,
     });
   });
 
   it("is refused when it is endless, at once", () => {
     assertRefused(matrix, file(`mesos: «"${">".repeat(300_000)}"`), {
-      message: /is no part of a range/,
+      message: /is not a part of a range/,
       cure: /latest-patch/,
     });
   }).timeout(20_000);

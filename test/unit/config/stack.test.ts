@@ -62,7 +62,7 @@ describe("a stack's config", () => {
     const keys = `${MESOS}\nmarathon: { version: 1.8.222, env: { PASSWORD: «{ secure: v1:x } } }`;
     assertRefused(stack, stackFile(keys), {
       path: `${KEY}.marathon.env.PASSWORD`,
-      message: /"PASSWORD" would stand in Marathon's environment/,
+      message: /"PASSWORD" would be in Marathon's environment/,
       cure: /--secret --path 'mesos-matrix:cluster\.marathon\.flags\.mesos_authentication_secret_file'$/,
     });
   });
@@ -124,7 +124,7 @@ describe("a stack's config", () => {
   });
 
   it("refuses an empty file", () => {
-    assertRefused(stack, "«", { path: "", message: /nothing stands here/, cure: /write config:/ });
+    assertRefused(stack, "«", { path: "", message: /nothing was given/, cure: /write config:/ });
   });
 
   it("refuses a config without the cluster", () => {
@@ -147,7 +147,7 @@ describe("a stack's config", () => {
   it("names the right key where it is nearly right", () => {
     assertRefused(stack, `config:\n  «mesos-matrix:clsuter: { ${MESOS} }\n`, {
       path: "mesos-matrix:clsuter",
-      message: /is no config key of this project/,
+      message: /is not a config key of this project/,
       cure: /did you mean mesos-matrix:cluster\?/,
     });
   });
@@ -155,8 +155,8 @@ describe("a stack's config", () => {
   it("refuses a key of the project's namespace that nobody reads", () => {
     assertRefused(stack, `${stackFile(MESOS)}  «mesos-matrix:masters: 3\n`, {
       path: "mesos-matrix:masters",
-      message: /"mesos-matrix:masters" is no config key/,
-      cure: /below mesos-matrix:cluster:/,
+      message: /"mesos-matrix:masters" is not a config key/,
+      cure: /under mesos-matrix:cluster:/,
     });
   });
 

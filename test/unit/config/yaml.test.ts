@@ -31,7 +31,7 @@ for (const [name, read] of [
 
     it("that is indented by tabs is refused in these words", () => {
       assertRefused(read, "a:\n«\tb: 1\n", {
-        message: /a tab stands where spaces must/,
+        message: /a tab is used instead of spaces/,
         cure: /indent with spaces/,
       });
     });
@@ -46,7 +46,7 @@ for (const [name, read] of [
     it("with tags of its own is refused", () => {
       assertRefused(read, "a: «!ruby/object x\n", {
         message: /YAML tags mean nothing here/,
-        cure: /take the tag/,
+        cure: /remove the !\.\.\. tag/,
       });
     });
 
@@ -57,7 +57,7 @@ for (const [name, read] of [
 
     it("that holds itself is refused", () => {
       const [problem] = refusals(() => read("a: &a [*a]\n"));
-      assert.match(problem?.message ?? "", /nested more than 50 deep here, or an alias holds itself/);
+      assert.match(problem?.message ?? "", /nested more than 50 deep here, or an alias contains itself/);
     });
 
     it("that is nested without end is refused, in blocks and in brackets, closed or not", () => {
@@ -77,7 +77,7 @@ for (const [name, read] of [
 
     it("whose keys are no text is refused", () => {
       const [problem] = refusals(() => read("? [a]\n: b\n"));
-      assert.match(problem?.message ?? "", /a key here is no plain text/);
+      assert.match(problem?.message ?? "", /a key here is not plain text/);
     });
   });
 }
@@ -96,7 +96,7 @@ describe("the header of a file", () => {
   it("must be of this version", () => {
     assertRefused(cluster, clusterFile(MESOS).replace("mesos-matrix/v1", "«mesos-matrix/v2"), {
       path: "apiVersion",
-      message: /"mesos-matrix\/v2" is no version of the file format/,
+      message: /"mesos-matrix\/v2" is not a version of the file format/,
       cure: /write apiVersion: mesos-matrix\/v1/,
     });
   });
@@ -114,7 +114,7 @@ describe("the header of a file", () => {
     });
     assertRefused(cluster, clusterFile(MESOS).replace("Cluster", "«cluster"), {
       path: "kind",
-      message: /"cluster" is no kind of file/,
+      message: /"cluster" is not a known kind of file/,
       cure: /kind: Cluster/,
     });
   });
@@ -162,7 +162,7 @@ describe("a file as an editor saves it", () => {
   it("is refused for its tab alone, not for the lines that it puts out of place", () => {
     assertRefused(cluster, text.replace("  timings", "«\ttimings"), {
       path: "",
-      message: /a tab stands where spaces must/,
+      message: /a tab is used instead of spaces/,
       cure: /indent with spaces/,
     });
   });
@@ -190,7 +190,7 @@ describe("a line of YAML that begins in the wrong column", () => {
         assert.equal(others.length, 0, text);
         assert.equal(problem?.place.line, at + 1, text);
         const spaces = columnOf(line) === 0 ? "no space" : `${columnOf(line)} spaces`;
-        assert.ok(problem.cure.startsWith(`let it begin after ${spaces},`), `${text}\n${problem.cure}`);
+        assert.ok(problem.cure.startsWith(`indent it by ${spaces},`), `${text}\n${problem.cure}`);
       }
     }
     assert.ok(told > 15, String(told));
@@ -199,7 +199,7 @@ describe("a line of YAML that begins in the wrong column", () => {
   it("is told where keys show to which column it belongs: masters at the top of the file", () => {
     const [problem] = refusals(() => matrix(shifted(3, -2)));
     assert.equal(problem?.place.line, 4);
-    assert.match(problem.cure, /after 2 spaces/);
+    assert.match(problem.cure, /by 2 spaces/);
   });
 });
 
@@ -207,7 +207,7 @@ describe("a variable without quotes in a list of values", () => {
   it("is told itself, with the quotes that it needs", () => {
     for (const value of ["http://${MESOS_MATRIX_MASTER}", "${MESOS_MATRIX_MASTER}/x"]) {
       assertRefused(matrix, `test:\n  env: { A: b, X: «${value}, C: d }\n`, {
-        message: /stands here without quotes/,
+        message: /is not in quotes/,
         cure: new RegExp(`^write "${value.replace(/[$.{}]/g, "\\$&")}"$`),
       });
     }

@@ -61,7 +61,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
         ),
       },
     }),
-    /sends the call UPDATE_FRAMEWORK, which Mesos 1\.8\.1 does not know: it came with 1\.9\.0-rc1$/,
+    /sends the call UPDATE_FRAMEWORK, which Mesos 1\.8\.1 does not know: it was added in 1\.9\.0-rc1$/,
   ],
   [
     "missing-endpoint",
@@ -235,7 +235,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
         },
       },
     }),
-    /take out timings: fast, or run fewer cells at once/,
+    /remove timings: fast, or run fewer cells at once/,
   ],
   [
     "no-docker-cli",
@@ -399,7 +399,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
       },
       tasks: [{ id: "bad", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" }],
     }),
-    /agent-1 told of TASK_STARTING of the task ok again and again, .*; send ACKNOWLEDGE for each/,
+    /agent-1 reported TASK_STARTING of the task ok repeatedly, .*; send ACKNOWLEDGE for each/,
   ],
   [
     "offers",
@@ -529,7 +529,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
         ),
       },
     }),
-    /run as the user ann, whom the agent's image does not have/,
+    /run as the user ann, which the agent's image does not have/,
   ],
   [
     "hostname",

@@ -42,7 +42,7 @@ describe("the story of a cell", () => {
         "master-1: registration: Registered agent S0 at slave(1)@10.0.0.3:5051 (10.0.0.3)",
         "test: the test starts",
         "test: hello",
-        "test: the test ends with exit code 7",
+        "test: the test exits with code 7",
       ],
     );
   });

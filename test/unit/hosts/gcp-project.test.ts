@@ -8,7 +8,7 @@ describe("machines of Google Cloud", () => {
     const order = { name: "demo", target: gcpTarget({ project: undefined }), ownership };
     await assert.rejects(
       declareMachines("demo-hosts", order),
-      /^PreconditionError: .*what gcloud is set to does not count; write project: .*GOOGLE_PROJECT=ID$/,
+      /^PreconditionError: .*gcloud's setting is not used; write project: .*GOOGLE_PROJECT=ID$/,
     );
   });
 });

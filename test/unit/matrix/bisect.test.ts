@@ -231,10 +231,7 @@ describe("bisect", () => {
   });
 
   it("refuses ends that are unknown or the same commit, more than one cell, and a file without the axis", async () => {
-    assert.throws(
-      () => seriesBetween("1.4.7", "1.9.0"),
-      /"1\.4\.7" is no version of Mesos that is known; .*1\.4\.3/,
-    );
+    assert.throws(() => seriesBetween("1.4.7", "1.9.0"), /"1\.4\.7" is not a known Mesos version; .*1\.4\.3/);
     assert.throws(() => seriesBetween("1.9.0", "1.9.0"), /--good and --bad are both 1\.9\.0/);
     assert.throws(
       () => seriesBetween("1.8.0-rc3", "1.8.0"),

@@ -36,10 +36,10 @@ describe("a JUnit file", () => {
 
   it("that is none is refused: cut off, another kind of XML, no XML at all", () => {
     for (const [text, why] of [
-      [`<testsuite name="s"><testcase name="a">`, /is no well-formed XML \(.*unclosed tag/],
-      ["all tests passed\n", /is no well-formed XML/],
-      ["", /is no well-formed XML/],
-      ["<html><body/></html>", /is no JUnit file: its root is html/],
+      [`<testsuite name="s"><testcase name="a">`, /is not well-formed XML \(.*unclosed tag/],
+      ["all tests passed\n", /is not well-formed XML/],
+      ["", /is not well-formed XML/],
+      ["<html><body/></html>", /is not a JUnit file: its root is html/],
       [`<?xml version="1.0" encoding="klingon"?><testsuite/>`, /encoding klingon, which is not known/],
     ] as const) {
       assert.throws(() => read(text), why, text);
@@ -48,7 +48,7 @@ describe("a JUnit file", () => {
 
   it("cannot blow up: entities of its own are not followed, long texts are cut", () => {
     const bomb = `<!DOCTYPE t [<!ENTITY a "aaaa"><!ENTITY b "&a;&a;">]><testsuite name="s"><testcase name="x"><failure>&b;</failure></testcase></testsuite>`;
-    assert.throws(() => read(bomb), /is no well-formed XML/);
+    assert.throws(() => read(bomb), /is not well-formed XML/);
     const long = `<testsuite name="s"><testcase name="x"><failure message="${"m".repeat(9000)}">${"d".repeat(90_000)}</failure></testcase></testsuite>`;
     const [one] = read(long);
     assert.ok((one?.message.length ?? 0) <= 4000 && (one?.detail.length ?? 0) <= 4000);
@@ -83,7 +83,7 @@ describe("the JUnit files of a test", () => {
       },
     );
     assert.equal(warnings.length, 1);
-    assert.match(warnings[0] ?? "", /^test\.junit: c\.xml is no well-formed XML/);
+    assert.match(warnings[0] ?? "", /^test\.junit: c\.xml is not well-formed XML/);
   });
 
   it("keep what did not pass when there are more than a report holds, and the true counts", () => {
@@ -111,13 +111,13 @@ describe("the JUnit files of a test", () => {
     const { tests, warnings } = collectTests(folder, "*.xml", [secret, "hunter2"]);
     assert.equal(tests?.failures, 1);
     assert.equal(tests.cases[0]?.suite, "[secret]");
-    assert.match(warnings[0] ?? "", /^test\.junit: b\.xml is no JUnit file: its root is \[secret\]/);
+    assert.match(warnings[0] ?? "", /^test\.junit: b\.xml is not a JUnit file: its root is \[secret\]/);
     assert.equal(JSON.stringify([tests, warnings]).includes("hunt"), false);
   });
 
   it("that are nowhere are a warning", () => {
     const { tests, warnings } = collectTests(folder, "*.xml", []);
     assert.equal(tests, undefined);
-    assert.match(warnings[0] ?? "", /no file fits \*\.xml below/);
+    assert.match(warnings[0] ?? "", /no file matches \*\.xml below/);
   });
 });

@@ -53,7 +53,7 @@ describe("--only", () => {
   });
 
   it("takes a dot for a dot, and values with spaces and signs as they are", () => {
-    assert.equal(refusal({ only: ["mesos=1x7.1"] }).includes("fits none of the 6 cells"), true);
+    assert.equal(refusal({ only: ["mesos=1x7.1"] }).includes("matches none of the 6 cells"), true);
     const odd = [
       cellAt({ "agents[0].resources": "cpus:1;mem:512 (x=y)" }),
       cellAt({ "agents[0].resources": "a" }),
@@ -66,11 +66,11 @@ describe("--only", () => {
   it("that fits nothing is refused with the values that there are, a wrong axis with the right one", () => {
     assert.equal(
       refusal({ only: ["mesos=2.*"] }),
-      'command line: --only: "mesos=2.*" fits none of the 6 cells; mesos is 1.7.1, 1.8.0-rc3 or 1.8.1; marathon is 1.6.549 or 1.8.222',
+      'command line: --only: "mesos=2.*" matches none of the 6 cells; mesos is 1.7.1, 1.8.0-rc3 or 1.8.1; marathon is 1.6.549 or 1.8.222',
     );
     assert.match(
       refusal({ only: ["mesoz=1.7.1"] }),
-      /"mesoz" is no axis of this matrix; did you mean mesos\?/,
+      /"mesoz" is not an axis of this matrix; did you mean mesos\?/,
     );
     assert.match(refusal({ only: ["1.7.1"] }), /"1\.7\.1" names no axis; write mesos=VALUE/);
     assert.match(refusal({ only: [" "] }), /--only: it is empty/);

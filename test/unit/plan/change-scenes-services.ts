@@ -26,7 +26,7 @@ export const servicesScenes: readonly ChangeScene[] = [
   scene(
     "a newer Marathon",
     (c) => ({ ...c, marathon: { ...of(c, "marathon"), version: "1.8.222" } }),
-    [/1\.7\.216 -> 1\.8\.222/, /applications go on running; the new Marathon takes its state from ZooKeeper/],
+    [/1\.7\.216 -> 1\.8\.222/, /applications keep running; the new Marathon takes its state from ZooKeeper/],
     [],
     { replace: ["marathon-1"] },
   ),
@@ -47,14 +47,14 @@ export const servicesScenes: readonly ChangeScene[] = [
   scene(
     "no load balancer any more",
     (c) => ({ ...c, loadBalancer: undefined }),
-    [/load-balancer is removed for good/],
+    [/load-balancer is removed permanently/],
     [],
     { delete: ["load-balancer"] },
   ),
   scene(
     "an app of more instances",
     (c) => ({ ...c, apps: [{ ...web, instances: 3 }] }),
-    [/instances 2 -> 3 \(apps\[0\]\.instances\)/, /the others run on/],
+    [/instances 2 -> 3 \(apps\[0\]\.instances\)/, /the others keep running/],
     [],
     {},
   ),
@@ -82,7 +82,7 @@ export const servicesScenes: readonly ChangeScene[] = [
   scene(
     "Marathon goes, and with it what it runs",
     (c) => ({ ...c, marathon: undefined, loadBalancer: undefined, apps: undefined }),
-    [/marathon-1 is removed for good/, /Marathon ends the tasks of \/web/],
+    [/marathon-1 is removed permanently/, /Marathon ends the tasks of \/web/],
     [],
     { delete: ["marathon-1", "load-balancer"] },
   ),

@@ -81,7 +81,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "no attributes any more",
     (c) => group(c, 0, { attributes: {} }),
-    [/--attributes rack:a taken away \(agents\[0\]\.attributes\)/],
+    [/--attributes rack:a removed \(agents\[0\]\.attributes\)/],
     ["tasks-lost"],
     { replace: ["agent-1", "agent-2"] },
   ),
@@ -95,7 +95,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "no resources any more",
     (c) => group(c, 1, { resources: undefined }),
-    [/--resources cpus:1;mem:256 taken away \(agents\[1\]\.resources\)/],
+    [/--resources cpus:1;mem:256 removed \(agents\[1\]\.resources\)/],
     ["tasks-lost"],
     { replace: ["agent-2-1"] },
   ),
@@ -218,7 +218,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "a flag of the masters goes",
     (c) => masters(c, { flags: {} }),
-    [/--max_completed_frameworks 5 taken away \(masters\.flags\.max_completed_frameworks\)/],
+    [/--max_completed_frameworks 5 removed \(masters\.flags\.max_completed_frameworks\)/],
     ["quorum-loss"],
     { replace: ["master-1"] },
   ),
@@ -232,7 +232,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "a variable of the masters goes",
     (c) => masters(c, { env: {} }),
-    [/MESOS_QUIET false taken away \(masters\.env\.MESOS_QUIET\)/],
+    [/MESOS_QUIET false removed \(masters\.env\.MESOS_QUIET\)/],
     ["quorum-loss"],
     { replace: ["master-1"] },
   ),
@@ -329,11 +329,11 @@ export const largeScenes: readonly ChangeScene[] = [
     { replace: [...three, "agent-1"], delete: ["zookeeper-2", "zookeeper-3"] },
   ),
   scene(
-    "a step back over 1.9",
+    "a downgrade past 1.9",
     (c) => ({ ...c, mesos: { version: "1.8.1", image: "simulator" } }),
     [
       /Mesos 1\.11\.0 -> 1\.8\.1 \(mesos\.version\)/,
-      /a step back over 1\.9\.0: a master before 1\.9 refuses the registry/,
+      /a downgrade past 1\.9\.0: a master before 1\.9 refuses the registry/,
     ],
     ["quorum-loss", "tasks-lost", "downgrade-refused"],
     { replace: [...three, "agent-1"] },
@@ -348,7 +348,7 @@ export const largeScenes: readonly ChangeScene[] = [
   scene(
     "a flag of three masters",
     (c) => masters(c, { flags: { max_completed_frameworks: 5 } }),
-    [/3 masters made again at the same time: no leading master until 2 of them are back/],
+    [/3 masters recreated at the same time: no leading master until 2 of them are back/],
     ["quorum-loss"],
     { replace: three },
   ),

@@ -36,10 +36,10 @@ describe("what a change of apps means", () => {
         "app /web",
         ["apps[0].instances: instances 3 -> 1"],
         ["update app-web-applied"],
-        ["Marathon starts or ends tasks of /web until their number is right; the others run on"],
+        ["Marathon starts or ends tasks of /web until their number is right; the others keep running"],
       ],
     ]);
-    assert.deepEqual(found.steps, ["give to Marathon, and wait until healthy: app-web"]);
+    assert.deepEqual(found.steps, ["send to Marathon, and wait until healthy: app-web"]);
   });
 
   it("is new tasks, where anything else is another", () => {

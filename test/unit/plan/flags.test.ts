@@ -201,7 +201,7 @@ describe("the flags of a plan", () => {
   it("come with a note for everybody who starts without a common flag that other versions have", () => {
     const common = { zk_session_timeout: "2secs", isolation: "posix/cpu" };
     assert.deepEqual(flagNotes(specOf({ version: "1.4.3", common })), [
-      "agents of 1.4.3 start without --zk_session_timeout: it came with 1.5.0-rc1",
+      "agents of 1.4.3 start without --zk_session_timeout: it was added in 1.5.0-rc1",
     ]);
     assert.deepEqual(flagNotes(specOf({ version: "1.5.0", common })), []);
   });

@@ -61,13 +61,13 @@ describe("containers that outlive their release", () => {
     const { changes, steps } = changesBetween(old, next);
     assert.ok(
       steps.includes(
-        "change Mesos in its container, one after another, whichever master leads as the last of them: master-1, master-2, master-3, agent-1 and agent-2",
+        "change Mesos in its container, one after another, the leading master last: master-1, master-2, master-3, agent-1 and agent-2",
       ),
       steps.join("\n"),
     );
     const said = changes.flatMap(({ consequences }) => consequences.map(({ text }) => text));
     assert.ok(
-      said.some((text) => text.startsWith("the tasks of agent-1 and agent-2 go on")),
+      said.some((text) => text.startsWith("the tasks of agent-1 and agent-2 keep running")),
       said.join("\n"),
     );
     assert.deepEqual(

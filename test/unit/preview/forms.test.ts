@@ -43,7 +43,7 @@ function report(changes: readonly Change[], part: Partial<ClusterPreview> = {}):
     cluster: {
       name: "test",
       changes,
-      steps: ["remove, then make again, all at the same time: agent-1"],
+      steps: ["remove, then recreate, all at the same time: agent-1"],
       dangers: dangers()
         .filter(({ id }) => id === "tasks-lost")
         .map((danger) => ({ ...danger, confirmed: false })),

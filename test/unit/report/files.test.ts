@@ -78,9 +78,9 @@ describe("a run's folder", () => {
   it("refuses a report.json that was cut off, is no text, or is of another version", () => {
     const file = path.join(folder, "report.json");
     writeFileSync(file, jsonReport(sampleReport()).slice(0, 700));
-    assert.match(refusal(), /report\.json: is no JSON \(.*\); it was cut off or changed/);
+    assert.match(refusal(), /report\.json: is not valid JSON \(.*\); it was cut off or changed/);
     writeFileSync(file, Buffer.from([0x7b, 0xff, 0x7d]));
-    assert.match(refusal(), /is no UTF-8 text/);
+    assert.match(refusal(), /is not UTF-8 text/);
     write((report) => ({ ...report, schema: 2 }));
     assert.match(
       refusal(),
@@ -119,9 +119,9 @@ describe("a run's folder", () => {
       assert.match(refusal(), /cells\.0\.name/, name);
     }
     withCell({ index: 1 });
-    assert.match(refusal(), /two of its cells have one place/);
+    assert.match(refusal(), /two of its cells have the same index/);
     withCell({ index: 24 });
-    assert.match(refusal(), /a place beyond the last/);
+    assert.match(refusal(), /an index is out of range/);
     withCell({});
     assert.equal(refusal(), "");
   });

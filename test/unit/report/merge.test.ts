@@ -62,11 +62,11 @@ describe("shards", () => {
     const first = shard("s0", (index) => index < 10);
     assert.match(
       refusal([first, shard("s1", (index) => index >= 10, { matrix: "other" })]),
-      /^s1: is of the matrix other, and s0 is of nightly; merge the shards of one run/,
+      /^s1: is from the matrix other, and s0 is from nightly; merge the shards of one run/,
     );
     assert.match(
       refusal([first, shard("s1", (index) => index >= 10, { total: 30 })]),
-      /is of a run of 30 cells, and s0 is of one of 24/,
+      /is from a run of 30 cells, and s0 is from one of 24/,
     );
   });
 

@@ -51,7 +51,7 @@ function attributesOf(text: string): Record<string, string> {
     decoded(value),
   ]);
   const attributes = Object.fromEntries(pairs) as Record<string, string>;
-  assert.equal(Object.keys(attributes).length, pairs.length, `an attribute stands twice: ${text}`);
+  assert.equal(Object.keys(attributes).length, pairs.length, `an attribute appears twice: ${text}`);
   return attributes;
 }
 

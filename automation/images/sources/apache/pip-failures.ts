@@ -1,6 +1,6 @@
 /** What pip or the container around it writes -> what it means, and what can be done. The first that fits counts. */
 const known: readonly (readonly [RegExp, string])[] = [
-  [/no space left on device/i, "the engine's disk is full; docker system df shows what takes it"],
+  [/no space left on device/i, "the engine's disk is full; docker system df shows what uses it"],
   [
     /do not match the hashes/i,
     "its library is not the one that was published (the checksum differs); something between here and the package index changes downloads",

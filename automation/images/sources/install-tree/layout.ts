@@ -32,7 +32,7 @@ function isUsed(relative: string): boolean {
 export async function readTree(folder: string, wanted: readonly string[]): Promise<InstallTree> {
   if ((await stat(folder).catch(() => undefined))?.isDirectory() !== true) {
     throw new PreconditionError(
-      `installTree: there is no folder ${path.resolve(folder)}; make install DESTDIR=${path.resolve(folder)} makes it`,
+      `installTree: there is no folder ${path.resolve(folder)}; make install DESTDIR=${path.resolve(folder)} creates it`,
     );
   }
   const files = await filesBelow(folder, isUsed);
@@ -43,7 +43,7 @@ export async function readTree(folder: string, wanted: readonly string[]): Promi
   if (program === undefined) {
     throw new PreconditionError(
       `installTree: ${path.resolve(folder)} holds no ${wanted.join(" or ")} in a folder sbin or bin; ` +
-        "give what make install DESTDIR=... made",
+        "give what make install DESTDIR=... created",
     );
   }
   const prefix = path.dirname(path.dirname(program));

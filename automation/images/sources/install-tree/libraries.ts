@@ -68,7 +68,7 @@ function run(program: string, args: readonly string[], search: string): Promise<
   return new Promise((resolve, reject) => {
     execFile(program, args, { env, timeout: lddTimeout * 1000 }, (error, stdout, stderr) => {
       if ((error as NodeJS.ErrnoException | null)?.code === "ENOENT") {
-        const why = "ldd is not on this machine, and says which libraries a program needs";
+        const why = "ldd is not on this machine, and is needed to find which libraries a program needs";
         reject(new PreconditionError(`installTree: ${why}; use the Linux machine on which Mesos was built`));
       }
       // A static program makes ldd fail: it needs nothing.

@@ -77,7 +77,7 @@ describe("allow", () => {
   it("takes ids of rules only, and tells the nearest", () => {
     assertRefused(cluster, clusterFile('mesos: "1.7.1"\nallow: [«agent-ignore]'), {
       path: "cluster.allow[0]",
-      message: /"agent-ignore" is no rule/,
+      message: /"agent-ignore" is not a rule/,
       cure: /did you mean agent-ignored\?/,
     });
     assertRefused(cluster, clusterFile('mesos: "1.7.1"\nallow: «agent-ignored'), {

@@ -165,7 +165,7 @@ const scenes: Readonly<
   "env-registry-strict": {
     speaks: mastersEnv("1.0.0-rc1", { MESOS_REGISTRY_STRICT: "true" }),
     at: "masters.env.MESOS_REGISTRY_STRICT",
-    cure: /take it out/,
+    cure: /remove it/,
     silent: [
       mastersEnv("0.28.3", { MESOS_REGISTRY_STRICT: "true" }),
       mastersEnv("1.0.0", { MESOS_REGISTRY_STRICT: "false" }),
@@ -174,7 +174,7 @@ const scenes: Readonly<
   "env-advertised-address": {
     speaks: mastersEnv("1.11.0", { LIBPROCESS_ADVERTISE_IP: "192.0.2.10" }),
     at: "masters.env.LIBPROCESS_ADVERTISE_IP",
-    cure: /take it out/,
+    cure: /remove it/,
     silent: [
       mastersEnv("0.23.1", { LIBPROCESS_ADVERTISE_IP: "192.0.2.10" }),
       mastersEnv("1.11.0", { LIBPROCESS_IP: "192.0.2.10", ADVERTISE_IP: "192.0.2.10" }),
@@ -183,7 +183,7 @@ const scenes: Readonly<
   "env-advertise-too-early": {
     speaks: oneGroup({ version: "0.23.1", env: { LIBPROCESS_ADVERTISE_IP: "10.0.0.1" } }),
     at: "agents[0].env.LIBPROCESS_ADVERTISE_IP",
-    cure: /take it out/,
+    cure: /remove it/,
     silent: [
       oneGroup({ version: "0.24.0-rc1", env: { LIBPROCESS_ADVERTISE_IP: "10.0.0.1" } }),
       oneGroup({ version: "0.23.1", env: { LIBPROCESS_IP: "10.0.0.1" } }),
@@ -192,7 +192,7 @@ const scenes: Readonly<
   "image-unknown": {
     speaks: images("1.8.0", mesosphere),
     at: "masters.image",
-    cure: /take .*1\.7\.1.* from mesosphere/,
+    cure: /use .*1\.7\.1.* from mesosphere/,
     silent: [
       images("1.7.1", mesosphere),
       images("1.8.0", { kind: "mesos" }),
@@ -238,13 +238,13 @@ const scenes: Readonly<
   "apache-no-library": {
     speaks: images("1.3.0", apache),
     at: "masters.version",
-    cure: /take 1\.4\.3, .* for 1\.3\.0 another image: mesosphere, an image of your own .* simulator/,
+    cure: /use 1\.4\.3, .* for 1\.3\.0 another image: mesosphere, an image of your own .* simulator/,
     silent: [images("1.4.3", apache), images("1.3.0", mesosphere)],
   },
   "apache-flag": {
     speaks: images("1.11.0", apache, {}, { authorizer: "com_example_Authorizer" }),
     at: "agents[0].flags.authorizer",
-    cure: /take the flag out, write local or use an image/,
+    cure: /remove the flag, write local or use an image/,
     silent: [
       images("1.11.0", apache, {}, { authorizer: "local" }),
       images("1.11.0", apache, {}, { authenticate_http_executors: "true" }),
@@ -276,7 +276,7 @@ const scenes: Readonly<
   "clusterd-no-package": {
     speaks: images("1.11.0", clusterd),
     at: "masters.version",
-    cure: /take 1\.11\.0-0\.9\.0; or for 1\.11\.0 another image: mesos, apache or an image of your own/,
+    cure: /use 1\.11\.0-0\.9\.0; or for 1\.11\.0 another image: mesos, apache or an image of your own/,
     silent: [images("1.11.0-0.2.0", clusterd), images("1.11.0", apache)],
   },
   "clusterd-processor": {
@@ -288,7 +288,7 @@ const scenes: Readonly<
   "clusterd-arm64-unknown": {
     speaks: images("1.11.0-0.6.0", clusterd, { architecture: "aarch64" }),
     at: "masters.version",
-    cure: /take 1\.11\.0-0\.7\.0 or newer/,
+    cure: /use 1\.11\.0-0\.7\.0 or newer/,
     silent: [
       images("1.11.0-0.6.0", clusterd, { architecture: "x86_64" }),
       images("1.11.0-0.7.0", clusterd, { architecture: "aarch64" }),
@@ -380,7 +380,7 @@ const scenes: Readonly<
   "docker-orphans-default": {
     speaks: oneGroup({ flags: { ...docker, docker_kill_orphans: "true" }, count: 2 }),
     at: "agents[0]",
-    cure: /docker_kill_orphans out/,
+    cure: /remove the flag docker_kill_orphans/,
     silent: [
       oneGroup({ flags: { ...docker, docker_kill_orphans: "false" }, count: 2 }),
       oneGroup({ flags: { ...docker, docker_kill_orphans: "true" }, count: 1 }),
@@ -475,7 +475,7 @@ describe("the rule", () => {
       spoken(scene).find(({ rule }) => rule === "env-no-flag")?.cure ?? "";
     assert.match(
       cureOf(oneGroup({ version: "0.24.0", env: { MESOS_LAUNCHER: "posix" } })),
-      /came with 0\.25/,
+      /was added in 0\.25/,
     );
     assert.match(cureOf(oneGroup({ env: { MESOS_CONTAINERIZER_PATH: "/x" } })), /last version .* 1\.0\.4/);
     assert.match(cureOf(oneGroup({ env: { MESOS_QUORUM: "1" } })), /write it under masters/);
@@ -483,7 +483,7 @@ describe("the rule", () => {
       cureOf(mastersEnv("0.28.3", { MESOS_AGENT_PING_TIMEOUT: "1secs" })),
       /write MESOS_SLAVE_PING_TIMEOUT/,
     );
-    assert.match(cureOf(oneGroup({ env: { MESOS_XYZZY_FOO: "1" } })), /^take it out, or allow/);
+    assert.match(cureOf(oneGroup({ env: { MESOS_XYZZY_FOO: "1" } })), /^remove it, or allow/);
   });
 
   it("that refuses lets pass what `allow` names, as a warning that says so", () => {
