@@ -27,7 +27,7 @@ export async function detachOthers(
         () => done,
         (error: unknown) => `stays in it (${error instanceof Error ? error.message : String(error)})`,
       );
-      onProgress(`the container ${other} is none of ${cluster}'s, but was in its network: it ${end}`);
+      onProgress(`the container ${other} is not part of ${cluster}, but was in its network: it ${end}`);
     }
   }
 }

@@ -121,7 +121,7 @@ async function hostsAway(
   const whys = await silentHosts(plan);
   if (whys.length === 0) return undefined;
   const cure = target.kind === "gcp" ? [machinesAway(name, target)] : [];
-  const rest = "the other hosts keep what they have; when it is back, up makes the rest";
+  const rest = "the other hosts keep what they have; when it is back, up creates the rest";
   return { kind: "precondition", message: [...whys, ...cure, rest].join("\n") };
 }
 
@@ -153,7 +153,7 @@ function lockedMessage(error: unknown, name: string): string {
   const holder = pid === undefined ? otherHolder(error) : `process ${pid}`;
   return holder === undefined
     ? `a process that was killed left the stack ${name} locked; remove the cluster with mesos-matrix down ${name}, then try again`
-    : `${holder} is working on the stack ${name}; wait for its end`;
+    : `${holder} is working on the stack ${name}; wait until it finishes`;
 }
 
 /** What brings an image to a host; what it says is news for people. */

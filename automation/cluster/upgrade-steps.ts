@@ -47,8 +47,8 @@ export async function upgradeSteps(
   const others = operations.filter(({ kind }) => kind !== "readiness");
   const dangerous = new Set(changes.flatMap((change) => change.dangers));
   const cost = (key: string, role: string): string => {
-    if (role === "agent") return "is away for some 7 s, and its tasks go on";
-    return key === leader ? "leads: some 12 s without a leading master" : "is away for a moment";
+    if (role === "agent") return "is down for about 7 s, and its tasks keep running";
+    return key === leader ? "leads: about 12 s without a leading master" : "is down for a moment";
   };
   return {
     steps: [

@@ -164,7 +164,7 @@ function lockFolder(folder: string, work: string): Lock | undefined {
     // A folder that cannot be written to is told of when the reports are begun.
     if (!(error instanceof LockedError)) return undefined;
     throw new PreconditionError(
-      `another run uses ${folder}: ${error.message}; wait for its end, or give this run a folder of its own with --out`,
+      `another run uses ${folder}: ${error.message}; wait until it finishes, or give this run a folder of its own with --out`,
       { cause: error },
     );
   }

@@ -19,7 +19,7 @@ import { withoutDeadAgent } from "./ssh-agent";
 
 /** Folder of a stack's own settings; it lives as long as the stack. The name must have been checked. */
 export function stackFolder(name: string): string {
-  if (nameRule(name) !== undefined) throw new Error(`${name} is no name of a cluster`);
+  if (nameRule(name) !== undefined) throw new Error(`${name} is not a valid cluster name`);
   return path.join(stateDir(), "stacks", name);
 }
 

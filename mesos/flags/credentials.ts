@@ -60,7 +60,7 @@ export function parseCredentials(text: string): Credential[] {
   const value = parsed(text);
   if (value !== undefined) {
     const listed = isRecord(value) && "credentials" in value ? value.credentials : [value];
-    if (!Array.isArray(listed)) throw new CredentialsError("its `credentials` is no list");
+    if (!Array.isArray(listed)) throw new CredentialsError("its `credentials` is not a list");
     return listed.map((item: unknown, i) => {
       if (isRecord(item) && isWord(item.principal) && isWord(item.secret)) {
         return { principal: item.principal, secret: item.secret };

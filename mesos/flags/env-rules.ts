@@ -14,7 +14,7 @@ const OLDEST = "0.20.0-rc1";
 const NEWEST = "master";
 
 const rules = {
-  unknown: rule([OLDEST, NEWEST], "a variable MESOS_X that names no flag is ignored without a word", stout),
+  unknown: rule([OLDEST, NEWEST], "a variable MESOS_X that names no flag is silently ignored", stout),
   version: rule(
     [OLDEST, NEWEST],
     "version and help are flags of type bool: MESOS_VERSION=1.7.1 cannot be parsed and ends the process, MESOS_VERSION=true prints the version and ends it",

@@ -35,7 +35,7 @@ const checks: Readonly<Record<string, (text: string) => ValueFault | undefined>>
   int: (text) =>
     /^[+-]?\d{1,19}$/.test(text)
       ? undefined
-      : { why: "no whole number", meant: /^\d{1,9}\.0+$/.exec(text)?.[0].split(".")[0], example: "3" },
+      : { why: "not a whole number", meant: /^\d{1,9}\.0+$/.exec(text)?.[0].split(".")[0], example: "3" },
   double: (text) => (NUMBER.test(text) ? undefined : { why: "no number", meant: undefined, example: "0.5" }),
   duration: (text) =>
     DURATION.test(text)

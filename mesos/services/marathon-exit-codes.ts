@@ -11,12 +11,12 @@ const exits: readonly MarathonExit[] = [
   {
     code: 100,
     cause: "it could not connect to ZooKeeper",
-    cure: "look whether the ZooKeeper servers run and answer",
+    cure: "check whether the ZooKeeper servers run and answer",
   },
   {
     code: 101,
     cause: "it lost its connection to ZooKeeper",
-    cure: "look whether the ZooKeeper servers run and answer",
+    cure: "check whether the ZooKeeper servers run and answer",
   },
   { code: 102, cause: "a plugin could not be loaded", cure: "check the flags plugin_dir and plugin_conf" },
   { code: 103, cause: "it lost leadership", cure: "none is needed where another one leads now" },
@@ -53,7 +53,7 @@ const exits: readonly MarathonExit[] = [
     cure: "look what else listens on that port, or change http_address and http_port",
   },
   { code: 112, cause: "it was given a flag that it does not know", cure: "see its log for the flag" },
-  { code: 137, cause: "it was killed", cure: "look whether its memory limit is too small for JAVA_OPTS" },
+  { code: 137, cause: "it was killed", cure: "check whether its memory limit is too small for JAVA_OPTS" },
 ];
 
 /** What an exit code of Marathon means, or undefined where its documentation does not say. */

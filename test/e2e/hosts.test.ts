@@ -138,7 +138,7 @@ describe("clusters on ssh hosts", () => {
       const { code, stderr } = await up.ended;
       assert.equal(code, 3, stderr);
       assert.match(stderr, /host h2 \(root@10\.77\.\d+\.2\): its Docker engine does not answer/);
-      assert.match(stderr, /the other hosts keep what they have; when it is back, up makes the rest/);
+      assert.match(stderr, /the other hosts keep what they have; when it is back, up creates the rest/);
       assert.doesNotMatch(stderr, /host h[1345] /);
       await lab.host(2).forgetProcess();
     } finally {

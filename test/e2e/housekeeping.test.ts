@@ -260,7 +260,7 @@ describe("two runs in one folder", function () {
       second.stderr,
       new RegExp(`another run uses .*: process ${pid} has held the lock since .* \\(run `),
     );
-    assert.match(second.stderr, /wait for its end, or give this run a folder of its own with --out/);
+    assert.match(second.stderr, /wait until it finishes, or give this run a folder of its own with --out/);
     assert.equal(readdirSync(out).filter((name) => name !== ".lock").length, 1, "one run has a folder");
     first.child.kill("SIGINT");
     assert.equal((await first.ended).code, 130);

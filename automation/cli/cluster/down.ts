@@ -58,7 +58,7 @@ function refuseWhileWorkedOn(name: string): void {
   const holder = worker ?? locked?.pid ?? lockHolder(name);
   if (holder === undefined) return;
   throw new PreconditionError(
-    `${name} is being worked on by process ${holder}; end that one first (kill ${holder}), then run this again`,
+    `${name} is being worked on by process ${holder}; stop it first (kill ${holder}), then run this again`,
   );
 }
 

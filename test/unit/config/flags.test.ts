@@ -199,7 +199,7 @@ const values: readonly Case[] = [
   [
     "half a number",
     `${mesos("1.11.0")}\nflags: { logbufsecs: «1.5 }`,
-    { path: "flags.logbufsecs", message: /"1\.5" is no whole number/, cure: /write logbufsecs: 3$/ },
+    { path: "flags.logbufsecs", message: /"1\.5" is not a whole number/, cure: /write logbufsecs: 3$/ },
   ],
   [
     "a word for a number",
