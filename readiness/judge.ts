@@ -119,9 +119,9 @@ function answersNot({ container, healthy }: NodeObservation): boolean {
   return container?.status === "running" && !healthy;
 }
 
-function isDead({ container, healthy }: NodeObservation): boolean {
-  // Restarts are counted since the container was made: one that answers now had them long ago.
-  if (container === undefined || (container.status === "running" && healthy)) return false;
+function isDead({ container }: NodeObservation): boolean {
+  // One that runs may have had its restarts long ago. If not, it soon exits again, and only then does the engine know its exit code.
+  if (container === undefined || container.status === "running") return false;
   return (
     container.status === "exited" || container.status === "dead" || container.restarts >= hopelessRestarts
   );

@@ -49,8 +49,9 @@ async function observeNode(
     const route = await link.route(node, container);
     if (route === undefined) return { ...silent, error: `port ${node.port} is not published` };
     if (node.role === "marathon") return { ...silent, ...(await askMarathon(route)) };
-    const [health, metrics, build] = await Promise.all([
-      httpGet(route, "/health"),
+    // One connection is enough to find that nobody listens yet.
+    const health = await httpGet(route, "/health");
+    const [metrics, build] = await Promise.all([
       getAsUser({ route, node, engine: link.engine }, METRICS),
       reportedBuild(route),
     ]);

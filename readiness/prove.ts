@@ -120,10 +120,8 @@ async function blamed(
 
 /** What became of the container that keeps a cluster from being ready. What it says at each restart is quoted once. */
 export function describeBlame(blame: Blame): string[] {
-  const fate =
-    blame.status === "running" && blame.restarts === 0
-      ? "runs"
-      : `exited with code ${blame.exitCode}${blame.restarts > 0 ? `, ${blame.restarts} restarts` : ""}`;
+  const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
+  const fate = blame.restarts > 0 ? `${state}, ${blame.restarts} restarts` : state;
   const said = blame.lastLines.filter((line, i, all) => line !== all[i + 1]);
   const lines = said.length > 0 ? said : ["(it wrote nothing)"];
   const why = blame.cause === undefined ? "" : `, since ${blame.cause}`;

@@ -147,6 +147,14 @@ describe("judge of readiness", () => {
     assert.equal(dead(undefined), 0);
   });
 
+  it("names no exit code of a container that runs again: the engine has forgotten it", () => {
+    const container = { ...running, restarts: 5 };
+    const starting = seen((node) => (node.key === "agent-1" ? { container, healthy: false } : {}));
+    assert.deepEqual(judge(starting).dead, []);
+    const [fate] = describeBlame({ ...container, container: "a", lastLines: [], cause: undefined });
+    assert.equal(fate, "container a runs, 5 restarts; its last lines:");
+  });
+
   it("quotes once what a container says at each of its restarts", () => {
     const lastLines = ["starting", "no disk", "no disk", "no disk"];
     const blame = {
