@@ -3,12 +3,13 @@ ARG BASE
 FROM ${BASE}
 # The library alone: the package `zookeeper` brings a graphical Java and twice the size, and hosts get it over ssh.
 RUN apt-get update -qq \
-  && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
+  && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
     libzookeeper-java libslf4j-java openjdk-17-jre-headless \
   && apt-get clean \
   && rm -rf /var/lib/apt/lists/* \
   && useradd --system --user-group --no-create-home --shell /usr/sbin/nologin zookeeper
 COPY archive.sh entrypoint.sh /opt/mesos-matrix/
-RUN mkdir -p /conf /data && sh /opt/mesos-matrix/archive.sh
+COPY zkCli.sh /usr/local/bin/
+RUN chmod 755 /usr/local/bin/zkCli.sh && mkdir -p /conf /data && sh /opt/mesos-matrix/archive.sh
 EXPOSE 2181 2888 3888
 ENTRYPOINT ["sh", "/opt/mesos-matrix/entrypoint.sh"]

@@ -1,14 +1,20 @@
 #!/bin/sh
-# Runs the server once while the image is built, so that its classes can be loaded from a shared archive: a server
-# then starts in a fraction of the time.
+# Runs a server with a client once while the image is built, and puts the classes that they load into a shared archive: both
+# then start in a fraction of the time. The server is a member of an ensemble, as those of clusters are.
 set -eu
+jars=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
 mkdir -p /tmp/archive/data
-printf 'dataDir=/tmp/archive/data\nclientPort=2181\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n' >/tmp/archive/zoo.cfg
-java -XX:ArchiveClassesAtExit=/opt/mesos-matrix/zookeeper.jsa -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar \
-  org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/archive/zoo.cfg >/tmp/archive/log 2>&1 &
+cd /tmp/archive
+echo 1 >data/myid
+printf '%s\n' dataDir=/tmp/archive/data initLimit=10 syncLimit=5 admin.enableServer=false standaloneEnabled=false \
+  reconfigEnabled=true 'server.1=127.0.0.1:2888:3888;127.0.0.1:2181' >zoo.cfg
+java -XX:DumpLoadedClassList=server -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.showDateTime=true \
+  -Dorg.slf4j.simpleLogger.dateTimeFormat=Z -cp "$jars" org.apache.zookeeper.server.quorum.QuorumPeerMain "$PWD/zoo.cfg" >log 2>&1 &
 server=$!
-sleep 5
+timeout 60 sh -c 'until grep -q "leading - broadcast" log; do sleep 0.1; done' || { cat log; exit 1; }
+JAVA_TOOL_OPTIONS=-XX:DumpLoadedClassList=client timeout 60 zkCli.sh -server 127.0.0.1:2181 create -e -s /node >>log 2>&1 || { cat log; exit 1; }
 kill -TERM "$server"
 wait "$server" || true
-test -s /opt/mesos-matrix/zookeeper.jsa || { cat /tmp/archive/log; exit 1; }
+cat server client >classes
+java -Xshare:dump -XX:SharedClassListFile=classes -XX:SharedArchiveFile=/opt/mesos-matrix/zookeeper.jsa -cp "$jars" >log 2>&1 || { cat log; exit 1; }
 rm -rf /tmp/archive

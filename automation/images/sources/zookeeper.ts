@@ -45,7 +45,7 @@ async function builtBefore(options: ImageOptions): Promise<Found | undefined> {
 
 async function context(options: ImageOptions): Promise<BuildContext> {
   const folder = path.join(packageRoot, "images", "zookeeper");
-  const names = ["Dockerfile", "archive.sh", "entrypoint.sh"];
+  const names = ["Dockerfile", "archive.sh", "entrypoint.sh", "zkCli.sh"];
   return {
     name: "zookeeper",
     files: Object.fromEntries(names.map((name) => [name, path.join(folder, name)])),
