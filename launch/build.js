@@ -60,7 +60,7 @@ function ensureBuilt(root = layout.root, begins = () => undefined) {
     const sources = fingerprint(root);
     fs.rmSync(stamp, { force: true });
     compile(root, ["-b", ".", "packages/simulator"]);
-    for (const [folder, name] of Object.entries(bundles)) bundle(root, folder, name);
+    bundle(root);
     fs.writeFileSync(stamp, sources);
   });
 }
@@ -93,13 +93,17 @@ function compile(root, args) {
   throw new CompileError(mistakes + cause);
 }
 
-/** What runs inside an image is one file with all it needs. @param {string} root @param {string} folder @param {string} name */
-function bundle(root, folder, name) {
+/** What runs inside an image is one file with all it needs. @param {string} root */
+function bundle(root) {
   // By its module, not its bin/esbuild: that is a script or, where install scripts ran, the binary itself.
   const call = `require("esbuild").buildSync(JSON.parse(process.argv[1]))`;
   const options = {
-    entryPoints: [`dist/${folder}/main.js`],
-    outfile: `dist/${name}.cjs`,
+    entryPoints: Object.entries(bundles).map(([folder, name]) => ({
+      in: `dist/${folder}/main.js`,
+      out: name,
+    })),
+    outdir: "dist",
+    outExtension: { ".js": ".cjs" },
     bundle: true,
     platform: "node",
     target: "node24",

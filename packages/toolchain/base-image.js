@@ -2,9 +2,6 @@
 // The Debian image that our own images are built on: one that is there, pulled, or made with debootstrap where no
 // registry answers.
 "use strict";
-const fs = require("node:fs");
-const os = require("node:os");
-const path = require("node:path");
 const { run, must } = require("../../launch/run");
 const debian = require("./debian");
 const { Precondition } = require("../../launch/precondition");
@@ -37,23 +34,10 @@ async function makeBaseImage(say) {
     ]);
   }
   say("no registry answers: making it with debootstrap, about half a minute");
-  if ((await run(["debootstrap", "--version"])).code !== 0) {
-    await debian.install(["debootstrap"], "no image registry answers, and debootstrap is not installed");
-  }
-  const work = fs.mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-base-"));
-  try {
-    const folder = path.join(work, "root");
-    const archive = path.join(work, "root.tar");
-    await must(["debootstrap", "--variant=minbase", "bookworm", folder], { timeout: 900 });
-    fs.rmSync(path.join(folder, "var/cache/apt/archives"), { recursive: true, force: true });
-    // By way of a file: in a pipe, half an archive could become an image.
-    await must(["tar", "-C", folder, "-cf", archive, "."], { timeout: 300 });
-    await must(["docker", "import", "--message", "Debian bookworm by debootstrap", archive, baseImage], {
-      timeout: 300,
-    });
-  } finally {
-    fs.rmSync(work, { recursive: true, force: true });
-  }
+  const archive = await debian.minimalSystem();
+  await must(["docker", "import", "--message", "Debian bookworm by debootstrap", archive, baseImage], {
+    timeout: 300,
+  });
 }
 
 module.exports = { baseImage, baseImagePresent, provideBaseImage };

@@ -15,14 +15,14 @@ const binaries = {
     name: "pulumi",
     module: path.join(root, "packages/toolchain/slim-pulumi"),
     package: ".",
-    flags: ["-tags", "osusergo,grpcnotrace", "-ldflags", stamp],
+    flags: ["-ldflags", stamp],
     slim: path.join(root, "packages/toolchain/slim-pulumi"),
   },
   fullPulumi: {
     name: "pulumi",
     module: path.join(root, "packages/toolchain/pulumi"),
     package: "github.com/pulumi/pulumi/pkg/v3/cmd/pulumi",
-    flags: ["-tags", "osusergo,grpcnotrace", "-ldflags", stamp],
+    flags: ["-ldflags", stamp],
   },
   language: {
     name: "pulumi-language-nodejs",
@@ -34,7 +34,7 @@ const binaries = {
     name: "pulumi-resource-docker",
     module: path.join(root, "packages/toolchain/resource-docker"),
     package: ".",
-    flags: ["-tags", "no_compose", "-ldflags", "-s -w"],
+    flags: ["-ldflags", "-s -w"],
     slim: path.join(root, "packages/toolchain/resource-docker/slim"),
   },
   command: {

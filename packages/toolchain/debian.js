@@ -1,7 +1,10 @@
 // @ts-check
 "use strict";
 const fs = require("node:fs");
-const { must } = require("../../launch/run");
+const os = require("node:os");
+const path = require("node:path");
+const { cacheDir } = require("../../launch/layout");
+const { run, must } = require("../../launch/run");
 const { Precondition } = require("../../launch/precondition");
 
 const isRoot = () => process.getuid?.() === 0;
@@ -45,4 +48,28 @@ async function installNow(packages, what) {
   });
 }
 
-module.exports = { install, isRoot, debianVersion };
+/**
+ * A tar file of the smallest Debian, made once for the base image and for the hosts of the tests. Needs root.
+ * @returns {Promise<string>} its path
+ */
+async function minimalSystem() {
+  const archive = path.join(cacheDir, "debian-bookworm.tar");
+  if (fs.existsSync(archive)) return archive;
+  if ((await run(["debootstrap", "--version"])).code !== 0)
+    await install(["debootstrap"], "debootstrap is not installed");
+  fs.mkdirSync(cacheDir, { recursive: true });
+  const work = fs.mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-base-"));
+  const draft = `${archive}.${process.pid}`;
+  try {
+    const folder = path.join(work, "root");
+    await must(["debootstrap", "--variant=minbase", "bookworm", folder], { timeout: 900 });
+    fs.rmSync(path.join(folder, "var/cache/apt/archives"), { recursive: true, force: true });
+    await must(["tar", "-C", folder, "-cf", draft, "."], { timeout: 300 });
+    fs.renameSync(draft, archive);
+    return archive;
+  } finally {
+    for (const left of [work, draft]) fs.rmSync(left, { recursive: true, force: true });
+  }
+}
+
+module.exports = { install, isRoot, debianVersion, minimalSystem };

@@ -25,11 +25,31 @@ const machine = ({ system = process.platform }) => ({
   GOARCH: process.arch === "x64" ? "amd64" : process.arch,
 });
 
+/** Large packages that the programs import and hardly run: optimising them would be most of their compile time. */
+const hardlyRun = [
+  "github.com/docker/buildx/...",
+  "github.com/felixge/httpsnoop",
+  "github.com/go-git/...",
+  "github.com/google/go-tpm/...",
+  "github.com/hashicorp/terraform-plugin-framework/...",
+  "github.com/moby/buildkit/...",
+  "github.com/pulumi/pulumi/sdk/v3/go/pulumi",
+  "github.com/uber/...",
+  "go.opentelemetry.io/...",
+];
+
 /** How all Go code here is compiled: other settings, in a test too, would compile hundreds of packages again. */
 const goSettings = {
-  // Nobody debugs these, and without symbols for it they compile a tenth quicker.
-  words: ["-trimpath", "-gcflags=all=-dwarf=false"],
-  // So does a compiler that takes more memory before it looks what it can free.
+  words: [
+    "-trimpath",
+    "-tags=osusergo,grpcnotrace,no_compose",
+    // Of these the last that fits a package counts. Nobody debugs the programs, and they spend their time in Go's own
+    // library and in gRPC: the rest does without inlining.
+    "-gcflags=all=-dwarf=false",
+    "-gcflags=github.com/...=-dwarf=false -l",
+    ...hardlyRun.map((packages) => `-gcflags=${packages}=-dwarf=false -l -N`),
+  ],
+  // The compiler is quicker if it may take more memory before it looks what it can free.
   env: { CGO_ENABLED: "0", GOFLAGS: "-mod=readonly", GOWORK: "off", GOGC: "400", GOMEMLIMIT: "1GiB" },
 };
 

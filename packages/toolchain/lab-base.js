@@ -6,7 +6,7 @@ const fs = require("node:fs");
 const crypto = require("node:crypto");
 const path = require("node:path");
 const { cacheDir } = require("../../launch/layout");
-const { run, must } = require("../../launch/run");
+const { must } = require("../../launch/run");
 const debian = require("./debian");
 const { Precondition } = require("../../launch/precondition");
 
@@ -32,14 +32,15 @@ async function provideLabBase(say) {
       ["sudo npm test   # on Linux"],
     );
   }
-  if ((await run(["debootstrap", "--version"])).code !== 0)
-    await debian.install(["debootstrap"], "the lab's hosts are made with debootstrap");
   fs.mkdirSync(path.dirname(folder), { recursive: true });
   const draft = fs.mkdtempSync(`${folder}-`);
   const system = path.join(draft, "system");
   try {
-    say("debootstrap");
-    await must(["debootstrap", "--variant=minbase", "bookworm", system], { timeout: 900 });
+    say("Debian with ssh, and Docker on top of it");
+    fs.mkdirSync(system);
+    await must(["tar", "-C", system, "--numeric-owner", "-xf", await debian.minimalSystem()], {
+      timeout: 300,
+    });
     await install(system, packages.system);
     await dockerLayer(draft, system);
     fs.chmodSync(draft, 0o755);

@@ -177,7 +177,7 @@ export class LabHost {
   async startEngine(): Promise<void> {
     await this.exec(["rm", "-f", "/run/docker.pid", "/var/run/docker.pid"]);
     await this.must("sh", "-c", "dockerd >>/var/log/dockerd.log 2>&1 &");
-    await this.#until("Docker", async () => (await this.exec(["docker", "info"])).code === 0);
+    await this.#engineAnswers();
   }
 
   /** Writes a file of its file system. */
@@ -218,7 +218,13 @@ export class LabHost {
   async #answers(): Promise<void> {
     await this.#until("sshd", () => listens(this.address, 22));
     if (this.options.docker === false) return;
-    await this.#until("Docker", async () => (await this.exec(["docker", "info"])).code === 0);
+    await this.#engineAnswers();
+  }
+
+  /** Starting a client ten times a second would take the processor from the engine. */
+  #engineAnswers(): Promise<void> {
+    const look = "[ -S /run/docker.sock ] && exec docker version";
+    return this.#until("Docker", async () => (await this.exec(["sh", "-c", look])).code === 0);
   }
 
   async #until(what: string, look: () => Promise<boolean>): Promise<void> {

@@ -1,0 +1,22 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import { load } from "./machine";
+
+const { binaries } = load("packages/toolchain/binaries.js") as {
+  binaries: Record<"pulumi" | "language" | "docker" | "command", { module: string }>;
+};
+
+describe("the Go programs of the first start", () => {
+  it("use one version of each module: else Go compiles everything above it again", () => {
+    const versions = new Map<string, Set<string>>();
+    for (const { module } of [binaries.pulumi, binaries.language, binaries.docker, binaries.command]) {
+      const text = readFileSync(path.join(module, "go.mod"), "utf8");
+      for (const [, name = "", version = ""] of text.matchAll(/^\t(\S+) (v\S+)/gm))
+        versions.set(name, (versions.get(name) ?? new Set<string>()).add(version));
+    }
+    const differing = [...versions].filter(([, all]) => all.size > 1).map(([name]) => name);
+    // The language host is built from an older SDK.
+    assert.deepEqual(differing, ["github.com/pulumi/pulumi/sdk/v3"]);
+  });
+});
