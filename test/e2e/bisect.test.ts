@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import * as path from "node:path";
 import type { Bisection } from "../../automation/matrix/bisect/bisect";
 import { cli, labelled, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
@@ -21,9 +20,10 @@ describe("mesos-matrix bisect", function () {
       "m.yaml",
       matrixFile({ command: [process.execPath, script], cluster: { mesos: { image: "simulator" } } }),
     );
-    const out = path.join(scratch.path, "out");
-    const words = ["bisect", file, "--good", "1.7.3", "--bad", "1.8.0-rc3", "--out", out];
-    const first = await cli([...words, "--json"], { seconds: 290 });
+    // Not in the clone: other tests write files there, and any change makes earlier verdicts void.
+    const cwd = scratch.path;
+    const words = ["bisect", file, "--good", "1.7.3", "--bad", "1.8.0-rc3"];
+    const first = await cli([...words, "--json"], { seconds: 290, cwd });
     assert.equal(first.code, 0, first.stderr);
     const result = JSON.parse(first.stdout) as Bisection;
     assert.ok(result.answer.kind === "found");
@@ -37,7 +37,7 @@ describe("mesos-matrix bisect", function () {
     for (const { run } of result.tested)
       assert.deepEqual(await labelled(`mesos-matrix.run=${run ?? ""}`), []);
 
-    const again = await cli(words);
+    const again = await cli(words, { cwd });
     assert.equal(again.code, 0, again.stderr);
     assert.match(
       again.stdout,
