@@ -37,7 +37,9 @@ async function turn(reference: string, { say, signal }: WorkOptions): Promise<Lo
     } catch (error) {
       if (!(error instanceof LockedError)) throw error;
       if (lifeOf(error.holder.process) !== "lives") return undefined;
-      if (!told) say(`waiting for process ${error.holder.pid}, which builds ${reference}`);
+      // Where another cell of this run builds it, the user sees that progress.
+      if (!told && error.holder.pid !== process.pid)
+        say(`waiting for process ${error.holder.pid}, which builds ${reference}`);
     }
     await pause(rest, undefined, { signal });
   }

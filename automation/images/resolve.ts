@@ -52,17 +52,25 @@ interface ImageRequest {
 export async function resolveImages(spec: ClusterSpec, resolving: Resolving): Promise<PlanInputs["images"]> {
   const { say, signal, refresh = false } = resolving;
   const options = { say, signal, refresh, registry: registryOf(spec.registry) };
-  const images: Record<string, ResolvedImage> = {};
-  for (const request of requests(spec)) {
-    if (request.owner === "dockerProxy" && resolving.dockerProxy === false) continue;
-    const answer = await resolve(request, options, resolving);
-    const image = { asked: request.asked, ...answer };
-    const before = resolving.kept?.[request.owner];
-    if (before?.asked === image.asked && before.id !== image.id)
-      say(`${request.owner}: ${image.reference} is ${image.id} now, and was ${before.id}`);
-    images[request.owner] = image;
-  }
-  return images;
+  const inTurn = async (some: readonly ImageRequest[]): Promise<PlanInputs["images"]> => {
+    const images: Record<string, ResolvedImage> = {};
+    for (const request of some) {
+      const image = { asked: request.asked, ...(await resolve(request, options, resolving)) };
+      const before = resolving.kept?.[request.owner];
+      if (before?.asked === image.asked && before.id !== image.id)
+        say(`${request.owner}: ${image.reference} is ${image.id} now, and was ${before.id}`);
+      images[request.owner] = image;
+    }
+    return images;
+  };
+  const all = requests(spec).filter(
+    ({ owner }) => owner !== "dockerProxy" || resolving.dockerProxy !== false,
+  );
+  // A build keeps one processor busy. The others share layers, or are one image; ZooKeeper's shares nothing.
+  const zookeeper = inTurn(all.filter(({ owner }) => owner === "zookeeper"));
+  const others = inTurn(all.filter(({ owner }) => owner !== "zookeeper"));
+  await Promise.allSettled([zookeeper, others]);
+  return { ...(await zookeeper), ...(await others) };
 }
 
 /**

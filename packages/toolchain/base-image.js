@@ -33,7 +33,7 @@ async function makeBaseImage(say) {
       "sudo node packages/toolchain/setup.js --only base-image   # on Linux: makes it with debootstrap",
     ]);
   }
-  say("no registry answers: making it with debootstrap, about half a minute");
+  say("no registry answers: making it with debootstrap, about a minute");
   const archive = await debian.minimalSystem();
   await must(["docker", "import", "--message", "Debian bookworm by debootstrap", archive, baseImage], {
     timeout: 300,

@@ -64,7 +64,8 @@ async function providePlugin(name, cli, say) {
     return;
   }
   const stand = name === "docker" ? "the same provider, bridged by us" : "a stand-in of our own";
-  say(`${obstacle}; building ${stand} from Go modules, 1 to 2 minutes the first time`);
+  const time = name === "docker" ? "about 2 minutes" : "under a minute";
+  say(`${obstacle}; building ${stand} from Go modules, ${time} the first time`);
   const file = await buildGoBinary(binaries[name]);
   placeBinary(file, folder);
   fs.writeFileSync(path.join(folder, "origin"), `${file}\n`);

@@ -102,7 +102,7 @@ async function ownPulumi(say, full) {
     say(`${obstacle}; building it from Go modules, about 4 minutes the first time`);
     return build(binaries.fullPulumi);
   }
-  say(`${obstacle}; building what we use of it from Go modules, about a minute the first time`);
+  say(`${obstacle}; building what we use of it from Go modules, about 2 minutes the first time`);
   try {
     return await build(binaries.pulumi);
   } catch (error) {

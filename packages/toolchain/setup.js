@@ -46,7 +46,7 @@ const steps = [
   {
     name: "pulumi",
     group: "builds",
-    why: `the Pulumi CLI and its plugins docker ${versions.docker}, command ${versions.command} make and remove them`,
+    why: `the Pulumi CLI and its plugins docker ${versions.docker}, command ${versions.command} create and remove clusters`,
     present: () => pulumiPresent(fullPulumi),
     provide: (say) => providePulumi(say, { full: fullPulumi }),
   },
@@ -110,12 +110,10 @@ async function main(args) {
       else await provide(step);
     }
   };
-  await oneByOne(wanted.filter(({ name }) => name === "packages"));
-  const rest = wanted.filter(({ name }) => name !== "packages");
   // A problem is told at once, also where the other group needs some more minutes.
   const codes = await Promise.all(
     [undefined, "builds"].map((group) =>
-      oneByOne(rest.filter((step) => step.group === group)).then(() => 0, tell),
+      oneByOne(wanted.filter((step) => step.group === group)).then(() => 0, tell),
     ),
   );
   if (there.size > 0) {
