@@ -208,11 +208,13 @@ function table(withCompose: boolean): string {
     row("---", "---", "---", "---", "---", "---"),
     ...rows,
     "",
-    row("Command", "Where its time goes", "s"),
-    row("---", "---", "---"),
+    row("Command", "Where its time goes", "s", "One mark: 0.2 s"),
+    row("---", "---", "---", "---"),
     ...[...measured.keys()]
       .filter((what) => what.includes(separator))
-      .map((what) => row(...what.split(separator), median(what).toFixed(1))),
+      .map((what) =>
+        row(...what.split(separator), median(what).toFixed(1), "█".repeat(Math.round(median(what) * 5))),
+      ),
     "",
   ].join("\n");
 }
