@@ -3,11 +3,11 @@ import { asTyped } from "./typed";
 import { widthOf, wrapped } from "./wrap";
 
 /** One process is one command, and speaks in one way. */
-let voice: Logger = chooseLogger({});
+let logger: Logger = chooseLogger({});
 
 /** Settles how this process speaks on standard error, once its options are known. */
 export function speakAs(options: ViewOptions): void {
-  voice = chooseLogger(options);
+  logger = chooseLogger(options);
 }
 
 /**
@@ -39,20 +39,20 @@ export function print(text: string): void {
 
 /** News of the work, on standard error; nothing with --quiet. */
 export function say(text: string): void {
-  voice.say(asTyped(text));
+  logger.say(asTyped(text));
 }
 
 /** What is being done right now. It takes the last line of a terminal, until `rest`. */
 export function working(text: string): void {
-  voice.working(asTyped(text));
+  logger.working(asTyped(text));
 }
 
 /** Nothing is being done: the last line of the terminal is free for others. */
 export function rest(): void {
-  voice.rest();
+  logger.rest();
 }
 
 /** What the user must know, on standard error, also with --quiet. */
 export function warn(text: string): void {
-  voice.warn(asTyped(text));
+  logger.warn(asTyped(text));
 }

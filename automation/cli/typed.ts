@@ -7,7 +7,7 @@ const typed =
   (process.env.npm_command === "exec" ? "npx mesos-matrix" : "mesos-matrix");
 
 const commands =
-  "up|upgrade|down|run|env|logs|status|wait|kill|ls|extend|gc|connect|preview|check|plan|explain";
+  "up|upgrade|down|run|env|logs|status|wait|kill|ls|extend|gc|connect|preview|check|plan|explain|init|bisect|doctor";
 const command = new RegExp(`(?<![\\w/.-])mesos-matrix (?=(?:${commands})\\b)`, "g");
 
 /** The command that this process was given, with one more option: as it can be pasted. */

@@ -101,9 +101,15 @@ export interface EngineEvent {
   readonly signal: string | undefined;
 }
 
-/** Name of the file that keeps what a task wrote. A framework names its tasks as it likes. */
-export function taskFile(id: string, output: "stdout" | "stderr" | "*"): string {
-  return `task-${id.replace(/[^\w.-]+/g, "_").slice(0, 100)}-${output}.log`;
+/** Name of the file that keeps what a task wrote. Frameworks name tasks as they like, also several alike. */
+export function taskFile(
+  task: TaskOutput,
+  all: readonly TaskOutput[],
+  output: "stdout" | "stderr" | "*",
+): string {
+  const nameOf = ({ id }: TaskOutput): string => id.replace(/[^\w.-]+/g, "_").slice(0, 100);
+  const n = all.filter((other) => nameOf(other) === nameOf(task)).indexOf(task) + 1;
+  return `task-${nameOf(task)}${n > 1 ? `~${n}` : ""}-${output}.log`;
 }
 
 /** A test that ran. */

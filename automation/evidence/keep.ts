@@ -59,14 +59,11 @@ function filesOf(
         `${plan.name}.log`,
         log.map(({ at, text }) => `${at} ${text}\n`).join(""),
       ]),
-    // Of two frameworks' tasks of one name, the one that failed is kept: the last of a name counts.
-    ...evidence.tasks
-      .toReversed()
-      .flatMap((task) =>
-        (["stdout", "stderr"] as const)
-          .filter((file) => task[file] !== "")
-          .map((file): [string, string] => [taskFile(task.id, file), task[file]]),
-      ),
+    ...evidence.tasks.flatMap((task) =>
+      (["stdout", "stderr"] as const)
+        .filter((file) => task[file] !== "")
+        .map((file): [string, string] => [taskFile(task, evidence.tasks, file), task[file]]),
+    ),
     ["containers.json", `${JSON.stringify(inspected.map(withoutSecretValues), null, 2)}\n`],
     ["exit-codes.txt", exitCodes(evidence)],
     ["zookeeper.txt", `${zookeeper.join("\n")}\n`],

@@ -1,6 +1,7 @@
 import { redaction } from "../../engine/redact";
 import type { CellEvent } from "../report/run-report";
 import { moment, type Evidence, type LogLine, type NodeEvidence } from "./evidence";
+import { clip } from "../report/text";
 
 /** What a line of a log is about. */
 type Topic = "election" | "registration" | "offers" | "tasks" | "zookeeper" | "trouble";
@@ -47,7 +48,7 @@ const rows: readonly Row[] = [
     roles: mesos,
     topic: "registration",
     pattern:
-      /^(?:Re-?)?[Rr]egistered (?:agent|slave|with|framework)|^Ignoring .*regist|^Subscribed framework|^Added framework|(?:Agent|Slave|agent|slave|Framework|framework) .* disconnected|^(?:Removing|Removed|Deactivating) (?:agent|slave|framework)|unreachable|^Refusing/,
+      /^(?:Re-?)?[Rr]egistered (?:agent|slave|with|framework)|^Ignoring .*regist|^Subscribed framework|^Added framework|(?:Agent|Slave|agent|slave|Framework|framework) .* disconnected|^(?:Removing|Removed|Deactivating) (?:agent|slave|framework)|\bunreachable\b|^Refusing/,
   },
   {
     roles: master,
@@ -125,7 +126,7 @@ function fromLog({ plan, log }: NodeEvidence, clean: (text: string) => string): 
     const text = withoutPrefix(line.text);
     const row = rows.find(({ roles, pattern }) => roles.includes(plan.role) && pattern.test(text));
     if (row === undefined) return [];
-    const shown = clean(text).slice(0, longestText);
+    const shown = clip(clean(text), longestText);
     return [{ at: moment(line.at), source: plan.key, text: `${row.topic}: ${shown}` }];
   });
 }
@@ -150,7 +151,7 @@ function fromTest({ test }: Evidence): CellEvent[] {
   const line = ({ at, text }: LogLine): CellEvent => ({
     at: moment(at),
     source: "test",
-    text: text.slice(0, longestText),
+    text: clip(text, longestText),
   });
   return [
     { at: test.started, source: "test", text: "the test starts" },

@@ -48,7 +48,7 @@ export function remarks(report: RunReport): string[] {
     ...allowed(cells),
     ...unexplained(cells),
     ...unused(cells),
-    ...cells.filter(({ kept }) => kept).map(({ name }) => keptText(name)),
+    ...cells.filter(({ kept }) => kept).flatMap(({ name }) => keptLines(name)),
     ...warnings,
   ];
 }
@@ -83,23 +83,31 @@ function unused(cells: readonly CellResult[]): string[] {
         `in ${which} ${allSkipped}: test.log may say why; they may wait for a variable, or a switch of their tool`,
       ]
     : [
-        `in ${which} ${noFramework}: if yours should have, does it get MESOS_MATRIX_MASTER in the right form? That is host:port, without http://`,
+        `in ${which} ${noFramework}: if yours should have, check the address that it gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
       ];
 }
 
 /** Where to look for more about cells whose evidence shows no cause: said once for all of them. */
 function unexplained(cells: readonly CellResult[]): string[] {
-  const count = cells.filter(({ cause }) => cause?.id === unknownCause).length;
-  if (count === 0) return [];
-  return [
-    `for more about ${counted(count)}, read test.log and story.txt in the folder named above; to look at the cluster, run again with --keep on-failure`,
-  ];
+  const unknown = cells.filter(({ cause }) => cause?.id === unknownCause);
+  const [first, second] = unknown;
+  if (first === undefined) return [];
+  const [which, folder] =
+    second === undefined ? [first.displayName, `${first.name}/`] : [counted(unknown.length), "their folders"];
+  const keep = unknown.every(({ kept }) => kept)
+    ? ""
+    : "; to look at the cluster, run again with --keep on-failure";
+  return [`for more about ${which}, read test.log and story.txt in ${folder} beside the report${keep}`];
 }
 
-/** How to get at a cluster that was left running. */
-export function keptText(name: string): string {
-  const how = ["env", "logs", "down"].map((verb) => `mesos-matrix ${verb} ${name}`).join(", ");
-  return `the cluster ${name} is kept: ${how}`;
+/** How to get at a cluster that was left running: a line for each command, so that it can be pasted. */
+export function keptLines(name: string): string[] {
+  return [
+    `the cluster ${name} is kept`,
+    `  addresses: mesos-matrix env ${name}`,
+    `  logs:      mesos-matrix logs ${name}`,
+    `  to remove: mesos-matrix down ${name}`,
+  ];
 }
 
 /** Whether a reader wants to know why. */

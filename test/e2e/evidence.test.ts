@@ -44,9 +44,9 @@ describe("a cell that fails", function () {
     for (const file of ["report.md", "report.html", "junit.xml"]) {
       const text = readFileSync(path.join(report.out, file), "utf8");
       assert.ok(text.includes(says), file);
-      assert.match(text, /for more about 1 cell/, file);
+      assert.match(text, /for more about mesos=\S+, read test\.log/, file);
     }
-    assert.match(table, /^for more about 1 cell, /m);
+    assert.match(table, /^for more about mesos=\S+, .* beside the report$/m);
     assert.ok(table.includes(`likely cause: ${says}`), table);
   });
 
@@ -71,7 +71,7 @@ describe("a cell that fails", function () {
     assert.deepEqual(kept, ["1.11.0", "1.4.3"]);
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${cell("1.8.1").name}`), []);
     const { name } = cell("1.11.0");
-    assert.match(table, new RegExp(`^the cluster ${name} is kept: \\S+ env ${name}`, "m"));
+    assert.match(table, new RegExp(`^the cluster ${name} is kept\n  addresses: \\S+ env ${name}`, "m"));
     const env = await cli(["env", name, "--json"]);
     assert.equal(env.code, 0, env.stderr);
     const { MESOS_MATRIX_MASTER: master = "" } = JSON.parse(env.stdout) as Record<string, string>;

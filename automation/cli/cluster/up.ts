@@ -23,7 +23,7 @@ import { leftoversOf } from "../../inventory/engine-labels";
 import { withVariables } from "../../matrix/cell/test-variables";
 import { findCluster } from "../../inventory/find-cluster";
 import { located } from "../../inventory/host-addresses";
-import { keptText } from "../../report/summary";
+import { keptLines } from "../../report/summary";
 import type { UpOutcome } from "../../worker/protocol";
 import { startWorker, underSignals } from "../../worker/spawn";
 import { remove } from "./down";
@@ -124,7 +124,7 @@ export async function upCommand(
     return 0;
   }
   const end = await runCommandOn(prepared, given.command, signal).catch((error: unknown) => ({ error }));
-  if (options.keep === true) say(keptText(spec.name));
+  if (options.keep === true) keptLines(spec.name).forEach(say);
   if (!keep) working(`removing ${spec.name}`);
   const removed = keep || (await remove(spec.name, interruption));
   if (signal.aborted) return 130;

@@ -6,7 +6,7 @@ export interface MasterVariable {
   readonly name: string;
   /** Relative to the project. */
   readonly file: string;
-  /** Whether it holds a URL, as what the project reads in its place does. */
+  /** Whether it holds a URL. */
   readonly url: boolean;
 }
 
@@ -43,12 +43,17 @@ export function masterVariable(folder: string): MasterVariable | undefined {
       found.set(name, {
         name,
         file: before?.file ?? file,
-        url: before?.url === true || /["'`]https?:/.test(after),
+        url: before?.url === true || isUrl(name, after),
       });
     }
   }
   const [first, second] = found.values();
   return second === undefined ? first : undefined;
+}
+
+/** The default beside a variable shows its form best; without one its name does. @param after the rest of the line that reads it */
+function isUrl(name: string, after: string): boolean {
+  return /["'`]https?:/.test(after) || (/_UR[LI]$/.test(name) && !/["'`](?:[\w.-]+:\d|zk:)/.test(after));
 }
 
 function sourcesIn(folder: string): string[] {

@@ -15,7 +15,7 @@ const words: Readonly<Record<Phase, string>> = {
 
 const longestLine = 500;
 
-/** Seconds between two lines of a cell that waits. */
+/** Seconds between two lines of a cell that stays in one phase. */
 const pause = 30;
 
 /**
@@ -29,7 +29,9 @@ export function plainView(write: (text: string) => void, verbose = false): View 
     for (const [cell, { text, since }] of waiting) {
       const seconds = Math.round((performance.now() - since) / 1000);
       if (seconds >= pause)
-        write(`${printable(cell)}: ${seconds} s so far${text === "" ? "" : `: ${printable(text)}`}\n`);
+        write(
+          `${printable(cell)}: ${seconds} s so far${text === "" ? "" : `: ${readableLine(text, longestLine)}`}\n`,
+        );
     }
   }, pause * 1000).unref();
   return {
@@ -48,14 +50,14 @@ export function plainView(write: (text: string) => void, verbose = false): View 
           return;
         case "phase":
           // The text changes often; a new phase is news.
-          if (phases.get(event.cell) !== event.phase)
+          if (phases.get(event.cell) !== event.phase) {
             write(`${printable(event.cell)}: ${words[event.phase]}\n`);
-          if (event.phase === "ready")
-            waiting.set(event.cell, {
-              text: event.text,
-              since: waiting.get(event.cell)?.since ?? performance.now(),
-            });
-          else waiting.delete(event.cell);
+            waiting.delete(event.cell);
+          }
+          waiting.set(event.cell, {
+            text: event.text,
+            since: waiting.get(event.cell)?.since ?? performance.now(),
+          });
           phases.set(event.cell, event.phase);
           if (verbose) write(details(event));
           return;

@@ -30,7 +30,7 @@ export const failedTask: Cause = {
     if (first === undefined) return undefined;
     const { id, agent, state, stdout, stderr } = first;
     const more = others.length === 0 ? "" : `; so did ${others.map((task) => task.id).join(", ")}`;
-    const kept = `${stdout}${stderr}` === "" ? "" : `; its output is kept as ${taskFile(id, "*")}`;
+    const kept = `${stdout}${stderr}` === "" ? "" : `; its output is kept as ${taskFile(first, tasks, "*")}`;
     return `the task ${id} on ${agent} ended as ${state}: ${saidBy(first)}${kept}${more}`;
   },
 };

@@ -40,6 +40,22 @@ export const testCauses: readonly Cause[] = [
     },
   },
   {
+    id: "not-a-url",
+    title: "a test that needs a URL and gets host:port",
+    source: "messages of Node's fetch, Python's urllib and requests, Go's net/url, Java's URI and URL",
+    find: (evidence) => {
+      const noScheme =
+        /Failed to parse URL|unknown url type|No connection adapters|first path segment in URL|in scheme name|no protocol/;
+      const complaints = (evidence.test?.lines ?? []).filter(({ text }) => noScheme.test(text));
+      const named = ofRole(evidence, "master").some(({ plan: { address } }) =>
+        complaints.some(({ text }) => text.includes(address) && !text.includes(`//${address}`)),
+      );
+      return named
+        ? 'the test needs a URL, but gets the master as host:port; in test.env or test.command write "http://${MESOS_MATRIX_MASTER}"'
+        : undefined;
+    },
+  },
+  {
     id: "missing-module",
     title: "a test whose program lacks a module",
     source: "messages of Python and Node.js",
@@ -115,7 +131,10 @@ export const testCauses: readonly Cause[] = [
             : held.includes("reservations:") && cpusIn(total) <= cpusIn(held)
               ? "these are reserved, so the task must name the same reservations: copy role and reservations of the offer's resources"
               : `ask for less, or give agents more (agents[].resources)${quotas(evidence)}`;
-        return `a task asks for more than its offers hold (${total} of ${held}); ${cure}`;
+        return (
+          misspeltResource(total, held) ??
+          `a task asks for more than its offers hold (asked: ${total} - offered: ${held}); ${cure}`
+        );
       }
       const idle = frameworksOf(evidence).filter((framework) => !hasTasks(framework));
       const [framework] = idle;
@@ -282,6 +301,26 @@ function quotas(evidence: Evidence): string {
   const roles = [...new Set(names)];
   if (roles.length === 0) return "";
   return `; a quota of ${roles.join(", ")} counts, too: it limits what that role gets, and holds resources back from others`;
+}
+
+/** What people write in place of the resources that Mesos knows (apache/mesos docs/attributes-resources.md). */
+const resourceSpellings = {
+  cpus: /^(?:cpus?|cores)$/i,
+  mem: /^(?:mem|memory|ram)$/i,
+  disk: /^disks?$/i,
+  ports: /^ports?$/i,
+  gpus: /^gpus?$/i,
+};
+
+/** Agents may offer resources of any name, so Mesos only says that there is too little of it. */
+function misspeltResource(asked: string, offered: string): string | undefined {
+  const namesIn = (text: string): string[] => text.split(";").flatMap((part) => /\w+/.exec(part)?.[0] ?? []);
+  for (const name of namesIn(asked).filter((one) => !namesIn(offered).includes(one))) {
+    const [meant = name] = Object.entries(resourceSpellings).find(([, like]) => like.test(name)) ?? [];
+    if (meant !== name)
+      return `a task asks for the resource ${name}, which Mesos does not know; did you mean ${meant}?`;
+  }
+  return undefined;
 }
 
 /** Of Mesos' text for resources, `cpus(allocated: dev):0.1; mem:32`, all roles together. */

@@ -15,6 +15,9 @@ const tools: readonly ((lines: readonly string[]) => readonly FailedTest[])[] = 
   ofGo,
   ofVitest,
   ofTap,
+  ofMocha,
+  ofJest,
+  ofUnittest,
 ];
 
 /**
@@ -64,13 +67,8 @@ function ofPytest(lines: readonly string[]): FailedTest[] {
 
 /** After the name of a test what it wrote: a panic with its place, or the error that it returned. */
 function ofCargo(lines: readonly string[]): FailedTest[] {
-  const head = /^---- (.+) stdout ----$/;
-  return lines.flatMap((line, i) => {
-    const name = head.exec(line)?.[1];
-    if (name === undefined) return [];
-    const isEnd = (text: string): boolean =>
-      head.test(text) || /^(?:stack backtrace|failures):$|^note: /.test(text);
-    const said = until(lines.slice(i + 1), isEnd).filter((text) => text.trim() !== "");
+  return sections(lines, /^---- (.+) stdout ----$/).map(({ name, lines: below }) => {
+    const said = until(below, (text) => /^(?:stack backtrace|failures):$|^note: /.test(text));
     const start = said.findLastIndex((text) => /^thread '.*' .*panicked at |^Error: /.test(text));
     const [, place] = /panicked at (\S+:\d+):\d+:$/.exec(said[start] ?? "") ?? [];
     if (place === undefined) return { name, lines: said.slice(Math.max(0, start)) };
@@ -153,6 +151,48 @@ function ofTap(lines: readonly string[]): FailedTest[] {
     const below = until(details.slice(at + 1), (line) => !line.startsWith(`${indent} `));
     return { name, lines: below.map((line) => line.trim()) };
   });
+}
+
+/** For each line that fits `head`: what that captures, and the lines with text up to the next such line. */
+function sections(lines: readonly string[], head: RegExp): FailedTest[] {
+  return lines.flatMap((line, i) => {
+    const name = head.exec(line)?.[1];
+    if (name === undefined) return [];
+    const below = until(lines.slice(i + 1), (text) => head.test(text));
+    return { name, lines: below.filter((text) => text.trim() !== "") };
+  });
+}
+
+/** Below the count of failures: a title, which may take several lines and ends with a colon, then the error. */
+function ofMocha(lines: readonly string[]): FailedTest[] {
+  const count = lines.findLastIndex((line) => /^ {2}\d+ failing$/.test(line));
+  return sections(count < 0 ? [] : lines.slice(count), /^ {2}\d+\) (.+)$/).map((test) => {
+    const all = [test.name, ...test.lines].map((line) => line.trim());
+    const error = all.findIndex((line) => line.endsWith(":")) + 1;
+    return {
+      name: all.slice(0, error).join(" ").slice(0, -1),
+      lines: until(all.slice(error), (line) => line.startsWith("at ")),
+    };
+  });
+}
+
+/** The message of a single failure is the last one of the output, and is found without knowing the tool. */
+const ifSeveral = (tests: FailedTest[]): FailedTest[] => (tests.length > 1 ? tests : []);
+
+/** What tests log has a heading like a failure. A long run repeats its failures at the end. */
+function ofJest(lines: readonly string[]): FailedTest[] {
+  const summary = Math.max(0, lines.lastIndexOf("Summary of all failing tests"));
+  const tests = sections(lines.slice(summary), /^ {2}● (.+)$/).filter(({ name }) => name !== "Console");
+  return ifSeveral(tests.map((test) => ({ ...test, lines: test.lines.map((line) => line.trim()) })));
+}
+
+/** The error is the first line without indentation below the last traceback. */
+function ofUnittest(lines: readonly string[]): FailedTest[] {
+  const tests = sections(lines, /^(?:FAIL|ERROR): (\w+) \([\w.]+\)/).map((test) => {
+    const trace = test.lines.findLastIndex((line) => line.startsWith("Traceback "));
+    return { ...test, lines: test.lines.slice(trace + 1).filter((line) => /^\w/.test(line)) };
+  });
+  return ifSeveral(tests);
 }
 
 /** Where build tools say before their farewell what failed: Maven, Gradle. */

@@ -93,12 +93,14 @@ ${block(readable(clip(reason, longestReason), longestLine), `Attempt ${i + 1}, r
 
 /** The test's last lines, and folded below them those of the containers. */
 function logs(cell: CellResult): Markup {
-  const others = cell.logs.map(
-    ({ file, tail }, i) =>
-      markup`<details class="log"${cell.testTail.length === 0 && i === 0 ? markup` open` : markup``}><summary>${oneLine(shortName(file, cell), longestName)}</summary>
+  const others = cell.logs
+    .filter(({ tail }) => tail.length > 0)
+    .map(
+      ({ file, tail }, i) =>
+        markup`<details class="log"${cell.testTail.length === 0 && i === 0 ? markup` open` : markup``}><summary>${oneLine(shortName(file, cell), longestName)}</summary>
 ${block(joined(tail), oneLine(file, longestName))}</details>
 `,
-  );
+    );
   return markup`${lastLines("Last lines of the test", cell.testTail)}${others.length === 0 ? markup`` : markup`<h4>Last lines of other logs</h4>\n${others}`}`;
 }
 

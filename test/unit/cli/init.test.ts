@@ -75,7 +75,11 @@ describe("the file that init writes", () => {
       assert.equal(found({ "pkg/main.go": go }), '{ TASKER_MASTER: "${MESOS_MATRIX_MASTER}" }');
       assert.equal(
         found({ "f.ts": "const url = process.env.TASKER_MESOS_URL;" }),
-        '{ TASKER_MESOS_URL: "${MESOS_MATRIX_MASTER}" }',
+        '{ TASKER_MESOS_URL: "http://${MESOS_MATRIX_MASTER}" }',
+      );
+      assert.equal(
+        found({ "f.py": 'os.getenv("MESOS_URL", "localhost:5050")' }),
+        '{ MESOS_URL: "${MESOS_MATRIX_MASTER}" }',
       );
       const python = 'M = os.environ.get("MESOS_URL", "http://localhost:5050")';
       assert.equal(found({ "f.py": python }), '{ MESOS_URL: "http://${MESOS_MATRIX_MASTER}" }');

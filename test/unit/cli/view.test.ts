@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { fitted } from "../../../automation/cli/progress/columns";
 import { jsonView } from "../../../automation/cli/progress/json";
 import { liveView } from "../../../automation/cli/progress/live";
@@ -66,6 +67,21 @@ describe("the plain view", () => {
       "mesos=1.7.1 | last",
       "",
     ]);
+  });
+
+  it("says how long a test has run, and its last line", () => {
+    mock.timers.enable({ apis: ["setInterval"] });
+    const now = mock.method(performance, "now", () => 0);
+    try {
+      let text = "";
+      const view = plainView((line) => (text += line));
+      view.show({ kind: "phase", cell: "c", phase: "test", text: "\u001b[32mwaiting for offers" });
+      now.mock.mockImplementation(() => 30_000);
+      mock.timers.tick(30_000);
+      assert.equal(text, "c: test\nc: 30 s so far: waiting for offers\n");
+    } finally {
+      mock.reset();
+    }
   });
 
   it("lets no terminal escape through", () => {

@@ -384,8 +384,51 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
         },
       },
     }),
-    /a task asks for more than its offers hold \(cpus\(\*\):8; mem\(\*\):64 of cpus\(\*\):1/,
+    /a task asks for more than its offers hold \(asked: cpus\(\*\):8; mem\(\*\):64 - offered: cpus\(\*\):1/,
   ],
+  [
+    "failed-task",
+    "the second of two tasks with one id, which has files of its own",
+    evidence({
+      test: { ...test, lines: logLines("TASK_FAILED") },
+      tasks: ["TASK_FINISHED", "TASK_FAILED"].map((state) => ({
+        id: "once",
+        agent: "agent-1",
+        state,
+        stdout: "hi",
+        stderr: "",
+      })),
+    }),
+    /its output is kept as task-once~2-\*\.log$/,
+  ],
+  [
+    "offers",
+    "a resource whose name is misspelt",
+    evidence({
+      test: {
+        ...test,
+        lines: logLines(
+          "Total resources cpu(allocated: *):0.1; mem(allocated: *):32 required by task and its executor is more than available cpus(allocated: *):2; mem(allocated: *):512",
+        ),
+      },
+    }),
+    /^a task asks for the resource cpu, which Mesos does not know; did you mean cpus\?$/,
+  ],
+  ...[
+    "TypeError: Failed to parse URL from 10.192.16.21:5050/api/v1/scheduler",
+    "urllib.error.URLError: <urlopen error unknown url type: 10.192.16.21>",
+    "InvalidSchema: No connection adapters were found for '10.192.16.21:5050/api/v1'",
+    'parse "10.192.16.21:5050/api/v1": first path segment in URL cannot contain colon',
+    "IllegalArgumentException: Illegal character in scheme name at index 0: 10.192.16.21:5050",
+  ].map(
+    (text) =>
+      [
+        "not-a-url",
+        text.slice(0, 20),
+        evidence({ test: { ...test, lines: logLines(text) } }),
+        /needs a URL.*write "http:\/\/\$\{MESOS_MATRIX_MASTER\}"/,
+      ] as const,
+  ),
   [
     "unacknowledged",
     "an agent that tells of one status again and again",
@@ -635,6 +678,10 @@ const innocent: readonly (readonly [what: string, Evidence])[] = [
   [
     "a refused connection to something else",
     evidence({ test: { ...test, lines: logLines("connect ECONNREFUSED 127.0.0.1:5432") } }),
+  ],
+  [
+    "a bad URL of something else",
+    evidence({ test: { ...test, lines: logLines("Failed to parse URL from db:5432") } }),
   ],
   ["a number that is no answer", evidence({ test: { ...test, lines: logLines("404 tests, 1 failed") } })],
   [

@@ -331,6 +331,45 @@ error: could not compile \`hello\` (test "hello") due to 1 previous error`;
     assert.equal(said(`one\n\u001b[31m${long}\u001b[0m\nmake: *** [Makefile:2: test] Error 1\n`), long);
   });
 
+  it("names each test that failed under mocha, Jest and unittest", () => {
+    const mocha = `  1) finishes
+  0 passing (470ms)
+  2 failing
+
+  1) a task
+       finishes:
+
+      AssertionError: TASK_ERROR
+      + expected - actual
+      at Context.<anonymous> (test/run.js:2:35)
+
+  2) fails:
+     Error: no offer
+      at call (index.js:5:15)
+     Caused by: Error: timeout`;
+    const jest = `  ● Console
+
+    console.log
+  ● a task finishes
+
+    AssertionError: TASK_ERROR
+
+    > 2 | run();
+  ● fails
+
+    Error: no offer
+
+      at call (index.js:5:15)
+Tests:       2 failed, 2 total`;
+    for (const text of [mocha, jest])
+      assert.equal(said(text), "a task finishes: AssertionError: TASK_ERROR\nfails: Error: no offer");
+    const unittest = ["FAIL: test_a", "ERROR: test_b"].map(
+      (head, i) => `${"=".repeat(70)}\n${head} (t.T)\n${"-".repeat(70)}
+Traceback (most recent call last):\n  File "t.py", line 4, in t\n    run()\nValueError: ${i}\n`,
+    );
+    assert.equal(said(unittest.join("\n")), "test_a: ValueError: 0\ntest_b: ValueError: 1");
+  });
+
   it("is what a tool says where the test said nothing", () => {
     assert.equal(said('npm error Missing script: "test"\nnpm error'), 'npm error Missing script: "test"');
     assert.equal(said(""), "");
