@@ -46,6 +46,9 @@ function testFiles(place, request) {
   return found.filter((name) => name.endsWith(".test.ts") && new RegExp(request.file).test(name));
 }
 
+/** @param {string} file */
+const needsLabImages = (file) => fs.readFileSync(path.join(root, file), "utf8").includes('/lab/images"');
+
 /** @param {string[]} files @param {Request} request @returns {Promise<Counts & {said: string}>} */
 async function mocha(files, { grep, show }) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-counts-"));
@@ -53,6 +56,7 @@ async function mocha(files, { grep, show }) {
   const here = (/** @type {string} */ name) => path.join(root, "packages", "toolchain", name);
   const words = [
     ...["--reporter", here("mocha-reporter.js"), "--require", here("test-seed.js")],
+    ...(files.some(needsLabImages) ? ["--require", "./dist/test/lab/global-setup.js"] : []),
     ...["--forbid-only", "--forbid-pending", "--timeout", "300000"],
     ...(grep === undefined ? [] : ["--grep", grep]),
     ...files.map((file) => `dist/${file.replace(/\.ts$/, ".js")}`),

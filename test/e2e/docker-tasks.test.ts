@@ -46,7 +46,7 @@ describe("Docker tasks", () => {
         apiVersion: "mesos-matrix/v1",
         kind: "Cluster",
         cluster: {
-          mesos: { version: "1.7.3", image: "simulator" },
+          mesos: { version: "1.7.3", image: "apache" },
           agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:256" }],
           timings: "fast",
         },
@@ -116,7 +116,7 @@ describe("Docker tasks", () => {
   it("are gone with a stack that pulumi itself destroys", async () => {
     await using stack = new TestStack();
     stack.configure({
-      mesos: { version: "1.7.3", image: "simulator" },
+      mesos: { version: "1.7.3", image: "apache" },
       agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:256" }],
       timings: "fast",
     });

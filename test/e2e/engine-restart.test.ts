@@ -23,7 +23,7 @@ describe("mesos-matrix run, on an engine that is started anew in the middle", fu
     const host = lab.host(1);
     const [begun, again] = [path.join(scratch.path, "begun"), path.join(scratch.path, "again")];
     const script = `case $MESOS_MATRIX_MESOS_VERSION in
-      1.10.0) touch ${begun}; until test -e ${again}; do sleep 0.2; done; echo "the cluster went away"; exit 9 ;;
+      1.7.3) touch ${begun}; until test -e ${again}; do sleep 0.2; done; echo "the cluster went away"; exit 9 ;;
     esac`;
     const file = scratch.file(
       "m.yaml",
@@ -35,11 +35,11 @@ describe("mesos-matrix run, on an engine that is started anew in the middle", fu
             kind: "ssh",
             hosts: [{ address: host.address, user: "root", identity: lab.identity, hostKey: host.hostKey }],
           },
-          mesos: { image: "simulator" },
+          mesos: { image: "apache" },
           timings: "fast",
           agents: [{ count: 1, resources: "cpus:1;mem:512" }],
         },
-        axes: { mesos: ["1.10.0", "1.11.0"] },
+        axes: { mesos: ["1.7.3", "1.11.0"] },
         test: { command: ["sh", "-c", script], timeout: "5m" },
       }),
     );

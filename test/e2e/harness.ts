@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { ImageOptions } from "../../automation/images/registry/look-up";
+import { apacheImage } from "../../automation/images/sources/apache/apache";
 import { packageRoot } from "../../automation/system/paths";
 import { docker } from "../../engine/docker";
 
@@ -16,6 +17,15 @@ export const quietOptions: ImageOptions = {
   registry: undefined,
   refresh: false,
 };
+
+/**
+ * `mesos` of a file: a real release, named as any vendor's image. A change replaces its containers, while those of
+ * `image: apache` stay.
+ */
+export async function vendorMesos(version: string): Promise<object> {
+  const [repository, tag] = (await apacheImage(version, quietOptions)).reference.split(":");
+  return { version, image: { custom: { repository, tag } } };
+}
 
 export interface Ended {
   readonly code: number | null;

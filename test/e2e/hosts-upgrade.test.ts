@@ -2,14 +2,17 @@ import assert from "node:assert/strict";
 import { eventually } from "../integration/mesos";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
-import { cli, Scratch, uniqueName } from "./harness";
+import { cli, quietOptions, Scratch, uniqueName } from "./harness";
 import { SteadyFramework } from "./steady-framework";
+import { apacheImage } from "../../automation/images/sources/apache/apache";
 
 describe("an upgrade of real Mesos on an ssh host", () => {
   it("keeps the tasks that run there", async () => {
     using scratch = new Scratch();
     const name = uniqueName("hosts-up");
     await using lab = await Lab.start([{ images: await clusterImages() }]);
+    // The upgrade has to bring the new release to the host.
+    await lab.host(1).must("docker", "rmi", (await apacheImage("1.11.0", quietOptions)).reference);
     const { address, hostKey } = lab.host(1);
     const file = scratch.file(
       "cluster.yaml",
@@ -23,7 +26,7 @@ describe("an upgrade of real Mesos on an ssh host", () => {
             firewall: "unmanaged",
             hosts: [{ address, hostKey }],
           },
-          mesos: { version: "1.10.0", image: "apache" },
+          mesos: { version: "1.7.3", image: "apache" },
           agents: [{ count: 1, resources: "cpus:1;mem:512" }],
         },
       }),

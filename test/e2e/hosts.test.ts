@@ -33,7 +33,7 @@ describe("clusters on ssh hosts", () => {
   const cluster = (text: string, hosts = [1, 2, 3, 4, 5]): string =>
     scratch.file(
       `${name}.yaml`,
-      `apiVersion: mesos-matrix/v1\nkind: Cluster\nname: ${name}\ncluster:\n  ${target(hosts)}\n  mesos: { version: "1.11.0", image: simulator }\n  timings: fast\n  ${text}\n`,
+      `apiVersion: mesos-matrix/v1\nkind: Cluster\nname: ${name}\ncluster:\n  ${target(hosts)}\n  mesos: { version: "1.11.0", image: apache }\n  timings: fast\n  ${text}\n`,
     );
   const three = "zookeeper: { count: 3 }\n  masters: { count: 3 }";
   const agents = (rack: string): string =>
@@ -59,7 +59,7 @@ describe("clusters on ssh hosts", () => {
     const up = await cli(["up", cluster(`${three}\n  ${agents("a")}`)], { seconds: 600 });
     assert.equal(up.code, 0, up.stderr);
     // Its agents of both groups have one image. How far it is is told with a number behind.
-    assert.equal(up.stderr.match(/h5: sending mesos-matrix\/simulator:\w+$/gm)?.length, 1, up.stderr);
+    assert.equal(up.stderr.match(/h5: sending mesos-matrix\/apache:1\.11\.0-\w+$/gm)?.length, 1, up.stderr);
     assert.doesNotMatch(up.stderr, /h[1-4]: sending/);
     const found = await ids();
     assert.equal(found.size, 11);
@@ -99,7 +99,7 @@ describe("clusters on ssh hosts", () => {
     assert.deepEqual([own?.target, own?.containers, own?.running], ["ssh", 11, 11]);
     const logs = await cli(["logs", name, "agent-2-1"]);
     assert.equal(logs.code, 0, logs.stderr);
-    assert.match(logs.stdout, /simulated/i);
+    assert.match(logs.stdout, /Agent attributes: \[ rack=b \]/);
   });
 
   it("runs the sample framework's test through connect, in tunnels that end with it", async () => {

@@ -4,16 +4,13 @@ import type { Endpoints } from "../../automation/cluster/endpoints";
 import { docker } from "../../engine/docker";
 import { eventually } from "../integration/mesos";
 import { cli, labelled, ofRun, Scratch, uniqueName } from "./harness";
+import { webTask } from "./web-task";
 
 const agents = { count: 3, resources: "cpus:1;mem:512;disk:1024;ports:[31000-31099]" };
 
 const web = {
   id: "/web",
-  cmd: 'exec node -e "$PROGRAM"',
-  env: {
-    PROGRAM: "require('http').createServer((q, s) => s.end(process.env.ZK)).listen(process.env.PORT0)",
-    ZK: "${MESOS_MATRIX_ZK}",
-  },
+  ...webTask("$ZK", { ZK: "${MESOS_MATRIX_ZK}" }),
   cpus: 0.1,
   mem: 32,
   instances: 3,
@@ -33,7 +30,7 @@ const clusterFile = (name: string, apps: readonly object[], change: object = {})
     kind: "Cluster",
     name,
     cluster: {
-      mesos: { version: "1.7.3", image: "simulator" },
+      mesos: { version: "1.7.3", image: "apache" },
       timings: "fast",
       agents: [agents],
       marathon: { version: "1.7.216", image: "simulator", count: 2 },
@@ -150,7 +147,7 @@ describe("a matrix with an axis of Marathons", function () {
         apiVersion: "mesos-matrix/v1",
         kind: "Matrix",
         cluster: {
-          mesos: { image: "simulator" },
+          mesos: { image: "apache" },
           timings: "fast",
           agents: [{ ...agents, count: 1 }],
           marathon: { image: "simulator" },

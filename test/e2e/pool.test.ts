@@ -3,13 +3,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { forgetStack, openStack } from "../../automation/pulumi/stack";
-import { clusterImages } from "../lab/images";
+import { clusterImages, labReleases as versions } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { eventually } from "../integration/mesos";
 import { machinesVariable } from "../lab/hosts-program";
 import { cli, root, Scratch, start, uniqueName, type Running } from "./harness";
-
-const versions = ["0.28.3", "1.8.0-rc3", "1.11.0"];
 
 describe("a matrix on hosts that another stack made", () => {
   const pool = uniqueName("pool");
@@ -57,7 +55,7 @@ describe("a matrix on hosts that another stack made", () => {
 kind: Matrix
 cluster:
   target: { kind: ssh, hostsFrom: ${pool} }
-  mesos: { image: simulator }
+  mesos: { image: apache }
   timings: fast
   agents: [{ count: 2, resources: "cpus:1;mem:128" }]
 axes:
@@ -97,7 +95,7 @@ test: { command: [node, ${test}], timeout: 5m }
           ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix" },
           cluster: {
             target: { kind: "gcp", region: "europe-west1", sshFrom: ["192.0.2.7/32"], count: 2 },
-            mesos: { image: "simulator" },
+            mesos: { image: "apache" },
             timings: "fast",
             agents: [{ count: 1, resources: "cpus:1;mem:128" }],
           },
@@ -158,7 +156,7 @@ test: { command: [node, ${test}], timeout: 5m }
 
     it("deletes them on Ctrl-C", async () => {
       const going = run(matrix("interrupted", "sleep 300", versions.slice(0, 1)));
-      await going.sees(/mesos=0\.28\.3: test\n/);
+      await going.sees(/mesos=1\.4\.3: test\n/);
       going.child.kill("SIGINT");
       const { code, stderr } = await going.ended;
       assert.equal(code, 130, stderr);
@@ -169,7 +167,7 @@ test: { command: [node, ${test}], timeout: 5m }
 
     it("leaves them to gc, or to their time, when the runner is killed; what was on them is forgotten", async () => {
       const going = run(matrix("killed", "sleep 300", versions.slice(0, 1)));
-      await going.sees(/mesos=0\.28\.3: test\n/);
+      await going.sees(/mesos=1\.4\.3: test\n/);
       going.child.kill("SIGKILL");
       await going.ended;
       assert.deepEqual(lines(), ["made h1", "made h2"]);
@@ -185,7 +183,7 @@ test: { command: [node, ${test}], timeout: 5m }
   });
 
   it("says which stack there is not, before anything is started", async () => {
-    const text = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster: { mesos: { version: "1.11.0", image: simulator }, target: { kind: ssh, hostsFrom: no-such-pool } }\n`;
+    const text = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster: { mesos: { version: "1.11.0", image: apache }, target: { kind: ssh, hostsFrom: no-such-pool } }\n`;
     const up = await cli(["up", scratch.file("cluster.yaml", text)]);
     assert.equal(up.code, 3, up.stderr);
     assert.match(up.stderr, /there is no stack no-such-pool/);

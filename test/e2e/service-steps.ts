@@ -4,18 +4,12 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Endpoints } from "../../automation/cluster/endpoints";
 import { Load } from "../integration/load-balancer-scene";
 import { eventually } from "../integration/mesos";
-
-/** Answers any request with its host and port; a task that is told to end serves what it has begun. */
-const program = `
-  const server = require("http").createServer((request, response) => response.end(process.env.HOST + ":" + process.env.PORT0));
-  server.listen(process.env.PORT0);
-  process.on("SIGTERM", () => server.close(() => process.exit(0)));`;
+import { webTask } from "./web-task";
 
 /** An app that answers with the place of the task that answers. */
 export const web = {
   id: "/web",
-  cmd: 'exec node -e "$PROGRAM"',
-  env: { PROGRAM: program },
+  ...webTask("$HOST:$PORT0"),
   ...{ cpus: 0.1, mem: 32, instances: 3 },
   constraints: [["hostname", "UNIQUE"]],
   labels: { HAPROXY_GROUP: "external", HAPROXY_0_VHOST: "web.example" },
@@ -24,7 +18,7 @@ export const web = {
 
 /** Everything beside Mesos: what the steps below are about. */
 export const services = {
-  mesos: { version: "1.7.3", image: "simulator" },
+  mesos: { version: "1.7.3", image: "apache" },
   timings: "fast",
   // With the pings of "fast" a busy machine loses agents, and their tasks, for which nobody makes others while Marathon is gone.
   masters: { flags: { agent_ping_timeout: "10secs" } },

@@ -11,7 +11,7 @@ describe("pulumi up on hosts that are to be prepared", function () {
   let lab: Lab;
 
   const cluster = (change: object): Record<string, unknown> => ({
-    mesos: { version: "1.8.0-rc3", image: "simulator" },
+    mesos: { version: "1.11.0", image: "apache" },
     timings: "fast",
     ttl: "8h",
     agents: [{ count: 3, resources: "cpus:1;mem:256" }],

@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import { docker } from "../../engine/docker";
-import { cli, labelled, Scratch } from "../e2e/harness";
+import { cli, labelled, Scratch, vendorMesos } from "../e2e/harness";
 import { addressOf, leadingState } from "./mesos";
 import { subscribeOnce } from "./scheduler-client";
 import { changes, TestStack } from "./stack";
 import { readNode, writeNode } from "./zookeeper-client";
 
-const cluster = (version: string, agents: number): Record<string, unknown> => ({
-  // Simulated, as an image of one release: `image: apache` keeps its containers when it becomes another.
-  mesos: { version, image: "simulator" },
+const cluster = async (version: string, agents: number): Promise<Record<string, unknown>> => ({
+  mesos: await vendorMesos(version),
   timings: "fast",
   ttl: "8h",
   agents: [{ count: agents, resources: "cpus:1;mem:512", attributes: { rack: "a" } }],
@@ -30,7 +29,7 @@ describe("pulumi up", function () {
   const master = (): Promise<string> => addressOf(`${stack.name}-master-1`, 5050);
 
   before(async () => {
-    stack.configure(cluster("1.4.3", 2));
+    stack.configure(await cluster("1.4.3", 2));
     await stack.init();
   });
   after(async () => {
@@ -67,7 +66,7 @@ describe("pulumi up", function () {
     const none = await cli(asked);
     assert.equal(none.code, 0, none.stdout + none.stderr);
     assert.match(none.stdout, /against what is deployed: no change$/m);
-    stack.configure(cluster("1.4.3", 3));
+    stack.configure(await cluster("1.4.3", 3));
     const { code, stdout, stderr } = await cli(asked);
     assert.equal(code, 10, stdout + stderr);
     assert.match(stdout, /count 2 -> 3 +\(agents\[0\]\.count\)/);
@@ -75,7 +74,7 @@ describe("pulumi up", function () {
   });
 
   it("is not taken for unchanged where the state keeps no plan, as an older release left it", async () => {
-    stack.configure(cluster("1.4.3", 2));
+    stack.configure(await cluster("1.4.3", 2));
     using scratch = new Scratch();
     const state = await stack.must("stack", "export");
     const old = JSON.parse(state) as { deployment: { resources: { outputs?: { plan?: unknown } }[] } };
@@ -92,7 +91,7 @@ describe("pulumi up", function () {
 
   it("creates exactly one agent for agents 2 -> 3, touches no other, and proves readiness again", async () => {
     const before = await ids();
-    stack.configure(cluster("1.4.3", 3));
+    stack.configure(await cluster("1.4.3", 3));
     const preview = JSON.parse(await stack.must("preview", "--json")) as {
       steps: { op: string; urn: string }[];
     };
@@ -119,14 +118,14 @@ describe("pulumi up", function () {
     const zookeeper = await addressOf(`${stack.name}-zookeeper-1`, 2181);
     await writeNode(zookeeper, "/planted", "by the test");
 
-    stack.configure(cluster("1.8.0-rc3", 3));
+    stack.configure(await cluster("1.8.1", 3));
     await stack.must("up", "--yes", "--skip-preview");
     const now = await ids();
     assert.equal(now["zookeeper-1"], before["zookeeper-1"]);
     for (const key of ["master-1", "agent-1", "agent-2", "agent-3"])
       assert.notEqual(now[key], before[key], key);
     const state = await leadingState([await master()]);
-    assert.equal(state?.version, "1.8.0");
+    assert.equal(state?.version, "1.8.1");
     assert.deepEqual(state.slaves.map((s) => s.id).sort(), agentIds);
     assert.equal(await subscribeOnce(await master(), frameworkId), frameworkId);
     assert.equal(await readNode(zookeeper, "/planted"), "by the test");
@@ -134,7 +133,7 @@ describe("pulumi up", function () {
 
   it("warns of what a change puts at risk, and gives an agent with new attributes a fresh work_dir", async () => {
     const before = (await leadingState([await master()]))?.slaves.map((s) => s.id) ?? [];
-    const changed = cluster("1.8.0-rc3", 3);
+    const changed = await cluster("1.8.1", 3);
     stack.configure({
       ...changed,
       agents: [{ count: 3, resources: "cpus:1;mem:512", attributes: { rack: "b" } }],

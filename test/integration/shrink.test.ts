@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { labelled } from "../e2e/harness";
+import { labelled, vendorMesos } from "../e2e/harness";
 import { addressOf, leadingState } from "./mesos";
 import { TestStack } from "./stack";
 
-const cluster = (masters: number, agents: number): Record<string, unknown> => ({
-  // Simulated, as an image of one release: `image: apache` keeps its containers, which test/e2e/upgrade.test.ts proves.
-  mesos: { version: "1.11.0", image: "simulator" },
+const cluster = async (masters: number, agents: number): Promise<Record<string, unknown>> => ({
+  mesos: await vendorMesos("1.11.0"),
   timings: "fast",
   masters: { count: masters },
   agents: [{ count: agents, resources: "cpus:1;mem:128" }],
@@ -14,7 +13,7 @@ const cluster = (masters: number, agents: number): Record<string, unknown> => ({
 describe("pulumi up with fewer masters and agents", function () {
   const stack = new TestStack();
   before(async () => {
-    stack.configure(cluster(3, 2));
+    stack.configure(await cluster(3, 2));
     await stack.init();
     await stack.must("up", "--yes", "--skip-preview");
   });
@@ -23,7 +22,7 @@ describe("pulumi up with fewer masters and agents", function () {
   });
 
   it("stops those that go before the others are replaced, ends ready, and leaves nothing of them", async () => {
-    stack.configure(cluster(1, 1));
+    stack.configure(await cluster(1, 1));
     await stack.must("up", "--yes", "--skip-preview");
     const state = await leadingState([await addressOf(`${stack.name}-master-1`, 5050)]);
     assert.deepEqual(

@@ -5,6 +5,8 @@ import { createRequire } from "node:module";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { localBase } from "../../automation/images/debian-base";
+import { oneBuilder } from "../../automation/images/one-builder";
+import { apacheImage } from "../../automation/images/sources/apache/apache";
 import { loadBalancerImage } from "../../automation/images/sources/load-balancer";
 import { mesosDnsImage } from "../../automation/images/sources/mesos-dns";
 import { simulatorImage } from "../../automation/images/sources/simulator";
@@ -18,9 +20,13 @@ const { cacheDir } = createRequire(__filename)(path.join(packageRoot, "launch", 
   cacheDir: string;
 };
 
-/** Names of all images of simulated clusters, made where they are not there. Every lab takes the same, so that one store serves all. */
+/** Releases of real Mesos that hosts have from the start: the oldest, a middle one, the newest. */
+export const labReleases = ["1.4.3", "1.7.3", "1.11.0"];
+
+/** Names of all images of the tests' clusters, made where they are not there. Every lab takes the same, so that one store serves all. */
 export async function clusterImages(): Promise<string[]> {
   const images = await Promise.all([
+    ...labReleases.map((release) => apacheImage(release, quietOptions)),
     simulatorImage("1.11.0", quietOptions),
     zookeeperImage({ version: undefined }, quietOptions),
     mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, quietOptions),
@@ -41,19 +47,18 @@ export async function imageStore(references: readonly string[]): Promise<string>
     "lab",
     `images-${createHash("sha256").update(ids).digest("hex").slice(0, 12)}`,
   );
-  if (existsSync(folder)) return folder;
-  const draft = `${folder}.${process.pid}`;
-  mkdirSync(draft, { recursive: true });
-  try {
-    await fill(draft, references);
-    renameSync(draft, folder);
-  } catch (error) {
-    // Another test may have been faster.
-    if (!existsSync(folder)) throw error;
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
-  removeOthers(folder);
+  await oneBuilder(folder, quietOptions, async () => {
+    if (existsSync(folder)) return;
+    const draft = `${folder}.${process.pid}`;
+    mkdirSync(draft, { recursive: true });
+    try {
+      await fill(draft, references);
+      renameSync(draft, folder);
+    } finally {
+      rmSync(draft, { recursive: true, force: true });
+    }
+    removeOthers(folder);
+  });
   return folder;
 }
 

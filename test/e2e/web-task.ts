@@ -1,0 +1,33 @@
+/** A task that is asked to end first serves the connections that it has. */
+const program = `
+import http.server, os, signal, socketserver, sys, threading
+
+class Answer(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(sys.argv[1])))
+        self.end_headers()
+        self.wfile.write(sys.argv[1].encode())
+
+    def log_message(self, *args):
+        pass
+
+class Server(socketserver.ThreadingTCPServer):
+    allow_reuse_address = True
+    request_queue_size = 128
+
+with Server(("", int(os.environ["PORT0"])), Answer) as server:
+    signal.signal(signal.SIGTERM, lambda *args: threading.Thread(target=server.shutdown).start())
+    server.serve_forever()
+`;
+
+/**
+ * Command and environment of an app that gives one answer to every request. Images of real Mesos have Python.
+ * @param answer may name variables of the task, as a shell does
+ */
+export function webTask(
+  answer: string,
+  env: Readonly<Record<string, string>> = {},
+): { cmd: string; env: object } {
+  return { cmd: `exec python3 -c "$PROGRAM" "${answer}"`, env: { PROGRAM: program, ...env } };
+}

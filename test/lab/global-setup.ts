@@ -1,0 +1,6 @@
+import { clusterImages, imageStore } from "./images";
+
+/** On a bare machine the hosts' images take minutes to build. Mocha calls this before the clock of any test starts. */
+export async function mochaGlobalSetup(): Promise<void> {
+  await imageStore(await clusterImages());
+}
