@@ -1,5 +1,5 @@
 import { STATUS_CODES } from "node:http";
-import type { ReadinessNode, ReadinessPlan } from "../plan/types";
+import type { ReadinessNode, ReadinessPlan, Role } from "../plan/types";
 import { getAsUser } from "../engine/authorized-get";
 import { containerStates, type ContainerState } from "../engine/docker";
 import { unmetConditions } from "./services";
@@ -11,11 +11,15 @@ import type { NodeObservation } from "./observation";
 /** Says who leads, and which agents are registered. */
 const METRICS = "/metrics/snapshot";
 
-/** Looks at every container and asks every master and agent, on all hosts at once; the order is the plan's. */
+/**
+ * Looks at every container and asks every master and agent, on all hosts at once; the order is the plan's.
+ * @param unasked roles of which only the containers are looked at
+ */
 export async function observe(
   plan: ReadinessPlan,
   links: HostLinks,
   signal?: AbortSignal,
+  unasked: readonly Role[] = [],
 ): Promise<NodeObservation[]> {
   const states = new Map(
     await Promise.all(
@@ -27,7 +31,7 @@ export async function observe(
   );
   return Promise.all(
     plan.nodes.map((node) =>
-      observeNode(node, linkOf(links, node.host), states.get(node.host)?.get(node.container)),
+      observeNode(node, linkOf(links, node.host), states.get(node.host)?.get(node.container), unasked),
     ),
   );
 }
@@ -36,9 +40,10 @@ async function observeNode(
   node: ReadinessNode,
   link: HostLink,
   container: ContainerState | undefined,
+  unasked: readonly Role[],
 ): Promise<NodeObservation> {
   const silent = { node, container, healthy: false, metrics: {}, version: undefined, unmet: [] };
-  if (container?.status !== "running") return { ...silent, error: undefined };
+  if (container?.status !== "running" || unasked.includes(node.role)) return { ...silent, error: undefined };
   if (node.role === "zookeeper" || node.role === "docker-proxy")
     return { ...silent, healthy: true, error: undefined };
   if (node.role === "mesos-dns" || node.role === "load-balancer") {

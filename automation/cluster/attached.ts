@@ -1,4 +1,4 @@
-import { docker } from "../../engine/docker";
+import { docker, inspectAll } from "../../engine/docker";
 import { leftoversOf } from "../inventory/engine-labels";
 
 /**
@@ -13,9 +13,11 @@ export async function detachOthers(
   const all = await leftoversOf(cluster);
   const own = new Set(all.filter(({ kind }) => kind === "container").map(({ name }) => name));
   for (const { name: network } of all.filter(({ kind }) => kind === "network")) {
-    const format = "{{range .Containers}}{{println .Name}}{{end}}";
-    const found = (await docker(["network", "inspect", "--format", format, network])).split("\n");
-    for (const other of found.filter((name) => name !== "" && !own.has(name))) {
+    const [inspected] = await inspectAll<{ Containers: Record<string, { Name: string }> | null }>("network", [
+      network,
+    ]);
+    const found = Object.values(inspected?.Containers ?? {}).map(({ Name }) => Name);
+    for (const other of found.filter((name) => !own.has(name))) {
       const [words, done] = removeThem
         ? [["container", "rm", "--force", other], "is removed with it"]
         : [

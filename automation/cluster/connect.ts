@@ -12,14 +12,18 @@ export interface Reached {
   readonly lost: Promise<string>;
 }
 
-/** Finds a cluster's endpoints and, where it is on other machines, keeps tunnels to them open for as long as the work lasts. */
+/**
+ * Finds a cluster's endpoints and, where it is on other machines, keeps tunnels to them open for as long as the work lasts.
+ * @param leader see `findEndpoints`
+ */
 export async function reachCluster<T>(
   plan: ClusterPlan,
   work: (reached: Reached) => Promise<T>,
   signal?: AbortSignal,
+  leader?: string,
 ): Promise<T> {
   const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
-  const endpoints = await findEndpoints(plan);
+  const endpoints = await findEndpoints(plan, leader);
   if (remote.length === 0 || endpoints === undefined)
     return work({ endpoints, lost: new Promise(() => undefined) });
   return withLinks(

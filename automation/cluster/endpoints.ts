@@ -52,11 +52,18 @@ export interface Endpoints {
   readonly socks?: string;
 }
 
-/** Looks at the cluster and says where everything is; undefined while no single master leads. */
-export async function findEndpoints(plan: ClusterPlan): Promise<Endpoints | undefined> {
+/**
+ * Looks at the cluster and says where everything is; undefined while no single master leads.
+ * @param proven key of the master that was just seen to lead. Mesos answers for its metrics only twice a second, so asking
+ * again would take half a second
+ */
+export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise<Endpoints | undefined> {
   const { readiness } = plan;
-  const seen = await withHosts(readiness.hosts, (links) => observe(readiness, links));
-  const { leader } = judge(seen);
+  const known = readiness.nodes.find(({ key }) => key === proven);
+  const seen = await withHosts(readiness.hosts, (links) =>
+    observe(readiness, links, undefined, known === undefined ? ["agent"] : ["agent", "master"]),
+  );
+  const leader = known ?? judge(seen).leader;
   const endpoint = (node: ReadinessNode): NodeEndpoint => {
     const published = seen.find((one) => one.node.key === node.key)?.container?.published[node.port];
     return {

@@ -13,9 +13,16 @@ export interface Progress {
   readonly onProgress: OnCreation;
 }
 
-export function waitForApps(prepared: PreparedCluster, { signal, onProgress }: Progress): Promise<void> {
+/** The last step of `up`. @param leader who led when readiness was proven; apps may take minutes after that */
+export async function readyWithApps(
+  prepared: PreparedCluster,
+  leader: string | undefined,
+  { signal, onProgress }: Progress,
+): Promise<UpOutcome> {
+  if (prepared.plan.apps.length === 0) return { kind: "ready", leader };
   const say = (line: string): void => onProgress("ready", line);
-  return waitForNames({ ...prepared, plan: located(prepared.plan) }, { say, signal });
+  await waitForNames({ ...prepared, plan: located(prepared.plan) }, { say, signal });
+  return { kind: "ready" };
 }
 
 /** Proves that a cluster that was there before is ready now, and its apps are as its file says. */
@@ -26,8 +33,7 @@ export async function proveAgain(prepared: PreparedCluster, options: Progress): 
   if (!("ready" in proof)) return notReady(proof, plan.cluster);
   const wrong = await keepApps(plan, (line) => onProgress("ready", line));
   if (wrong !== undefined) return { kind: "not-ready", message: `${plan.cluster} is not ready: ${wrong}` };
-  await waitForApps(prepared, options);
-  return { kind: "ready" };
+  return readyWithApps(prepared, proof.leader.key, options);
 }
 
 /** What `up` answers where readiness was not proven. */

@@ -12,7 +12,7 @@ import { newClusterVariable, reportVariable } from "../../readiness/variables";
 import { readyToChange } from "./before-change";
 import { endForgotten } from "./forgotten-processes";
 import { declareCluster, machinesOf } from "./program";
-import { notReady, proveAgain, waitForApps, type OnCreation, type Progress } from "./prove-again";
+import { notReady, proveAgain, readyWithApps, type OnCreation, type Progress } from "./prove-again";
 import { letIn, machinesAway } from "../hosts/gcp/ssh-access";
 import { mayDiffer } from "../inventory/drift";
 import { isKnown } from "../pulumi/backend";
@@ -50,9 +50,12 @@ export async function bringUp(prepared: PreparedCluster, options: Progress): Pro
     clusterSecrets(spec);
     clusterFiles(spec);
     const isNew = isKnown(spec.name) === false;
-    const program = async (): Promise<Record<string, unknown>> => ({
-      ...(await declareCluster(prepared, isNew)),
-    });
+    let leader: string | undefined;
+    const program = async (): Promise<Record<string, unknown>> => {
+      const outputs = await declareCluster(prepared, isNew);
+      // Asking Pulumi for the outputs afterwards would start it twice more.
+      return { ...outputs, leader: outputs.leader.apply((key) => (leader = key)) };
+    };
     // An agent may take seconds to answer, which a cluster that was and stays on this machine need not wait for.
     const needsSsh = spec.target.kind !== "local" || recordedHosts(spec.name).length > 0;
     const opened = await openStack(spec.name, program, ownership, {
@@ -103,8 +106,7 @@ export async function bringUp(prepared: PreparedCluster, options: Progress): Pro
     }
     // Where nothing changed Pulumi had nothing to prove.
     if (opened.existed) return { up: await proveAgain(prepared, options), stack };
-    await waitForApps(prepared, options);
-    return { up: { kind: "ready" }, stack };
+    return { up: await readyWithApps(prepared, leader, options), stack };
   } catch (error) {
     const up = (await hostsAway(spec, located(plan), error)) ?? failure(error, spec.name, errors, report);
     return { up, stack };

@@ -1,4 +1,4 @@
-import { ALLOWED } from "../../config/compatibility/review";
+import { ALLOWED } from "../../config/compatibility/rule";
 import type { CellResult, RunReport, Verdict } from "./run-report";
 
 /** A sign for each verdict; the word stands beside it everywhere. */

@@ -125,7 +125,11 @@ export const untouched: Omit<CellOutcome, "up"> = {
 };
 
 export type UpOutcome =
-  | { readonly kind: "ready" }
+  | {
+      readonly kind: "ready";
+      /** Key of the master that was seen to lead a moment ago. */
+      readonly leader?: string | undefined;
+    }
   | {
       /** `locked`: another process works on the stack, and nothing of it may be touched. */
       readonly kind: "not-ready" | "wrong-version" | "precondition" | "locked" | "error";

@@ -5,7 +5,7 @@ import { isMapping, valueAt } from "../problems/document-part";
 import type { View } from "../problems/document-part";
 import { printable } from "../problems/wording";
 import { clusterRules } from "./rules";
-import type { ClusterRule, Hit, HostFacts } from "./rule";
+import { ALLOWED, type ClusterRule, type Hit, type HostFacts } from "./rule";
 
 /** What the rules say of a cluster. */
 export interface Review {
@@ -17,9 +17,6 @@ export interface Review {
 
 /** Parts whose version, in the short form `marathon: "1.8.222"`, never stands under `mesos`. */
 const OWN_VERSION = ["zookeeper", "marathon", "mesosDns", "loadBalancer"];
-
-/** How a finding that `allow` lets pass begins in every report. */
-export const ALLOWED = "allowed: ";
 
 /** Holds a cluster against every rule. `host` adds what is known of the machine; nothing is assumed without it. */
 export function reviewCluster(spec: ClusterSpec, host: HostFacts = {}): Review {

@@ -46,3 +46,6 @@ export interface HostFacts {
   /** Megabytes. */
   readonly memory?: number | undefined;
 }
+
+/** How a finding that `allow` lets pass begins in every report. */
+export const ALLOWED = "allowed: ";

@@ -5,7 +5,7 @@ import { defaultCluster, loadClusterFile } from "../../../config/load";
 import type { ClusterSpec } from "../../../config/spec";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { runChild, shellCode } from "../../system/child-process";
-import { findEndpoints, testEnvironment, type Endpoints } from "../../cluster/endpoints";
+import { findEndpoints, testEnvironment } from "../../cluster/endpoints";
 import { prepareCluster } from "../../cluster/prepare";
 import { proveAgain } from "../../cluster/prove-again";
 import { tasksAtRisk } from "../../cluster/tasks-at-risk";
@@ -119,7 +119,7 @@ export async function upCommand(
     return exitCodes[up.kind];
   }
   if (given.command.length === 0) {
-    const endpoints = await endpointsOf(prepared);
+    const endpoints = (await findEndpoints(located(prepared.plan), up.leader)) ?? lostLeader(spec.name);
     answer(options, endpoints, readyText(endpoints));
     return 0;
   }
@@ -137,10 +137,6 @@ function howToLook(name: string, kept: boolean): string {
   if (!kept) return `it was removed; to look at it, keep it: ${givenCommand("up", "--keep")}`;
   const [status, logs, down] = ["status", "logs", "down"].map((verb) => `mesos-matrix ${verb} ${name}`);
   return `it is still there: look with ${status}, or ${logs}; to remove it: ${down}`;
-}
-
-async function endpointsOf({ plan }: PreparedCluster): Promise<Endpoints> {
-  return (await findEndpoints(located(plan))) ?? lostLeader(plan.cluster);
 }
 
 function lostLeader(name: string): never {

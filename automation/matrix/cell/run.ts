@@ -50,6 +50,7 @@ export async function runCell(
       outcome = await runTest(job, {
         signal,
         secrets,
+        leader: up.leader,
         onLine: (line) => {
           said.add(line);
         },

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { httpGet } from "../../../engine/http-get";
 import { packageRoot } from "../../system/paths";
 import { runChild } from "../../system/child-process";
 import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
@@ -28,10 +29,17 @@ const pause = 200;
  * @param secrets texts that are replaced in what is kept
  */
 export async function runTest(job: CellJob, options: TestOptions): Promise<TestOutcome> {
-  return reachCluster(job.cluster.plan, ({ endpoints }) => testAt(endpoints, job, options), options.signal);
+  return reachCluster(
+    job.cluster.plan,
+    ({ endpoints }) => testAt(endpoints, job, options),
+    options.signal,
+    options.leader,
+  );
 }
 
 interface TestOptions {
+  /** Key of the master that was just seen to lead. */
+  readonly leader: string | undefined;
   readonly signal: AbortSignal;
   readonly secrets: readonly string[];
   /** Every line, as it comes. */
@@ -128,10 +136,10 @@ function commandPath(): { readonly PATH?: string } {
  * @param seconds that the test took: a master that started again since then does not know
  */
 async function wasUnused({ masters }: Endpoints, seconds: number): Promise<boolean> {
-  const counts = masters.map(async ({ address, published }) => {
-    const signal = AbortSignal.timeout(2000);
-    const answer = await fetch(`http://${published ?? address}/metrics/snapshot`, { signal });
-    const metrics = (await answer.json()) as Readonly<Record<string, number>>;
+  const counts = masters.map(async ({ published }) => {
+    if (published === undefined) return 1;
+    const { body } = await httpGet({ port: Number(published.split(":")[1]) }, "/metrics/snapshot");
+    const metrics = JSON.parse(body) as Readonly<Record<string, number>>;
     if ((metrics["master/uptime_secs"] ?? seconds) < seconds) return 1;
     const of = (kind: string): number => metrics[`master/messages_${kind}_framework`] ?? 1;
     return of("register") + of("reregister");

@@ -52,7 +52,7 @@ case "$*" in
   *name=*) ;;
   "container ls"*) echo c-master-1 ;;
   "network ls"*) echo c-net ;;
-  "network inspect"*) printf 'c-master-1\\nmine\\n' ;;
+  "network inspect"*) echo '[{"Containers":{"a":{"Name":"c-master-1"},"b":{"Name":"mine"}}}]' ;;
 esac`;
 
   for (const [asked, words] of [
