@@ -31,8 +31,14 @@ export function verdictCounts(cells: readonly CellResult[]): { verdict: Verdict;
 /**
  * What must be said of a run beside its verdicts: whether its Mesos was real, cells of other shards, rules that were not to
  * count, warnings.
+ * @param ofKept what is said of a cluster that still runs
  */
-export function remarks(report: RunReport): string[] {
+export function remarks(
+  report: RunReport,
+  ofKept = (name: string): string[] => [
+    `the cluster ${name} is kept; to remove it: mesos-matrix down ${name}`,
+  ],
+): string[] {
   const { cells, total, warnings } = report;
   const simulated = cells.filter((cell) => cell.simulated).length;
   const ran = ({ phases }: CellResult): boolean => phases.some(({ phase }) => phase === "ready");
@@ -48,7 +54,7 @@ export function remarks(report: RunReport): string[] {
     ...allowed(cells),
     ...unexplained(cells),
     ...unused(cells),
-    ...cells.filter(({ kept }) => kept).flatMap(({ name }) => keptLines(name)),
+    ...cells.filter(({ kept }) => kept).flatMap(({ name }) => ofKept(name)),
     ...warnings,
   ];
 }

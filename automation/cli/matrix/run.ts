@@ -62,6 +62,8 @@ export async function runCommand(
     return 0;
   }
   const report = await watchedRun(matrix, work, options, interruption);
+  // The last lines of the progress look much like the table.
+  if (options.logFormat !== "json") say("");
   printReport(report, options);
   if (interruption.giveUp.aborted) await listLeft(report);
   const verdicts = report.cells.map(({ verdict }) => verdict);

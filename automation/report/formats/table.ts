@@ -1,6 +1,6 @@
 import { printable } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../run-report";
-import { explanation, headline, marks, remarks } from "../summary";
+import { explanation, headline, keptLines, marks, remarks } from "../summary";
 
 /**
  * The verdict table: one line a cell, then why cells did not pass, then what the whole means.
@@ -42,7 +42,7 @@ export function verdictTable(report: RunReport, columns = 80): string {
     ...reasons,
     "",
     cells.length === 0 ? headline(report) : `${headline(report)} in ${time}`,
-    ...remarks(report),
+    ...remarks(report, keptLines),
     `report: ${out}/report.html`,
   ]
     .map(printable)
