@@ -45,7 +45,7 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   }
   if (kind === "cluster" && file !== undefined && !/cluster/i.test(file))
     say(
-      `${printable(target)} describes one cluster; for a matrix of versions: mesos-matrix init FILE --kind matrix`,
+      `${printable(target)} describes one cluster; for a matrix of versions: mesos-matrix init matrix.yaml`,
     );
   const next = kind === "cluster" ? "up" : "run";
   const first = kind === "matrix" && test === undefined ? "write the command, then " : "";

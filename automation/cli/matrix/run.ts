@@ -69,6 +69,8 @@ export async function runCommand(
   const verdicts = report.cells.map(({ verdict }) => verdict);
   if (verdicts.includes("failed") && verdicts.includes("passed") && options.rerun === undefined)
     say(`to run only what failed: ${givenCommand("run", "--rerun=failed")}`);
+  else if (verdicts.includes("failed") && options.keep === "never")
+    say(`to keep a failed cluster for a look: ${givenCommand("run", "--keep=on-failure")}`);
   return report.exitCode;
 }
 

@@ -201,10 +201,12 @@ const summaries: readonly { readonly head: RegExp; readonly end: RegExp }[] = [
     head: /^\[ERROR\] (?:Failures|Errors|COMPILATION ERROR ?): *$/,
     end: /^\[(?:INFO|ERROR)\] *$|^\[INFO\] \d/,
   },
+  // Surefire 2
+  { head: /^Results :$/, end: /^Tests run: / },
   { head: /^\S.* > .* FAILED$/, end: /^\s*$/ },
 ];
 /** What Maven puts before a line, and its rulers. */
-const level = /^\[(?:ERROR|INFO)\] +(?:-+$)?/;
+const level = /^\[(?:ERROR|INFO)\] +(?:-+$)?|^(?:Failed tests|Tests in error):/;
 
 function ofBuildTool(
   lines: readonly string[],

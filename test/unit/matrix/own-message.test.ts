@@ -370,6 +370,22 @@ Traceback (most recent call last):\n  File "t.py", line 4, in t\n    run()\nValu
     assert.equal(said(unittest.join("\n")), "test_a: ValueError: 0\ntest_b: ValueError: 1");
   });
 
+  it("is what Surefire 2 lists, which Maven 3.8 runs by default", () => {
+    const results = `Results :
+
+Failed tests:   ends(demo.OnceTest): expected:<TASK_FINISHED>
+
+Tests in error: 
+  fails(demo.OnceTest): test timed out
+
+Tests run: 2, Failures: 1, Errors: 1, Skipped: 0
+${mavenFarewell}`;
+    assert.equal(
+      said(results),
+      "ends(demo.OnceTest): expected:<TASK_FINISHED>\nfails(demo.OnceTest): test timed out",
+    );
+  });
+
   it("is what a tool says where the test said nothing", () => {
     assert.equal(said('npm error Missing script: "test"\nnpm error'), 'npm error Missing script: "test"');
     assert.equal(said(""), "");
