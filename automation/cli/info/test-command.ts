@@ -51,11 +51,28 @@ export function testCommand(folder: string): FoundTests | undefined {
       files.every(there) &&
       (says === undefined || says.test(readFileSync(path.join(folder, file), "utf8")))
     ) {
-      const all = file === "Cargo.toml" && ignoresTests(folder) ? ["--", "--include-ignored"] : [];
+      const all = moreArguments(folder, file, command);
       return { file, command: [...command, ...all], ...(build === undefined ? {} : { build }) };
     }
   }
   return pythonTests(folder);
+}
+
+/** A failed test mostly leaves its subscription open. Without these flags the tool then never exits. */
+const exitFlags: Readonly<Record<string, string>> = { jest: "--forceExit", mocha: "--exit" };
+
+/** What tests against a cluster need beside the usual command. */
+function moreArguments(folder: string, file: string, [program]: readonly string[]): string[] {
+  if (file === "Cargo.toml") return ignoresTests(folder) ? ["--", "--include-ignored"] : [];
+  if (file !== "package.json") return [];
+  // Arguments go to the last command of the script.
+  const [script = "", tool = ""] =
+    /"test"\s*:\s*"(?:[^"]*&& *)?(jest|mocha)(?: [^"&|;\\]*)?"/.exec(
+      readFileSync(path.join(folder, file), "utf8"),
+    ) ?? [];
+  const flag = exitFlags[tool];
+  if (flag === undefined || script.includes(flag)) return [];
+  return program === "npm" ? ["--", flag] : [flag];
 }
 
 /** Rust's tests that need a cluster are mostly marked so, and cargo leaves them out. */

@@ -132,7 +132,7 @@ function testFailure(test: CellOutcome["test"], timeout: number): string {
   const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
   const last = failed === "" ? "" : `: ${failed}${others}`;
   if (test.timedOut)
-    return `the test did not end within ${timeout} s${last === "" ? "" : `; its last output${last}`}`;
+    return `the test did not end within ${timeout} s${last === "" ? "" : `; it printed${last}`}`;
   if (test.signal !== undefined) return `the test was ended by ${test.signal}${last}`;
   return `the test ended with exit code ${test.code ?? "?"}${last}`;
 }

@@ -118,7 +118,13 @@ describe("the file that init writes", () => {
       return command.length === 0 ? undefined : [command.join(" "), ...before].join(", ");
     };
     try {
-      assert.equal(found({ "package.json": '{"scripts": {"test": "mocha"}}' }), "npm test");
+      const script = (test: string): Record<string, string> => ({
+        "package.json": JSON.stringify({ scripts: { test } }),
+      });
+      assert.equal(found(script("mocha")), "npm test -- --exit");
+      assert.equal(found({ ...script("tsc && jest -i"), "yarn.lock": "" }), "yarn test --forceExit");
+      for (const test of ["node --test", "mocha --exit", "jest && eslint ."])
+        assert.equal(found(script(test)), "npm test");
       assert.equal(
         found({
           "package.json": '{"scripts": {"test": "echo \\"Error: no test specified\\" && exit 1"}}',
