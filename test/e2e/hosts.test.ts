@@ -8,7 +8,9 @@ import type { LabHost } from "../lab/host";
 import { finish } from "../lab/run";
 import { cli, Scratch, start, uniqueName } from "./harness";
 
-describe("clusters on ssh hosts", () => {
+describe("clusters on ssh hosts", function () {
+  // As long as its commands may take.
+  this.timeout(600_000);
   let lab: Lab;
   let scratch: Scratch;
   const name = uniqueName("hosts");

@@ -10,5 +10,6 @@ cluster:
 axes:
   mesos: ">=1.4 <=1.11.0"
 test:
+  build: [go, build, -o, /dev/null, .]
   command: [go, run, .]
   timeout: 5m
