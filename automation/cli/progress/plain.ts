@@ -23,10 +23,9 @@ const pause = 30;
  * @param verbose every change of a text, and what the tests print
  */
 export function plainView(write: (text: string) => void, verbose = false): View {
-  const phases = new Map<string, string>();
-  const waiting = new Map<string, { readonly text: string; readonly since: number }>();
+  const running = new Map<string, { readonly phase: Phase; readonly text: string; readonly since: number }>();
   const ticker = setInterval(() => {
-    for (const [cell, { text, since }] of waiting) {
+    for (const [cell, { text, since }] of running) {
       const seconds = Math.round((performance.now() - since) / 1000);
       if (seconds >= pause)
         write(
@@ -45,24 +44,21 @@ export function plainView(write: (text: string) => void, verbose = false): View 
           write(`${event.total} ${event.total === 1 ? "cell" : "cells"}\n`);
           return;
         case "retry":
-          phases.delete(event.cell);
+          running.delete(event.cell);
           write(`${printable(retryLine(event))}\n`);
           return;
-        case "phase":
+        case "phase": {
+          const { cell, phase, text } = event;
+          const before = running.get(cell);
           // The text changes often; a new phase is news.
-          if (phases.get(event.cell) !== event.phase) {
-            write(`${printable(event.cell)}: ${words[event.phase]}\n`);
-            waiting.delete(event.cell);
-          }
-          waiting.set(event.cell, {
-            text: event.text,
-            since: waiting.get(event.cell)?.since ?? performance.now(),
-          });
-          phases.set(event.cell, event.phase);
+          const goesOn = before?.phase === phase;
+          if (!goesOn) write(`${printable(cell)}: ${words[phase]}\n`);
+          running.set(cell, { phase, text, since: goesOn ? before.since : performance.now() });
           if (verbose) write(details(event));
           return;
+        }
         case "finished":
-          waiting.delete(event.result.displayName);
+          running.delete(event.result.displayName);
           write(`${finishedLine(event.result)}\n`);
           return;
       }
