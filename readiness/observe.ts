@@ -36,7 +36,8 @@ export async function observe(
   );
 }
 
-async function observeNode(
+/** Asks one node, if its container runs. */
+export async function observeNode(
   node: ReadinessNode,
   link: HostLink,
   container: ContainerState | undefined,
@@ -56,6 +57,10 @@ async function observeNode(
     if (node.role === "marathon") return { ...silent, ...(await askMarathon(route)) };
     // One connection is enough to find that nobody listens yet.
     const health = await httpGet(route, "/health");
+    const error = health.status === 200 ? undefined : `/health answers ${describe(health.status)}`;
+    // Mesos serves its metrics a moment before it can authenticate requests, and crashes if one comes then
+    // (process::initialize in 3rdparty/libprocess/src/process.cpp). /health appears later.
+    if (health.status === 404) return { ...silent, error };
     const [metrics, build] = await Promise.all([
       getAsUser({ route, node, engine: link.engine }, METRICS),
       reportedBuild(route),
@@ -67,7 +72,7 @@ async function observeNode(
       metrics: metrics.status === 200 ? (JSON.parse(metrics.body) as Record<string, number>) : {},
       ...build,
       unmet: closedTo(metrics.status) ? [`${node.key} shows ${METRICS} (${describe(metrics.status)})`] : [],
-      error: health.status === 200 ? undefined : `/health answers ${describe(health.status)}`,
+      error,
     };
   } catch (error) {
     return { ...silent, error: reason(error) };

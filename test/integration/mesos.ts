@@ -24,6 +24,8 @@ export async function leadingState(
   masters: readonly string[],
 ): Promise<(MasterState & { address: string }) | undefined> {
   for (const address of masters) {
+    // A Mesos that has no /health yet can crash on its metrics: see readiness/observe.ts.
+    if ((await get(`http://${address}/health`).catch(() => undefined))?.status !== 200) continue;
     const metrics = await getJson(`http://${address}/metrics/snapshot`);
     if ((metrics as Record<string, number> | undefined)?.["master/elected"] !== 1) continue;
     const state = ((await getJson(`http://${address}/state`)) ??
@@ -50,9 +52,13 @@ export async function eventually<T>(
 
 async function getJson(url: string): Promise<unknown> {
   try {
-    const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(3000) });
+    const response = await get(url);
     return response.status === 200 ? await response.json() : undefined;
   } catch {
     return undefined;
   }
+}
+
+function get(url: string): Promise<Response> {
+  return fetch(url, { redirect: "manual", signal: AbortSignal.timeout(3000) });
 }

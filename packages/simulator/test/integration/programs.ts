@@ -174,10 +174,12 @@ export function exitOf({ child }: Program, seconds?: number): Promise<number> {
 
 /** The JSON at a path of a program, or undefined while it does not answer 200. */
 export async function read(program: Program, path: string): Promise<Record<string, unknown> | undefined> {
+  const get = (at: string): Promise<Response> =>
+    fetch(`http://127.0.0.1:${program.port}${at}`, { signal: AbortSignal.timeout(2_000) });
   try {
-    const response = await fetch(`http://127.0.0.1:${program.port}${path}`, {
-      signal: AbortSignal.timeout(2_000),
-    });
+    // A real Mesos that has no /health yet can crash on its metrics: see readiness/observe.ts.
+    if (path === "/metrics/snapshot" && (await get("/health")).status === 404) return undefined;
+    const response = await get(path);
     return response.ok ? ((await response.json()) as Record<string, unknown>) : undefined;
   } catch {
     return undefined;

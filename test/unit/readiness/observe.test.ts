@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { planCluster } from "../../../plan/cluster";
+import { observeNode } from "../../../readiness/observe";
+import { clusterSpec, planInputs } from "../fixtures";
+
+const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };
+
+describe("a look at a master", () => {
+  it("asks for metrics only once /health is there: a Mesos that still starts can crash on them", async () => {
+    const asked: string[] = [];
+    let status = 404;
+    await using server = createServer(({ url = "" }, response) => {
+      asked.push(url);
+      response.writeHead(status).end('{"master/elected": 1}');
+    }).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    const link = { engine: undefined, route: () => Promise.resolve({ port }) };
+    const master = planCluster(clusterSpec(), planInputs()).readiness.nodes.find((n) => n.role === "master");
+    assert.ok(master);
+
+    assert.equal((await observeNode(master, link, running, [])).error, "/health answers 404 Not Found");
+    assert.deepEqual(asked, ["/health"]);
+    status = 200;
+    assert.deepEqual((await observeNode(master, link, running, [])).metrics, { "master/elected": 1 });
+  });
+});
