@@ -127,22 +127,24 @@ function node(root, args, timeout) {
 /** Names, sizes and times of every source. @param {string} root */
 function fingerprint(root) {
   const hash = crypto.createHash("sha256");
-  for (const file of [...settings, ...rooms].flatMap((name) => files(path.join(root, name)))) {
+  for (const file of [...settings, ...rooms].flatMap((name) => files(path.join(root, name))).sort()) {
     const { size, mtimeNs } = fs.statSync(file, { bigint: true });
     hash.update(`${file}\0${size}\0${mtimeNs}\n`);
   }
   return hash.digest("hex");
 }
 
-/** @param {string} file @returns {string[]} */
-function files(file) {
-  const stat = fs.statSync(file, { throwIfNoEntry: false });
-  if (stat === undefined) return [];
-  if (!stat.isDirectory()) return /\.(ts|js|json)$/.test(file) ? [file] : [];
+/**
+ * Every command begins with this, so a folder is asked once for the kinds of all its entries.
+ * @param {string} file @param {fs.Dirent | fs.Stats} [kind] @returns {string[]}
+ */
+function files(file, kind = fs.statSync(file, { throwIfNoEntry: false })) {
+  if (kind === undefined) return [];
+  if (kind.isSymbolicLink()) return files(file);
+  if (!kind.isDirectory()) return /\.(ts|js|json)$/.test(file) ? [file] : [];
   return fs
-    .readdirSync(file)
-    .sort()
-    .flatMap((name) => files(path.join(file, name)));
+    .readdirSync(file, { withFileTypes: true })
+    .flatMap((entry) => files(`${file}/${entry.name}`, entry));
 }
 
 module.exports = { bundles, ensureBuilt, buildTests, CompileError };

@@ -4,7 +4,7 @@ import { ConfigError } from "../../config/problems/problem";
 import type { Interruption } from "./interruption";
 import { durationRule, parseDuration, ttlRule } from "../../config/fields/duration";
 import type { Rule } from "../../config/problems/fault";
-import { parseShard, type Shard } from "../matrix/selection";
+import { parseShard, type Shard } from "../matrix/shard";
 
 /** Runs a command's work, whose answer is the exit code. */
 export type Act = (work: (interruption: Interruption) => Promise<number>) => Promise<void>;

@@ -4,6 +4,7 @@ import type { CellSpec, MatrixSpec } from "../../config/spec";
 import { oneOf, show } from "../../config/problems/wording";
 import type { RunReport } from "../report/run-report";
 import { mayRunAgain } from "./results/verdicts";
+import type { Shard } from "./shard";
 
 /** Which cells of a matrix a run is about. */
 export interface Selection {
@@ -12,12 +13,6 @@ export interface Selection {
   /** An earlier run: only its cells that did not pass. */
   readonly failedIn?: RunReport;
   readonly shard?: Shard;
-}
-
-/** One of several workers that share a matrix; `index` counts from 1. */
-export interface Shard {
-  readonly index: number;
-  readonly count: number;
 }
 
 /** A cell and its place among the run's cells, those of all shards together. */
@@ -49,12 +44,6 @@ export function chooseCells({ cells }: Pick<MatrixSpec, "cells">, selection: Sel
       shard === undefined ? placed : placed.filter(({ index }) => index % shard.count === shard.index - 1),
     total: placed.length,
   };
-}
-
-/** `2/3`; undefined where it is none, such as `4/3`. */
-export function parseShard(text: string): Shard | undefined {
-  const [, index = 0, count = 0] = (/^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? []).map(Number);
-  return index >= 1 && index <= count ? { index, count } : undefined;
 }
 
 type Filter = (cell: CellSpec) => boolean;

@@ -6,7 +6,7 @@ import type { RunReport } from "../../report/run-report";
 import { timingsOf } from "../../matrix/order";
 import { previousReport, readResults } from "../../matrix/results/previous-runs";
 import { plannedRun, plannedRunText } from "../../matrix/dry-run";
-import type { Shard } from "../../matrix/selection";
+import type { Shard } from "../../matrix/shard";
 import type { ViewOptions } from "../progress/choose";
 import type { Interruption } from "../interruption";
 import { answer, say, warn } from "../messages";
