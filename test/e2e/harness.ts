@@ -19,12 +19,18 @@ export const quietOptions: ImageOptions = {
 };
 
 /**
- * `mesos` of a file: a real release, named as any vendor's image. A change replaces its containers, while those of
+ * `image` of a file: real releases, named as any vendor's image. A change replaces its containers, while those of
  * `image: apache` stay.
  */
+export async function vendorImage(versions: readonly string[]): Promise<object> {
+  const [first] = await Promise.all([...new Set(versions)].map((one) => apacheImage(one, quietOptions)));
+  const [repository, tag] = first?.reference.replace(/:[\d.]+/, ":{version}").split(":") ?? [];
+  return { custom: { repository, tag } };
+}
+
+/** `mesos` of a file: one release of such an image. */
 export async function vendorMesos(version: string): Promise<object> {
-  const [repository, tag] = (await apacheImage(version, quietOptions)).reference.split(":");
-  return { version, image: { custom: { repository, tag } } };
+  return { version, image: await vendorImage([version]) };
 }
 
 export interface Ended {

@@ -5,8 +5,8 @@ import type { RunReport, Verdict } from "../../automation/report/run-report";
 import { assertValidJunit } from "../unit/report/junit-schema";
 import { cli, ofRun, Scratch } from "./harness";
 
-/** Masters' versions with an agent that works with all of them, and a pair that a rule refuses: simulated, as they are old. */
-const versions = ["1.4.0", "1.5.1", "1.6.0", "1.11.0"];
+/** Masters' versions with an agent that works with all of them. The pair under `include` is one that a rule refuses. */
+const versions = ["1.4.3", "1.7.3", "1.8.1", "1.11.0"];
 const old = "agents[0].version";
 
 function matrix(script: string): string {
@@ -15,11 +15,11 @@ function matrix(script: string): string {
     kind: "Matrix",
     name: "nightly",
     cluster: {
-      mesos: { image: "simulator" },
+      mesos: { image: "apache" },
       timings: "fast",
       agents: [{ count: 1, resources: "cpus:1;mem:128" }],
     },
-    axes: { mesos: versions, [old]: ["1.0.4"] },
+    axes: { mesos: versions, [old]: ["1.4.3"] },
     include: [{ mesos: "1.3.0", [old]: "0.28.3" }],
     test: { command: ["sh", script], timeout: "2m" },
   });
@@ -39,9 +39,9 @@ describe("a matrix of 5 cells, two failing in different ways, one refused, one f
     const script = scratch.file(
       "test.sh",
       `case $MESOS_MATRIX_MESOS_VERSION in
-        1.4.0) echo "no offers within 30 s"; exit 3 ;;
-        1.5.1) docker kill "$MESOS_MATRIX_CLUSTER-agent-1" >/dev/null; echo "the agent is gone"; exit 4 ;;
-        1.6.0) echo "try of 1.6.0"; mkdir "${scratch.path}/once" && exit 1 ;;
+        1.4.3) echo "no offers within 30 s"; exit 3 ;;
+        1.7.3) docker kill "$MESOS_MATRIX_CLUSTER-agent-1" >/dev/null; echo "the agent is gone"; exit 4 ;;
+        1.8.1) echo "try of 1.8.1"; mkdir "${scratch.path}/once" && exit 1 ;;
       esac
       exit 0`,
     );
@@ -57,7 +57,7 @@ describe("a matrix of 5 cells, two failing in different ways, one refused, one f
 
   after(() => scratch[Symbol.dispose]());
 
-  const cellOf = (version: string, agent = "1.0.4"): RunReport["cells"][number] => {
+  const cellOf = (version: string, agent = "1.4.3"): RunReport["cells"][number] => {
     const found = report.cells.find((cell) => cell.displayName === `mesos=${version} ${old}=${agent}`);
     assert.ok(found, version);
     return found;
@@ -65,15 +65,15 @@ describe("a matrix of 5 cells, two failing in different ways, one refused, one f
 
   it("ends with 5 and a verdict for each cell, and leaves nothing", async () => {
     const expected = new Map<string, Verdict>([
-      ["mesos=1.4.0", "failed"],
-      ["mesos=1.5.1", "failed"],
-      ["mesos=1.6.0", "flaky"],
+      ["mesos=1.4.3", "failed"],
+      ["mesos=1.7.3", "failed"],
+      ["mesos=1.8.1", "flaky"],
     ]);
     assert.deepEqual(
       report.cells.map(({ displayName, verdict }) => `${displayName} ${verdict}`),
       [
         ...versions.map(
-          (version) => `mesos=${version} ${old}=1.0.4 ${expected.get(`mesos=${version}`) ?? "passed"}`,
+          (version) => `mesos=${version} ${old}=1.4.3 ${expected.get(`mesos=${version}`) ?? "passed"}`,
         ),
         `mesos=1.3.0 ${old}=0.28.3 refused`,
       ],
@@ -83,12 +83,12 @@ describe("a matrix of 5 cells, two failing in different ways, one refused, one f
   });
 
   it("tells each failure by what happened in it, and keeps its evidence", () => {
-    assert.match(cellOf("1.4.0").reason, /exit code 3: no offers within 30 s/);
-    assert.match(cellOf("1.5.1").reason, /exit code 4: the agent is gone/);
-    assert.match(JSON.stringify([cellOf("1.5.1").cause, cellOf("1.5.1").events]), /137|killed/i);
-    assert.match(cellOf("1.6.0").reason, /^passed on attempt 2\nattempt 1: failed: .*exit code 1/);
+    assert.match(cellOf("1.4.3").reason, /exit code 3: no offers within 30 s/);
+    assert.match(cellOf("1.7.3").reason, /exit code 4: the agent is gone/);
+    assert.match(JSON.stringify([cellOf("1.7.3").cause, cellOf("1.7.3").events]), /137|killed/i);
+    assert.match(cellOf("1.8.1").reason, /^passed on attempt 2\nattempt 1: failed: .*exit code 1/);
     assert.match(cellOf("1.3.0", "0.28.3").reason, /ignore/);
-    for (const version of ["1.4.0", "1.5.1"]) {
+    for (const version of ["1.4.3", "1.7.3"]) {
       const cell = cellOf(version);
       assert.equal(cell.attempts.length, 1);
       assert.ok(cell.evidence.includes(`${cell.name}/attempt-1/test.log`), cell.evidence.join(" "));
@@ -98,25 +98,25 @@ describe("a matrix of 5 cells, two failing in different ways, one refused, one f
   });
 
   it("keeps the files of an attempt that another one followed, and says so as it happens", () => {
-    const flaky = cellOf("1.6.0");
+    const flaky = cellOf("1.8.1");
     assert.deepEqual(
       flaky.attempts.map(({ verdict, testTail }) => [verdict, testTail]),
-      [["failed", ["try of 1.6.0"]]],
+      [["failed", ["try of 1.8.1"]]],
     );
     const log = `${flaky.name}/attempt-1/test.log`;
     assert.ok(existsSync(path.join(report.out, log)) && flaky.evidence.includes(log));
-    assert.match(progress, /^mesos=1\.6\.0 \S+: did not pass, attempt 2$/m);
-    assert.match(progress, /^≈ mesos=1\.6\.0 \S+ {2}flaky/m);
+    assert.match(progress, /^mesos=1\.8\.1 \S+: did not pass, attempt 2$/m);
+    assert.match(progress, /^≈ mesos=1\.8\.1 \S+ {2}flaky/m);
   });
 
   it("runs only what failed again", async () => {
-    const words = ["--rerun", "failed", "--only", "mesos=1.4.0*", "--fail-fast"];
+    const words = ["--rerun", "failed", "--only", "mesos=1.4.3*", "--fail-fast"];
     const again = await cli(["run", file, "--out", scratch.path, "--json", ...words]);
     assert.equal(again.code, 5, again.stderr);
     const rerun = JSON.parse(again.stdout) as RunReport;
     assert.deepEqual(
       rerun.cells.map(({ displayName }) => displayName),
-      [`mesos=1.4.0 ${old}=1.0.4`],
+      [`mesos=1.4.3 ${old}=1.4.3`],
     );
     assert.notEqual(rerun.run, report.run);
   });
@@ -138,7 +138,7 @@ describe("a matrix of 5 cells, two failing in different ways, one refused, one f
     assert.match(kept("report.md"), /^1 passed · 1 flaky · 2 failed · 1 refused/m);
     assert.match(kept("report.html"), /Attempts before the last one/);
     const table = await cli(["report", report.out]);
-    assert.match(table.stdout, /^≈ {2}mesos=1\.6\.0 .* flaky/m);
+    assert.match(table.stdout, /^≈ {2}mesos=1\.8\.1 .* flaky/m);
     assert.match(table.stdout, /^⊘ {2}mesos=1\.3\.0 agents\[0\]\.version=0\.28\.3 +refused/m);
   });
 });

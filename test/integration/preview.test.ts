@@ -3,12 +3,13 @@ import { isDeepStrictEqual } from "node:util";
 import { parseCluster } from "../../config/cluster-file";
 import type { ClusterSpec } from "../../config/spec";
 import { takeDown } from "../../automation/cluster/down";
+import { clusterSpec, type ClusterWords } from "../../automation/library/specs";
 import { againstDeployed, type ClusterComparison } from "../../automation/preview/against-deployed";
 import { changesBetween } from "../../plan/changes/changes";
 import { planCluster } from "../../plan/cluster";
 import { unresolvedInputs } from "../../plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
-import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
+import { cli, labelled, Scratch, uniqueName, vendorImage } from "../e2e/harness";
 import { services, servicesScenes } from "../unit/plan/change-scenes-services";
 import {
   type ChangeScene,
@@ -19,11 +20,29 @@ import {
   smallScenes,
 } from "../unit/plan/change-scenes";
 
-const text = (name: string, cluster: Config): string =>
-  JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+/** For each version of Mesos in the scenes, a release that other tests need too. A newer one stays newer. */
+const releases: Readonly<Record<string, string>> = {
+  "1.6.2": "1.4.3",
+  "1.7.1": "1.7.3",
+  "1.7.2": "1.8.1",
+  "1.8.0-rc3": "1.8.1",
+  "1.8.0": "1.8.1",
+  "1.9.0": "1.11.0",
+  "1.10.0": "1.8.1",
+};
 
-const specOf = (name: string, cluster: Config): ClusterSpec =>
-  parseCluster(text(name, cluster), "test.yaml", { defaultName: name });
+/** A scene's file, with real Mesos in the place of the simulator. */
+async function text(name: string, scene: Config): Promise<string> {
+  const image = await vendorImage(Object.values(releases));
+  const cluster = { ...scene, mesos: { ...(scene.mesos as object), image } };
+  return JSON.stringify(
+    { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster },
+    (key, value: unknown) => (key === "version" ? (releases[value as string] ?? value) : value),
+  );
+}
+
+const specOf = async (name: string, cluster: Config): Promise<ClusterSpec> =>
+  parseCluster(await text(name, cluster), "test.yaml", { defaultName: name });
 
 /** Throws where Pulumi's own preview would create, replace or delete anything that ours does not explain, or the reverse. */
 const compare = (spec: ClusterSpec): Promise<ClusterComparison> =>
@@ -36,7 +55,7 @@ const compare = (spec: ClusterSpec): Promise<ClusterComparison> =>
 /** Kinds of change that a scene shows Pulumi: what becomes of which part, because of which of its properties. */
 function kinds(base: Config, scene: ChangeScene): Set<string> {
   const planOf = (cluster: Config): ClusterPlan => {
-    const spec = specOf("test", cluster);
+    const spec = clusterSpec(cluster as unknown as ClusterWords);
     return planCluster(spec, unresolvedInputs(spec));
   };
   const [before, after] = [planOf(base), planOf(scene.change(base))];
@@ -86,7 +105,7 @@ function held(
     before(async () => {
       process.env.CHANGE_SCENE_SECRET = '{"credentials":[{"principal":"p","secret":"s"}]}';
       using scratch = new Scratch();
-      const { code, stderr } = await cli(["up", scratch.file("cluster.yaml", text(name, base))]);
+      const { code, stderr } = await cli(["up", scratch.file("cluster.yaml", await text(name, base))]);
       assert.equal(code, 0, stderr);
     });
     after(async () => {
@@ -97,7 +116,7 @@ function held(
 
     for (const scene of needed(base, scenes)) {
       it(scene.title, async () => {
-        const found = await compare(specOf(name, scene.change(base)));
+        const found = await compare(await specOf(name, scene.change(base)));
         assert.deepEqual(found.doubts, []);
         const containers = (found.pulumi ?? []).filter(({ kind }) => kind === "container");
         for (const operation of ["create", "replace", "update", "delete"] as const) {
@@ -115,10 +134,14 @@ function held(
           const change = scenes.find((scene) => scene.title === one);
           assert.ok(change, one);
           cluster = change.change(cluster);
-          assert.notDeepEqual((await compare(specOf(name, cluster))).changes, [], one);
-          const { code, stderr } = await cli(["up", scratch.file("c.yaml", text(name, cluster)), "--yes"]);
+          assert.notDeepEqual((await compare(await specOf(name, cluster))).changes, [], one);
+          const { code, stderr } = await cli([
+            "up",
+            scratch.file("c.yaml", await text(name, cluster)),
+            "--yes",
+          ]);
           assert.equal(code, 0, stderr);
-          const { changes, doubts } = await compare(specOf(name, cluster));
+          const { changes, doubts } = await compare(await specOf(name, cluster));
           assert.deepEqual({ changes, doubts }, { changes: [], doubts: [] }, one);
         }
       });
