@@ -38,8 +38,8 @@ type Limits = Readonly<Record<keyof typeof kinds, number>>;
 /** What is asked until the answer is yes, however often, counts once: how long that takes is the machine's business. */
 const asksAgain = /^question \/(?:containers\/[a-z]\S*\/json$|networks\?filters=%7B%22name)/;
 
-/** Who looks for Docker tasks that were left looks at clusters of other tests, too, as often as there are any. */
-const ofOthers = /^question \/containers\/[0-9a-f]{64}\/json$/;
+/** Who looks for Docker tasks that were left, or for a free subnet, also looks at each cluster of other tests. */
+const ofOthers = /^question \/(?:containers\/[0-9a-f]{64}\/json|networks\/[0-9a-f]{12})$/;
 
 /** From outside and without a clock, so that a busy machine changes nothing. */
 describe("what a command costs", () => {
@@ -127,15 +127,15 @@ describe("what a command costs", () => {
 
   it("is little for up, less where nothing changed, and little for down", async () => {
     const name = uniqueName("costs");
-    const up = ["up", "--mesos", "1.11.0", "--image", "simulator", "--name", name];
-    await costs(up, { pulumi: 2, docker: 4, question: 17, engine: 60, ssh: 0, state: 3 });
-    await costs(up, { pulumi: 0, docker: 3, question: 18, engine: 0, ssh: 0, state: 0 });
+    const up = ["up", "--mesos", "1.11.0", "--image", "apache", "--name", name];
+    await costs(up, { pulumi: 2, docker: 4, question: 16, engine: 60, ssh: 0, state: 3 });
+    await costs(up, { pulumi: 0, docker: 3, question: 16, engine: 0, ssh: 0, state: 0 });
     await costs(["down", name], { pulumi: 0, docker: 5, question: 14, engine: 0, ssh: 0, state: 1 });
   });
 
   it("is little for a cell of a matrix", async () => {
     const file = scratch.file("matrix.yaml", matrixFile({ command: ["true"] }));
-    const limits = { pulumi: 2, docker: 8, question: 28, engine: 60, ssh: 0, state: 4 };
+    const limits = { pulumi: 2, docker: 8, question: 27, engine: 60, ssh: 0, state: 4 };
     await costs(["run", file, "--out", folder("runs")], limits);
   });
 
@@ -144,7 +144,7 @@ describe("what a command costs", () => {
     const { address, hostKey } = lab.host(1);
     const name = uniqueName("costs");
     const cluster = {
-      mesos: { version: "1.11.0", image: "simulator" },
+      mesos: { version: "1.11.0", image: "apache" },
       timings: "fast",
       target: { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] },
     };
