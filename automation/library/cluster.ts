@@ -68,15 +68,19 @@ export async function withCluster<Result>(
   if (up.answer.kind !== "ready") throw new ClusterError(up.answer.kind, up.answer.message);
   const out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-cluster-"));
   try {
-    return await fn(await running(cluster, out));
+    return await fn(await running(cluster, up.answer.leader, out));
   } finally {
     rmSync(out, { recursive: true, force: true });
     await remove(own.name, onProgress);
   }
 }
 
-async function running({ spec, ownership, plan }: PreparedCluster, out: string): Promise<RunningCluster> {
-  const endpoints = await findEndpoints(located(plan));
+async function running(
+  { spec, ownership, plan }: PreparedCluster,
+  leader: string | undefined,
+  out: string,
+): Promise<RunningCluster> {
+  const endpoints = await findEndpoints(located(plan), leader);
   if (endpoints === undefined)
     throw new ClusterError("not-ready", `${spec.name} lost its leading master right after it got ready`);
   const about = { cell: ownership.cell, tag: spec.masters.version, out };
