@@ -36,7 +36,7 @@ export interface BroughtUp {
 
 /** Brings a cluster up as a stack of its name, and waits until it is ready. */
 export async function bringUp(prepared: PreparedCluster, options: Progress): Promise<BroughtUp> {
-  const { spec, ownership, plan } = prepared;
+  const { spec, plan } = prepared;
   const report = path.join(stackFolder(spec.name), "readiness.json");
   rmSync(report, { force: true });
   const errors: string[] = [];
@@ -58,7 +58,7 @@ export async function bringUp(prepared: PreparedCluster, options: Progress): Pro
     };
     // An agent may take seconds to answer, which a cluster that was and stays on this machine need not wait for.
     const needsSsh = spec.target.kind !== "local" || recordedHosts(spec.name).length > 0;
-    const opened = await openStack(spec.name, program, ownership, {
+    const opened = await openStack(spec.name, program, {
       ...(needsSsh ? await withoutDeadAgent() : {}),
       [reportVariable]: report,
       ...(isNew ? { [newClusterVariable]: plan.network?.name ?? "" } : {}),

@@ -1,8 +1,10 @@
+import type { ClusterSpec } from "../../config/spec";
 import type { Ownership } from "../../plan/inputs";
 import { readRecord } from "./cluster-record";
 import { labelledClusters } from "./engine-labels";
 import { newRunId } from "../system/names";
 import { onEngines } from "./all-engines";
+import { clusterExpiry } from "./expiry";
 
 /**
  * Who owns the cluster of that name, as it was decided when it was made; undefined: there is none. The labels on this
@@ -18,4 +20,10 @@ export async function findCluster(name: string): Promise<Ownership | undefined> 
   }
   if (unreachable.length === 0) return undefined;
   return readRecord(name)?.ownership ?? { run: newRunId(), cell: name, expires: undefined };
+}
+
+/** Who will own a cluster of `up` that `findCluster` does not find. */
+export function newOwnership(spec: ClusterSpec): Ownership {
+  const run = readRecord(spec.name)?.ownership.run ?? newRunId();
+  return { run, cell: spec.name, expires: clusterExpiry(spec, new Date()) };
 }

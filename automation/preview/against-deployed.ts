@@ -1,3 +1,4 @@
+import type { Stack } from "@pulumi/pulumi/automation";
 import { LABEL } from "../../plan/labels";
 import { stackOf } from "../../config/load";
 import type { ClusterSpec } from "../../config/spec";
@@ -13,8 +14,8 @@ import { prepareCluster } from "../cluster/prepare";
 import { tasksAtRisk } from "../cluster/tasks-at-risk";
 import { refreshVariable } from "../images/image-record";
 import { mayDiffer } from "../inventory/drift";
-import { newRunId } from "../system/names";
-import { findStack, keptOwnership, projectStack } from "../pulumi/stack";
+import { findCluster, newOwnership } from "../inventory/find-cluster";
+import { configuredOwnership, findStack, projectStack } from "../pulumi/stack";
 import { compare } from "./agreement";
 import { type Deployed, deployedOf } from "./deployed";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
@@ -48,11 +49,9 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   const own = stackOf(asked.file) === undefined;
   const stack = own ? await findStack(spec.name) : await projectStack(spec.name);
   const deployed = stack === undefined ? undefined : deployedOf(await stack.exportStack());
-  // What index.ts gives a stack of `pulumi up` that nobody said an owner of.
-  const run = own ? newRunId() : `stack-${spec.name}`;
-  const expires = spec.ttl === undefined ? undefined : deployed?.plan?.labels[LABEL.expires];
-  const nothing = { run, cell: spec.name, expires };
-  const ownership: Ownership = stack === undefined ? nothing : await keptOwnership(stack, nothing);
+  const ownership = own
+    ? ((await findCluster(spec.name)) ?? newOwnership(spec))
+    : await ownershipInProject(spec, stack, deployed);
   const prepared = await prepareCluster(spec, ownership, {
     ...asked,
     kept: deployed?.plan?.images,
@@ -79,6 +78,17 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
     remarks: deployed.plan === undefined ? [] : await tasksAtRisk(deployed.plan, after),
     pulumi,
   };
+}
+
+/** Who owns a stack of `pulumi up`, as index.ts decides it. */
+async function ownershipInProject(
+  { name, ttl }: ClusterSpec,
+  stack: Stack | undefined,
+  deployed: Deployed | undefined,
+): Promise<Ownership> {
+  const expires = ttl === undefined ? undefined : deployed?.plan?.labels[LABEL.expires];
+  const usual = { run: `stack-${name}`, cell: name, expires };
+  return stack === undefined ? usual : configuredOwnership(stack, usual);
 }
 
 /** @throws Error where the two do not agree: then one of them would surprise whoever applies the change */

@@ -48,11 +48,10 @@ async function options(name: string, env: Readonly<Record<string, string>>): Pro
   };
 }
 
-/** Makes the stack, or takes the existing one of that name. Its config keeps who owns it. */
+/** Makes the stack, or takes the existing one of that name. */
 export async function openStack(
   name: string,
   program: PulumiFn,
-  ownership: Ownership,
   env: Readonly<Record<string, string>> = {},
 ): Promise<{ readonly stack: Stack; readonly existed: boolean }> {
   const place = { ...(await options(name, env)), program };
@@ -66,15 +65,6 @@ export async function openStack(
           return select(name, place);
         });
   withoutQuestions(stack);
-  const settings = await stack.workspace.stackSettings(name).catch(() => ({}));
-  const config = { [`${project}:run`]: ownership.run, [`${project}:cell`]: ownership.cell };
-  await stack.workspace.saveStackSettings(name, {
-    ...settings,
-    config: {
-      ...config,
-      ...(ownership.expires === undefined ? {} : { [`${project}:expires`]: ownership.expires }),
-    },
-  });
   return { stack, existed };
 }
 
@@ -133,8 +123,8 @@ export async function projectStack(name: string): Promise<Stack | undefined> {
   }
 }
 
-/** Who owns the stack, as its config keeps it since it was made. */
-export async function keptOwnership(stack: Stack, otherwise: Ownership): Promise<Ownership> {
+/** Who owns a stack of `pulumi up`, where its config says so. */
+export async function configuredOwnership(stack: Stack, otherwise: Ownership): Promise<Ownership> {
   const { config = {} } = await stack.workspace.stackSettings(stack.name);
   const kept = (key: keyof Ownership): string | undefined => {
     const value: unknown = config[`${project}:${key}`];

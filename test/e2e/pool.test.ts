@@ -25,8 +25,7 @@ describe("a matrix on hosts that another stack made", () => {
       hostKey,
       privateKey: pulumi.secret(readFileSync(lab.identity, "utf8")),
     }));
-    const ownership = { run: pool, cell: pool, expires: undefined, owner: undefined };
-    const { stack } = await openStack(pool, () => Promise.resolve({ hosts }), ownership);
+    const { stack } = await openStack(pool, () => Promise.resolve({ hosts }));
     await stack.up();
   });
   after(async () => {

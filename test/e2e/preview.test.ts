@@ -49,6 +49,15 @@ describe("mesos-matrix preview", function () {
     assert.match(stdout, /against what is deployed: no change$/m);
   });
 
+  it("finds no change for a colleague either, who shares only the backend and the engine", async () => {
+    using colleague = new Scratch();
+    const env = { XDG_STATE_HOME: colleague.path, PULUMI_BACKEND_URL: process.env.PULUMI_BACKEND_URL ?? "" };
+    const { code, stdout, stderr } = await cli(["preview", write(agents("a")), "--detailed-exitcode"], {
+      env,
+    });
+    assert.equal(code, 0, stdout + stderr);
+  });
+
   it("ends with 11 for a danger, which up refuses until it is confirmed", async () => {
     const file = write(agents("b"));
     const { code, stdout } = await cli(["preview", file, "--detailed-exitcode", "--json"]);

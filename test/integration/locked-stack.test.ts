@@ -9,8 +9,7 @@ import { uniqueName } from "../e2e/harness";
 describe("a stack on which somebody works on another machine", () => {
   it("is left alone by down, which says who it is", async () => {
     const name = uniqueName("held");
-    const ownership = { run: "test", cell: name, expires: undefined };
-    const { stack } = await openStack(name, () => Promise.resolve(), ownership);
+    const { stack } = await openStack(name, () => Promise.resolve());
     const folder = lockFolder(name);
     assert.ok(folder !== undefined);
     const lock = path.join(folder, "a5d4.json");

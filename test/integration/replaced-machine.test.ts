@@ -29,8 +29,7 @@ describe("what is on a machine that Pulumi replaces", () => {
   });
 
   it("is made again on the new one, and never removed from the old one", async () => {
-    const ownership = { run: "test", cell: name, expires: undefined };
-    const { stack } = await openStack(name, program("small"), ownership);
+    const { stack } = await openStack(name, program("small"));
     try {
       await stack.up({ suppressOutputs: true });
       await stack.up({ suppressOutputs: true, program: program("large") });

@@ -10,10 +10,8 @@ import { prepareCluster } from "../../cluster/prepare";
 import { proveAgain } from "../../cluster/prove-again";
 import { tasksAtRisk } from "../../cluster/tasks-at-risk";
 import { refuseHere, reviewHere } from "../../cluster/engine-review";
-import { clusterExpiry } from "../../inventory/expiry";
 import { changeRecord, readRecord } from "../../inventory/cluster-record";
 import { tempFolder } from "../../system/temp-folders";
-import { newRunId } from "../../system/names";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
 import { nothingToDo } from "../../preview/nothing-to-do";
@@ -21,7 +19,7 @@ import { refusal, unconfirmedDangers } from "../../preview/unconfirmed";
 import { reachCluster } from "../../cluster/connect";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { withVariables } from "../../matrix/cell/test-variables";
-import { findCluster } from "../../inventory/find-cluster";
+import { findCluster, newOwnership } from "../../inventory/find-cluster";
 import { located } from "../../inventory/host-addresses";
 import { keptLines } from "../../report/summary";
 import type { UpOutcome } from "../../worker/protocol";
@@ -60,11 +58,7 @@ export async function upCommand(
   refuseHere(spec.name, review);
   const { signal } = interruption;
   const existing = await findCluster(spec.name);
-  const ownership = existing ?? {
-    run: readRecord(spec.name)?.ownership.run ?? newRunId(),
-    cell: spec.name,
-    expires: clusterExpiry(spec, new Date()),
-  };
+  const ownership = existing ?? newOwnership(spec);
   const prepared = await prepareCluster(spec, ownership, {
     say,
     signal,
@@ -123,7 +117,9 @@ export async function upCommand(
     answer(options, endpoints, readyText(endpoints));
     return 0;
   }
-  const end = await runCommandOn(prepared, given.command, signal).catch((error: unknown) => ({ error }));
+  const end = await runCommandOn(prepared, up.leader, given.command, signal).catch((error: unknown) => ({
+    error,
+  }));
   if (options.keep === true) keptLines(spec.name).forEach(say);
   if (!keep) working(`removing ${spec.name}`);
   const removed = keep || (await remove(spec.name, interruption));
@@ -186,6 +182,7 @@ export function clusterOf(
 
 async function runCommandOn(
   { spec, ownership, plan }: PreparedCluster,
+  leader: string | undefined,
   command: readonly string[],
   signal: AbortSignal,
 ): Promise<number> {
@@ -200,6 +197,7 @@ async function runCommandOn(
         return shellCode(await runChild({ argv, env, timeout: undefined, signal, log: undefined }));
       },
       signal,
+      leader,
     );
   } finally {
     rmSync(out, { recursive: true, force: true });

@@ -18,7 +18,6 @@ export async function makeHostsStack(
     const opened = await openStack(
       job.name,
       async () => ({ ...(await makeHosts(job)) }),
-      job.ownership,
       await withoutDeadAgent(),
     );
     stack = opened.stack;
