@@ -1,6 +1,6 @@
 import { docker } from "./docker";
 import { PreconditionError } from "./precondition";
-import { usualSocket } from "./questions";
+import { usesDefaultContext, usualSocket } from "./questions";
 
 const usual = `unix://${usualSocket}`;
 
@@ -14,6 +14,7 @@ export async function engineAddress(): Promise<string | undefined> {
     refuseRemote(host, "DOCKER_HOST");
     return undefined;
   }
+  if (usesDefaultContext()) return undefined;
   const address = (await docker(["context", "inspect", "--format", "{{.Endpoints.docker.Host}}"])).trim();
   refuseRemote(address, "the Docker context in use");
   return address === usual || address === "" ? undefined : address;

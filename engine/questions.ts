@@ -53,7 +53,8 @@ function socketOf(engine = process.env.DOCKER_HOST ?? ""): string | undefined {
   return usesDefaultContext() ? usualSocket : undefined;
 }
 
-function usesDefaultContext(): boolean {
+/** Whether the docker client would use the usual socket, if DOCKER_HOST is not set. */
+export function usesDefaultContext(): boolean {
   const { DOCKER_CONTEXT = "", DOCKER_CONFIG = path.join(os.homedir(), ".docker") } = process.env;
   if (DOCKER_CONTEXT !== "") return DOCKER_CONTEXT === "default";
   try {
