@@ -65,7 +65,9 @@ describe("a cluster on machines of Google Cloud that cannot be reached", () => {
   });
 
   it("keeps its machines when it is extended, though the run that made them is dead", async () => {
-    const gc = async () => (await cli(["gc", "--dry-run"], { env })).stdout;
+    // gc also sees what other tests have on this machine.
+    const own = new RegExp(`^(${name}|${pool}|${guest}):.*`, "gm");
+    const gc = async () => (await cli(["gc", "--dry-run"], { env })).stdout.match(own)?.join("\n") ?? "";
     assert.match(await gc(), /is dead/);
     const { code, stderr } = await cli(["extend", guest, "--ttl", "2h"], { env });
     assert.equal(code, 0, stderr);

@@ -14,9 +14,13 @@ const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 describe("mesos-matrix run, cut short", function () {
   it("stops at once on a second Ctrl-C, and lists what is left and how to remove it", async () => {
     using scratch = new Scratch();
-    const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
-    const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);
-    await running.sees(/: test$/m);
+    // A test that ignores the first signal keeps the cluster there until the second one comes.
+    const file = scratch.file(
+      "m.yaml",
+      matrixFile({ command: ["sh", "-c", "trap '' INT TERM; echo ignoring; sleep 100"] }),
+    );
+    const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json", "--verbose"]);
+    await running.sees(/ignoring$/m);
     running.child.kill("SIGINT");
     await running.sees(/interrupted: removing 1 cluster;/);
     // The same Ctrl-C may come twice, from a parent as well; a person takes longer.

@@ -94,7 +94,11 @@ describe("mesos-matrix preview", function () {
   });
 
   it("does not take an up that failed half-way for no change", async () => {
-    const file = write(`${agents("c")}\nreadyTimeout: 1s\nmasters: { env: { MESOS_QUIET: "true" } }`);
+    // With this the agent never registers, however fast the machine is.
+    const never = "flags: { registration_backoff_factor: 52weeks }";
+    const file = write(
+      `${agents("c")}\n${never}\nreadyTimeout: 1s\nmasters: { env: { MESOS_QUIET: "true" } }`,
+    );
     const up = await cli(["up", file, "--yes"]);
     assert.equal(up.code, 4, up.stderr);
     const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);

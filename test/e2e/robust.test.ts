@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { simulatorImage } from "../../automation/images/sources/simulator";
+import { removeLeftovers } from "../../automation/inventory/engine-labels";
 import { stateDir } from "../../automation/system/paths";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
@@ -28,6 +29,8 @@ describe("mesos-matrix in rough use", function () {
     const name = uniqueName("two");
     after(async () => {
       await cli(["down", name]);
+      // `npm run faults` breaks down on purpose.
+      await removeLeftovers(name);
     });
 
     it("lets only one of two ups of the same name work, and the other touch nothing of it", async () => {
@@ -65,7 +68,8 @@ describe("mesos-matrix in rough use", function () {
     const name = uniqueName("held");
     const guest = `${name}-guest`;
     const { reference } = await simulatorImage("1.11.0", quietOptions);
-    const running = start(["bin/mesos-matrix", "--quiet", "up", ...up, "--name", name]);
+    // With a command, up cannot be over before it is interrupted.
+    const running = start(["bin/mesos-matrix", "--quiet", "up", ...up, "--name", name, "--", "sleep", "600"]);
     try {
       const label = `mesos-matrix.cluster=${name}`;
       const network = await eventually("network of the cluster", 60, async () => {
@@ -114,13 +118,15 @@ describe("mesos-matrix in rough use", function () {
 
   it("does not let down pull the cluster from under a run that lives", async () => {
     using scratch = new Scratch();
-    const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", "sleep 6"] }));
+    const wait = `until test -e '${scratch.path}/asked'; do sleep 0.1; done`;
+    const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", wait] }));
     const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);
     await running.sees(/: test$/m);
     const [run = ""] = readdirSync(scratch.path).filter((name) => /^[0-9a-f]{8}$/.test(name));
     const cell =
       readdirSync(path.join(scratch.path, run)).find((name) => name.startsWith("mesos-1-11-0-")) ?? "";
     const down = await cli(["down", cell]);
+    scratch.file("asked", "");
     assert.equal(down.code, 3, down.stderr);
     assert.match(down.stderr, /is being worked on by process \d+/);
     const { code, stdout, stderr } = await running.ended;

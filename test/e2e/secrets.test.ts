@@ -13,10 +13,14 @@ import { matrixFile } from "./matrix-file";
 function holders(folder: string, text: string): string[] {
   return readdirSync(folder).flatMap((name) => {
     const file = path.join(folder, name);
-    const stat = statSync(file, { throwIfNoEntry: false });
-    if (stat === undefined) return [];
-    if (stat.isDirectory()) return holders(file, text);
-    return readFileSync(file).includes(text) ? [file] : [];
+    try {
+      if (statSync(file).isDirectory()) return holders(file, text);
+      return readFileSync(file).includes(text) ? [file] : [];
+    } catch (error) {
+      // Other tests remove their files meanwhile.
+      if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+      throw error;
+    }
   });
 }
 

@@ -104,7 +104,8 @@ describe("an upgrade of real Mesos with tasks that run", () => {
     const { pid = 0 } = upgrade.child;
     process.kill(pid, "SIGKILL");
     await upgrade.ended;
-    const half = await versions();
+    // agent-1 may be starting again.
+    const half = await eventually("answer of every node", 60, () => versions().catch(() => undefined));
     assert.deepEqual(new Set(half.slice(0, 3)), new Set([version]));
     assert.equal(half[4], "1.4.3");
   };

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import type { Json, JsonObject } from "../../src/wire/json";
 import { postCall, readRecords, TestScheduler } from "../../../../test/integration/scheduler";
 import { until } from "../../../../test/integration/until";
@@ -7,13 +9,15 @@ import { general } from "./conversation";
 import { releases, withBoth, type Cluster } from "./clusters";
 
 /**
- * Tasks by id, with the last status of each. They last so long that the framework has acknowledged that they run. Those that
+ * Tasks by id, with the last status of each. They begin with `wait`, which ends once the framework knows that they run. Those that
  * are killed have no shell above them: whether it or its child ends first is chance, and both say so.
  */
-const TASKS: readonly { readonly id: string; readonly last: string; readonly more: JsonObject }[] = [
-  { id: "ends", last: "TASK_FINISHED", more: { command: { value: "sleep 1" } } },
-  { id: "fails", last: "TASK_FAILED", more: { command: { value: "sleep 1; exit 3" } } },
-  { id: "is-no-program", last: "TASK_FAILED", more: { command: { value: "sleep 1; /no/such/program" } } },
+const tasksWith = (
+  wait: string,
+): readonly { readonly id: string; readonly last: string; readonly more: JsonObject }[] => [
+  { id: "ends", last: "TASK_FINISHED", more: { command: { value: wait } } },
+  { id: "fails", last: "TASK_FAILED", more: { command: { value: `${wait}; exit 3` } } },
+  { id: "is-no-program", last: "TASK_FAILED", more: { command: { value: `${wait}; /no/such/program` } } },
   {
     id: "has-arguments",
     last: "TASK_FINISHED",
@@ -21,7 +25,7 @@ const TASKS: readonly { readonly id: string; readonly last: string; readonly mor
       command: {
         shell: false,
         value: "/bin/sh",
-        arguments: ["sh", "-c", 'sleep 1; test "$A" = b'],
+        arguments: ["sh", "-c", `${wait}; test "$A" = b`],
         ...env("A", "b"),
       },
     },
@@ -91,16 +95,25 @@ async function live({ master }: Cluster): Promise<Life> {
   readRecords(response, (record) => events.push(JSON.parse(record) as JsonObject));
   await until("the operator's SUBSCRIBED", () => events[0]);
   using scheduler = await TestScheduler.subscribe(master, { name: "one" });
-  for (const { id, last, more } of TASKS) {
+  const waiting: Socket[] = [];
+  const gate = createServer((task) => waiting.push(task))
+    .listen(0, "127.0.0.1")
+    .unref();
+  await once(gate, "listening");
+  const tasks = tasksWith(
+    `bash -c 'cat </dev/tcp/127.0.0.1/${(gate.address() as AddressInfo).port}'; sleep 1`,
+  );
+  for (const { id, last, more } of tasks) {
     const agent_id = { value: await scheduler.launch(id, "", 0.1, more) };
+    await scheduler.reached(id, "TASK_RUNNING");
     if (last === "TASK_KILLED") {
-      await scheduler.reached(id, "TASK_RUNNING");
       if ("health_check" in more)
         await until("a health", () => scheduler.updates.find(({ healthy }) => healthy !== undefined));
       await scheduler.call({ type: "KILL", kill: { task_id: { value: id }, agent_id } });
-    }
+    } else (await until(`${id} waits`, () => waiting.shift())).destroy();
     await scheduler.reached(id, last);
   }
+  gate.close();
   const metrics = await until("every acknowledgement is counted", async () => {
     const now = (await read(master, "/metrics/snapshot")) ?? {};
     const { length } = scheduler.updates.filter(({ uuid }) => uuid !== undefined);
@@ -110,7 +123,7 @@ async function live({ master }: Cluster): Promise<Life> {
   response.destroy();
   return {
     updates: scheduler.updates.map((status) => general(status as unknown as JsonObject)),
-    events: TASKS.map(({ id }) =>
+    events: tasks.map(({ id }) =>
       events
         .filter((event) => JSON.stringify(event).includes(`"${id}"`))
         .map((event) => general(inOrder(event))),
