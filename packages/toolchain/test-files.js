@@ -1,5 +1,5 @@
 // @ts-check
-// Which test files with Docker begin first, and which do not go together. All others run side by side: each makes clusters
+// Which test files begin first, and which with Docker do not go together. All others run side by side: each makes clusters
 // and hosts with names of its own, and looks at nothing else.
 "use strict";
 
@@ -23,6 +23,20 @@ const longest = [
   "test/e2e/secrets.test.ts",
 ];
 
+/** The unit tests that take seconds, slowest first: they are dealt out to the cores before the others. */
+const slowUnits = [
+  "test/unit/config/hostile.test.ts",
+  "test/unit/setup/build.test.ts",
+  "test/unit/hosts/between-hosts.test.ts",
+  "test/unit/config/compatibility/config.test.ts",
+  "test/unit/components/apps.test.ts",
+  "test/unit/setup/pulumi.test.ts",
+  "test/unit/matrix/bisect.test.ts",
+  "test/unit/cluster/housekeeping-commands.test.ts",
+  "test/unit/setup/engine.test.ts",
+  "test/unit/engine/datagrams.test.ts",
+];
+
 /** What only one file at a time may use, and who does. */
 const apart = {
   // `gc` removes what it finds without an owner on this engine, and others count on what they left there.
@@ -38,4 +52,4 @@ const apart = {
 /** Files that need the whole machine: they run when all others have ended. @type {string[]} */
 const alone = [];
 
-module.exports = { longest, apart, alone };
+module.exports = { longest, slowUnits, apart, alone };

@@ -10,7 +10,7 @@ const { run } = require("../../launch/run");
 const { pulumiEnvironment } = require("../../launch/environment");
 const { goSettings } = require("./go-build");
 const { runJobs } = require("./test-queue");
-const { longest, apart, alone } = require("./test-files");
+const { longest, slowUnits, apart, alone } = require("./test-files");
 const { checkTaskPrograms } = require("./task-programs");
 const simulatorInShort = require("../simulator/test/in-short");
 
@@ -88,6 +88,7 @@ function inParts(phase, files, request) {
   if (files.length === 0) return [];
   const size = (/** @type {string} */ file) => fs.statSync(path.join(root, file)).size;
   const bySize = files.toSorted((a, b) => size(b) - size(a));
+  const slowFirst = [...new Set([...slowUnits.filter((file) => files.includes(file)), ...bySize])];
   const count = request.grep === undefined ? Math.min(cores, files.length) : 1;
   return Array.from({ length: count }, (_, part) => ({
     ...{
@@ -98,7 +99,7 @@ function inParts(phase, files, request) {
     },
     work: () =>
       mocha(
-        bySize.filter((_file, i) => i % count === part),
+        slowFirst.filter((_file, i) => i % count === part),
         request,
       ),
   }));
