@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { SshHostSpec, SshLogin } from "../../config/spec";
 import { stateDir } from "../system/paths";
+import { replaceFile } from "../system/replace-file";
 
 /** The host's login as any process of this machine can use it: paths are absolute, a pinned key stands in a file. */
 export function usableLogin({ login }: SshHostSpec): SshLogin {
@@ -31,6 +32,7 @@ function pinned({ address, port }: SshLogin, hostKey: string): string {
   const folder = path.join(stateDir(), "known_hosts");
   mkdirSync(folder, { recursive: true });
   const file = path.join(folder, name);
-  writeFileSync(file, line);
+  // Other cells may be logging in with it right now.
+  replaceFile(file, line);
   return file;
 }
