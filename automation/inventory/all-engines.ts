@@ -1,5 +1,5 @@
 import type { SshHostPlan } from "../../plan/types";
-import { NoEngineError } from "../../engine/docker";
+import { DockerError, NoEngineError } from "../../engine/docker";
 import { HostError, SshLink } from "../../engine/ssh/link";
 import { where } from "../../engine/ssh/login";
 import { recordedHosts } from "./host-record";
@@ -42,8 +42,9 @@ export async function onHosts<T>(
       try {
         return [await ask({ engine: link.engine, host })];
       } catch (error) {
-        if (!(error instanceof NoEngineError)) throw error;
-        unreachable.push({ host, why: `${where(host)}: its Docker engine does not answer` });
+        if (!(error instanceof DockerError)) throw error;
+        const why = error instanceof NoEngineError ? "its Docker engine does not answer" : error.message;
+        unreachable.push({ host, why: `${where(host)}: ${why}` });
         return [];
       } finally {
         await link.close();

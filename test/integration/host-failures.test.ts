@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { chmodSync, copyFileSync, existsSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { usableLogin } from "../../automation/hosts/logins";
 import { prepareRemote } from "../../automation/hosts/prepare";
+import { onHosts } from "../../automation/inventory/all-engines";
+import { docker } from "../../engine/docker";
 import { placements } from "../../config/targets/agent-placement";
 import type { ClusterSpec, SshHostSpec } from "../../config/spec";
 import type { RemoteInputs } from "../../plan/inputs";
@@ -53,6 +56,22 @@ describe("a host that cannot be used", () => {
     assert.equal(error.message.split("\n").length, 1);
     return error.message;
   };
+
+  it("hides no other host when its engine fails in the middle of a question", async () => {
+    const hosts = [1, 3].map(
+      (n) => ({ kind: "ssh", key: `h${n}`, ip: "", login: usableLogin(host(n)) }) as const,
+    );
+    const { found, unreachable } = await onHosts(
+      hosts,
+      ({ engine, host: asked }) =>
+        docker(["network", "inspect", "--format", "{{.Name}}", asked?.key === "h1" ? "gone" : "host"], {
+          engine,
+        }),
+      false,
+    );
+    assert.deepEqual(found, ["host\n"], JSON.stringify(unreachable));
+    assert.match(unreachable.map(({ why }) => why).join(), /^host h1 .*gone/);
+  });
 
   it("is none of these: a host that is as it should be gets its address, ports and our own address", async () => {
     const remote = await site(host(1));
