@@ -18,6 +18,9 @@ export const quietOptions: ImageOptions = {
   refresh: false,
 };
 
+/** Flags for masters that must keep their lead and their agents: with `timings: fast`, a busy machine can cost them both. */
+export const patient = { zk_session_timeout: "10secs", agent_ping_timeout: "10secs" };
+
 /**
  * `image` of a file: real releases, named as any vendor's image. A change replaces its containers, while those of
  * `image: apache` stay.

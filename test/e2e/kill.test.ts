@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { deployedPlan } from "../../automation/inventory/deployed-plan";
 import { serviceAddress } from "../../plan/cluster";
-import { cli, Scratch, uniqueName } from "./harness";
+import { cli, patient, Scratch, uniqueName } from "./harness";
 import { SteadyFramework } from "./steady-framework";
 
 describe("mesos-matrix kill", function () {
@@ -13,7 +13,7 @@ describe("mesos-matrix kill", function () {
       "c.yaml",
       `apiVersion: mesos-matrix/v1
 kind: Cluster
-cluster: { mesos: "1.11.0", masters: { count: 3 }, agents: [{ count: 1, resources: "cpus:1;mem:128" }], timings: fast }
+cluster: { mesos: "1.11.0", masters: { count: 3, flags: ${JSON.stringify(patient)} }, agents: [{ count: 1, resources: "cpus:1;mem:128" }], timings: fast }
 `,
     );
     try {

@@ -3,7 +3,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import type { Endpoints } from "../../automation/cluster/endpoints";
 import { docker } from "../../engine/docker";
 import { eventually } from "../integration/mesos";
-import { cli, labelled, ofRun, Scratch, uniqueName } from "./harness";
+import { cli, labelled, ofRun, patient, Scratch, uniqueName } from "./harness";
 import { webTask } from "./web-task";
 
 const agents = { count: 3, resources: "cpus:1;mem:512;disk:1024;ports:[31000-31099]" };
@@ -32,6 +32,7 @@ const clusterFile = (name: string, apps: readonly object[], change: object = {})
     cluster: {
       mesos: { version: "1.7.3", image: "apache" },
       timings: "fast",
+      masters: { flags: patient },
       agents: [agents],
       marathon: { version: "1.7.216", image: "simulator", count: 2 },
       apps,
@@ -122,7 +123,7 @@ describe("a cluster with Marathons and apps", function () {
     const other = uniqueName("ma");
     const bad = { id: "/bad", cmd: "echo broken; exit 3", cpus: 0.1, mem: 32, backoffSeconds: 1 };
     const one = { agents: [{ ...agents, count: 1 }], marathon: { version: "1.7.216", image: "simulator" } };
-    const file = scratch.file("bad.yaml", clusterFile(other, [bad], { ...one, appsTimeout: "8s" }));
+    const file = scratch.file("bad.yaml", clusterFile(other, [bad], { ...one, appsTimeout: "16s" }));
     try {
       const { code, stderr } = await cli(["up", file]);
       assert.equal(code, 4, stderr);

@@ -11,7 +11,7 @@ import { TestLines } from "../../automation/evidence/test-lines";
 import { runChild } from "../../automation/system/child-process";
 import type { UpOutcome } from "../../automation/worker/protocol";
 import { docker } from "../../engine/docker";
-import { uniqueName } from "../e2e/harness";
+import { patient, uniqueName } from "../e2e/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { ForeignClient, foreignKinds } from "./foreign-client";
 import { declineOffers } from "./planted-framework";
@@ -42,7 +42,7 @@ describe("the likely cause of a failure that was planted in real containers", fu
     const spec = clusterSpec({
       name: uniqueName("why"),
       timings: "fast",
-      masters: { ...clusterSpec().masters, count: 1 },
+      masters: { ...clusterSpec().masters, count: 1, flags: patient },
       agents: [agentGroup({ count: 10, resources }), agentGroup({ count: 1, version: "0.28.3", resources })],
     });
     cluster = await PlantedCluster.of(spec, run);

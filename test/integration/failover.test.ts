@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { docker } from "../../engine/docker";
-import { cli, labelled, Scratch, start, uniqueName } from "../e2e/harness";
+import { cli, labelled, patient, Scratch, start, uniqueName } from "../e2e/harness";
 import { addressOf, eventually, leadingState } from "./mesos";
 
 describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function () {
@@ -18,8 +18,7 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
       mesos: { version: "1.11.0", image: "apache" },
       timings: "fast",
       zookeeper: { count: 3 },
-      // With the two seconds of fast timings a busy master may lose its session when its ZooKeeper server goes.
-      masters: { count: 3, flags: { zk_session_timeout: "10secs" } },
+      masters: { count: 3, flags: patient },
       agents: [{ count: 3, resources: "cpus:1;mem:512" }],
     };
     const file = scratch.file(

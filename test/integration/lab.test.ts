@@ -64,7 +64,9 @@ describe("the lab of ssh hosts", () => {
         .flatMap((text) => text.split("\n"))
         .filter(
           (line) =>
-            line.includes(`mmlab${n}`) || line.includes(`10.77.${n}.0/24`) || line.includes(`lab/${n}/`),
+            new RegExp(`mmlab${n}(?!\\d)`).test(line) ||
+            line.includes(`10.77.${n}.0/24`) ||
+            line.includes(`lab/${n}/`),
         );
     assert.notDeepEqual(traces(), []);
     await lab[Symbol.asyncDispose]();

@@ -158,9 +158,10 @@ describe("the load balancer", () => {
 
   it("refuses an app whose port is taken on its machine, and serves the others", async () => {
     const taken = webApp({ HAPROXY_0_PORT: "9999" }, "/taken", 10_002);
-    const listener = 'require("net").createServer().listen(9999, "0.0.0.0")';
+    const listener = 'require("http").createServer((_, answer) => answer.end()).listen(9999, "0.0.0.0")';
     await docker(["exec", "--detach", scene.balancer.container, "node", "-e", listener]);
-    await pause(1000);
+    const url = `http://${scene.balancer.address}:9999`;
+    await eventually("listener at 9999", 30, () => fetch(url).catch(() => undefined));
     scene.say([taken, webApp()], scene.tasks);
     const status = await scene.balancer.until("taken is refused", ({ refused }) => refused.length > 0);
     assert.deepEqual(status.refused, [{ app: "/taken", why: "port 9999 is taken on this machine" }]);
