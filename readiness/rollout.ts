@@ -1,7 +1,8 @@
+import { setTimeout as pause } from "node:timers/promises";
 import { LABEL } from "../plan/labels";
 import { keeperProgram } from "../plan/containers/keeper";
 import type { ProgramPlan, ReadinessNode, ReadinessPlan } from "../plan/types";
-import { docker, type Inspected } from "../engine/docker";
+import { docker, DockerError, type Inspected } from "../engine/docker";
 import { quoteLines } from "../engine/container-log";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import { judge } from "./judge";
@@ -92,7 +93,19 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
   );
 }
 
+/** A container that keeps crashing may end while it is asked. A later look finds that it does not run. */
 async function changeOf(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
+  for (let tries = mostLives; ; tries--) {
+    try {
+      return await changeNow(node, links);
+    } catch (error) {
+      if (!(error instanceof DockerError) || tries === 1) throw error;
+    }
+    await pause(pauseMilliseconds);
+  }
+}
+
+async function changeNow(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
   const { engine } = linkOf(links, node.host);
   const [made] = JSON.parse(
     await docker(["container", "inspect", node.container], { engine }),

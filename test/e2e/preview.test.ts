@@ -94,10 +94,10 @@ describe("mesos-matrix preview", function () {
   });
 
   it("does not take an up that failed half-way for no change", async () => {
-    // With this the agent never registers, however fast the machine is.
-    const never = "flags: { registration_backoff_factor: 52weeks }";
+    // The new master waits for the old one's session to end, and then the agent for up to a minute.
+    const late = "flags: { registration_backoff_factor: 59secs }";
     const file = write(
-      `${agents("c")}\n${never}\nreadyTimeout: 1s\nmasters: { env: { MESOS_QUIET: "true" } }`,
+      `${agents("c")}\n${late}\nreadyTimeout: 1s\nmasters: { env: { MESOS_QUIET: "true" } }`,
     );
     const up = await cli(["up", file, "--yes"]);
     assert.equal(up.code, 4, up.stderr);
