@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { chmodSync } from "node:fs";
+import { planCluster } from "../../../plan/cluster";
+import { rollOut } from "../../../readiness/rollout";
+import { Scratch } from "../../e2e/harness";
+import { clusterSpec, planInputs } from "../fixtures";
+
+/** A rollout of one agent, with a mock of the docker client: `exec` fails, and the container then has this status. */
+async function rollOutWith(status: string): Promise<unknown> {
+  using scratch = new Scratch();
+  const script = `#!/bin/sh
+cd "\${0%/*}"
+if [ "$1" = exec ]; then echo ${status} >status; exit 137; fi
+printf '[{"State": {"Status": "%s"}}]' "$(cat status)"`;
+  scratch.file("status", "running");
+  chmodSync(scratch.file("docker", script), 0o755);
+  const { readiness } = planCluster(clusterSpec(), planInputs());
+  const program = { image: "mesos:1", words: ["mesos-agent"], folder: "/work" };
+  const nodes = readiness.nodes.filter(({ key }) => key === "agent-1").map((node) => ({ ...node, program }));
+  const { env } = process;
+  process.env = { PATH: `${scratch.path}:${env.PATH ?? ""}`, DOCKER_HOST: `unix://${scratch.path}/none` };
+  try {
+    return await rollOut({ ...readiness, nodes }, { onProgress: () => undefined });
+  } finally {
+    process.env = env;
+  }
+}
+
+describe("a rollout that cannot ask a container what it runs", () => {
+  it("leaves one that crashed meanwhile to readiness, which says why", async () => {
+    assert.equal(await rollOutWith("restarting"), undefined);
+  });
+
+  it("fails where the container still runs", async () => {
+    await assert.rejects(rollOutWith("running"), /docker exec/);
+  });
+});
