@@ -27,6 +27,14 @@ def say(line: str) -> None:
     print(line, file=sys.stderr, flush=True)
 
 
+def megabytes_in(work: Path) -> int:
+    """How much pip has downloaded; 0 if it removed a folder while we counted."""
+    try:
+        return sum(file.stat().st_size for file in work.rglob("*.tar.gz")) // 1_000_000
+    except FileNotFoundError:
+        return 0
+
+
 def fetch(work: Path, version: str, sha256: str, settings: dict[str, str]) -> Path:
     """What pip unpacked, which is what it was to be: pip compares the checksum before it unpacks."""
     wanted = work / "wanted"
@@ -43,7 +51,7 @@ def fetch(work: Path, version: str, sha256: str, settings: dict[str, str]) -> Pa
             time.sleep(0.05)
             if time.monotonic() - told > PAUSE:
                 told = time.monotonic()
-                size = sum(file.stat().st_size for file in work.rglob("*.tar.gz")) // 1_000_000
+                size = megabytes_in(work)
                 if size > shown:
                     say(f"{size} MB")
                 shown = size
