@@ -20,7 +20,7 @@ import {
   smallScenes,
 } from "../unit/plan/change-scenes";
 
-/** For each version of Mesos in the scenes, a release that other tests need too. A newer one stays newer. */
+/** For each version of Mesos in the scenes, a release that other tests need too. An upgrade stays an upgrade. */
 const releases: Readonly<Record<string, string>> = {
   "1.6.2": "1.4.3",
   "1.7.1": "1.7.3",
@@ -31,9 +31,11 @@ const releases: Readonly<Record<string, string>> = {
   "1.10.0": "1.8.1",
 };
 
+/** The image of these releases; found before a cluster starts. */
+let image: object;
+
 /** A scene's file, with real Mesos in the place of the simulator. */
-async function text(name: string, scene: Config): Promise<string> {
-  const image = await vendorImage(Object.values(releases));
+function text(name: string, scene: Config): string {
   const cluster = { ...scene, mesos: { ...(scene.mesos as object), image } };
   return JSON.stringify(
     { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster },
@@ -41,8 +43,8 @@ async function text(name: string, scene: Config): Promise<string> {
   );
 }
 
-const specOf = async (name: string, cluster: Config): Promise<ClusterSpec> =>
-  parseCluster(await text(name, cluster), "test.yaml", { defaultName: name });
+const specOf = (name: string, cluster: Config): ClusterSpec =>
+  parseCluster(text(name, cluster), "test.yaml", { defaultName: name });
 
 /** Throws where Pulumi's own preview would create, replace or delete anything that ours does not explain, or the reverse. */
 const compare = (spec: ClusterSpec): Promise<ClusterComparison> =>
@@ -103,9 +105,10 @@ function held(
   describe(title, function () {
     const name = uniqueName("pv");
     before(async () => {
+      image = await vendorImage(Object.values(releases));
       process.env.CHANGE_SCENE_SECRET = '{"credentials":[{"principal":"p","secret":"s"}]}';
       using scratch = new Scratch();
-      const { code, stderr } = await cli(["up", scratch.file("cluster.yaml", await text(name, base))]);
+      const { code, stderr } = await cli(["up", scratch.file("cluster.yaml", text(name, base))]);
       assert.equal(code, 0, stderr);
     });
     after(async () => {
@@ -116,7 +119,7 @@ function held(
 
     for (const scene of needed(base, scenes)) {
       it(scene.title, async () => {
-        const found = await compare(await specOf(name, scene.change(base)));
+        const found = await compare(specOf(name, scene.change(base)));
         assert.deepEqual(found.doubts, []);
         const containers = (found.pulumi ?? []).filter(({ kind }) => kind === "container");
         for (const operation of ["create", "replace", "update", "delete"] as const) {
@@ -134,14 +137,10 @@ function held(
           const change = scenes.find((scene) => scene.title === one);
           assert.ok(change, one);
           cluster = change.change(cluster);
-          assert.notDeepEqual((await compare(await specOf(name, cluster))).changes, [], one);
-          const { code, stderr } = await cli([
-            "up",
-            scratch.file("c.yaml", await text(name, cluster)),
-            "--yes",
-          ]);
+          assert.notDeepEqual((await compare(specOf(name, cluster))).changes, [], one);
+          const { code, stderr } = await cli(["up", scratch.file("c.yaml", text(name, cluster)), "--yes"]);
           assert.equal(code, 0, stderr);
-          const { changes, doubts } = await compare(await specOf(name, cluster));
+          const { changes, doubts } = await compare(specOf(name, cluster));
           assert.deepEqual({ changes, doubts }, { changes: [], doubts: [] }, one);
         }
       });
