@@ -6,9 +6,10 @@ import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { gcpConnections } from "../hosts/gcp/connections";
 import { declareMachines } from "../hosts/gcp/machines";
 import { registryOf } from "../images/registry/look-up";
-import { clusterFiles, clusterSecrets } from "../system/secrets";
+import { readContents } from "../system/secrets";
 import { connections } from "../hosts/provider-connections";
 import { recordHosts } from "../inventory/host-record";
+import { contentsOf } from "../../plan/contents";
 
 /** What a stack says of its cluster when it is ready. */
 export interface ClusterOutputs {
@@ -38,8 +39,7 @@ export async function clusterArgs(prepared: PreparedCluster, given?: GcpHosts): 
   if (spec.target.kind !== "gcp") recordHosts(plan);
   return {
     plan,
-    secrets: clusterSecrets(spec),
-    files: clusterFiles(spec),
+    ...readContents(contentsOf(spec)),
     hosts: made === undefined ? await connections(plan) : gcpConnections(spec.name, made),
     delivery: {
       program: path.join(__dirname, "..", "images", "deliver-main.js"),

@@ -25,8 +25,9 @@ import { unlessLost } from "../pulumi/lost-program";
 import { lockHolder, otherHolder } from "../pulumi/stack-lock";
 import { isPrecondition } from "../../engine/precondition";
 import { errorText, isLocked, openStack, stackFolder } from "../pulumi/stack";
-import { clusterFiles, clusterSecrets } from "../system/secrets";
+import { readContents } from "../system/secrets";
 import type { UpOutcome } from "../worker/protocol";
+import { contentsOf } from "../../plan/contents";
 
 /** What bringing a cluster up came to; the stack is undefined where it could not even be made. */
 export interface BroughtUp {
@@ -46,9 +47,8 @@ export async function bringUp(prepared: PreparedCluster, options: Progress): Pro
   });
   let stack: Stack | undefined;
   try {
-    // What is wrong with them is told here in a sentence; from Pulumi's program it would come with its stack.
-    clusterSecrets(spec);
-    clusterFiles(spec);
+    // Read here first: from Pulumi's program a problem would come with a stack trace.
+    readContents(contentsOf(spec));
     const isNew = isKnown(spec.name) === false;
     let leader: string | undefined;
     const program = async (): Promise<Record<string, unknown>> => {

@@ -5,9 +5,10 @@ import type { WorkOptions } from "../../engine/docker-stream";
 import type { Answer } from "../images/registry/look-up";
 import { resolveImages, type Resolving } from "../images/resolve";
 import { PreconditionError } from "../../engine/precondition";
-import { clusterSecrets, testSecrets } from "../system/secrets";
+import { readContents } from "../system/secrets";
 import type { ChosenCell } from "./selection";
 import { prepareTest } from "./test-program";
+import { contentsOf, secretVariables } from "../../plan/contents";
 
 /** Cells whose images are looked for at once: more would only share the line to the registry. */
 const atOnce = 3;
@@ -32,11 +33,11 @@ export async function prepareCells(
   { run, test, cells }: { run: string; test: TestSpec; cells: readonly ChosenCell[] },
   options: WorkOptions & Pick<Resolving, "refresh">,
 ): Promise<Preparation> {
-  testSecrets(test);
   const images = new Map<number, Prepared>();
   const wanted = cells.filter(({ cell }) => cell.refused.length === 0);
+  const secrets = wanted.flatMap(({ cell }) => contentsOf(cell.cluster)).filter(({ secret }) => secret);
+  readContents([...secretVariables(test.env, "test"), ...secrets]);
   if (wanted.length === 0) return { images, testImage: undefined };
-  for (const { cell } of wanted) clusterSecrets(cell.cluster);
   const testImage = await prepareTest(test, run, options);
   const resolving = { ...options, known: new Map<string, Promise<Answer>>() };
   const stopped = (): boolean => options.signal?.aborted === true;

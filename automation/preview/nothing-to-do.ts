@@ -2,7 +2,7 @@ import { same } from "../../plan/changes/same";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { isWhole } from "../inventory/engine-labels";
 import { keptState } from "../pulumi/backend";
-import { clusterFiles, clusterSecrets } from "../system/secrets";
+import { contentsOf } from "../../plan/contents";
 import { deployedOf } from "./deployed";
 
 /**
@@ -16,7 +16,7 @@ export async function nothingToDo({ spec, plan }: PreparedCluster): Promise<bool
   return (
     before.doubts.length === 0 &&
     same(before.plan, plan) &&
-    Object.keys({ ...clusterSecrets(spec), ...clusterFiles(spec) }).length === 0 &&
+    contentsOf(spec).length === 0 &&
     (await isWhole(plan))
   );
 }

@@ -3,37 +3,35 @@ import { aclFinding } from "../../config/flags/closed-acls";
 import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../../config/spec";
 import { credentialsFor, CredentialsError } from "../../mesos/flags/credentials";
 import { credentialsIn } from "../../mesos/flags/flag-files";
-import { secretName } from "../../plan/containers/environment";
-import { marathonFiles } from "../../plan/containers/marathon";
-import { flagFiles, type FlagFile } from "../../plan/containers/user-flags";
+import type { FlagFile } from "../../plan/containers/user-flags";
+import { contentsOf, secretVariables, type Content } from "../../plan/contents";
 import { PreconditionError } from "../../engine/precondition";
 
-/** Values of all secrets of a cluster's spec, by the names that its plan uses. */
-export function clusterSecrets(spec: ClusterSpec): Record<string, string> {
-  return Object.fromEntries([
-    ...secretsOf(spec.masters.env, "masters"),
-    ...spec.agents.flatMap((group, g) => secretsOf(group.env, `agents[${g}]`)),
-    ...contentsOf(flagFiles(spec).filter(({ secret }) => secret)),
-    ...marathonContents(spec, true),
-  ]);
-}
+/** Texts by the names that the plan uses. */
+type Texts = Record<"secrets" | "files", Record<string, string>>;
 
-/** Contents of the other files that flags name, by the names that the plan uses. */
-export function clusterFiles(spec: ClusterSpec): Record<string, string> {
-  return Object.fromEntries([
-    ...contentsOf(flagFiles(spec).filter(({ secret }) => !secret)),
-    ...marathonContents(spec, false),
-  ]);
-}
-
-/** Values of the secrets in a test's environment. @throws PreconditionError where one is not there */
-export function testSecrets(test: TestSpec): string[] {
-  return secretsOf(test.env, "test").map(([, value]) => value);
+/** Reads secrets and files. @throws PreconditionError with a line for each problem */
+export function readContents(contents: readonly Content[]): Texts {
+  const texts: Texts = { secrets: {}, files: {} };
+  const problems = new Map<string, string>();
+  for (const content of contents) {
+    try {
+      texts[content.secret ? "secrets" : "files"][content.name] = textOf(content);
+    } catch (error) {
+      if (!(error instanceof PreconditionError)) throw error;
+      // Masters, agents and cells often share a source: its problem is named once, at its first place.
+      const problem = error.message.slice(content.name.length);
+      if (!problems.has(problem)) problems.set(problem, error.message);
+    }
+  }
+  if (problems.size > 0) throw new PreconditionError([...problems.values()].join("\n"));
+  return texts;
 }
 
 /** All that must not stand in what is kept of a cell. @throws PreconditionError where one is not there */
 export function cellSecrets(cluster: ClusterSpec, test: TestSpec): string[] {
-  return [...Object.values(clusterSecrets(cluster)), ...testSecrets(test)];
+  const contents = [...contentsOf(cluster), ...secretVariables(test.env, "test")];
+  return Object.values(readContents(contents.filter(({ secret }) => secret)).secrets);
 }
 
 /** The plain value: a secret's is read from where the spec says. The caller must not print it. */
@@ -41,31 +39,16 @@ export function plainValue(value: EnvValue, where: string): string {
   return typeof value === "string" ? value : secretValue(value, where);
 }
 
-function secretsOf(env: Readonly<Record<string, EnvValue>>, owner: string): [string, string][] {
-  const secrets: [string, string][] = [];
-  for (const [name, value] of Object.entries(env)) {
-    if (typeof value === "string") continue;
-    secrets.push([secretName(owner, name), secretValue(value, `${owner}.env.${name}`)]);
-  }
-  return secrets;
-}
-
-function contentsOf(files: readonly FlagFile[]): [string, string][] {
-  return files.map((file) => [file.name, contentOf(file)]);
-}
-
-/** Marathon reads a file as it is: a line's end would be a part of the secret. */
-function marathonContents({ marathon }: ClusterSpec, secret: boolean): [string, string][] {
-  return marathonFiles(marathon)
-    .filter((file) => file.secret === secret)
-    .map(({ name, source }) => {
-      const text = sourceText(source, name);
-      return [name, secret ? text.replace(/\r?\n$/, "") : text];
-    });
+function textOf(content: Content): string {
+  if (content.kind === "variable") return secretValue(content.source, content.name);
+  if (content.kind === "mesos-flag") return mesosText(content);
+  const text = sourceText(content.source, content.name);
+  // Marathon reads a file as it is: a line's end would be a part of the secret.
+  return content.secret ? text.replace(/\r?\n$/, "") : text;
 }
 
 /** Credentials are written anew in the format that the version reads; every other file stays as it is. */
-function contentOf({ name, flag, version, source }: FlagFile): string {
+function mesosText({ name, flag, version, source }: FlagFile): string {
   const text = sourceText(source, name);
   if (flag === "acls") {
     const finding = aclFinding(name.startsWith("masters") ? "master" : "agent", version, text);

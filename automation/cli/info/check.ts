@@ -5,8 +5,9 @@ import { printable } from "../../../config/problems/wording";
 import { flagNotes } from "../../../plan/containers/user-flags";
 import { count } from "../../../plan/changes/wording";
 import { answer } from "../messages";
-import { clusterFiles } from "../../system/secrets";
+import { readContents } from "../../system/secrets";
 import { clusterNotes, matrixNotes } from "../../../plan/notes";
+import { contentsOf } from "../../../plan/contents";
 
 /**
  * `mesos-matrix check FILE`: every problem of a file (exit code 2, also where rules refuse every cell), or what it means.
@@ -15,10 +16,9 @@ import { clusterNotes, matrixNotes } from "../../../plan/notes";
 export function checkCommand(file: string, options: { readonly json?: boolean }): number {
   const found = loadAnyFile(file);
   // What flags name is read, too: `up` and `run` would stop at it.
-  for (const cluster of found.kind === "Cluster"
-    ? [found.cluster]
-    : found.matrix.cells.map((cell) => cell.cluster))
-    clusterFiles(cluster);
+  const clusters =
+    found.kind === "Cluster" ? [found.cluster] : found.matrix.cells.map((cell) => cell.cluster);
+  readContents(clusters.flatMap(contentsOf).filter(({ secret }) => !secret));
   const [value, lines] =
     found.kind === "Cluster"
       ? [clusterJson(found.cluster), clusterLines(found.cluster)]

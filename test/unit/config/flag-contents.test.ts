@@ -3,10 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PreconditionError } from "../../../engine/precondition";
-import { clusterFiles, clusterSecrets } from "../../../automation/system/secrets";
-import type { FlagValue } from "../../../config/spec";
+import { readContents } from "../../../automation/system/secrets";
+import type { ClusterSpec, FlagValue } from "../../../config/spec";
 import { planCluster } from "../../../plan/cluster";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
+import { contentsOf } from "../../../plan/contents";
+
+const clusterFiles = (spec: ClusterSpec) => readContents(contentsOf(spec)).files;
+const clusterSecrets = (spec: ClusterSpec) => readContents(contentsOf(spec)).secrets;
 
 describe("the files that flags name", () => {
   let folder = "";
@@ -146,6 +150,13 @@ describe("the files that flags name", () => {
       );
     });
   }
+
+  it("are refused with all their problems in one answer, and each problem once", () => {
+    const flags = { acls: { file: "/nowhere/acls.json" }, credential: { secret: { env: "NOT_SET_71" } } };
+    assert.throws(() => clusterFiles(spec("1.11.0", flags)), {
+      message: /^masters\.flags\.acls: the file .*\nagents\[0\]\.flags\.credential: .*NOT_SET_71.*$/,
+    });
+  });
 
   it("are refused where one is no text", () => {
     const binary = file("binary", Uint8Array.of(0xff, 0xfe, 0x00));

@@ -1,0 +1,29 @@
+import type { ClusterSpec, EnvValue, SecretValue } from "../config/spec";
+import { secretName } from "./containers/environment";
+import { marathonFiles, type MarathonFile } from "./containers/marathon";
+import { flagFiles, type FlagFile } from "./containers/user-flags";
+
+/** A secret or a file that a plan only names, with its source. It is read when the cluster is made. */
+export type Content =
+  | { readonly kind: "variable"; readonly name: string; readonly source: SecretValue; readonly secret: true }
+  | ({ readonly kind: "mesos-flag" } & FlagFile)
+  | ({ readonly kind: "marathon-flag" } & MarathonFile);
+
+/** All secrets and files of a cluster. */
+export function contentsOf(spec: ClusterSpec): Content[] {
+  return [
+    ...secretVariables(spec.masters.env, "masters"),
+    ...spec.agents.flatMap((group, g) => secretVariables(group.env, `agents[${g}]`)),
+    ...flagFiles(spec).map((file): Content => ({ kind: "mesos-flag", ...file })),
+    ...marathonFiles(spec.marathon).map((file): Content => ({ kind: "marathon-flag", ...file })),
+  ];
+}
+
+/** The secrets of an environment. @param owner where it stands in the file: `masters`, `test` */
+export function secretVariables(env: Readonly<Record<string, EnvValue>>, owner: string): Content[] {
+  return Object.entries(env).flatMap(([name, source]): Content[] =>
+    typeof source === "string"
+      ? []
+      : [{ kind: "variable", name: secretName(owner, name), source, secret: true }],
+  );
+}
