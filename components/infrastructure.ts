@@ -1,13 +1,14 @@
 import { LABEL } from "../plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { retirementPlan, taskRemovalKey, taskRemoval as taskRemovalPlan } from "../plan/removals";
+import { retirementPlan, taskRemoval as taskRemovalPlan } from "../plan/removals";
 import type { ClusterPlan, ContainerPlan, HostPlan } from "../plan/types";
 import { labelList, DockerHost, type Delivery } from "./hosts/docker-host";
 import type { HostConnection } from "./hosts/connection";
 import { SshHost } from "./hosts/ssh-host";
 import { retirement } from "./retirement";
 import { taskRemoval } from "./task-removal";
+import { COMMAND } from "../plan/logical-names";
 
 export interface ClusterInfrastructureArgs {
   readonly plan: ClusterPlan;
@@ -56,7 +57,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     this.#retired = new Map(
       [...this.#hosts].map(([key, host]) => [
         key,
-        retirement(host.name("retired"), retirementPlan(plan, host.plan), host.connection, this),
+        retirement(host.name(COMMAND.retirement), retirementPlan(plan, host.plan), host.connection, this),
       ]),
     );
     this.registerOutputs({});
@@ -93,7 +94,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     const plan = taskRemovalPlan(this.#plan, container);
     if (plan === undefined) return [];
     const host = this.host(container.host);
-    const name = host.name(taskRemovalKey(container));
+    const name = host.name(COMMAND.tasks(container.key));
     return [taskRemoval(name, plan, host.connection, { parent: this, dependsOn: [...volumes] })];
   }
 

@@ -5,6 +5,7 @@ import type { AppPlan, ReadinessPlan } from "../plan/types";
 import { appInput } from "./apps/input";
 import { withLogins } from "./hosts/logins";
 import type { ReadinessArgs } from "./readiness";
+import { COMMAND } from "../plan/logical-names";
 
 export interface MarathonAppArgs {
   readonly plan: AppPlan;
@@ -21,7 +22,7 @@ export class MarathonApp extends pulumi.ComponentResource {
   constructor(name: string, args: MarathonAppArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:cluster:MarathonApp", name, {}, opts);
     new command.local.Command(
-      `${name}-applied`,
+      COMMAND.app(name),
       {
         interpreter: [process.execPath, path.join(__dirname, "apps", "main.js")],
         create: "apply",

@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ReadinessPlan } from "../plan/types";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
+import { COMMAND } from "../plan/logical-names";
 
 export interface ReadinessArgs {
   readonly plan: ReadinessPlan;
@@ -22,7 +23,7 @@ export class Readiness extends pulumi.ComponentResource {
   constructor(name: string, args: ReadinessArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:cluster:Readiness", name, {}, opts);
     const proof = new command.local.Command(
-      "ready",
+      COMMAND.readiness,
       {
         interpreter: [process.execPath, path.join(__dirname, "..", "readiness", "main.js")],
         create: "wait",

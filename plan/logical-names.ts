@@ -25,14 +25,31 @@ const kinds: Readonly<Record<string, ResourceKind>> = {
   "docker:index/network:Network": "network",
 };
 
-/** Commands that follow from the plan, by name; on a host that ssh reaches the host's address is added to it. */
-const commands: Readonly<Record<string, ResourceKind>> = { ready: "readiness", retired: "retirement" };
+/** Names of the commands that follow from a plan. Stacks keep them, so none may change. */
+export const COMMAND = {
+  readiness: "ready",
+  retirement: "retired",
+  /** Gives an app to Marathon. */
+  app: (app: string): string => `${app}-applied`,
+  /** Removes an agent's Docker tasks. */
+  tasks: (agent: string): string => `${agent}-tasks`,
+  /** Waits until a new machine has Docker. */
+  machine: (machine: string): string => `${machine}-prepared`,
+} as const;
+
+/** The app, agent or machine of a command: `app-shop` for `app-shop-applied`. Undefined: it is another kind of command. */
+export function subjectOf(kind: "app" | "tasks" | "machine", name: string): string | undefined {
+  const ending = COMMAND[kind]("");
+  return name.endsWith(ending) ? name.slice(0, -ending.length) : undefined;
+}
 
 /** What a resource of this type and name is in a plan; undefined: no plan decides on it. */
 export function kindOf(type: string, name: string): ResourceKind | undefined {
   if (type !== "command:local:Command") return kinds[type];
-  if (/^app.*-applied$/.test(name)) return "app";
-  return /^agent[\d-]*-tasks(?:@|$)/.test(name) ? "tasks" : commands[name.replace(/@.*$/, "")];
+  if (subjectOf("app", name)?.startsWith("app") === true) return "app";
+  const withoutHost = name.replace(/@.*$/, "");
+  if (/^agent[\d-]*$/.test(subjectOf("tasks", withoutHost) ?? "")) return "tasks";
+  return (["readiness", "retirement"] as const).find((kind) => COMMAND[kind] === withoutHost);
 }
 
 /** Type and name of a resource: the last parts of `urn:pulumi:stack::project::parent$type::name`. */

@@ -15,11 +15,6 @@ export function retirementPlan(
   };
 }
 
-/** Key of what removes an agent's Docker tasks: `agent-1-tasks`. */
-export function taskRemovalKey({ key }: Pick<ContainerPlan, "key">): string {
-  return `${key}-tasks`;
-}
-
 /** Which Docker tasks go with a container; undefined where it starts none. */
 export function taskRemoval(
   { hosts, volumes }: Pick<ClusterPlan, "hosts" | "volumes">,

@@ -3,6 +3,7 @@ import { removeLeftovers } from "../inventory/engine-labels";
 import { PreconditionError } from "../../engine/precondition";
 import { onEngines } from "../inventory/all-engines";
 import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
+import { typeAndName } from "../../plan/logical-names";
 
 /**
  * Removes what carries the cluster's label from this machine's engine and from its hosts'.
@@ -64,7 +65,7 @@ export async function forgetHosts(
 
 /** Whatever is on a host has its address in its name: `master-1@10.0.0.11`, `h1@10.0.0.11-check`. */
 function isOn(ip: string, urn: string): boolean {
-  const [, rest] = (urn.split("::").at(-1) ?? "").split(`@${ip}`);
+  const [, rest] = typeAndName(urn)[1].split(`@${ip}`);
   return rest !== undefined && !/^[\d.]/.test(rest);
 }
 

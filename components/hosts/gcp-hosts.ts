@@ -7,6 +7,7 @@ import type { OnMachine } from "./connection";
 import { gcpMachine } from "./gcp-machine";
 import { gcpNetwork, type GcpNetwork } from "./gcp-network";
 import { asUser, script } from "./script";
+import { COMMAND } from "../../plan/logical-names";
 
 export interface GcpHostsArgs {
   readonly plan: GcpPlan;
@@ -91,7 +92,7 @@ export class GcpHosts extends pulumi.ComponentResource {
     const address = made.networkInterfaces.apply((all) => all[0]?.accessConfigs?.[0]?.natIp ?? "");
     // sshd shows this host key only when the startup script is through, so that logging in is the wait for it.
     const prepared = new command.remote.Command(
-      `${machine.key}-prepared`,
+      COMMAND.machine(machine.key),
       {
         connection: {
           host: address,

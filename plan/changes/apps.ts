@@ -1,11 +1,7 @@
 import type { AppPlan, ClusterPlan } from "../types";
 import { same } from "./same";
 import type { Change, Consequence, Operation, Reason, ResourceOperation } from "./types";
-
-/** Name of the resource that gives an app to Marathon. */
-export function appResource({ key }: Pick<AppPlan, "key">): string {
-  return `${key}-applied`;
-}
+import { COMMAND } from "../logical-names";
 
 /** What happens to an app of both plans; what it is told of hosts and Marathons counts too. */
 export function appOperation(
@@ -29,7 +25,7 @@ export function appChanges(
     ...before.apps.filter(({ key }) => after.apps.every((app) => app.key !== key)),
   ];
   return keys.flatMap((app): Change[] => {
-    const touched = operations.filter(({ kind, key }) => kind === "app" && key === appResource(app));
+    const touched = operations.filter(({ kind, key }) => kind === "app" && key === COMMAND.app(app.key));
     if (touched.length === 0) return [];
     const old = before.apps.find(({ key }) => key === app.key);
     const i = after.apps.findIndex(({ key }) => key === app.key);

@@ -1,9 +1,9 @@
 import { LABEL } from "../labels";
-import { hostSuffix, logicalName } from "../logical-names";
-import { retirementPlan, taskRemoval, taskRemovalKey } from "../removals";
+import { COMMAND, hostSuffix, logicalName } from "../logical-names";
+import { retirementPlan, taskRemoval } from "../removals";
 import type { ClusterPlan, ContainerPlan, HostPlan, RetirementPlan, TaskRemovalPlan } from "../types";
 import { asMade } from "../living-containers";
-import { appOperation, appResource } from "./apps";
+import { appOperation } from "./apps";
 import { changesInPlace, differences } from "./differences";
 import { same } from "./same";
 import type { Operation, ResourceOperation } from "./types";
@@ -43,9 +43,11 @@ export function operationsBetween(before: ClusterPlan, after: ClusterPlan): Reso
   const readiness = readinessOperation(before, after, found);
   return [
     ...found,
-    ...(readiness === undefined ? [] : [{ kind: "readiness" as const, key: "ready", operation: readiness }]),
+    ...(readiness === undefined
+      ? []
+      : [{ kind: "readiness" as const, key: COMMAND.readiness, operation: readiness }]),
     ...keyed(before.apps, after.apps, (old, now) => appOperation(before, after, old, now)).map(
-      ([key, operation]) => ({ kind: "app" as const, key: appResource({ key }), operation }),
+      ([key, operation]) => ({ kind: "app" as const, key: COMMAND.app(key), operation }),
     ),
   ];
 }
@@ -96,7 +98,10 @@ function retirements(before: ClusterPlan, after: ClusterPlan): ResourceOperation
   const plans = ({ hosts, ...plan }: ClusterPlan): (RetirementPlan & { readonly key: string })[] =>
     plan.containers.length === 0
       ? []
-      : hosts.map((host) => ({ key: `retired${hostSuffix(host)}`, ...retirementPlan(plan, host) }));
+      : hosts.map((host) => ({
+          key: `${COMMAND.retirement}${hostSuffix(host)}`,
+          ...retirementPlan(plan, host),
+        }));
   return keyed(plans(before), plans(after), (old, now) => {
     if (!same(old.containers, now.containers)) return "replace";
     return same(old, now) ? undefined : "update";
@@ -112,7 +117,7 @@ function taskRemovals(
   const plans = (plan: ClusterPlan): (TaskRemovalPlan & Keyed)[] =>
     plan.containers.flatMap((container) => {
       const removal = taskRemoval(plan, container);
-      const key = `${taskRemovalKey(container)}${removal === undefined ? "" : hostSuffix(removal.host)}`;
+      const key = `${COMMAND.tasks(container.key)}${removal === undefined ? "" : hostSuffix(removal.host)}`;
       return removal === undefined ? [] : [{ ...removal, key }];
     });
   return keyed(plans(before), plans(after), (old, now) => {

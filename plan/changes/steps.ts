@@ -1,6 +1,7 @@
 import type { ClusterPlan } from "../types";
 import type { Operation, ResourceKind, ResourceOperation } from "./types";
 import { count, list } from "./wording";
+import { subjectOf } from "../logical-names";
 
 /**
  * The order in which Pulumi applies the operations: what is no longer planned goes last.
@@ -51,7 +52,7 @@ const networkSteps: Readonly<Record<Operation, string>> = {
 
 /** `app-shop-applied` -> `app-shop`. */
 function appName(resource: string): string {
-  return resource.replace(/-applied$/, "");
+  return subjectOf("app", resource) ?? resource;
 }
 
 function all(keys: readonly string[] | undefined, what: string): string[] {

@@ -5,6 +5,7 @@ import { isPrecondition } from "../../../engine/precondition";
 import { withoutDeadAgent } from "../../pulumi/ssh-agent";
 import { errorText, isLocked, openStack } from "../../pulumi/stack";
 import type { HostsJob, UpOutcome } from "../../worker/protocol";
+import { subjectOf, typeAndName } from "../../../plan/logical-names";
 
 /** Makes machines as a stack of their own. The stack is undefined where it could not even be made. */
 export async function makeHostsStack(
@@ -45,9 +46,10 @@ export async function makeHostsStack(
 
 /** What the end of a step on a machine means; the last one of a machine is that it is prepared. */
 function machineOf({ resOutputsEvent }: EngineEvent): string | undefined {
-  const { type = "", urn = "", op = "" } = resOutputsEvent?.metadata ?? {};
-  const name = urn.split("::").at(-1) ?? "";
+  const { urn = "", op = "" } = resOutputsEvent?.metadata ?? {};
+  const [type, name] = typeAndName(urn);
   if (op !== "create") return undefined;
   if (type === "gcp:compute/instance:Instance") return `machine ${name} is created`;
-  return name.endsWith("-prepared") ? `machine ${name.replace(/-prepared$/, "")} is prepared` : undefined;
+  const machine = subjectOf("machine", name);
+  return machine === undefined ? undefined : `machine ${machine} is prepared`;
 }
