@@ -116,7 +116,10 @@ async function look(
   const [log, state, metrics] = await Promise.all([
     described === undefined ? [] : logOf(name, link, warnings),
     ask("state", ["/state", "/state.json"]),
-    ask("metrics", ["/metrics/snapshot"]),
+    // A Mesos that has no /health yet can crash on its metrics: see readiness/observe.ts.
+    answerOf(["/health"]).then((health) =>
+      health === undefined ? undefined : ask("metrics", ["/metrics/snapshot"]),
+    ),
   ]);
   if (about?.role === "agent" && state !== undefined) {
     const outputs = taskOutputs(key, state as MesosState, (address) => answerOf([address]));

@@ -138,7 +138,10 @@ function commandPath(): { readonly PATH?: string } {
 async function wasUnused({ masters }: Endpoints, seconds: number): Promise<boolean> {
   const counts = masters.map(async ({ published }) => {
     if (published === undefined) return 1;
-    const { body } = await httpGet({ port: Number(published.split(":")[1]) }, "/metrics/snapshot");
+    const route = { port: Number(published.split(":")[1]) };
+    // A Mesos that has no /health yet can crash on its metrics: see readiness/observe.ts.
+    if ((await httpGet(route, "/health")).status !== 200) return 1;
+    const { body } = await httpGet(route, "/metrics/snapshot");
     const metrics = JSON.parse(body) as Readonly<Record<string, number>>;
     if ((metrics["master/uptime_secs"] ?? seconds) < seconds) return 1;
     const of = (kind: string): number => metrics[`master/messages_${kind}_framework`] ?? 1;
