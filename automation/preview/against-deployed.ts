@@ -50,7 +50,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   const stack = own ? await findStack(spec.name) : await projectStack(spec.name);
   const deployed = stack === undefined ? undefined : deployedOf(await stack.exportStack());
   const ownership = own
-    ? ((await findCluster(spec.name)) ?? newOwnership(spec))
+    ? ((await findCluster(spec.name, deployed?.plan)) ?? newOwnership(spec))
     : await ownershipInProject(spec, stack, deployed);
   const prepared = await prepareCluster(spec, ownership, {
     ...asked,

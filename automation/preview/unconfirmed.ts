@@ -1,8 +1,7 @@
 import { type Danger, dangers } from "../../mesos/dangers";
 import { changesBetween } from "../../plan/changes/changes";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
-import { keptState } from "../pulumi/backend";
-import { findStack } from "../pulumi/stack";
+import { stackState } from "../pulumi/stack";
 import { deployedOf } from "./deployed";
 
 /**
@@ -10,7 +9,7 @@ import { deployedOf } from "./deployed";
  * plan nothing is known, and nothing is said.
  */
 export async function unconfirmedDangers({ spec, plan: next }: PreparedCluster): Promise<Danger[]> {
-  const state = keptState(spec.name) ?? (await (await findStack(spec.name))?.exportStack());
+  const state = await stackState(spec.name);
   if (state === undefined) return [];
   const { plan } = deployedOf(state);
   if (plan === undefined) return [];

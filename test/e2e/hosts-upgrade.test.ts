@@ -7,7 +7,7 @@ import { SteadyFramework } from "./steady-framework";
 import { apacheImage } from "../../automation/images/sources/apache/apache";
 
 describe("an upgrade of real Mesos on an ssh host", () => {
-  it("keeps the tasks that run there", async () => {
+  it("keeps the tasks that run there, as does the up of a colleague who shares only the backend", async () => {
     using scratch = new Scratch();
     const name = uniqueName("hosts-up");
     await using lab = await Lab.start([{ images: await clusterImages() }]);
@@ -37,6 +37,12 @@ describe("an upgrade of real Mesos on an ssh host", () => {
     await eventually("5 tasks that run", 60, () =>
       Promise.resolve(steady.now("TASK_RUNNING").length === 5 || undefined),
     );
+    using colleague = new Scratch();
+    const env = { XDG_STATE_HOME: colleague.path, PULUMI_BACKEND_URL: process.env.PULUMI_BACKEND_URL ?? "" };
+    const containers = await lab.host(1).must("docker", "ps", "--quiet");
+    const again = await cli(["up", file], { env, seconds: 600 });
+    assert.equal(again.code, 0, again.stderr);
+    assert.equal(await lab.host(1).must("docker", "ps", "--quiet"), containers);
     const upgrade = await cli(["upgrade", name, "--to", "1.11.0"], { seconds: 600 });
     assert.equal(upgrade.code, 0, upgrade.stderr);
     assert.match(upgrade.stderr, /agent-1 becomes Mesos 1\.11\.0, its container stays/);

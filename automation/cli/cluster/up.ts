@@ -4,6 +4,7 @@ import { InvalidArgumentError } from "commander";
 import { defaultCluster, loadClusterFile } from "../../../config/load";
 import type { ClusterSpec } from "../../../config/spec";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import type { ClusterPlan } from "../../../plan/types";
 import { runChild, shellCode } from "../../system/child-process";
 import { findEndpoints, testEnvironment } from "../../cluster/endpoints";
 import { prepareCluster } from "../../cluster/prepare";
@@ -14,6 +15,9 @@ import { changeRecord, readRecord } from "../../inventory/cluster-record";
 import { tempFolder } from "../../system/temp-folders";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
+import { isKnown } from "../../pulumi/backend";
+import { stackState } from "../../pulumi/stack";
+import { deployedOf } from "../../preview/deployed";
 import { nothingToDo } from "../../preview/nothing-to-do";
 import { refusal, unconfirmedDangers } from "../../preview/unconfirmed";
 import { reachCluster } from "../../cluster/connect";
@@ -57,12 +61,14 @@ export async function upCommand(
   clusterNotes(spec, review).forEach(say);
   refuseHere(spec.name, review);
   const { signal } = interruption;
-  const existing = await findCluster(spec.name);
+  const deployed = readRecord(spec.name)?.plan ?? (await planInStack(spec.name));
+  const existing = await findCluster(spec.name, deployed);
   const ownership = existing ?? newOwnership(spec);
   const prepared = await prepareCluster(spec, ownership, {
     say,
     signal,
-    kept: existing === undefined ? undefined : readRecord(spec.name)?.plan?.images,
+    kept: existing === undefined ? undefined : deployed?.images,
+    deployed,
     refresh: options.refreshImages === true,
     fixedPorts: options.fixedPorts,
   });
@@ -73,11 +79,10 @@ export async function upCommand(
       warn(refusal(spec.name, dangers));
       return 2;
     }
-    const before = readRecord(spec.name)?.plan;
     const lost =
-      before === undefined || spec.confirm.includes("tasks-lost")
+      deployed === undefined || spec.confirm.includes("tasks-lost")
         ? []
-        : await tasksAtRisk(before, prepared.plan);
+        : await tasksAtRisk(deployed, prepared.plan);
     if (lost.length > 0) {
       warn(
         [
@@ -202,4 +207,12 @@ async function runCommandOn(
   } finally {
     rmSync(out, { recursive: true, force: true });
   }
+}
+
+/** A cluster that a colleague made has no record here: only its stack in a shared backend has the plan. */
+async function planInStack(name: string): Promise<ClusterPlan | undefined> {
+  if (isKnown(name) === false) return undefined;
+  // The worker reports a backend that fails.
+  const state = await stackState(name).catch(() => undefined);
+  return state === undefined ? undefined : deployedOf(state).plan;
 }
