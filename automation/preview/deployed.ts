@@ -3,6 +3,8 @@ import { same } from "../../plan/changes/same";
 import { kindOf, logicalName, typeAndName } from "../../plan/logical-names";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import { planIn } from "../inventory/deployed-plan";
+import { keptState } from "../pulumi/backend";
+import { findStack } from "../pulumi/stack";
 import { idOf, isComponent } from "./resource-ids";
 
 /** What a stack's state says of the cluster that was applied last. */
@@ -32,6 +34,12 @@ const knownSchema = 1;
 
 export function canRead({ schema }: { readonly schema: number }): boolean {
   return schema === knownSchema;
+}
+
+/** The plan that the stack of that name keeps, or undefined. Pulumi is started only if no file has the state. */
+export async function planInStack(name: string): Promise<ClusterPlan | undefined> {
+  const state = keptState(name) ?? (await (await findStack(name))?.exportStack());
+  return state === undefined ? undefined : deployedOf(state).plan;
 }
 
 /** Reads the plan in an exported state, and holds it against the resources that the state knows. */

@@ -1,17 +1,14 @@
 import { type Danger, dangers } from "../../mesos/dangers";
 import { changesBetween } from "../../plan/changes/changes";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
-import { stackState } from "../pulumi/stack";
-import { deployedOf } from "./deployed";
+import { planInStack } from "./deployed";
 
 /**
  * Dangers of applying a spec to its running cluster that the spec does not confirm. Of a cluster whose stack keeps no
  * plan nothing is known, and nothing is said.
  */
 export async function unconfirmedDangers({ spec, plan: next }: PreparedCluster): Promise<Danger[]> {
-  const state = await stackState(spec.name);
-  if (state === undefined) return [];
-  const { plan } = deployedOf(state);
+  const plan = await planInStack(spec.name);
   if (plan === undefined) return [];
   const { changes } = changesBetween(plan, next);
   const found = new Set(changes.flatMap((change) => change.dangers));

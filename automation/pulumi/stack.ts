@@ -2,7 +2,6 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import {
   ConcurrentUpdateError,
-  type Deployment,
   type EngineEvent,
   LocalWorkspace,
   PulumiCommand,
@@ -13,7 +12,7 @@ import {
 } from "@pulumi/pulumi/automation";
 import type { Ownership } from "../../plan/inputs";
 import { nameRule } from "../../config/fields/name";
-import { isKnown, keptState, makeStack, project, removeTraces } from "./backend";
+import { isKnown, makeStack, project, removeTraces } from "./backend";
 import { stateDir } from "../system/paths";
 import { PreconditionError } from "../../engine/precondition";
 import { withoutDeadAgent } from "./ssh-agent";
@@ -101,11 +100,6 @@ export async function findStack(name: string): Promise<Stack | undefined> {
     }
     throw error;
   }
-}
-
-/** The state of the stack of that name, or undefined. Pulumi is started only if no file tells it. */
-export async function stackState(name: string): Promise<Deployment | undefined> {
-  return keptState(name) ?? (await findStack(name))?.exportStack();
 }
 
 /** The stack of that name of the Pulumi project in this folder, or undefined. Its program is the project's own. */

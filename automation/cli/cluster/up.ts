@@ -16,8 +16,7 @@ import { tempFolder } from "../../system/temp-folders";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
 import { isKnown } from "../../pulumi/backend";
-import { stackState } from "../../pulumi/stack";
-import { deployedOf } from "../../preview/deployed";
+import { planInStack } from "../../preview/deployed";
 import { nothingToDo } from "../../preview/nothing-to-do";
 import { refusal, unconfirmedDangers } from "../../preview/unconfirmed";
 import { reachCluster } from "../../cluster/connect";
@@ -61,7 +60,7 @@ export async function upCommand(
   clusterNotes(spec, review).forEach(say);
   refuseHere(spec.name, review);
   const { signal } = interruption;
-  const deployed = readRecord(spec.name)?.plan ?? (await planInStack(spec.name));
+  const deployed = readRecord(spec.name)?.plan ?? (await unrecordedPlan(spec.name));
   const existing = await findCluster(spec.name, deployed);
   const ownership = existing ?? newOwnership(spec);
   const prepared = await prepareCluster(spec, ownership, {
@@ -210,9 +209,8 @@ async function runCommandOn(
 }
 
 /** A cluster that a colleague made has no record here: only its stack in a shared backend has the plan. */
-async function planInStack(name: string): Promise<ClusterPlan | undefined> {
+async function unrecordedPlan(name: string): Promise<ClusterPlan | undefined> {
   if (isKnown(name) === false) return undefined;
   // The worker reports a backend that fails.
-  const state = await stackState(name).catch(() => undefined);
-  return state === undefined ? undefined : deployedOf(state).plan;
+  return planInStack(name).catch(() => undefined);
 }
