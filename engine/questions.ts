@@ -74,6 +74,8 @@ interface Question {
 }
 
 function questionOf([kind = "", verb = "", ...words]: readonly string[]): Question | undefined {
+  if ([kind, verb, ...words].join(" ") === "version --format {{.Server.Version}}")
+    return { paths: ["/version"], told: ([one]) => `${(one as { readonly Version: string }).Version}\n` };
   if (verb === "inspect") return inspecting(kind, words);
   return verb === "ls" ? listing(kind, words) : undefined;
 }

@@ -1,4 +1,5 @@
-import { docker, inspectAll } from "../../engine/docker";
+import { docker } from "../../engine/docker";
+import { containersIn } from "../../engine/networks";
 import { leftoversOf } from "../inventory/engine-labels";
 
 /**
@@ -13,10 +14,7 @@ export async function detachOthers(
   const all = await leftoversOf(cluster);
   const own = new Set(all.filter(({ kind }) => kind === "container").map(({ name }) => name));
   for (const { name: network } of all.filter(({ kind }) => kind === "network")) {
-    const [inspected] = await inspectAll<{ Containers: Record<string, { Name: string }> | null }>("network", [
-      network,
-    ]);
-    const found = Object.values(inspected?.Containers ?? {}).map(({ Name }) => Name);
+    const found = await containersIn(network);
     for (const other of found.filter((name) => !own.has(name))) {
       const [words, done] = removeThem
         ? [["container", "rm", "--force", other], "is removed with it"]

@@ -1,6 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { LABEL } from "../../plan/labels";
 import { docker } from "../../engine/docker";
+import { canLoseCount, whyNetworkStays } from "../../engine/networks";
 import { taskContainers } from "../../engine/task-containers";
 import type { ClusterPlan } from "../../plan/types";
 import { kindOfImage, type MesosKind } from "../../plan/mesos-kind";
@@ -63,12 +64,14 @@ export async function isWhole({ cluster, containers, network, volumes }: Cluster
 
 /** Removes what is left of the cluster; answers with what could not be removed, in words. */
 export async function removeLeftovers(cluster: string, engine?: string): Promise<string[]> {
-  await removeAtOnce(cluster, engine);
+  await removeByKind(cluster, engine);
   const failures: string[] = [];
   // What is still there says one by one why.
   for (const { kind, name } of await leftoversOf(cluster, engine)) {
-    await removeOne(kind, name, engine).catch((error: unknown) => {
-      failures.push(`${kind} ${name} (${error instanceof Error ? error.message : String(error)})`);
+    await removeOne(kind, name, engine).catch(async (error: unknown) => {
+      const said = error instanceof Error ? error.message : String(error);
+      const why = kind === "network" ? await whyNetworkStays(name, said, engine) : said;
+      failures.push(`${kind} ${name} (${why})`);
     });
   }
   return failures;
@@ -90,14 +93,25 @@ async function removeOne(kind: Leftover["kind"], name: string, engine: string | 
 }
 
 /** Agents go first: one that lives would start tasks anew. */
-async function removeAtOnce(cluster: string, engine: string | undefined): Promise<void> {
+async function removeByKind(cluster: string, engine: string | undefined): Promise<void> {
   const own = await ownThings(cluster, engine);
-  const remove = async (kind: Leftover["kind"], things: readonly string[]): Promise<void> => {
+  const remove = async (
+    kind: Leftover["kind"],
+    things: readonly string[],
+    oneByOne = false,
+  ): Promise<void> => {
     if (things.length === 0) return;
-    const timeout = removalPatience + things.length;
-    await docker([kind, "rm", ...forced[kind], ...things], { engine, timeout }).catch(() => undefined);
+    try {
+      for (const group of oneByOne ? things.map((thing) => [thing]) : [things])
+        await docker([kind, "rm", ...forced[kind], ...group], {
+          engine,
+          timeout: removalPatience + group.length,
+        });
+    } catch {
+      // The caller tries again what is left, and says why it stays.
+    }
   };
-  await remove("container", own.container);
+  await remove("container", own.container, own.network.length > 0 && (await canLoseCount(engine)));
   await remove("container", await taskContainers(cluster, engine));
   await Promise.all([remove("network", own.network), remove("volume", own.volume)]);
 }

@@ -30,6 +30,7 @@ describe("questions to the engine that are asked without a docker client", () =>
   });
 
   const lists: readonly (readonly string[])[] = [
+    ["version", "--format", "{{.Server.Version}}"],
     ["container", "ls", "--all", ...filter, "--format", "{{.Names}}"],
     ["container", "ls", ...filter, "--format", "{{.Names}}"],
     ["container", "ls", "--all", ...filter, "--format", `${parts}\t{{.State}}\t{{.Networks}}\t{{.Image}}`],

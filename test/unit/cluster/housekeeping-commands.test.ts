@@ -86,3 +86,33 @@ esac`;
     await docker.here(async () => assert.deepEqual(await removeLeftovers("c"), []));
   });
 });
+
+describe("the containers of a cluster", () => {
+  const client = (version: string, network: string): string => `
+! grep -qs b "$0.removed" || exit 0
+case "$*" in
+  *name=*) ;;
+  version*) echo "${version}" ;;
+  "container ls"*) echo a; echo b ;;
+  "network ls"*) echo "${network}" ;;
+  "container rm --force --volumes"*) shift 4; echo "$*" >>"$0.removed" ;;
+esac`;
+
+  for (const [version, network, groups] of [
+    ["20.10.24+dfsg1", "c-net", ["a", "b"]],
+    ["dev", "c-net", ["a", "b"]],
+    ["28.1.0", "c-net", ["a b"]],
+    ["29.0.0", "c-net", ["a b"]],
+    ["20.10.24+dfsg1", "", ["a b"]],
+  ] as const) {
+    const how = groups.length === 1 ? "together" : "one by one";
+    it(`are removed ${how} by Docker ${version}, in ${network === "" ? "the host's" : "their own"} network`, async () => {
+      using docker = new FakeDocker(client(version, network));
+      await docker.here(async () => assert.deepEqual(await removeLeftovers("c"), []));
+      assert.deepEqual(
+        readFileSync(path.join(docker.folder, "docker.removed"), "utf8").trim().split("\n"),
+        groups,
+      );
+    });
+  }
+});

@@ -1,0 +1,31 @@
+import { docker, inspectAll } from "./docker";
+
+/**
+ * Whether the engine can lose count of a network's containers when several of them end at the same moment. It then keeps the
+ * empty network until it is restarted. Docker 28.1 looks at the containers themselves, not at a count.
+ * Source: moby/moby libnetwork/endpoint_cnt.go, libnetwork/network.go.
+ */
+export async function canLoseCount(engine?: string): Promise<boolean> {
+  const version = await docker(["version", "--format", "{{.Server.Version}}"], { engine });
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  return !(major > 28 || (major === 28 && minor >= 1));
+}
+
+/** Names of the containers that run in the network. */
+export async function containersIn(network: string, engine?: string): Promise<string[]> {
+  const [inspected] = await inspectAll<{ Containers: Record<string, { Name: string }> | null }>(
+    "network",
+    [network],
+    { engine },
+  );
+  return Object.values(inspected?.Containers ?? {}).map(({ Name }) => Name);
+}
+
+/** Why a network could not be removed. @param said the engine's own reason */
+export async function whyNetworkStays(network: string, said: string, engine?: string): Promise<string> {
+  const lostCount =
+    said.includes("has active endpoints") && (await containersIn(network, engine)).length === 0;
+  return lostCount
+    ? "it is empty, but Docker says that it has active endpoints, a bug of Docker before 28.1; restart Docker, then remove the cluster again"
+    : said;
+}

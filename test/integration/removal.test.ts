@@ -1,0 +1,74 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer, request } from "node:http";
+import * as path from "node:path";
+import { localBase } from "../../automation/images/debian-base";
+import { removeLeftovers } from "../../automation/inventory/engine-labels";
+import { docker } from "../../engine/docker";
+import { usualSocket } from "../../engine/questions";
+import { LABEL } from "../../plan/labels";
+import { labelled, Scratch, uniqueName } from "../e2e/harness";
+
+/** Docker loses count of a network's containers too seldom for a test. So this looks at the cause, and plays the result. */
+describe("the removal of containers and their network", () => {
+  const name = uniqueName("removal");
+  const label = `${LABEL.cluster}=${name}`;
+  const guest = `${name}-guest`;
+  const run = (...words: readonly string[]): Promise<string> =>
+    docker(["run", "--detach", "--network", name, ...words, localBase, "sleep", "600"]);
+
+  /** Removes through a proxy that gives the real engine another version, and can refuse to remove networks. */
+  async function removeAs(version: string, lostCount = false): Promise<{ left: string[]; atOnce: number }> {
+    let [removing, atOnce] = [0, 0];
+    using scratch = new Scratch();
+    await using proxy = createServer((asked, answer) => {
+      const { method, url = "", headers } = asked;
+      const reply = (status: number, body: object): void => {
+        answer.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(body));
+      };
+      const removes = (kind: string): boolean => method === "DELETE" && url.includes(`/${kind}/`);
+      if (url.endsWith("/version")) {
+        reply(200, { Version: version });
+        return;
+      }
+      if (lostCount && removes("networks")) {
+        reply(403, { message: `network ${name} id 0123 has active endpoints` });
+        return;
+      }
+      if (removes("containers")) atOnce = Math.max(atOnce, ++removing);
+      const call = request({ socketPath: usualSocket, method, path: url, headers }, (told) => {
+        if (removes("containers")) removing--;
+        told.pipe(answer.writeHead(told.statusCode ?? 500, told.headers));
+      });
+      asked.pipe(call.on("error", () => answer.destroy()));
+    });
+    const socket = path.join(scratch.path, "docker.sock");
+    await once(proxy.listen(socket), "listening");
+    const left = await removeLeftovers(name, `unix://${socket}`);
+    return { left, atOnce };
+  }
+
+  beforeEach(() => docker(["network", "create", "--label", label, name]));
+  afterEach(async () => {
+    await docker(["rm", "--force", guest], { despite: /no such container/i });
+    assert.deepEqual(await removeLeftovers(name), []);
+  });
+
+  it("takes one container at a time on a Docker that can lose count of them", async () => {
+    await Promise.all([1, 2, 3].map(() => run("--label", label)));
+    assert.deepEqual(await removeAs("28.0.4"), { left: [], atOnce: 1 });
+    assert.deepEqual(await labelled(label), []);
+  });
+
+  it("says to restart a Docker that keeps an empty network", async () => {
+    const { left } = await removeAs("20.10.24", true);
+    assert.match(left.join("\n"), /^network \S+ \(it is empty, .*restart Docker/);
+  });
+
+  it("does not blame Docker where a container is still in the network", async () => {
+    await run("--name", guest);
+    const said = (await removeLeftovers(name)).join("\n");
+    assert.match(said, /has active endpoints/);
+    assert.doesNotMatch(said, /restart Docker/);
+  });
+});
