@@ -72,7 +72,7 @@ export function serviceVersionsMissing(view: View): Fault[] {
       {
         path: view.toDocument([key, "version"]),
         at: "value",
-        message: `nothing says which version of ${name} to run`,
+        message: `no version is given for ${name}`,
         cure: `add ${key}: { version: "${version}" }`,
       },
     ];

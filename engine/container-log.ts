@@ -16,7 +16,7 @@ export async function quoteLines(
     const secrets = await Promise.all(secretFiles.map((file) => fileText(container, file, engine)));
     return lines.map((line) => redact(line, secrets));
   } catch {
-    return [`(not quoted, since its secrets could not be told from the rest: see docker logs ${container})`];
+    return [`(not quoted, because its secrets could not be hidden: see docker logs ${container})`];
   }
 }
 

@@ -18,7 +18,7 @@ export async function countAddresses(name: string, route: DnsRoute): Promise<num
   const query = encodeQuery(name);
   const answer = await answerTo(query, route);
   if (answer.length < 12 || answer.readUInt16BE(0) !== query.readUInt16BE(0))
-    throw new Error("what answers is no DNS server");
+    throw new Error("the answer does not come from a DNS server");
   const rcode = answer.readUInt8(3) & 15;
   if (rcode !== 0) throw new Error(`it answers ${rcodes[rcode] ?? `error ${rcode}`}`);
   const count = answer.readUInt16BE(6);

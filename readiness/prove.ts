@@ -62,7 +62,7 @@ async function proveOver(
   if (waited.ended === "ready" && judgement.leader !== undefined) {
     for (const { key, commit = "" } of judgement.unsaidCommits)
       options.onProgress(
-        `${key} does not say of which commit it was built: nobody knows whether it is ${commit}`,
+        `${key} does not say from which commit it was built: it is unknown whether it is ${commit}`,
       );
     return { ready: true, leader: judgement.leader, seconds: waited.seconds };
   }

@@ -64,7 +64,7 @@ export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) =
   if (keeps) {
     say(
       `${spec.name} was made by an earlier release: its Docker tasks are reached at this machine, not at their agents' addresses; ` +
-        "--refresh-images changes that, makes the agents again and ends their tasks",
+        "--refresh-images changes that, recreates the agents and ends their tasks",
     );
   }
   return keeps;

@@ -39,7 +39,7 @@ export async function takeDown(
     stack === undefined ? {} : await destroyStack(stack, onProgress, machines);
   if (other !== undefined)
     return [
-      `all of ${name}, on which ${other} works; wait until it finishes, or if it is gone for good, run: pulumi cancel organization/${project}/${name}`,
+      `all of ${name}, on which ${other} works; wait until it finishes, or if that process has died, run: pulumi cancel organization/${project}/${name}`,
     ];
   if (machines && failure !== undefined)
     return [`the machines of ${name} (${failure}; run this again, or look at them in Google Cloud)`];

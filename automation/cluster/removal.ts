@@ -19,7 +19,7 @@ export async function removeEverywhere(cluster: string): Promise<string[]> {
     ...found.flat(),
     ...unreachable.map(
       ({ host: { key }, why }) =>
-        `whatever is on host ${key} (${why}; run this again when it is back, or with --forget-host ${key} if it is gone for good)`,
+        `whatever is on host ${key} (${why}; run this again when it is back, or with --forget-host ${key} if it will not come back)`,
     ),
   ];
   if (left.length === 0) forgetRecord(cluster);

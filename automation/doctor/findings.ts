@@ -120,7 +120,7 @@ function dockerFindings(machine: Machine): Finding[] {
           "docker-engine",
           `the Docker engine runs ${engine.os} containers`,
           "Mesos masters and agents run on Linux",
-          "docker context ls   # choose an engine of Linux with: docker context use NAME",
+          "docker context ls   # choose a Linux engine with: docker context use NAME",
         ),
     oldImages(engine.version),
     oldClients(engine),

@@ -15,7 +15,7 @@ const others: Readonly<Record<string, string>> = {
   apache: `a real Mesos that is built here from what the Apache Mesos project publishes: ${apacheVersions().join(", ")}`,
   clusterd: `Clusterd, which continues where Apache Mesos ended, from its publisher's packages: ${clusterdVersions().join(", ")}`,
   simulator: "a stand-in for Mesos that is built here: real ZooKeeper, real HTTP, no real Mesos",
-  custom: "an image of your own, of a registry or on the engine",
+  custom: "an image of your own, in a registry or on the engine",
   archive: "a saved image (docker save), which is loaded on every host that needs it",
   build: "a Dockerfile of your own, which is built on this machine",
   installTree: "the folder of your own make install, packed into an image with the libraries that it needs",

@@ -45,7 +45,7 @@ export function judgeGarbage(
   return {
     remove: false,
     why: gone
-      ? `its containers are gone; \`mesos-matrix down ${name}\` removes what is written down of it`
+      ? `its containers are gone; \`mesos-matrix down ${name}\` removes its record`
       : "it has no expiry date",
   };
 }

@@ -51,7 +51,7 @@ export async function extendCluster(name: string, wished: string): Promise<strin
   const end = machinesEnd(name);
   if (end !== undefined && wished > end) {
     throw new PreconditionError(
-      `Google deletes the machines of ${name} at ${end}, which nobody can put off; name a time before that, or bring a cluster up whose target has a longer ttl`,
+      `Google deletes the machines of ${name} at ${end}, and this cannot be changed; name a time before that, or bring a cluster up whose target has a longer ttl`,
     );
   }
   // Machines that a run made for its cells go with their runner, and the cell with them, if they are not extended too.

@@ -63,7 +63,7 @@ export async function withCluster<Result>(
   const signals = { signal, giveUp: new AbortController().signal };
   const job = { kind: "up" as const, cluster, keepFailed: false };
   const up = await underSignals(startWorker(job, undefined, tell(onProgress)), signals);
-  if ("died" in up) throw new ClusterError("error", `the work ended unexpectedly (${up.died})`);
+  if ("died" in up) throw new ClusterError("error", `the worker process ended unexpectedly (${up.died})`);
   signal.throwIfAborted();
   if (up.answer.kind !== "ready") throw new ClusterError(up.answer.kind, up.answer.message);
   const out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-cluster-"));

@@ -45,7 +45,7 @@ export async function runCells<Cell extends QueuedCell>(
     if (policy.signal.aborted) {
       settle(unstarted(about, { verdict: "skipped", reason: "not started: interrupted", exitCode: 130 }));
     } else if (policy.failFast && failed !== undefined) {
-      const reason = `not started: ${failed} did not pass, and the run was to stop at the first such cell`;
+      const reason = `not started: ${failed} did not pass, and --fail-fast stops the run at the first such cell`;
       settle(unstarted(about, { verdict: "skipped", reason, exitCode: 0 }));
     } else settle(await attempts(turn, policy, attempt));
   });

@@ -45,7 +45,7 @@ export const clusterdRules: readonly ClusterRule[] = [
   },
   {
     id: "clusterd-arm64-unknown",
-    title: "no package for arm64 is known about this release of Clusterd",
+    title: "no package for arm64 is known for this release of Clusterd",
     verdict: "unknown",
     ...packaged,
     check: (spec, { architecture }) =>

@@ -87,7 +87,7 @@ const steps = [
   {
     name: "foreign-clients",
     group: "builds",
-    why: "frameworks on clients that nobody here wrote",
+    why: "frameworks on third-party client libraries",
     present: foreignClientsPresent,
     provide: provideForeignClients,
     testsOnly: true,

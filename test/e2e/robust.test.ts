@@ -128,7 +128,7 @@ describe("mesos-matrix in rough use", function () {
     const down = await cli(["down", cell]);
     scratch.file("asked", "");
     assert.equal(down.code, 3, down.stderr);
-    assert.match(down.stderr, /is being worked on by process \d+/);
+    assert.match(down.stderr, /is in use by process \d+/);
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 0, stderr + stdout);
     assert.deepEqual(await ofRun((JSON.parse(stdout) as RunReport).run), []);

@@ -36,7 +36,7 @@ export async function downCommand(
     process.stdout.write(`${JSON.stringify({ cluster: name, removed: existed }, null, 2)}\n`);
   }
   say(existed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
-  if (process.env.MESOS_MATRIX_CLUSTER === name) say(`this shell still has its addresses: ${forgetting()}`);
+  if (process.env.MESOS_MATRIX_CLUSTER === name) say(`this shell still has the cluster's variables: ${forgetting()}`);
   return 0;
 }
 
@@ -53,12 +53,12 @@ function refuseWhileWorkedOn(name: string): void {
   const file = stackLock(name);
   const locked = lockHolderOf(file);
   if (worker === undefined && locked !== undefined && lifeOf(locked.process) === "elsewhere") {
-    throw new PreconditionError(`${name} is being worked on: ${holderText(locked, file)}`);
+    throw new PreconditionError(`${name} is in use: ${holderText(locked, file)}`);
   }
   const holder = worker ?? locked?.pid ?? lockHolder(name);
   if (holder === undefined) return;
   throw new PreconditionError(
-    `${name} is being worked on by process ${holder}; stop it first (kill ${holder}), then run this again`,
+    `${name} is in use by process ${holder}; stop it first (kill ${holder}), then run this again`,
   );
 }
 

@@ -89,7 +89,7 @@ export async function upCommand(
           ...lost.map((line) => `  ! ${line}`),
         ].join("\n"),
       );
-      warn("to apply it all the same, give --yes, or write confirm: [tasks-lost]");
+      warn("to apply it anyway, give --yes, or write confirm: [tasks-lost]");
       return 2;
     }
   }
@@ -164,7 +164,7 @@ async function bringUp(
   rest();
   return "answer" in end
     ? end.answer
-    : { kind: "error", message: `the work ended unexpectedly (${end.died})` };
+    : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
 }
 
 /** The cluster of a file, or one without a file, with what the command line says of it. */

@@ -28,7 +28,7 @@ export function findingsText(findings: readonly Finding[]): string {
   const warnings = count("warn");
   const sum =
     blocking > 0
-      ? `no cluster can start here: ${blocking} of ${findings.length} checks block`
-      : `clusters can start here; ${warnings} of ${findings.length} checks warn`;
+      ? `no cluster can start here: ${blocking} of ${findings.length} checks failed`
+      : `clusters can start here; ${warnings} of ${findings.length} checks gave a warning`;
   return `${[...lines, sum].map(printable).join("\n")}\n`;
 }

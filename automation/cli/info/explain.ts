@@ -16,7 +16,7 @@ export function explainCommand(word: string, options: { readonly json?: boolean 
   answer(options, topics, topics.map(topicText).join("\n").split("\n").map(printable).join("\n"));
   if (topics.length > 1 && options.json !== true) {
     const ways = topics.map(({ kind }) => `${kind}:${printable(word)}`);
-    warn(`it means ${topics.length} things; ask for one of them as ${ways.join(" or ")}`);
+    warn(`this word has ${topics.length} meanings; to see only one, write ${ways.join(" or ")}`);
   }
   return 0;
 }

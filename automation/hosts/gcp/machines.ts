@@ -39,6 +39,6 @@ function requireProject(): void {
   const named = [new Config("gcp").get("project"), ...projectVariables.map((name) => process.env[name])];
   if (named.some((project) => (project ?? "") !== "")) return;
   throw new PreconditionError(
-    "target gcp: no project of Google Cloud is named, and gcloud's setting is not used; write project: in the target, or export GOOGLE_PROJECT=ID",
+    "target gcp: no Google Cloud project is given, and gcloud's setting is not used; write project: in the target, or export GOOGLE_PROJECT=ID",
   );
 }

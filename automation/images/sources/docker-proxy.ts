@@ -8,7 +8,7 @@ export function dockerProxyImage(options: ImageOptions): Promise<Found> {
   return buildOnNode(
     {
       name: "docker-proxy",
-      what: "what Docker tasks are reached through",
+      what: "the proxy for Docker tasks",
       folder: path.join(packageRoot, "images", "docker-tasks"),
       files: { "docker-proxy.cjs": path.join(packageRoot, "dist", "docker-proxy.cjs") },
     },

@@ -42,12 +42,12 @@ function answerLines({ answer, alike, good, tested }: Bisection): string[] {
     `what else changed in it: mesos-matrix explain version:${first}`,
     ...(flaky.length === 0
       ? []
-      : [`flaky at the edge: ${flaky.join(", ")}; test them more often, with --retry`]),
+      : [`flaky next to the change: ${flaky.join(", ")}; test them more often, with --retry`]),
     ...(refused.length === 0 ? [] : [`could not be tested: ${refused.join(", ")}`]),
     ...(back.length === 0
       ? []
       : [
-          `not monotonic: after ${first} the verdict is that of ${good} again in ${back.join(", ")}, so there is more than one change`,
+          `the verdict changes more than once: after ${first}, it is that of ${good} again in ${back.join(", ")}`,
         ]),
   ];
 }

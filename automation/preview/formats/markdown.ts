@@ -57,7 +57,7 @@ function item(change: Change, { dangers }: ClusterPreview): string {
     ...(touched.length === 0 ? [] : [`- ${word(touched.join(", "))}`]),
     ...marks.map(({ id, title, confirmed }) => `- **${title}** (\`${id}\`${confirmed ? ", confirmed" : ""})`),
     ...change.consequences.map(({ about, text }) => `- ${about}: ${prose(text)}`),
-    ...(change.consequences.length === 0 ? ["- no consequence: nothing that runs notices it"] : []),
+    ...(change.consequences.length === 0 ? ["- no effect on anything that runs"] : []),
     "",
   ].join("\n");
 }

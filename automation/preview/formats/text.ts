@@ -47,7 +47,7 @@ function changeLines(change: Change, { dangers }: ClusterPreview): string[] {
       .filter(({ id }) => change.dangers.includes(id))
       .map(({ id, title, confirmed }) => `  ! ${title} (${id}${confirmed ? ", confirmed" : ""})`),
     ...consequences.map(({ about, text }) => `  ${`${about}:`.padEnd(11)} ${text}`),
-    ...(consequences.length === 0 ? ["  no consequence: nothing that runs notices it"] : []),
+    ...(consequences.length === 0 ? ["  no effect on anything that runs"] : []),
   ];
 }
 

@@ -52,7 +52,7 @@ function leadership({ after, replaced, deleted, created, living }: Owner): Effec
   if (deleted.length > 0 && replaced.length === 0) {
     consequences.push({
       about: "quorum",
-      text: `${list(deleted)} leave: a new election, should one of them lead`,
+      text: `${list(deleted)} leave: a new election if one of them leads`,
     });
   }
   return { consequences, dangers };

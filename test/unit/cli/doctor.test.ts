@@ -146,7 +146,7 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
 describe("the doctor", () => {
   it("has nothing to say of a machine that has everything", () => {
     assert.deepEqual(told({}), []);
-    assert.match(findingsText(judgeMachine(machine)), /clusters can start here; 0 of \d+ checks warn\n$/);
+    assert.match(findingsText(judgeMachine(machine)), /clusters can start here; 0 of \d+ checks gave a warning\n$/);
   });
 
   for (const [i, [check, level, findings, words, silent]] of scenes.entries()) {
@@ -172,7 +172,7 @@ describe("the doctor", () => {
       text,
       /^✗ there is no Pulumi CLI\n {4}every cluster is a Pulumi stack\n {4}\$ node packages\/toolchain\/setup\.js$/m,
     );
-    assert.match(text, /no cluster can start here: 1 of \d+ checks block\n$/);
+    assert.match(text, /no cluster can start here: 1 of \d+ checks failed\n$/);
   });
 
   it("looks at a real machine, and finds out at least its Node, memory and disks", async () => {

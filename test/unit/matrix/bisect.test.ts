@@ -168,7 +168,7 @@ describe("bisect", () => {
     );
     assert.ok(result.answer.kind === "found");
     assert.deepEqual(result.answer.uncertain, ["1.7.3"]);
-    assert.match(bisectionText(result), /^flaky at the edge: 1\.7\.3; test them more often, with --retry$/m);
+    assert.match(bisectionText(result), /^flaky next to the change: 1\.7\.3; test them more often, with --retry$/m);
   });
 
   it("uses earlier verdicts of the same cell and test again, and tells a series that is not monotonic", async () => {
@@ -188,7 +188,7 @@ describe("bisect", () => {
     assert.ok(result.cells < whole.cells, versions.join(", "));
     assert.match(
       bisectionText(result),
-      /^not monotonic: after 1\.5\.0 the verdict is that of 1\.4\.1 again in 1\.6\.0/m,
+      /^the verdict changes more than once: after 1\.5\.0, it is that of 1\.4\.1 again in 1\.6\.0/m,
     );
     assert.match(bisectionText(result), /of the earlier run 0a1b2c3d/);
     const { result: other } = await search(from("1.8.0-rc1"), { earlier: cells, only: ["timings=default"] });

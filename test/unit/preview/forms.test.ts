@@ -98,7 +98,7 @@ describe("a preview as Markdown", () => {
     const both = report([change("agents[0]", "rack:a -> rack:b"), harmless]);
     for (const text of [markdownPreview(both), textPreview(both)]) {
       assert.match(text, /2 changes, 1 dangerous/);
-      assert.match(text, /no consequence: nothing that runs notices it/);
+      assert.match(text, /no effect on anything that runs/);
       assert.match(text, /confirm: \[tasks-lost\]/);
     }
   });
