@@ -4,13 +4,10 @@ import * as path from "node:path";
 /** Folder of the package: `dist/` stands in it. */
 export const packageRoot = path.resolve(__dirname, "..", "..", "..");
 
-/** Folder for what outlives a command: reservations and records of runs. */
+/** Folder for what outlives a command: reservations and records of runs. As the XDG rules say, a relative path counts as none. */
 export function stateDir(): string {
-  const base = process.env.XDG_STATE_HOME;
-  return path.join(
-    base === undefined || base === "" ? path.join(os.homedir(), ".local", "state") : base,
-    "mesos-matrix",
-  );
+  const base = process.env.XDG_STATE_HOME ?? "";
+  return path.join(path.isAbsolute(base) ? base : path.join(os.homedir(), ".local", "state"), "mesos-matrix");
 }
 
 /** Where runs keep their reports unless they are told otherwise. */

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { debianUser, Machine } from "./machine";
@@ -89,5 +90,16 @@ describe("the set-up's passphrase", () => {
     });
     assert.ok(existsSync(path.join(config, "mesos-matrix", "passphrase")));
     assert.ok(existsSync(path.join(state(), "pulumi")));
+  });
+});
+
+describe("the records of clusters", () => {
+  it("are found from every folder, also if XDG_STATE_HOME is relative", () => {
+    const paths = JSON.stringify(require.resolve("../../../automation/system/paths"));
+    const folder = execFileSync(process.execPath, ["-p", `require(${paths}).stateDir()`], {
+      env: { HOME: "/home/ann", XDG_STATE_HOME: "relative" },
+      encoding: "utf8",
+    });
+    assert.equal(folder, "/home/ann/.local/state/mesos-matrix\n");
   });
 });
