@@ -10,12 +10,12 @@ const commands =
   "up|upgrade|down|run|env|logs|status|wait|kill|ls|extend|gc|connect|preview|check|plan|explain|init|bisect|doctor";
 const command = new RegExp(`(?<![\\w/.-])mesos-matrix (?=(?:${commands})\\b)`, "g");
 
-/** The command that this process was given, with one more option: as it can be pasted. */
-export function givenCommand(verb: string, option: string, given = process.argv.slice(2)): string {
+/** The command that this process was given, with more options: as it can be pasted. */
+export function givenCommand(verb: string, options: readonly string[], given = process.argv.slice(2)): string {
   const end = given.includes("--") ? given.indexOf("--") : given.length;
   const own = given.slice(0, end);
   own.splice(own.indexOf(verb), 1);
-  return ["mesos-matrix", verb, ...[...own, option, ...given.slice(end)].map(shellWord)].join(" ");
+  return ["mesos-matrix", verb, ...[...own, ...options, ...given.slice(end)].map(shellWord)].join(" ");
 }
 
 /** A message whose commands can be pasted into the shell that called us. */

@@ -100,10 +100,7 @@ function unexplained(cells: readonly CellResult[]): string[] {
   if (first === undefined) return [];
   const [which, folder] =
     second === undefined ? [first.displayName, `${first.name}/`] : [counted(unknown.length), "their folders"];
-  const keep = unknown.every(({ kept }) => kept)
-    ? ""
-    : "; to look at the cluster, run again with --keep on-failure";
-  return [`for more about ${which}, read test.log and story.txt in ${folder} beside the report${keep}`];
+  return [`for more about ${which}, read test.log and story.txt in ${folder} beside the report`];
 }
 
 /** How to get at a cluster that was left running: a line for each command, so that it can be pasted. */

@@ -134,7 +134,7 @@ export async function upCommand(
 
 /** What can be done about a cluster that did not get ready. */
 function howToLook(name: string, kept: boolean): string {
-  if (!kept) return `it was removed; to look at it, keep it: ${givenCommand("up", "--keep")}`;
+  if (!kept) return `it was removed; to look at it, keep it: ${givenCommand("up", ["--keep"])}`;
   const [status, logs, down] = ["status", "logs", "down"].map((verb) => `mesos-matrix ${verb} ${name}`);
   return `it is still there: look with ${status}, or ${logs}; to remove it: ${down}`;
 }

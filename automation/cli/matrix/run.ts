@@ -2,7 +2,7 @@ import * as path from "node:path";
 import { loadMatrixFile } from "../../../config/load";
 import { leftoversOf } from "../../inventory/engine-labels";
 import type { RunOptions } from "../../matrix/run";
-import type { RunReport } from "../../report/run-report";
+import type { RunReport, Verdict } from "../../report/run-report";
 import { timingsOf } from "../../matrix/order";
 import { previousReport, readResults } from "../../matrix/results/previous-runs";
 import { plannedRun, plannedRunText } from "../../matrix/dry-run";
@@ -67,11 +67,23 @@ export async function runCommand(
   printReport(report, options);
   if (interruption.giveUp.aborted) await listLeft(report);
   const verdicts = report.cells.map(({ verdict }) => verdict);
-  if (verdicts.includes("failed") && verdicts.includes("passed") && options.rerun === undefined)
-    say(`to run only what failed: ${givenCommand("run", "--rerun=failed")}`);
-  else if (verdicts.includes("failed") && options.keep === "never")
-    say(`to keep a failed cluster for a look: ${givenCommand("run", "--keep=on-failure")}`);
+  for (const step of nextSteps(verdicts, options)) say(step);
   return report.exitCode;
+}
+
+/** What to do after a run in which cells failed, as commands that can be pasted. */
+export function nextSteps(
+  verdicts: readonly Verdict[],
+  { rerun, keep }: Pick<RunCommandOptions, "rerun" | "keep">,
+  given = process.argv.slice(2),
+): string[] {
+  if (!verdicts.includes("failed") && !verdicts.includes("not-ready")) return [];
+  const onlyFailed = verdicts.includes("passed") && rerun === undefined ? ["--rerun=failed"] : [];
+  const again = (...more: string[]): string => givenCommand("run", [...onlyFailed, ...more], given);
+  return [
+    ...(onlyFailed.length > 0 ? [`to run only what failed: ${again()}`] : []),
+    ...(keep === "never" ? [`to keep a failed cluster for a look: ${again("--keep=on-failure")}`] : []),
+  ];
 }
 
 async function listLeft(report: RunReport): Promise<void> {

@@ -6,6 +6,7 @@ import { addHelp } from "../../../automation/cli/help";
 import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
+import { nextSteps } from "../../../automation/cli/matrix/run";
 import { asTyped, givenCommand } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/cli/wrap";
 
@@ -23,9 +24,22 @@ describe("commands in messages", () => {
 
   it("repeat what was given, with one more option, before the user's own command", () => {
     assert.equal(
-      givenCommand("up", "--keep", ["--quiet", "up", "my cluster.yaml", "--", "sh", "-c", "a && up"]),
+      givenCommand("up", ["--keep"], ["--quiet", "up", "my cluster.yaml", "--", "sh", "-c", "a && up"]),
       "mesos-matrix up --quiet 'my cluster.yaml' --keep -- sh -c 'a && up'",
     );
+  });
+
+  it("end a run in which cells failed: how to repeat only these, and how to keep their clusters", () => {
+    const given = ["run", "m.yaml"];
+    assert.deepEqual(nextSteps(["passed", "failed"], { keep: "never" }, given), [
+      "to run only what failed: mesos-matrix run m.yaml --rerun=failed",
+      "to keep a failed cluster for a look: mesos-matrix run m.yaml --rerun=failed --keep=on-failure",
+    ]);
+    assert.deepEqual(nextSteps(["not-ready"], { keep: "never" }, given), [
+      "to keep a failed cluster for a look: mesos-matrix run m.yaml --keep=on-failure",
+    ]);
+    assert.deepEqual(nextSteps(["passed", "failed"], { keep: "on-failure", rerun: "failed" }, given), []);
+    assert.deepEqual(nextSteps(["passed", "refused"], { keep: "never" }, given), []);
   });
 });
 

@@ -134,6 +134,7 @@ describe("the verdict table", () => {
     const table = verdictTable(runReport([failed, { ...failed, displayName: "other" }]));
     assert.doesNotMatch(table, /likely cause/);
     assert.equal(table.match(/for more about 2 cells/g)?.length, 1);
+    assert.doesNotMatch(table, /--keep/, "run itself ends with the whole command");
   });
 
   it("counts no cell as one of a real Mesos that was stopped before there was one", () => {
