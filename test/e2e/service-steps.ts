@@ -120,16 +120,18 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
   it("fails no request while the app is scaled to one task and back", async () => {
     const load = new Load(ask);
     try {
-      await put("/web", { instances: 1 });
-      await answerers(1);
-      await put("/web", { instances: 3 });
-      await answerers(3);
+      // A busy machine needs more rounds for as many requests.
+      do {
+        await put("/web", { instances: 1 });
+        await answerers(1);
+        await put("/web", { instances: 3 });
+        await answerers(3);
+      } while (load.count <= 50);
     } finally {
       await load.end();
     }
     const some = load.failures.slice(0, 5);
     assert.deepEqual(some, [], `${load.failures.length} of ${load.count} requests failed`);
-    assert.ok(load.count > 50);
   });
 
   it("serves an app's changes while another one has a bad label", async () => {

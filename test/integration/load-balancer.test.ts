@@ -92,7 +92,8 @@ describe("the load balancer", () => {
     const before = (await scene.balancer.status()).reloads;
     const load = new Load(() => scene.balancer.ask());
     try {
-      for (let round = 0; round < 5; round++) {
+      // A busy machine needs more rounds for as many requests.
+      for (let round = 0; round < 5 || load.count <= 100; round++) {
         await using first = await Task.start(stays.host);
         await using second = await Task.start(stays.host);
         scene.say([webApp()], [stays, first, second]);
@@ -116,7 +117,6 @@ describe("the load balancer", () => {
       [],
       `${load.failures.length} of ${load.count} requests failed`,
     );
-    assert.ok(load.count > 100);
   });
 
   it("follows the other Marathon when one is gone, and hears its events", async () => {
