@@ -109,6 +109,14 @@ describe("mesos-matrix check, plan, explain, init, doctor, schema and versions",
     }
   });
 
+  it("points from a bare init to a matrix with the tests of the folder", async () => {
+    using scratch = new Scratch();
+    scratch.file("Makefile", "test:\n\t./run\n");
+    const { stdout, stderr } = await cli(["init"], { cwd: scratch.path });
+    assert.equal(stdout, "cluster.yaml\n");
+    assert.match(stderr, /^to run "make test" against many versions: \S*mesos-matrix init matrix\.yaml$/m);
+  });
+
   it("finds this machine fit for clusters, and one without an engine not", async () => {
     const fit = await cli(["doctor"]);
     assert.equal(fit.code, 0, fit.stdout);

@@ -29,28 +29,37 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   process.stdout.write(
     json === true ? `${JSON.stringify({ file: target, kind }, null, 2)}\n` : `${printable(target)}\n`,
   );
-  if (kind === "matrix") {
-    say(
-      test === undefined
-        ? `no file here says how to run your tests: write your command into ${printable(target)}, after "command:"`
-        : `the test is: ${test.command.join(" ")} (because of ${test.file})`,
-    );
-    say(
-      variable === undefined
-        ? readsOurVariable(process.cwd())
-          ? "it finds the master in MESOS_MATRIX_MASTER"
-          : `no code here reads MESOS_MATRIX_MASTER, which has the master's address: write the variable that yours reads after "env:" in ${printable(target)}, or "\${MESOS_MATRIX_MASTER}" as an argument of the command`
-        : `it finds the master in ${variable.name}, which ${printable(variable.file)} reads: see "env:" in ${printable(target)}`,
-    );
-  }
-  if (kind === "cluster" && file !== undefined && !/cluster/i.test(file))
-    say(
-      `${printable(target)} describes one cluster; for a matrix of versions: mesos-matrix init matrix.yaml`,
-    );
-  const next = kind === "cluster" ? "up" : "run";
-  const first = kind === "matrix" && test === undefined ? "write the command, then " : "";
-  say(`next: ${first}mesos-matrix ${next} ${printable(target)}`);
+  const name = printable(target);
+  const chosen = options.kind !== undefined || /cluster/i.test(file ?? "");
+  for (const line of kind === "matrix" ? ofMatrix(name, test, variable) : ofCluster(name, chosen)) say(line);
   return 0;
+}
+
+/** What was found for a matrix, and the next step. */
+function ofMatrix(file: string, test: FoundTests | undefined, variable: MasterVariable | undefined): string[] {
+  const master =
+    variable !== undefined
+      ? `it finds the master in ${variable.name}, which ${printable(variable.file)} reads: see "env:" in ${file}`
+      : readsOurVariable(process.cwd())
+        ? "it finds the master in MESOS_MATRIX_MASTER"
+        : `no code here reads MESOS_MATRIX_MASTER, which has the master's address: write the variable that yours reads after "env:" in ${file}, or "\${MESOS_MATRIX_MASTER}" as an argument of the command`;
+  return [
+    test === undefined
+      ? `no file here says how to run your tests: write your command into ${file}, after "command:"`
+      : `the test is: ${test.command.join(" ")} (because of ${test.file})`,
+    master,
+    `next: ${test === undefined ? "write the command, then " : ""}mesos-matrix run ${file}`,
+  ];
+}
+
+/** The next step for a cluster. @param chosen whether the user asked for one; else a matrix may be what was meant */
+function ofCluster(file: string, chosen: boolean): string[] {
+  const next = `next: mesos-matrix up ${file}`;
+  if (chosen) return [next];
+  const test = testCommand(process.cwd());
+  const matrix =
+    test === undefined ? "for a matrix of versions" : `to run "${test.command.join(" ")}" against many versions`;
+  return [`${file} describes one cluster`, next, `${matrix}: mesos-matrix init matrix.yaml`];
 }
 
 /**
