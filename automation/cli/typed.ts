@@ -11,7 +11,11 @@ const commands =
 const command = new RegExp(`(?<![\\w/.-])mesos-matrix (?=(?:${commands})\\b)`, "g");
 
 /** The command that this process was given, with more options: as it can be pasted. */
-export function givenCommand(verb: string, options: readonly string[], given = process.argv.slice(2)): string {
+export function givenCommand(
+  verb: string,
+  options: readonly string[],
+  given = process.argv.slice(2),
+): string {
   const end = given.includes("--") ? given.indexOf("--") : given.length;
   const own = given.slice(0, end);
   own.splice(own.indexOf(verb), 1);

@@ -36,7 +36,8 @@ export async function downCommand(
     process.stdout.write(`${JSON.stringify({ cluster: name, removed: existed }, null, 2)}\n`);
   }
   say(existed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
-  if (process.env.MESOS_MATRIX_CLUSTER === name) say(`this shell still has the cluster's variables: ${forgetting()}`);
+  if (process.env.MESOS_MATRIX_CLUSTER === name)
+    say(`this shell still has the cluster's variables: ${forgetting()}`);
   return 0;
 }
 

@@ -36,7 +36,11 @@ export function initCommand(file: string | undefined, options: InitCommandOption
 }
 
 /** What was found for a matrix, and the next step. */
-function ofMatrix(file: string, test: FoundTests | undefined, variable: MasterVariable | undefined): string[] {
+function ofMatrix(
+  file: string,
+  test: FoundTests | undefined,
+  variable: MasterVariable | undefined,
+): string[] {
   const master =
     variable !== undefined
       ? `it finds the master in ${variable.name}, which ${printable(variable.file)} reads: see "env:" in ${file}`
@@ -58,7 +62,9 @@ function ofCluster(file: string, chosen: boolean): string[] {
   if (chosen) return [next];
   const test = testCommand(process.cwd());
   const matrix =
-    test === undefined ? "for a matrix of versions" : `to run "${test.command.join(" ")}" against many versions`;
+    test === undefined
+      ? "for a matrix of versions"
+      : `to run "${test.command.join(" ")}" against many versions`;
   return [`${file} describes one cluster`, next, `${matrix}: mesos-matrix init matrix.yaml`];
 }
 

@@ -146,7 +146,10 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
 describe("the doctor", () => {
   it("has nothing to say of a machine that has everything", () => {
     assert.deepEqual(told({}), []);
-    assert.match(findingsText(judgeMachine(machine)), /clusters can start here; 0 of \d+ checks gave a warning\n$/);
+    assert.match(
+      findingsText(judgeMachine(machine)),
+      /clusters can start here; 0 of \d+ checks gave a warning\n$/,
+    );
   });
 
   for (const [i, [check, level, findings, words, silent]] of scenes.entries()) {

@@ -143,7 +143,7 @@ describe("what runs beside Mesos", () => {
     [
       "no version of Marathon",
       "«marathon: { count: 2 }",
-      /which version of Marathon/,
+      /no version is given for Marathon/,
       /version: "1\.8\.222"/,
     ],
   ] as const) {

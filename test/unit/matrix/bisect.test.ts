@@ -168,7 +168,10 @@ describe("bisect", () => {
     );
     assert.ok(result.answer.kind === "found");
     assert.deepEqual(result.answer.uncertain, ["1.7.3"]);
-    assert.match(bisectionText(result), /^flaky next to the change: 1\.7\.3; test them more often, with --retry$/m);
+    assert.match(
+      bisectionText(result),
+      /^flaky next to the change: 1\.7\.3; test them more often, with --retry$/m,
+    );
   });
 
   it("uses earlier verdicts of the same cell and test again, and tells a series that is not monotonic", async () => {
