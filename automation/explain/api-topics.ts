@@ -5,6 +5,7 @@ import {
   masterCapabilities,
 } from "../../mesos/api/capabilities";
 import { everyCall, type CallApi } from "../../mesos/api/calls";
+import { everyField } from "../../mesos/api/fields";
 import { allVersions } from "../../mesos/versions";
 import { rangeText } from "./ranges";
 import type { Subject } from "./topic";
@@ -35,6 +36,26 @@ export const callSubject: Subject = {
     };
   },
   names: () => [...new Set(everyCall().map(({ type }) => type))],
+};
+
+/** Fields of messages, and values of enums: `max_completion_time`, `TaskInfo.limits`, `TASK_GONE`. */
+export const fieldSubject: Subject = {
+  kind: "field",
+  find(word) {
+    const wanted = word.toLowerCase();
+    const rows = everyField().filter(({ of, name }) =>
+      [name, `${of}.${name}`].some((one) => one.toLowerCase() === wanted),
+    );
+    const [first] = rows;
+    if (first === undefined) return undefined;
+    return {
+      kind: "field",
+      name: first.name,
+      title: "a field or a value in messages of the v1 API",
+      facts: rows.map(({ of, ranges, source }) => ({ label: of, text: rangeText(ranges), source })),
+    };
+  },
+  names: () => [...new Set(everyField().map(({ name }) => name))],
 };
 
 const holders = {

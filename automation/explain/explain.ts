@@ -1,6 +1,6 @@
 import { nearestOf } from "../../config/problems/nearest";
 import { SLIPS } from "../../config/flags/known-flags";
-import { callSubject, capabilitySubject } from "./api-topics";
+import { callSubject, capabilitySubject, fieldSubject } from "./api-topics";
 import { flagSubject, variableSubject } from "./flag-topic";
 import { imageSubject } from "./image-topic";
 import { keySubject } from "./key-topic";
@@ -29,18 +29,21 @@ const subjects: readonly Subject[] = [
     zookeeperSubject,
     loadBalancerSubject,
     keySubject,
+    fieldSubject,
   ],
 ];
 
-/** The kinds that may stand before a word with a colon: `marathon:1.4`. */
-export const topicKinds: readonly string[] = subjects.map(({ kind }) => kind);
-
-/** Everything that a word means: several topics where it is ambiguous, none where it is nothing that is known. */
+/**
+ * Everything that a word means: several topics where it is ambiguous, none where it is nothing that is known.
+ * @param word may begin with a kind and a colon: `marathon:1.4`
+ */
 export function topicsOf(word: string): Topic[] {
   const [, kind = "", rest = ""] = /^([a-z-]+):(.+)$/s.exec(word) ?? [];
   const chosen = subjects.filter((subject) => subject.kind === kind);
   const asked = chosen.length === 0 ? subjects : chosen;
-  return asked.flatMap((subject) => subject.find(chosen.length === 0 ? word : rest) ?? []);
+  const found = asked.flatMap((subject) => subject.find(chosen.length === 0 ? word : rest) ?? []);
+  // Many flags and keys have the name of some field, which is seldom what is asked for.
+  return found.length > 1 ? found.filter((topic) => topic.kind !== "field") : found;
 }
 
 /** The names nearest to a word that means nothing, with their kinds, the nearest first. */

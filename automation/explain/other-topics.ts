@@ -122,7 +122,8 @@ export const marathonSubject: Subject = {
   kind: "marathon",
   find(word) {
     const line = marathonLine(word);
-    if (line === undefined || findVersion(word.replace(/^v/, ""))?.kind === "clusterd") return undefined;
+    const isOfMesos = word.includes("..") || findVersion(word.replace(/^v/, ""))?.kind === "clusterd";
+    if (line === undefined || isOfMesos) return undefined;
     const bad = marathonKnownBad(word);
     const libmesos = /^v?\d+\.\d+$/.test(word)
       ? line.libmesos.map(([since, version]) => `${version} from ${since} on`).join(", ")

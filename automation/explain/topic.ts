@@ -19,6 +19,7 @@ export type TopicKind =
   | "endpoint"
   | "call"
   | "capability"
+  | "field"
   | "metric"
   | "marathon"
   | "mesos-dns"

@@ -6,7 +6,8 @@ import {
 } from "../../mesos/api/capabilities";
 import { everyEndpoint, type EndpointRow } from "../../mesos/api/endpoints";
 import { everyCall } from "../../mesos/api/calls";
-import { envRules } from "../../mesos/flags/env-rules";
+import { fieldsAdded } from "../../mesos/api/fields";
+import { envRules, type EnvRule } from "../../mesos/flags/env-rules";
 import { dockerCliMinimum, hostNeeds, wantsOldDockerCli } from "../../mesos/host-needs";
 import { apacheLibrary } from "../../mesos/images/apache";
 import { clusterdPackages } from "../../mesos/images/clusterd";
@@ -23,12 +24,13 @@ import type { Fact, Subject, Topic } from "./topic";
 
 const tags = allVersions().map(({ tag }) => tag);
 
-/** Versions of Mesos: `1.8.0`, `v1.8.0-rc3`, `1.8` for the newest of that line, `master`, a commit that is tagged. */
+/** Versions of Mesos: `1.8.0`, `v1.8.0-rc3`, `1.8` for the newest of that line, `master`, a commit that is tagged; `1.5.3..1.6.1` for what changed between two. */
 export const versionSubject: Subject = {
   kind: "version",
   find(word) {
+    if (word.includes("..")) return betweenTopic(word);
     const bare = word.replace(/^v/, "");
-    const found = findVersion(bare) ?? newestOf(bare) ?? ofCommit(bare);
+    const found = versionOf(bare);
     if (found === undefined) return undefined;
     const topic = versionTopic(found);
     return found.tag === bare || !bare.includes(".")
@@ -37,6 +39,27 @@ export const versionSubject: Subject = {
   },
   names: () => tags,
 };
+
+function versionOf(word: string): MesosVersion | undefined {
+  return findVersion(word) ?? newestOf(word) ?? ofCommit(word);
+}
+
+/** What changed between two versions, given in any order. */
+function betweenTopic(word: string): Topic | undefined {
+  const ends = word.split("..").map((end) => versionOf(end.replace(/^v/, ""))?.tag);
+  const [older, newer] = tags.filter((tag) => ends.includes(tag));
+  if (ends.length !== 2 || older === undefined || newer === undefined) return undefined;
+  const facts = changesSince(older, newer);
+  return {
+    kind: "version",
+    name: `${older}..${newer}`,
+    title: `what changed after ${older}, up to ${newer}`,
+    facts:
+      facts.length > 0
+        ? facts
+        : [{ label: "nothing", text: "no change of flags, paths or messages is known" }],
+  };
+}
 
 function newestOf(line: string): MesosVersion | undefined {
   if (!/^\d+\.\d+$/.test(line)) return undefined;
@@ -69,7 +92,12 @@ function versionTopic(version: MesosVersion): Topic {
       },
       ...(candidates.length === 0 ? [] : [{ label: "candidates", text: candidates.join(", ") }]),
       ...imageFacts(tag),
-      ...(before === undefined ? [] : changesSince(before, tag)),
+      ...(before === undefined
+        ? environment(envRules(tag))
+        : [
+            { label: "before", text: `${before}; "new" and "gone" compare with it` },
+            ...changesSince(before, tag),
+          ]),
       ...behaviour(tag),
     ],
   };
@@ -118,7 +146,7 @@ function imageFacts(tag: string): Fact[] {
     : [{ label: "image", text: "no real one is known; an image of your own, or the simulator" }];
 }
 
-/** What is new and what is gone against the release before. */
+/** What is new and what is gone against an older version. */
 function changesSince(before: string, tag: string): Fact[] {
   const source = "apache/mesos src/master/flags.cpp, src/slave/flags.cpp";
   const flags = (["master", "agent"] as const).flatMap((role) => {
@@ -136,11 +164,12 @@ function changesSince(before: string, tag: string): Fact[] {
         .map(({ path }) => path),
     ),
   ];
-  const isolators = isolatorsOf(tag.replace(/-rc\d+$/, ""));
+  const isolators = tags
+    .filter((one) => one.endsWith(".0-rc1") && atLeast(tag, one) && !atLeast(before, one))
+    .flatMap((one) => isolatorsOf(one.replace("-rc1", "")));
   const capabilities = (of: (version: string) => string[]): string[] =>
     of(tag).filter((name) => !of(before).includes(name));
   return [
-    { label: "before", text: `what follows is compared with ${before}` },
     ...wireChanges()
       .filter(({ since }) => atLeast(tag, since) && !atLeast(before, since))
       .map(({ fact, source: at }) => ({ label: "new", text: fact, source: at })),
@@ -159,6 +188,11 @@ function changesSince(before: string, tag: string): Fact[] {
       "apache/mesos include/mesos/v1/scheduler/scheduler.proto, include/mesos/v1/master/master.proto",
     ),
     ...list(
+      "new fields",
+      fieldsAdded(before, tag).map(({ of, name }) => `${of}.${name}`),
+      "apache/mesos include/mesos/v1/mesos.proto, include/mesos/v1/scheduler/scheduler.proto, include/mesos/v1/executor/executor.proto",
+    ),
+    ...list(
       "new metrics",
       metrics()
         .filter(news)
@@ -170,7 +204,12 @@ function changesSince(before: string, tag: string): Fact[] {
     ...list("agent can", capabilities(agentCapabilities), capabilitySource),
     ...list("master can", capabilities(masterCapabilities), capabilitySource),
     ...flags,
+    ...environment(envRules(tag).filter((rule) => !envRules(before).includes(rule))),
   ];
+}
+
+function environment(rules: readonly EnvRule[]): Fact[] {
+  return rules.map(({ fact, source }) => ({ label: "environment", text: fact, source }));
 }
 
 /** What holds for the version, new or not. */
@@ -199,7 +238,6 @@ function behaviour(tag: string): Fact[] {
             source: "mesosphere/marathon docs/docs/mesos-compatibility.md",
           },
         ]),
-    ...envRules(tag).map(({ fact, source }) => ({ label: "environment", text: fact, source })),
   ];
 }
 

@@ -32,12 +32,12 @@ const rules = {
   ),
   commandLineWins: rule(
     ["1.0.2-rc1", NEWEST],
-    "of a flag in the environment and on the command line, the command line's counts",
+    "a flag on the command line overrides the same flag in the environment",
     stout,
   ),
   aliasFatal: rule(
     ["1.0.0-rc1", NEWEST],
-    "a flag and its deprecated alias together end the process; the alias alone works and is warned of in the log",
+    "a flag and its deprecated alias together end the process; the alias alone works, with a warning in the log",
     stout,
   ),
   fileUrlJson: rule(
@@ -74,7 +74,7 @@ const rules = {
   sslOld: rule(["0.23.0-rc1", "0.28.3"], "TLS is set by SSL_*", "apache/mesos docs/ssl.md"),
   sslNew: rule(
     ["1.0.0-rc1", NEWEST],
-    "TLS is set by LIBPROCESS_SSL_*; SSL_* are still read, and give way",
+    "TLS is set by LIBPROCESS_SSL_*; SSL_* are still read, with lower priority",
     "apache/mesos docs/ssl.md",
   ),
 } as const satisfies Record<string, EnvRule>;

@@ -51,11 +51,14 @@ export function addInfoCommands(root: Command, act: Act): void {
   root
     .command("explain")
     .description(
-      "explain a flag, rule, version, image or endpoint: what it is, which versions have it, and the source",
+      "explain a flag, field, rule, version, image or endpoint: what it is, which versions have it, and the source",
     )
     // Flags may be written as on Mesos' command line.
     .allowUnknownOption()
-    .argument("<word>", "such as zk_session_timeout, agent-ignored, 1.8.0-rc3, mesosphere, /state")
+    .argument(
+      "<word>",
+      "such as zk_session_timeout, TASK_GONE, agent-ignored, 1.8.0-rc3, 1.7.3..1.9.0, mesosphere, /state",
+    )
     .addOption(json)
     .action((word: string, options: Json) =>
       act(async () => (await import("./explain.js")).explainCommand(word, options)),

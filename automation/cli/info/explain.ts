@@ -1,5 +1,5 @@
 import { printable, show } from "../../../config/problems/wording";
-import { nearTopics, topicKinds, topicsOf } from "../../explain/explain";
+import { nearTopics, topicsOf } from "../../explain/explain";
 import { topicText } from "../../explain/text";
 import { answer, warn } from "../messages";
 
@@ -26,6 +26,6 @@ function unknown(word: string): string {
   const cure =
     near.length > 0
       ? `did you mean ${near.join(", ")}?`
-      : `you can look up ${topicKinds.join(", ")}; a kind may precede the name: rule:env-no-flag`;
+      : "explain knows versions, flags, endpoints, calls, fields and metrics of Mesos, and the keys and rules of our files";
   return `${show(word)} is not a known topic; ${cure}`;
 }

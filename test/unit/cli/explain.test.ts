@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { nearTopics, topicKinds, topicsOf } from "../../../automation/explain/explain";
+import { nearTopics, topicsOf } from "../../../automation/explain/explain";
 import { topicText } from "../../../automation/explain/text";
 import type { Topic } from "../../../automation/explain/topic";
 import { allRules } from "../../../config/compatibility/rules";
 import { dangers } from "../../../mesos/dangers";
 import { everyCall } from "../../../mesos/api/calls";
 import { everyEndpoint } from "../../../mesos/api/endpoints";
+import { everyField } from "../../../mesos/api/fields";
 import { everyFlagName } from "../../../mesos/flags/flags";
 import { vendorImage } from "../../../mesos/images/images";
 import { metrics } from "../../../mesos/api/metrics";
@@ -100,7 +101,7 @@ describe("explain", () => {
   it("tells what a version brought, took away, and asks for", () => {
     const text = textOf("1.8.0", "version");
     assert.match(text, /gone paths +\/state\.json/);
-    assert.match(text, /before +what follows is compared with 1\.7\.3/);
+    assert.match(text, /before +1\.7\.3; "new" and "gone" compare with it/);
     assert.match(text, /candidates +1\.8\.0-rc1, 1\.8\.0-rc2, 1\.8\.0-rc3/);
     assert.match(
       textOf("1.8.0-rc2", "version"),
@@ -109,7 +110,7 @@ describe("explain", () => {
     assert.match(textOf("0.24.0", "version"), /new +masters write MasterInfo as JSON/);
     assert.match(textOf("v1.4", "version"), /^version 1\.4\.3: .*the newest of 1\.4$/m);
     assert.match(textOf("master", "version"), /1\.12\.0/);
-    assert.match(textOf("master", "version"), /compared with 1\.11\.0\n/);
+    assert.match(textOf("master", "version"), /before +1\.11\.0;/);
     const clusterd = textOf("v1.11.0-0.4.0", "version");
     assert.match(clusterd, /release 0\.4\.0 of Clusterd/);
     assert.match(clusterd, /libmesos has no part for Java/);
@@ -125,6 +126,34 @@ describe("explain", () => {
     assert.match(textOf("get_tasks", "call"), /master +since 1\.0\.0-rc2.*\n +agent +since 1\.1\.0-rc1/);
     assert.match(textOf("PARTITION_AWARE", "capability"), /frameworks +since 1\.1\.0-rc1/);
     assert.match(textOf("1.9.0", "version"), /new calls +UPDATE_FRAMEWORK \(scheduler\)/);
+  });
+
+  it("knows the fields of messages and the values of their enums, and since when each is there", () => {
+    for (const { of, name } of everyField())
+      one(`field:${of}.${name}`, "field").facts.forEach(({ source = "" }) => assertSource(source));
+    assert.match(textOf("max_completion_time", "field"), /TaskInfo +since 1\.6\.0-rc1/);
+    assert.match(textOf("task_gone", "field"), /TaskState +since 1\.1\.0-rc1/);
+    assert.match(
+      textOf("REASON_TASK_KILLED_DURING_LAUNCH", "field"),
+      /1\.1\.3-rc2 to 1\.1\.3, .*since 1\.4\.0-rc2/,
+    );
+    assert.ok(
+      topicsOf("hostname").every(({ kind }) => kind !== "field"),
+      "the flag is meant",
+    );
+    assert.match(textOf("field:hostname", "field"), /FrameworkInfo +since/);
+  });
+
+  it("tells what changed between two versions, also in those between them, and nothing that both have", () => {
+    const text = textOf("1.5.3..1.6.1", "version");
+    assert.match(text, /new fields .*TaskInfo\.max_completion_time/);
+    assert.match(text, /new calls .*GROW_VOLUME/);
+    assert.doesNotMatch(text, /environment/);
+    assert.doesNotMatch(textOf("1.6.1", "version"), /max_completion_time|environment/);
+    assert.match(textOf("0.28.3..1.0.4", "version"), /environment +executors inherit nothing/);
+    assert.equal(textOf("v1.6.1..1.5", "version"), text);
+    for (const word of ["1.5.3..", "1.5.3..1.5.3", "1.5.3..9.9.9", "1.4.3..1.5.3..1.6.1"])
+      assert.deepEqual(topicsOf(word), [], word);
   });
 
   it("tells by which flag an endpoint is closed, version by version", () => {
@@ -149,7 +178,7 @@ describe("explain", () => {
     assert.match(textOf("mesos-dns:0.6.0", "mesos-dns"), /up to 1\.7\.3/);
     assert.match(textOf("zookeeper:3.4.14", "zookeeper"), /fixed while they run/);
     assert.match(textOf("marathon-lb", "load-balancer"), /Marathon 0\.11 or newer/);
-    assert.ok(topicKinds.includes("version"));
+    assert.equal(topicsOf("version:1.4.0").length, 1);
   });
 
   it("tells the names nearest to one that means nothing", () => {

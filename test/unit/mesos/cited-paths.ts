@@ -50,6 +50,7 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
     "include/mesos/mesos.proto",
     "include/mesos/v1/agent/agent.proto",
     "include/mesos/v1/master/master.proto",
+    "include/mesos/v1/mesos.proto",
     "include/mesos/v1/executor/executor.proto",
     "include/mesos/v1/scheduler/scheduler.proto",
     "src/Makefile.am",
