@@ -41,8 +41,8 @@ describe("mesos-matrix bisect", function () {
     assert.equal(again.code, 0, again.stderr);
     assert.match(
       again.stdout,
-      /^first changed version: 1\.8\.0-rc1: passed becomes failed; 1\.7\.3 is the last/m,
+      /^the test passes on 1\.7\.3 and fails on 1\.8\.0-rc1\nso the change came with 1\.8\.0-rc1$/m,
     );
-    assert.match(again.stdout, /^2 cells ran to search \d+ versions; 1 verdict is of earlier runs/m);
+    assert.match(again.stdout, /^2 cells ran to search \d+ versions; 1 verdict comes from an earlier run/m);
   });
 });

@@ -8,6 +8,7 @@ import type { RunReport } from "../../report/run-report";
 import type { ViewOptions } from "../progress/choose";
 import type { Interruption } from "../interruption";
 import { answer, say } from "../messages";
+import { widthOf } from "../wrap";
 import { watchedRun } from "./watched-run";
 
 export interface BisectCommandOptions extends ViewOptions {
@@ -40,7 +41,9 @@ export async function bisectCommand(
     onProgress: say,
     run: (matrix) => watchedRun(matrix, { retries: retry, out }, options, interruption),
   });
-  answer(options, result, `${bisectionText(result)}\n`);
+  // The last lines of the progress look much like the table.
+  if (options.logFormat !== "json") say("");
+  answer(options, result, `${bisectionText(result, widthOf(process.stdout))}\n`);
   return result.exitCode;
 }
 
@@ -51,8 +54,6 @@ function unchangedSince(reports: readonly RunReport[]): RunReport[] {
   const change = newestChange(process.cwd(), (at) => runs.some(([from, to]) => from <= at && at <= to));
   const good = reports.filter(({ ended }) => Date.parse(ended) > (change?.at ?? 0));
   if (good.length < reports.length)
-    say(
-      `${change?.file ?? ""} was changed after ${reports.length - good.length} earlier runs, so their verdicts are not used`,
-    );
+    say(`bisect: verdicts from before the last change in your project (${change?.file ?? ""}) are not used`);
   return good;
 }

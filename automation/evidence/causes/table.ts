@@ -17,8 +17,6 @@ export function likelyCause(evidence: Evidence): LikelyCause {
   }
   return {
     id: unknownCause,
-    text:
-      `not known; in the run's folder read test.log and story.txt in ${evidence.plan.cluster}/, ` +
-      "or look at the cluster: mesos-matrix run keeps it with --keep on-failure",
+    text: `not known; read test.log and story.txt in ${evidence.plan.cluster}/, or run again with --keep on-failure and look at the cluster`,
   };
 }

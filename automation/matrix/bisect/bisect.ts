@@ -7,7 +7,7 @@ import type { RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
 import { mostProbes, nextStep, type Found, type Standing } from "./search";
 import { isNewer, seriesBetween, type Member } from "./series";
-import { earlierVerdict, standingOf, testedCell, type Tested } from "./earlier-results";
+import { earlierVerdict, isTelling, standingOf, testedCell, type Tested } from "./earlier-results";
 import { fingerprint } from "../results/cell-basics";
 
 const axis = "mesos";
@@ -41,6 +41,8 @@ export interface Bisection {
   readonly answer: Answer;
   /** Tags of the same commit as the first changed version. */
   readonly alike: readonly string[];
+  /** Releases without an image between the two versions of the answer: the change may be in one of them. */
+  readonly withoutImage: readonly string[];
   /** Every version that was looked at, oldest first. */
   readonly tested: readonly Tested[];
   /** Cells that ran for this search. */
@@ -80,9 +82,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   // The ends are the user's: why one of them cannot be tested is told with it.
   const series = between.filter((member, i) => i === 0 || i === between.length - 1 || hasImage(member));
   const absent = between.filter((member) => !series.includes(member)).map(({ version }) => version);
-  if (absent.length > 0) {
-    onProgress(`bisect: without an image, so left out: ${absent.join(", ")}`);
-  }
+  if (absent.length > 0) onProgress(`bisect: without an image, so left out: ${absent.join(", ")}`);
   const tested = new Map<string, Tested>();
   // A release is its last candidate: what is saved by that is spent on looking at releases first.
   const versions = series.slice(1).reduce((sum, { alike }) => sum + 1 + alike.length, 0);
@@ -106,6 +106,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     answer,
     alike:
       answer.kind === "found" ? (series.find(({ version }) => version === answer.first)?.alike ?? []) : [],
+    withoutImage: answer.kind === "found" ? leftOut(absent, answer) : [],
     tested: series.flatMap(({ version }) => tested.get(version) ?? []),
     cells,
     exitCode: answer.kind === "found" ? 0 : answer.kind === "interrupted" ? 130 : 1,
@@ -129,6 +130,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
         verdict: "refused",
         reason: matrix,
         cause: null,
+        logs: null,
         run: null,
         reused: false,
       });
@@ -145,8 +147,21 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     // Something is not as it was then, so no other earlier verdict counts either.
     if (before !== undefined && before !== cell.verdict)
       for (const one of [...tested.values()].filter(({ reused }) => reused)) tested.delete(one.version);
-    tested.set(version, testedCell(version, cell, report.run, false));
+    tested.set(version, testedCell(version, cell, report, false));
+    if (!isTelling(cell.verdict) && ![good, bad].includes(version))
+      onProgress(
+        `bisect: ${version} cannot be tested, so it is left out: ${cell.reason.split(/ \(|; |\n/)[0] ?? ""}`,
+      );
   }
+}
+
+/** Of the versions without an image, those inside the answer. Candidates count only for somebody who tests candidates. */
+function leftOut(absent: readonly string[], { before, first }: Found): string[] {
+  const isCandidate = (version: string): boolean => version.includes("-rc");
+  return absent.filter(
+    (version) =>
+      isNewer(version, before) && isNewer(first, version) && (isCandidate(first) || !isCandidate(version)),
+  );
 }
 
 /**

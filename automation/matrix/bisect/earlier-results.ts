@@ -1,5 +1,6 @@
 import { printable } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../../report/run-report";
+import { unknownCause } from "../../report/summary";
 import { readReport } from "../results/run-folder";
 import { runFolders } from "../results/previous-runs";
 import type { Standing } from "./search";
@@ -9,7 +10,10 @@ export interface Tested {
   readonly version: string;
   readonly verdict: CellResult["verdict"];
   readonly reason: string;
+  /** Null: none is known. */
   readonly cause: string | null;
+  /** Folder of its logs; null: it has none. */
+  readonly logs: string | null;
   /** Run whose report has it all; null: it was not even started. */
   readonly run: string | null;
   /** Whether the verdict is that of an earlier run. */
@@ -38,14 +42,14 @@ export function earlierVerdict(
   print: string,
   reports: readonly RunReport[],
 ): Tested | undefined {
-  const found = reports.flatMap(({ run, cells }) =>
+  const found = reports.flatMap(({ run, out, cells }) =>
     cells
       .filter((cell) => cell.fingerprint === print && telling.has(cell.verdict))
-      .map((cell) => ({ run, cell })),
+      .map((cell) => ({ run, out, cell })),
   );
   const [newest] = found;
   if (newest === undefined) return undefined;
-  const tested = testedCell(version, newest.cell, newest.run, true);
+  const tested = testedCell(version, newest.cell, newest, true);
   const contradiction = found.find(({ cell }) => passes(cell.verdict) !== passes(newest.cell.verdict));
   if (contradiction === undefined) return tested;
   const reason = `${newest.cell.verdict} in run ${newest.run}, ${contradiction.cell.verdict} in run ${contradiction.run}`;
@@ -53,9 +57,27 @@ export function earlierVerdict(
 }
 
 /** A cell's result as this search sees it. */
-export function testedCell(version: string, cell: CellResult, run: string, reused: boolean): Tested {
-  const { verdict, reason, cause } = cell;
-  return { version, verdict, reason, cause: cause?.text ?? null, run, reused };
+export function testedCell(
+  version: string,
+  cell: CellResult,
+  { run, out }: Pick<RunReport, "run" | "out">,
+  reused: boolean,
+): Tested {
+  const { verdict, reason, cause, evidence, name } = cell;
+  return {
+    version,
+    verdict,
+    reason,
+    cause: cause === null || cause.id === unknownCause ? null : cause.text,
+    logs: evidence.length > 0 ? `${out}/${name}` : null,
+    run,
+    reused,
+  };
+}
+
+/** Whether a verdict says something of the version; an error or a refusal does not. */
+export function isTelling(verdict: CellResult["verdict"]): boolean {
+  return telling.has(verdict);
 }
 
 /** How a version stands against the good end; the good end itself is `same` whatever its verdict. */

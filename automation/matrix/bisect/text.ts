@@ -1,53 +1,78 @@
 import { printable } from "../../../config/problems/wording";
 import { marks } from "../../report/summary";
+import { rowWithReason } from "../../report/formats/table";
 import type { Bisection } from "./bisect";
+import { isTelling, type Tested } from "./earlier-results";
 
-/** The answer in words, after what it rests on. */
-export function bisectionText(result: Bisection): string {
-  const { tested, cells } = result;
-  const width = Math.max(0, ...tested.map(({ version }) => version.length));
-  const rows = tested.map(({ version, verdict, run, reused, reason }) => {
-    const where = run === null ? "" : `${reused ? "of the earlier run" : "run"} ${run}`;
-    const why = verdict === "passed" ? "" : (reason.split("\n")[0] ?? "");
-    return [marks[verdict], version.padEnd(width), verdict.padEnd(9), where, why]
-      .filter(Boolean)
-      .join("  ")
-      .trimEnd();
+/**
+ * The answer in words, after what it rests on.
+ * @param columns how wide a row may be
+ */
+export function bisectionText(result: Bisection, columns = 80): string {
+  const { tested, cells, versions } = result;
+  const rows = tested.map((one) => {
+    const { version, verdict, reused } = one;
+    const isLeftOut = !isTelling(verdict) && ![result.good, result.bad].includes(version);
+    const word = isLeftOut ? "left out" : `${verdict}${reused ? " earlier" : ""}`;
+    return { ...one, mark: isLeftOut ? marks.skipped : marks[verdict], word };
+  });
+  const width = (of: "version" | "word"): number => Math.max(0, ...rows.map((row) => row[of].length));
+  const table = rows.map((row) => {
+    const begin = [row.mark, row.version.padEnd(width("version")), row.word.padEnd(width("word"))];
+    return rowWithReason(begin.join("  "), row.verdict === "passed" ? "" : row.reason, columns).trimEnd();
   });
   const reused = tested.filter((one) => one.reused).length;
   const ran = cells === 0 ? "no cell ran" : `${cells} ${cells === 1 ? "cell" : "cells"} ran`;
-  const verdicts = reused === 1 ? "1 verdict is" : `${reused} verdicts are`;
-  const old = reused === 0 ? "" : `; ${verdicts} of earlier runs, and --fresh uses none of these`;
-  const count = `${ran} to search ${result.versions} versions${old}`;
-  return [...rows, "", ...answerLines(result), count].map(printable).join("\n");
+  const verdicts =
+    reused === 1 ? "1 verdict comes from an earlier run" : `${reused} verdicts come from earlier runs`;
+  const old = reused === 0 ? "" : `; ${verdicts} (to test again, add --fresh)`;
+  return [...table, "", ...answerLines(result), `${ran} to search ${versions} versions${old}`]
+    .map(printable)
+    .join("\n");
 }
 
-function answerLines({ answer, alike, good, tested }: Bisection): string[] {
+function answerLines({ answer, alike, good, bad, tested, withoutImage }: Bisection): string[] {
+  const of = (version: string): Tested | undefined => tested.find((one) => one.version === version);
+  if (answer.kind === "interrupted") return ["interrupted"];
   if (answer.kind !== "found")
-    return [answer.kind === "interrupted" ? "interrupted" : `no answer: ${answer.why}`];
+    return [...[good, bad].flatMap((end) => failure(of(end))), `no answer: ${answer.why}`];
   const { first, before, uncertain, back } = answer;
-  const verdict = (version: string): string => tested.find((one) => one.version === version)?.verdict ?? "";
+  const result = (version: string): string =>
+    of(version)?.verdict === "passed"
+      ? "passes"
+      : of(version)?.verdict === "failed"
+        ? "fails"
+        : "gets no ready cluster";
   const same = alike.length === 0 ? "" : ` (the same commit as ${alike.join(", ")})`;
-  const change = `${verdict(good)} becomes ${verdict(first)}`;
-  const cause = [first, before, good]
-    .map((version) => tested.find((one) => one.version === version)?.cause)
-    .find(Boolean);
-  const flaky = uncertain.filter((version) => verdict(version) === "flaky");
-  const refused = uncertain.filter((version) => verdict(version) !== "flaky");
+  const flaky = uncertain.filter((version) => of(version)?.verdict === "flaky");
+  const untested = [...uncertain.filter((version) => !flaky.includes(version)), ...withoutImage];
+  const lines = (versions: readonly string[], line: (list: string) => string): string[] =>
+    versions.length === 0 ? [] : [line(versions.join(", "))];
   return [
-    uncertain.length === 0
-      ? `first changed version: ${first}${same}: ${change}; ${before} is the last before it`
-      : `the change is after ${before} and not later than ${first}${same}: ${change}`,
-    ...(cause === undefined ? [] : [`likely cause: ${cause}`]),
-    `what else changed in it: mesos-matrix explain version:${first}`,
-    ...(flaky.length === 0
-      ? []
-      : [`flaky next to the change: ${flaky.join(", ")}; test them more often, with --retry`]),
-    ...(refused.length === 0 ? [] : [`could not be tested: ${refused.join(", ")}`]),
-    ...(back.length === 0
-      ? []
-      : [
-          `the verdict changes more than once: after ${first}, it is that of ${good} again in ${back.join(", ")}`,
-        ]),
+    ...[before, first].flatMap((version) => failure(of(version))),
+    `the test ${result(before)} on ${before} and ${result(first)} on ${first}${same}`,
+    ...(flaky.length + untested.length === 0 ? [`so the change came with ${first}`] : []),
+    ...lines(untested, (list) => `the change may also be in ${list}, which could not be tested`),
+    ...lines(
+      flaky,
+      (list) => `the change may also be in ${list}, where the test is flaky; test more often, with --retry`,
+    ),
+    ...lines(
+      back,
+      (list) => `the verdict changes more than once: after ${first}, it is that of ${good} again in ${list}`,
+    ),
+    `what changed in Mesos: mesos-matrix explain ${before}..${first}`,
   ];
+}
+
+/** Why a version did not pass, in full. */
+function failure(tested: Tested | undefined): string[] {
+  if (tested === undefined || tested.verdict === "passed") return [];
+  const { version, verdict, reason, cause, logs } = tested;
+  const details = [
+    ...reason.split("\n"),
+    ...(cause === null ? [] : [`likely cause: ${cause}`]),
+    ...(logs === null ? [] : [`logs: ${logs}`]),
+  ];
+  return [`${version}: ${verdict}`, ...details.map((line) => `  ${line}`), ""];
 }

@@ -14,11 +14,7 @@ export function verdictTable(report: RunReport, columns = 80): string {
   const rowOf = (cell: CellResult): string => {
     const time = `${cell.seconds.toFixed(1)} s`.padStart(8);
     const row = [marks[cell.verdict], cell.displayName.padEnd(names), cell.verdict.padEnd(verdicts), time];
-    const begin = row.join("  ");
-    const reason = cell.reason.replace(usualEnd, "");
-    return reason === "" || reason === cell.verdict
-      ? begin
-      : `${begin}  ${cut(reason, columns - begin.length - 2)}`;
+    return rowWithReason(row.join("  "), cell.reason === cell.verdict ? "" : cell.reason, columns);
   };
   // Of a cell that was stopped the row says all.
   const isTold = (cell: CellResult): boolean =>
@@ -47,6 +43,11 @@ export function verdictTable(report: RunReport, columns = 80): string {
   ]
     .map(printable)
     .join("\n");
+}
+
+/** A row of a table, filled up with as much of a reason as fits. */
+export function rowWithReason(begin: string, reason: string, columns: number): string {
+  return reason === "" ? begin : `${begin}  ${cut(reason.replace(usualEnd, ""), columns - begin.length - 2)}`;
 }
 
 /** How most failed tests end: in a row there is room for what they say. */

@@ -88,6 +88,36 @@ describe("bisect", () => {
     assert.deepEqual(result.answer.uncertain, []);
     for (const version of versions) assert.ok(apacheVersions().includes(version), version);
     assert.match(said[0] ?? "", /without an image, so left out: 1\.5\.0-rc1, .*1\.8\.0-rc1/);
+    assert.match(bisectionText(result), /^so the change came with 1\.8\.0$/m);
+  });
+
+  it("blames no release for what one without an image before it may have brought", async () => {
+    const { result } = await search(
+      (version) => (atLeast(version, "1.6.0-rc1") ? "passed" : "failed"),
+      { good: "1.11.0", bad: "1.4.3" },
+      text.replace("image: simulator", "image: apache"),
+    );
+    assert.deepEqual(result.withoutImage, ["1.6.0"]);
+    const said = bisectionText(result);
+    assert.match(said, /^the test fails on 1\.5\.3 and passes on 1\.6\.1 /m);
+    assert.match(said, /^the change may also be in 1\.6\.0, which could not be tested$/m);
+    assert.match(said, /mesos-matrix explain 1\.5\.3\.\.1\.6\.1$/m);
+    assert.doesNotMatch(said, /came with/);
+  });
+
+  it("gives the whole reason and the logs of the version that fails, and no cause where none is known", async () => {
+    const reason = `the test ended with exit code 1: ${"x".repeat(100)}\nmore`;
+    const cause = { id: "unknown", text: "not known" };
+    const run = ({ cells }: MatrixSpec): Promise<RunReport> => {
+      const failed = { verdict: "failed", reason, cause, name: "c", evidence: ["c/test.log"] } as const;
+      const cell = cellResult(
+        cells[0]?.coordinates.mesos === "1.7.2" ? {} : { ...failed, evidence: [...failed.evidence] },
+      );
+      return Promise.resolve(runReport([cell], { out: "/runs/1" }));
+    };
+    const said = bisectionText((await search(() => "passed", { run, good: "1.7.2", bad: "1.7.3" })).result);
+    assert.match(said, /^✗ {2}1\.7\.3 {2}failed {2}x{61}…$/m);
+    assert.match(said, /^1\.7\.3: failed\n {2}the test ended .*x{100}\n {2}more\n {2}logs: \/runs\/1\/c$/m);
   });
 
   it("names the candidate with which something changed, in at most ceil(log2 n) + 2 cells, releases first", async () => {
@@ -107,9 +137,9 @@ describe("bisect", () => {
     const said = bisectionText(result);
     assert.match(
       said,
-      /^first changed version: 1\.8\.0-rc1: passed becomes failed; 1\.7\.3 is the last before it$/m,
+      /^the test passes on 1\.7\.3 and fails on 1\.8\.0-rc1\nso the change came with 1\.8\.0-rc1$/m,
     );
-    assert.match(said, /^✗ {2}1\.8\.0-rc1 +failed +run 0a1b2c3d +because of 1\.8\.0-rc1$/m);
+    assert.match(said, /^✗ {2}1\.8\.0-rc1 +failed +because of 1\.8\.0-rc1$/m);
   });
 
   it("says a release's last candidate beside the release", async () => {
@@ -158,8 +188,9 @@ describe("bisect", () => {
     assert.deepEqual([result.answer.before, result.answer.first], ["1.7.2", "1.8.0"]);
     assert.ok(result.answer.uncertain.length > 0);
     const said = bisectionText(result);
-    assert.match(said, /^the change is after 1\.7\.2 and not later than 1\.8\.0/m);
-    assert.match(said, /^could not be tested: .*1\.7\.3/m);
+    assert.match(said, /^the test passes on 1\.7\.2 and fails on 1\.8\.0 /m);
+    assert.match(said, /^the change may also be in 1\.7\.3, .*which could not be tested$/m);
+    assert.match(said, /^– {2}1\.7\.3 +left out +because of 1\.7\.3$/m);
   });
 
   it("says of a flaky version at the edge that it is one", async () => {
@@ -170,7 +201,7 @@ describe("bisect", () => {
     assert.deepEqual(result.answer.uncertain, ["1.7.3"]);
     assert.match(
       bisectionText(result),
-      /^flaky next to the change: 1\.7\.3; test them more often, with --retry$/m,
+      /^the change may also be in 1\.7\.3, where the test is flaky; test more often, with --retry$/m,
     );
   });
 
@@ -193,7 +224,7 @@ describe("bisect", () => {
       bisectionText(result),
       /^the verdict changes more than once: after 1\.5\.0, it is that of 1\.4\.1 again in 1\.6\.0/m,
     );
-    assert.match(bisectionText(result), /of the earlier run 0a1b2c3d/);
+    assert.match(bisectionText(result), /^✓ {2}1\.6\.0 +passed earlier$/m);
     const { result: other } = await search(from("1.8.0-rc1"), { earlier: cells, only: ["timings=default"] });
     assert.equal(other.tested.filter(({ reused }) => reused).length, 0, "another cell's verdicts");
   });
