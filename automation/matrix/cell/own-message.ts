@@ -12,7 +12,7 @@ const trace =
   /^(?:\[ERROR\])?\s+at \S|^\s*\.\.\. \d+ (?:more|common frames)|^\s+File ".*", line \d+|^goroutine \d+ \[|^\s+\S+\.go:\d+ \+0x|^created by |^[\w./*()-]+\([^()]*\)$|^\s+from \S+:\d+:in |^stack backtrace:$|^\s+\d+: (?:.*::|0x)|^\s*(?:> *)?\d* \| /;
 /** What a tool says after a failure whatever it was. */
 const farewell =
-  /^\s*$|^Node\.js v\d|^npm (?:ERR!|error)|^make(?:\[\d+\])?: \*\*\* .*Error \d+|^exit status \d+$|^FAIL(?:\s|$)|^=+ .* =+$|^[-=]{20,}$|^Ran \d+ tests? in |^FAILED \([a-z ]+=\d+|^note: run with `RUST_BACKTRACE|^note: Some details are omitted|^\[ERROR\] *(?:$|To see the full|Re-run Maven|For more information|\[Help \d|Please refer|-> \[Help|After correcting|mvn )|^\[INFO\]|^error: test failed, to rerun pass |^error: \d+ targets? failed|^for a test that begins now: |^ +`-|^(?:Test Suites|Tests|Snapshots|Time): |^Ran all test suites/;
+  /^\s*$|^Node\.js v\d|^npm (?:ERR!|error)|^make(?:\[\d+\])?: \*\*\* .*Error \d+|^exit status \d+$|^FAIL(?:\s|$)|^=+ .* =+$|^[-=]{20,}$|^Ran \d+ tests? in |^FAILED \([a-z ]+=\d+|^note: run with `RUST_BACKTRACE|^note: Some details are omitted|^\[ERROR\] *(?:$|To see the full|Re-run Maven|For more information|\[Help \d|Please refer|-> \[Help|After correcting|mvn )|^\[INFO\]|^error: test failed, to rerun pass |^error: \d+ targets? failed|^for a test that begins now: |^ +`-|^(?:Test Suites|Tests|Snapshots|Time): |^Ran all test suites|^rake aborted!$|^Command failed with status \(|^Tasks: TOP |^\(See full trace by running task/;
 /** Where a message of several lines begins. */
 const heading =
   /^(?:● |panic: |thread '.*' .*panicked at |(?:[\w ]+ )?(?:"[^"]*" )?[\w.$]*(?:Error|Exception)(?: \[\w+\])?(?::|$))/;

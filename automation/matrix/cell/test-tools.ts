@@ -18,10 +18,14 @@ const tools: readonly ((lines: readonly string[]) => readonly FailedTest[])[] = 
   ofMocha,
   ofJest,
   ofUnittest,
+  ofMinitest,
+  ofRspec,
+  ofGoogleTest,
+  ofCtest,
 ];
 
 /**
- * What a known tool says of the tests that failed: of one all, of several a line each. Undefined: no such tool spoke.
+ * What a known tool says of the tests that failed, each with its name: of one all, of several a line each. Undefined: no such tool spoke.
  * @param most lines of the answer
  * @param isTrace whether a line only says where a program stood
  */
@@ -32,12 +36,11 @@ export function toldByTool(
 ): string | undefined {
   for (const tool of tools) {
     const failed = tool(lines).filter((test) => test.lines.length > 0);
-    const [first, second] = failed;
-    if (first === undefined) continue;
-    const told =
-      second === undefined
-        ? first.lines
-        : failed.map(({ name, lines: [line = ""] }) => (name === "" ? line : `${name}: ${line}`));
+    if (failed.length === 0) continue;
+    const told = failed.flatMap(({ name, lines: [line = "", ...rest] }) => [
+      name === "" ? line : `${name}: ${line}`,
+      ...(failed.length === 1 ? rest : []),
+    ]);
     return told.slice(0, most).join("\n");
   }
   return ofBuildTool(lines, isTrace)?.slice(0, most).join("\n");
@@ -62,7 +65,12 @@ function ofPytest(lines: readonly string[]): FailedTest[] {
     const before = wrong.test(lines[i - 1] ?? "") ? test.lines : [];
     test.lines = [...before, line.replace(wrong, "")];
   }
-  return tests.map(({ name, lines: said }) => ({ name, lines: said.filter((line) => line.trim() !== "") }));
+  // It says where each value of an assertion comes from, down to the objects; the first step is enough.
+  const origin = /^ *\+ {3,}(?:where|and) /;
+  return tests.map(({ name, lines: said }) => ({
+    name,
+    lines: said.filter((line) => line.trim() !== "" && !origin.test(line)),
+  }));
 }
 
 /** After the name of a test what it wrote: a panic with its place, or the error that it returned. */
@@ -176,23 +184,82 @@ function ofMocha(lines: readonly string[]): FailedTest[] {
   });
 }
 
-/** The message of a single failure is the last one of the output, and is found without knowing the tool. */
-const ifSeveral = (tests: FailedTest[]): FailedTest[] => (tests.length > 1 ? tests : []);
-
 /** What tests log has a heading like a failure. A long run repeats its failures at the end. */
 function ofJest(lines: readonly string[]): FailedTest[] {
   const summary = Math.max(0, lines.lastIndexOf("Summary of all failing tests"));
   const tests = sections(lines.slice(summary), /^ {2}● (.+)$/).filter(({ name }) => name !== "Console");
-  return ifSeveral(tests.map((test) => ({ ...test, lines: test.lines.map((line) => line.trim()) })));
+  return tests.map(({ name, lines: below }) => {
+    const said = below.map((line) => line.trim());
+    // Then come the source around the place, the stack, and the counts.
+    return {
+      name,
+      lines: until(said, (line) => /^(?:> *)?\d* \| |^\d+ \||^at |^Test(?: Suite)?s: /.test(line)),
+    };
+  });
 }
 
 /** The error is the first line without indentation below the last traceback. */
 function ofUnittest(lines: readonly string[]): FailedTest[] {
-  const tests = sections(lines, /^(?:FAIL|ERROR): (\w+) \([\w.]+\)/).map((test) => {
-    const trace = test.lines.findLastIndex((line) => line.startsWith("Traceback "));
-    return { ...test, lines: test.lines.slice(trace + 1).filter((line) => /^\w/.test(line)) };
+  return sections(lines, /^(?:FAIL|ERROR): (\w+) \([\w.]+\)/).map(({ name, lines: below }) => {
+    const trace = below.slice(below.findLastIndex((line) => line.startsWith("Traceback ")) + 1);
+    const error = trace.slice(until(trace, (line) => /^\w/.test(line)).length);
+    return { name, lines: until(error, (line) => /^[-=]{20,}$/.test(line)) };
   });
-  return ifSeveral(tests);
+}
+
+/** Below `1) Failure:` the name of the test, then its message; an error's stack is indented. */
+function ofMinitest(lines: readonly string[]): FailedTest[] {
+  return sections(lines, /^ *(?:\d+\) )?(Failure|Error):$/).flatMap(({ lines: [head = "", ...below] }) => {
+    const name = /^(\S.*#.+?)(?: \[.*\])?:$/.exec(head)?.[1];
+    if (name === undefined) return [];
+    const said = until(below, (line) => /^\d+ runs, |^ +\S+:\d+:in |^ *\d+\) Skipped:$/.test(line));
+    const [wanted, got] = ["-", "+"].map((sign) => said.slice(3).filter((line) => line.startsWith(sign)));
+    // Long values come as a diff, whose first lines say nothing.
+    const isDiff = said[0] === "--- expected" && wanted?.length === 1 && got?.length === 1;
+    return {
+      name,
+      lines: isDiff ? [`expected ${wanted[0]?.slice(1) ?? ""}, got ${got[0]?.slice(1) ?? ""}`] : said,
+    };
+  });
+}
+
+/** Below the name of an example the line of its source, then the message, then the stack behind `#`. */
+function ofRspec(lines: readonly string[]): FailedTest[] {
+  const start = lines.lastIndexOf("Failures:");
+  return sections(start < 0 ? [] : lines.slice(start), /^ +\d+\) (.+)$/).map(({ name, lines: below }) => {
+    const said = until(
+      below.map((line) => line.trim()),
+      (line) => line.startsWith("# "),
+    );
+    const message = said.filter((line) => !/^Failure\/Error:|^\(compared using /.test(line));
+    return { name, lines: said.length === 0 ? [] : [(message.length > 0 ? message : said).join(" ")] };
+  });
+}
+
+/** Between the start of a test and its verdict, each check that failed: its place, then what it compared. The first counts. */
+function ofGoogleTest(lines: readonly string[]): FailedTest[] {
+  const place = /^(?:.*\/)?([^/]+): Failure$/;
+  return sections(lines, /^\[ RUN {6}\] (.+)$/).flatMap(({ name, lines: below }) => {
+    const said = until(below, (line) => /^\[ +(?:FAILED|OK|SKIPPED) +\] /.test(line));
+    const first = said.findIndex((line) => place.test(line));
+    if (first < 0) return [];
+    const message = until(said.slice(first + 1), (line) => place.test(line)).map((line) => line.trim());
+    return { name, lines: [[`${place.exec(said[first] ?? "")?.[1] ?? ""}:`, ...message].join(" ")] };
+  });
+}
+
+/** It lists what failed at its end. What a test printed stands below its verdict, and only with --output-on-failure. */
+function ofCtest(lines: readonly string[]): FailedTest[] {
+  const verdicts = sections(lines, /^ *\d+\/\d+ Test +#\d+: (\S+) /);
+  const list = lines.lastIndexOf("The following tests FAILED:");
+  return (list < 0 ? [] : lines.slice(list)).flatMap((line) => {
+    const [, name, how = ""] = /^\s+\d+ - (.+) \((.+)\)/.exec(line) ?? [];
+    if (name === undefined) return [];
+    const below = verdicts.find((test) => test.name === name)?.lines ?? [];
+    const last = until(below, (text) => /^ +Start +\d+: |^\d+% tests passed/.test(text)).at(-1);
+    if (how !== "Failed") return { name, lines: [how] };
+    return { name, lines: [last ?? "failed; ctest shows why with --output-on-failure"] };
+  });
 }
 
 /** Where build tools say before their farewell what failed: Maven, Gradle. */
@@ -221,27 +288,4 @@ function ofBuildTool(
     if (text.length > 0) return [...new Set(text)];
   }
   return undefined;
-}
-
-/** How tools count tests that ran, and those that were skipped: cargo, pytest, Maven. */
-const counts: readonly { readonly ran: RegExp; readonly skipped: RegExp }[] = [
-  {
-    ran: /^test result: \w+\. (?:0 passed; [1-9]|[1-9])/,
-    skipped: /^test result: ok\. 0 passed; .* [1-9]\d* ignored/,
-  },
-  {
-    ran: /^(?:=+ )?.*\d+ (?:passed|failed|error).* in [\d.]+s/,
-    skipped: /^(?:=+ )?\d+ skipped.* in [\d.]+s/,
-  },
-  {
-    ran: /^\[\w+\] Tests run: (\d+), .*Skipped: (?!\1\b)/,
-    skipped: /^\[\w+\] Tests run: ([1-9]\d*), .*Skipped: \1\b/,
-  },
-];
-
-/** Whether a known tool skipped every test that it found. */
-export function skippedAll(lines: readonly string[]): boolean {
-  return counts.some(
-    ({ ran, skipped }) => lines.some((line) => skipped.test(line)) && !lines.some((line) => ran.test(line)),
-  );
 }

@@ -11,7 +11,7 @@ import type { CellJob, TestOutcome, LineBatch } from "../../worker/protocol";
 import { allSkipped, noFramework } from "../../report/summary";
 import { readableLine } from "../../report/text";
 import { collectTests } from "./junit-collect";
-import { skippedAll } from "./test-tools";
+import { skippedAll } from "./skipped-tests";
 import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
 import { withVariables } from "./test-variables";

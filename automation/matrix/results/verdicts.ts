@@ -128,11 +128,17 @@ export function runExitCode(
 
 function testFailure(test: CellOutcome["test"], timeout: number): string {
   if (test === undefined) return "the test did not run";
-  const [failed = test.message, ...more] = badTests(test);
+  const [failed = test.message, ...more] = messageSaysMore(test) ? [] : badTests(test);
   const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
   const last = failed === "" ? "" : `: ${failed}${others}`;
   if (test.timedOut)
     return `the test did not end within ${timeout} s${last === "" ? "" : `; it printed${last}`}`;
   if (test.signal !== undefined) return `the test was ended by ${test.signal}${last}`;
   return `the test ended with exit code ${test.code ?? "?"}${last}`;
+}
+
+/** The JUnit files of ctest name the cases that failed and do not say why, which its output does. */
+function messageSaysMore({ tests, message }: NonNullable<CellOutcome["test"]>): boolean {
+  const bad = (tests?.cases ?? []).filter(({ outcome }) => outcome === "failed" || outcome === "error");
+  return bad.every((one) => one.message === "" && one.detail === "" && message.includes(one.name));
 }

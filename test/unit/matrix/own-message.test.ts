@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ownMessage } from "../../../automation/matrix/cell/own-message";
-import { skippedAll } from "../../../automation/matrix/cell/test-tools";
+import { skippedAll } from "../../../automation/matrix/cell/skipped-tests";
 
 const said = (text: string): string => ownMessage(text.split("\n"));
 
@@ -167,6 +167,14 @@ describe("tests that were all skipped", () => {
     [false, "=================== 1 passed, 4 skipped in 0.52s ==================="],
     [true, "[WARNING] Tests run: 3, Failures: 0, Errors: 0, Skipped: 3"],
     [false, "[WARNING] Tests run: 3, Failures: 0, Errors: 0, Skipped: 2"],
+    [true, "3 runs, 0 assertions, 0 failures, 0 errors, 3 skips"],
+    [false, "13 runs, 9 assertions, 0 failures, 0 errors, 3 skips"],
+    [true, "1/1 Test #1: Runs ...........***Skipped   0.01 sec"],
+    [
+      false,
+      "1/2 Test #1: Runs ...........***Skipped   0.01 sec",
+      "2/2 Test #2: Reads ....   Passed    0.00 sec",
+    ],
     [false, "all 5 were skipped in my own words"],
   ];
   for (const [all, ...lines] of scenes)
@@ -193,7 +201,7 @@ Received: "TASK_FAILED"
    Duration  423ms (transform 35ms, setup 0ms, import 53ms, tests 16ms, environment 0ms)`;
     assert.match(
       said(vitest),
-      /^AssertionError: expected 'TASK_FAILED' .*\nExpected: "TASK_FINISHED"\nReceived/,
+      /^test\/hello\.test\.ts > runs a task: AssertionError: expected 'TASK_FAILED' .*\nExpected: "TASK_FINISHED"\nReceived/,
     );
     const both = vitest.replace(" FAIL  ", " FAIL  test/hello.test.ts > is alike\n FAIL  ");
     assert.match(
@@ -214,8 +222,11 @@ not ok 1 - all
   ...
 # fail 1
 # duration_ms 246.19492`;
-    assert.equal(said(tap("\"'TASK_FAILED' == 'TASK_FINISHED'\"")), "'TASK_FAILED' == 'TASK_FINISHED'");
-    assert.equal(said(tap("|-\n        two\n        lines")), "two\nlines");
+    assert.equal(
+      said(tap("\"'TASK_FAILED' == 'TASK_FINISHED'\"")),
+      "runs a task: 'TASK_FAILED' == 'TASK_FINISHED'",
+    );
+    assert.equal(said(tap("|-\n        two\n        lines")), "runs a task: two\nlines");
   });
 
   it("is what a failed test of Go says, also where go test -v prints it before the verdict", () => {
@@ -228,7 +239,10 @@ not ok 1 - all
 FAIL
 exit status 1
 FAIL	my/framework	11.0s`;
-    assert.equal(said(verbose), "kill_test.go:20: task ended as TASK_FAILED: Command exited with status 2");
+    assert.equal(
+      said(verbose),
+      "TestKill: kill_test.go:20: task ended as TASK_FAILED: Command exited with status 2",
+    );
   });
 
   it("is why Go's tests panicked, and where, or what each failed one says", () => {
@@ -264,16 +278,19 @@ FAIL`;
   it("is what pytest marks in a failed test, whole, and a line for each of several", () => {
     assert.equal(
       said(pytest(["test_hello", noScheme])),
-      "requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'",
+      "test_hello: requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'",
     );
     assert.match(
       said(pytest(["test_hello", compared])),
-      /^AssertionError: ended as TASK_FAILED\nassert 'TASK_FAILED' == 'TASK_FINISHED'\n- TASK_FINISHED\n\+ /,
+      /^test_hello: AssertionError: ended as TASK_FAILED\nassert 'TASK_FAILED' == 'TASK_FINISHED'\n- TASK_FINISHED\n\+ /,
     );
     assert.equal(
       said(pytest(["test_hello", chained])),
-      "requests.exceptions.ConnectionError: refused\nby 10.0.0.1",
+      "test_hello: requests.exceptions.ConnectionError: refused\nby 10.0.0.1",
     );
+    const origins =
+      "E       assert None == 1\nE        +  where None = get('a')\nE        +    where get = {}.get";
+    assert.equal(said(pytest(["test_a", origins])), "test_a: assert None == 1\n+  where None = get('a')");
     assert.equal(
       said(pytest(["test_one", noScheme], ["test_two", chained])),
       "test_one: requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'\ntest_two: requests.exceptions.ConnectionError: refused",
@@ -290,11 +307,11 @@ FAIL`;
     assert.equal(said(go), "panic: assignment to entry in nil map\nat x.go:2");
     assert.equal(said(java), "Caused by: java.io.IOException: refused");
     const assertion =
-      'tests/hello.rs:12: assertion `left == right` failed: the task\n  left: "TASK_FAILED"\n right: "TASK_FINISHED"';
+      'hello: tests/hello.rs:12: assertion `left == right` failed: the task\n  left: "TASK_FAILED"\n right: "TASK_FINISHED"';
     assert.equal(said(rust), assertion);
     const returned =
       '---- hello stdout ----\nError: "no offer came"\n\n\nfailures:\n    hello\n\ntest result: FAILED. 0 passed';
-    assert.equal(said(returned), 'Error: "no offer came"');
+    assert.equal(said(returned), 'hello: Error: "no offer came"');
     const compiler = `error[E0308]: mismatched types
   --> tests/hello.rs:16:24
    |
@@ -368,6 +385,71 @@ Tests:       2 failed, 2 total`;
 Traceback (most recent call last):\n  File "t.py", line 4, in t\n    run()\nValueError: ${i}\n`,
     );
     assert.equal(said(unittest.join("\n")), "test_a: ValueError: 0\ntest_b: ValueError: 1");
+    assert.equal(
+      said(`${unittest[0]}- a\n\n${"-".repeat(70)}\nRan 1 test in 0.7s`),
+      "test_a: ValueError: 0\n- a",
+    );
+    assert.equal(said(jest.slice(jest.indexOf("  ● fails"))), "fails: Error: no offer");
+  });
+
+  it("is what minitest and RSpec say of each test, and never the last lines of rake", () => {
+    const rake = `rake aborted!\nCommand failed with status (1)\n\nTasks: TOP => test\n(See full trace by running task with --trace)`;
+    const failure = `  1) Failure:
+RunTest#test_ends [test/run_test.rb:17]:
+--- expected
++++ actual
+@@ -1 +1 @@
+-"TASK_FINISHED"
++nil
+`;
+    const error = `  2) Error:
+RunTest#test_offers:
+Timeout::Error: execution expired
+    /usr/lib/ruby/3.1.0/net/protocol.rb:219:in \`rbuf_fill'
+`;
+    const end = `\n3 runs, 3 assertions, 1 failures, 1 errors, 0 skips\n${rake}`;
+    assert.equal(said(error + end), "RunTest#test_offers: Timeout::Error: execution expired");
+    assert.equal(
+      said(failure + error + end),
+      'RunTest#test_ends: expected "TASK_FINISHED", got nil\nRunTest#test_offers: Timeout::Error: execution expired',
+    );
+    assert.equal(said(`no master given\n${rake}`), "no master given");
+    const rspec = `Failures:
+
+  1) a task ends
+     Failure/Error: expect(state).to eq("TASK_FINISHED")
+
+       expected: "TASK_FINISHED"
+            got: nil
+
+       (compared using ==)
+     # ./spec/run_spec.rb:3:in \`block (2 levels) in <top (required)>'
+
+1 example, 1 failure`;
+    assert.equal(said(rspec), 'a task ends: expected: "TASK_FINISHED" got: nil');
+  });
+
+  it("is the check of GoogleTest that failed, else what ctest shows of the test", () => {
+    const ctest = (output: string, how = "Failed"): string => `    Start 1: Run.Ends
+1/1 Test #1: Run.Ends ....***${how}    6.20 sec
+${output}
+0% tests passed, 1 tests failed out of 1
+
+The following tests FAILED:
+\t  1 - Run.Ends (${how})
+Errors while running CTest
+Use "--rerun-failed --output-on-failure" to re-run the failed cases verbosely.`;
+    const google = `[ RUN      ] Run.Ends
+/home/ann/run_test.cpp:17: Failure
+Value of: ended
+  Actual: false
+/home/ann/run_test.cpp:18: Failure
+Failed
+[  FAILED  ] Run.Ends (6195 ms)`;
+    assert.equal(said(ctest(google)), "Run.Ends: run_test.cpp:17: Value of: ended Actual: false");
+    assert.equal(said(ctest("subscribed\nno offer came")), "Run.Ends: no offer came");
+    assert.equal(said(ctest("subscribed", "Timeout")), "Run.Ends: Timeout");
+    assert.equal(said(ctest("")), "Run.Ends: failed; ctest shows why with --output-on-failure");
   });
 
   it("is what Surefire 2 lists, which Maven 3.8 runs by default", () => {
