@@ -39,6 +39,8 @@ test:
   # build: [make, tests]
   # For a test that needs the address in a variable of its own; a URL is "http://${MESOS_MATRIX_MASTER}".
   # env: { MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }
+  # JUnit files that the test writes below the folder MESOS_MATRIX_OUT; reports then list its test cases.
+  # junit: "**/*.xml"
   # While the test runs, its cluster changes to another release. The test must last until that is over: docs/matrix.md.
   # upgrade: { to: "1.11.0", after: 10s }
   # Run the test in a container of this image, not on this machine.

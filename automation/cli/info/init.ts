@@ -43,13 +43,13 @@ function ofMatrix(
 ): string[] {
   const master =
     variable !== undefined
-      ? `it finds the master in ${variable.name}, which ${printable(variable.file)} reads: see "env:" in ${file}`
+      ? `the test gets the master's address in ${variable.name}, which ${printable(variable.file)} reads: see "env:" in ${file}`
       : readsOurVariable(process.cwd())
-        ? "it finds the master in MESOS_MATRIX_MASTER"
-        : `no code here reads MESOS_MATRIX_MASTER, which has the master's address: write the variable that yours reads after "env:" in ${file}, or "\${MESOS_MATRIX_MASTER}" as an argument of the command`;
+        ? "the test gets the master's address in MESOS_MATRIX_MASTER"
+        : `the test gets the master's address in MESOS_MATRIX_MASTER; if your code reads another variable, name it after "env:" in ${file}; if it takes an argument, write "\${MESOS_MATRIX_MASTER}" into the command`;
   return [
     test === undefined
-      ? `no file here says how to run your tests: write your command into ${file}, after "command:"`
+      ? `no test command was recognised here: write your command into ${file}, after "command:"`
       : `the test is: ${test.command.join(" ")} (because of ${test.file})`,
     master,
     `next: ${test === undefined ? "write the command, then " : ""}mesos-matrix run ${file}`,

@@ -10,7 +10,7 @@ export interface MasterVariable {
   readonly url: boolean;
 }
 
-const source = /\.(?:py|go|[cm]?[jt]s|java|kt|scala|rs|rb)$/;
+const source = /\.(?:py|go|[cm]?[jt]s|java|kt|scala|rs|rb|cc?|cpp|cxx|h|hpp)$/;
 /** Folders of others' code, and of what is built. */
 const foreign = /^(?:\..*|node_modules|vendor|venv|target|build|dist|out)$/;
 const mostFiles = 300;
@@ -20,9 +20,9 @@ const mostBytes = 200_000;
 const ofMaster =
   /(?:^|_)MASTER(?:_(?:URL|URI|ADDR|ADDRESS|ENDPOINT))?$|(?:^|_)MESOS_(?:URL|URI|ADDR|ADDRESS|ENDPOINT)$|_MESOS$/;
 
-/** How programs read their environment: Python, Go, Node.js, the JVM, Rust, Ruby; `env = "NAME"` is that of clap. */
+/** How programs read their environment: Python, Go, Node.js, the JVM, Rust, Ruby, C; `env = "NAME"` is that of clap. */
 const reads =
-  /(?:getenv|environ(?:\.get)?|env::var(?:_os)?|LookupEnv|process\.env|ENV|sys\.env(?:\.get)?|env\.get)\s*(?:(?:[([]|= )\s*["']([A-Z][A-Z0-9_]*)["']|\.([A-Z][A-Z0-9_]*))(.*)/gi;
+  /(?:getenv|environ(?:\.get)?|env::var(?:_os)?|LookupEnv|process\.env|ENV(?:\.fetch)?|sys\.env(?:\.get)?|env\.get)\s*(?:(?:[([]|= )\s*["']([A-Z][A-Z0-9_]*)["']|\.([A-Z][A-Z0-9_]*))(.*)/gi;
 
 /** Whether the project's code knows our own variable. */
 export function readsOurVariable(folder: string): boolean {

@@ -19,6 +19,8 @@ export interface FoundTests extends Pick<Project, "command" | "build"> {
 /** `npm init` writes a test script that only prints an error. */
 const hasTests = /"test"\s*:\s*"(?!echo )/;
 
+const rakeTests = /\bTestTask\b|\btask[ (]+(?::test\b|test:)/;
+
 /** How projects run their tests. The first that fits counts. */
 const projects: readonly Project[] = [
   { files: ["package.json", "pnpm-lock.yaml"], says: hasTests, command: ["pnpm", "test"] },
@@ -39,7 +41,17 @@ const projects: readonly Project[] = [
   { files: ["build.sbt"], command: ["sbt", "test"], build: ["sbt", "Test/compile"] },
   { files: ["Cargo.toml"], command: ["cargo", "test"], build: ["cargo", "test", "--no-run"] },
   { files: ["tox.ini"], command: ["tox"] },
+  { files: [".rspec", "Gemfile"], command: ["bundle", "exec", "rspec"] },
+  { files: [".rspec"], command: ["rspec"] },
+  { files: ["Rakefile", "Gemfile"], says: rakeTests, command: ["bundle", "exec", "rake", "test"] },
+  { files: ["Rakefile"], says: rakeTests, command: ["rake", "test"] },
   { files: ["Makefile"], says: /^test:/m, command: ["make", "test"] },
+  {
+    files: ["CMakeLists.txt"],
+    says: /^\s*(?:enable_testing\s*\(|include\s*\(\s*CTest\b)/im,
+    command: ["ctest", "--test-dir", "build", "--output-on-failure", "--no-tests=error"],
+    build: ["sh", "-c", "cmake -B build && cmake --build build"],
+  },
 ];
 
 /** How the project in `folder` runs its tests. */

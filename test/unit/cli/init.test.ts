@@ -91,6 +91,11 @@ describe("the file that init writes", () => {
         found({ "src/main.rs": '    #[arg(long, env = "SCHED_MASTER")]' }),
         '{ SCHED_MASTER: "${MESOS_MATRIX_MASTER}" }',
       );
+      for (const files of [
+        { "lib/a.rb": 'ENV.fetch("MESOS_MASTER", "localhost:5050")' },
+        { "a.cpp": 'std::getenv("MESOS_MASTER")' },
+      ])
+        assert.equal(found(files), '{ MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }');
       assert.equal(found({ "f.py": python, "pkg/main.go": go }), "", "nobody knows which of two");
       assert.equal(
         found({
@@ -146,6 +151,15 @@ describe("the file that init writes", () => {
         ".venv/bin/python -m pytest",
       );
       assert.equal(found({ "setup.py": "", "a_test.py": "import pytest" }), "python3 -m pytest");
+      assert.equal(found({ Rakefile: "Rake::TestTask.new" }), "rake test");
+      assert.equal(found({ Rakefile: "task :test do", Gemfile: "" }), "bundle exec rake test");
+      assert.equal(found({ Rakefile: "task :build do" }), undefined);
+      assert.equal(found({ ".rspec": "", Gemfile: "" }), "bundle exec rspec");
+      assert.match(
+        found({ "CMakeLists.txt": "project(x)\nenable_testing()" }) ?? "",
+        /^ctest .*--output-on-failure.*, once before: sh -c cmake -B build && /,
+      );
+      assert.equal(found({ "CMakeLists.txt": "project(x)" }), undefined);
       assert.equal(found({ "pyproject.toml": "[project]" }), undefined);
       assert.equal(found({ Makefile: "all:\n" }), undefined);
     } finally {
