@@ -23,8 +23,9 @@ const rows: readonly Row[] = [
   {
     roles: mesos,
     topic: "trouble",
+    // Mesos cannot shut down the socket of a client that has left, which is no trouble.
     pattern:
-      /^(?:Failed to|EXIT |Recovery failed|Incompatible|No space left)|committing suicide|ENOSPC|EADDRINUSE/,
+      /^(?:Failed to(?! shutdown socket)|EXIT |Recovery failed|Incompatible|No space left)|committing suicide|ENOSPC|EADDRINUSE/,
   },
   {
     roles: master,

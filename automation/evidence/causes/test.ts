@@ -5,6 +5,7 @@ import { atLeast } from "../../../mesos/versions";
 import type { AgentState, Evidence, FrameworkState, TestEvidence } from "../evidence";
 import { failedTask } from "./failed-task";
 import { killedMeanwhile } from "./start";
+import { unacknowledged } from "./unacknowledged";
 import { firstLine, firstMatch, ofRole, type Cause } from "./cause";
 
 /** What makes a framework wait in vain on a cluster that is in order. */
@@ -93,23 +94,7 @@ export const testCauses: readonly Cause[] = [
     source: "apache/mesos docs/upgrades.md, src/master/master.cpp, src/slave/slave.cpp",
     find: missingEndpoint,
   },
-  {
-    id: "unacknowledged",
-    title: "a framework that does not acknowledge status updates",
-    source: "apache/mesos docs/scheduler-http-api.md, src/slave/task_status_update_manager.cpp",
-    find: (evidence) => {
-      // While no master leads, acknowledgements cannot arrive.
-      if (evidence.engine.some(({ node, action }) => action === "die" && node.startsWith("master")))
-        return undefined;
-      const again = firstLine(
-        ofRole(evidence, "agent"),
-        /Resending task status update (TASK_\w+) .*for task (\S+) of framework/,
-      );
-      if (again === undefined) return undefined;
-      const [, state = "", task = ""] = again.match;
-      return `the framework does not acknowledge status updates: ${again.node.plan.key} reported ${state} of the task ${task} repeatedly, and nothing after it; send ACKNOWLEDGE for each update that has a uuid`;
-    },
-  },
+  unacknowledged,
   {
     id: "offers",
     title: "offers that are too small, or of another role",

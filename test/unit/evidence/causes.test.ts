@@ -9,6 +9,19 @@ import { at, evidence, logLines } from "./fixtures";
 const exited = { status: "exited", exitCode: 1, restarts: 5, outOfMemory: false, error: "" };
 const test = evidence().test!;
 
+/** An agent's log: a task's first status, and a second later these lines. */
+const afterUpdate = (...lines: string[]): Evidence =>
+  evidence({
+    nodes: {
+      "agent-1": {
+        log: logLines(
+          "task_status_update_manager.cpp:328] Received task status update TASK_STARTING (Status UUID: ca77cf7b) for task ok of framework 9811-0000",
+          ...lines,
+        ),
+      },
+    },
+  });
+
 /** What real binaries wrote, by what is wrong. */
 const recorded: readonly (readonly [id: string, what: string, Evidence, says: RegExp])[] = [
   [
@@ -445,6 +458,12 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
     /agent-1 reported TASK_STARTING of the task ok repeatedly, .*; send ACKNOWLEDGE for each/,
   ],
   [
+    "unacknowledged",
+    "a test that gives up before the agent repeats a status",
+    afterUpdate(),
+    /agent-1 reported TASK_STARTING of the task ok, and waited 20 s for an answer; send ACKNOWLEDGE/,
+  ],
+  [
     "offers",
     "a task whose resources are allocated to another role than its offer's",
     evidence({
@@ -592,6 +611,11 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
 /** What looks a little like a cause and is none. */
 const innocent: readonly (readonly [what: string, Evidence])[] = [
   ["a test that failed on a healthy cluster", evidence()],
+  [
+    "a status that was acknowledged",
+    afterUpdate("Received task status update acknowledgement (UUID: ca77cf7b) for task ok"),
+  ],
+  ["a framework that left right after a status", afterUpdate("Shutting down framework 9811-0000")],
   [
     "a framework that declined some offers and ran its tasks",
     evidence({

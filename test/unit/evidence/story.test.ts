@@ -20,6 +20,10 @@ describe("the story of a cell", () => {
             },
             { at: at(4), text: "I0131 12:00:04.000000     1 master.cpp:1234] This is no news" },
             {
+              at: at(4),
+              text: "E0131 12:00:04.000000     1 process.cpp:2584] Failed to shutdown socket with fd 8",
+            },
+            {
               at: at(5),
               text: "I0131 12:00:05.000000     9 master.cpp:5123] Registered agent S0 at slave(1)@10.0.0.3:5051 (10.0.0.3)",
             },

@@ -1,0 +1,43 @@
+import type { Evidence, NodeEvidence } from "../evidence";
+import { firstLine, ofRole, type Cause } from "./cause";
+
+const cure = "send ACKNOWLEDGE for each update that has a uuid";
+
+/** An agent sends a task's next status only when the framework has acknowledged the one before. */
+export const unacknowledged: Cause = {
+  id: "unacknowledged",
+  title: "a framework that does not acknowledge status updates",
+  source: "apache/mesos docs/scheduler-http-api.md, src/slave/task_status_update_manager.cpp",
+  find: (evidence) => {
+    // While no master leads, acknowledgements cannot arrive.
+    if (evidence.engine.some(({ node, action }) => action === "die" && node.startsWith("master")))
+      return undefined;
+    const agents = ofRole(evidence, "agent");
+    const again = firstLine(agents, /Resending task status update (TASK_\w+) .*for task (\S+) of framework/);
+    if (again === undefined) return neverAcknowledged(agents, evidence);
+    const [, state = "", task = ""] = again.match;
+    return `the framework does not acknowledge status updates: ${again.node.plan.key} reported ${state} of the task ${task} repeatedly, and nothing after it; ${cure}`;
+  },
+};
+
+/** A framework that is there for so long after an update had time to acknowledge it. */
+const enoughSeconds = 3;
+
+/** An agent repeats an update after ten seconds, and many tests give up before. */
+function neverAcknowledged(agents: readonly NodeEvidence[], { test }: Evidence): string | undefined {
+  if (test === undefined || firstLine(agents, /status update acknowledgement/) !== undefined)
+    return undefined;
+  const update = /Received (?:task )?status update (TASK_\w+) .*for task (\S+) of framework (\S+)/;
+  for (const { log, plan } of agents) {
+    const first = log.find(({ text }) => update.test(text));
+    if (first === undefined) continue;
+    const [, state = "", task = "", framework = ""] = update.exec(first.text) ?? [];
+    const left = log.find(
+      ({ text }) => /hut(?:ting)? down framework /.test(text) && text.includes(framework),
+    );
+    const seconds = Math.floor((Date.parse(left?.at ?? test.ended) - Date.parse(first.at)) / 1000);
+    if (seconds >= enoughSeconds)
+      return `the framework does not acknowledge status updates: ${plan.key} reported ${state} of the task ${task}, and waited ${seconds} s for an answer; ${cure}`;
+  }
+  return undefined;
+}
