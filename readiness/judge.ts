@@ -66,7 +66,7 @@ export function judge(seen: readonly NodeObservation[]): Judgement {
       : [
           {
             node: leader.node,
-            condition: `the leading master counts ${agents.length === 1 ? "1 agent" : `${agents.length} agents`} (master/slaves_active is ${active})`,
+            condition: `the leading master counts ${agents.length === 1 ? "1 agent" : `${agents.length} agents`} (master/slaves_active is still ${active})`,
           },
         ]),
     ...missingOfMarathons(marathons, leader),
@@ -102,7 +102,7 @@ export function judge(seen: readonly NodeObservation[]): Judgement {
         .filter((o) => services.includes(o.node.role))
         .map((o) => `${o.node.key} ${o.healthy ? "ready" : "not ready"}`),
       // Else nobody knows what it still waits for.
-      ...(complete && missing[0] !== undefined ? [`not yet: ${missing[0].condition}`] : []),
+      ...(complete && missing[0] !== undefined ? [`waiting until ${missing[0].condition}`] : []),
     ].join(", "),
   };
 }

@@ -15,6 +15,7 @@ import { addMatrixCommands } from "./matrix/commands";
 import { Interruption } from "./interruption";
 import { type Act, backend } from "./options";
 import { outliveReaders, rest, speakAs, warn } from "./messages";
+import { asTyped } from "./typed";
 
 async function main(args: readonly string[]): Promise<number> {
   let code = 0;
@@ -59,6 +60,14 @@ function program(act: Act): Command {
     .configureHelp({
       showGlobalOptions: true,
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace(/^\[options\] ?/, "")}`,
+    })
+    .configureOutput({
+      outputError: (text, write) =>
+        write(
+          text.replace(/missing required argument 'name'/, (said) =>
+            asTyped(`${said}; to see the names: mesos-matrix ls`),
+          ),
+        ),
     })
     .exitOverride()
     .showHelpAfterError("(run with --help for all options)");

@@ -17,6 +17,8 @@ export interface ClusterRecord {
   /** ISO time. */
   readonly made: string;
   readonly ownership: Ownership;
+  /** Of a cell: the folder in which its run was started. */
+  readonly folder?: string | undefined;
   /** Whether a run left it running on purpose. */
   readonly kept: boolean;
   /** Of a kept cell: `test.env` of its file, without secrets. */
@@ -51,6 +53,7 @@ export function recordCluster({ spec, ownership, plan }: PreparedCluster): void 
     mesos: spec.masters.version,
     made: before?.made ?? new Date().toISOString(),
     ownership,
+    folder: before?.folder ?? (ownership.owner === undefined ? undefined : process.cwd()),
     kept: before?.kept ?? false,
     testEnv: before?.testEnv,
     extended: before?.extended,

@@ -12,6 +12,8 @@ export interface KnownCluster {
   /** Empty where nothing says it. */
   readonly run: string;
   readonly cell: string;
+  /** In which its run was started. */
+  readonly folder?: string | undefined;
   readonly mesos: string;
   /** Whether that is a real Mesos; undefined where nothing says it. */
   readonly kind?: MesosKind | undefined;
@@ -57,6 +59,7 @@ function known(
     target: record?.target ?? "local",
     run: seen?.run ?? record?.ownership.run ?? "",
     cell: seen?.cell ?? record?.ownership.cell ?? "",
+    folder: record?.folder,
     mesos: record?.mesos ?? "",
     kind: seen?.kind ?? (record?.plan === undefined ? undefined : mesosKind(record.plan.containers)),
     owner: seen?.owner ?? record?.ownership.owner,

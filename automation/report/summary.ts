@@ -18,7 +18,9 @@ export function headline({ cells, total }: RunReport): string {
   if (cells.length === 0 && total > 0)
     return `nothing to do here: none of the run's ${counted(total)} belongs to this part`;
   const passed = cells.filter((cell) => cell.verdict === "passed").length;
-  return `${passed} of ${counted(cells.length)} passed`;
+  const stopped = cells.filter((cell) => cell.verdict === "interrupted").length;
+  const rest = stopped === 0 ? "" : `, ${stopped} ${stopped === 1 ? "was" : "were"} interrupted`;
+  return `${passed} of ${counted(cells.length)} passed${rest}`;
 }
 
 /** How often each verdict came, in the order of `marks`, without those that did not. */
@@ -84,12 +86,14 @@ function unused(cells: readonly CellResult[]): string[] {
   if (idle.length === 0) return [];
   const which =
     idle.length > 3 ? counted(idle.length) : idle.map(({ displayName }) => displayName).join(", ");
+  const skipped = Math.max(...idle.map(({ tests }) => tests?.skipped ?? 0));
+  const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
   return idle.every(({ warnings }) => warnings.includes(allSkipped))
     ? [
-        `in ${which} ${allSkipped}: test.log may say why; they may wait for a variable, or a switch of their tool`,
+        `${which}: ${allSkipped}; test.log may say why; the tests may need a variable, or an option of their tool`,
       ]
     : [
-        `in ${which} ${noFramework}: if yours should have, check the address that it gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
+        `${which}: ${noFramework}${some}; check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
       ];
 }
 
@@ -98,9 +102,9 @@ function unexplained(cells: readonly CellResult[]): string[] {
   const unknown = cells.filter(({ cause }) => cause?.id === unknownCause);
   const [first, second] = unknown;
   if (first === undefined) return [];
-  const [which, folder] =
-    second === undefined ? [first.displayName, `${first.name}/`] : [counted(unknown.length), "their folders"];
-  return [`for more about ${which}, read test.log and story.txt in ${folder} beside the report`];
+  const [which, its] =
+    second === undefined ? [first.displayName, "its"] : [`the ${counted(unknown.length)}`, "their"];
+  return [`more details on ${which} are in ${its} logs: see test.log and story.txt`];
 }
 
 /** How to get at a cluster that was left running: a line for each command, so that it can be pasted. */
@@ -136,7 +140,7 @@ export function badTests({ tests }: { readonly tests: CellResult["tests"] | unde
     .filter(({ outcome }) => outcome === "failed" || outcome === "error")
     .map(({ classname, suite, name, message, detail }) => {
       const place = classname === "" ? suite : classname;
-      return [place, name, message === "" ? (detail.split("\n")[0] ?? "") : message]
+      return [place === name ? "" : place, name, message === "" ? (detail.split("\n")[0] ?? "") : message]
         .filter((part) => part !== "")
         .join(": ");
     });

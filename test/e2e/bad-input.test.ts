@@ -80,5 +80,6 @@ describe("a matrix file with mistakes", function () {
       assert.equal(code, 2, args.join(" "));
       assert.match(stderr, /usage|error/i, args.join(" "));
     }
+    assert.match((await cli(["status"])).stderr, /missing required argument 'name'; .*mesos-matrix ls$/m);
   });
 });

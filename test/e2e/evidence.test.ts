@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
-import { cli, labelled, ofRun, Scratch } from "./harness";
+import { cli, labelled, ofRun, root, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 /** Fails in a way of its own for each version. */
@@ -44,9 +44,9 @@ describe("a cell that fails", function () {
     for (const file of ["report.md", "report.html", "junit.xml"]) {
       const text = readFileSync(path.join(report.out, file), "utf8");
       assert.ok(text.includes(says), file);
-      assert.match(text, /for more about mesos=\S+, read test\.log/, file);
+      assert.match(text, /more details on mesos=\S+ are in its logs: see test\.log/, file);
     }
-    assert.match(table, /^for more about mesos=\S+, .* beside the report$/m);
+    assert.match(table, /^more details on mesos=\S+ .* story\.txt$/m);
     assert.ok(table.includes(`likely cause: ${says}`), table);
   });
 
@@ -79,7 +79,10 @@ describe("a cell that fails", function () {
     const logs = await cli(["logs", name, "master-1"]);
     assert.match(logs.stdout, /Elected as the leading master/);
     const ls = await cli(["ls"]);
-    assert.match(ls.stdout, new RegExp(`^${name} .*kept`, "m"));
+    assert.match(
+      ls.stdout,
+      new RegExp(`^${name} .*kept by run ${report.run} in ${path.basename(root)}/$`, "m"),
+    );
     for (const one of ["1.11.0", "1.4.3"]) {
       const down = await cli(["down", cell(one).name]);
       assert.equal(down.code, 0, down.stderr);

@@ -1,3 +1,5 @@
+import * as path from "node:path";
+import { printable } from "../../../config/problems/wording";
 import { labelledClusters } from "../../inventory/engine-labels";
 import { onEngines } from "../../inventory/all-engines";
 import { inventory, type KnownCluster } from "../../inventory/known-clusters";
@@ -62,22 +64,17 @@ function expiry({ expires }: Pick<KnownCluster, "expires">, now: number): string
   return left > 0 ? `in ${span(left)}` : "expired";
 }
 
-/** Who is responsible for it. */
-function state({
-  worker,
-  owner,
-  kept,
-  extended,
-  run,
-  pool,
-}: Pick<KnownCluster, "worker" | "owner" | "kept" | "extended" | "run" | "pool">): string {
-  if (worker !== undefined) return `process ${worker.pid} works on it`;
-  if (kept) return `kept by run ${run}`;
+/** Who is responsible for it. The folder of a run tells its cells from those of other projects. */
+function state({ worker, owner, kept, extended, run, pool, folder }: Omit<KnownCluster, "running">): string {
+  const where = folder === undefined ? "" : ` in ${printable(path.basename(folder))}/`;
+  const named = `run ${run}${where}`;
+  if (worker !== undefined) return `in use by ${where === "" ? `process ${worker.pid}` : named}`;
+  if (kept) return `kept by ${named}`;
   if (owner === undefined) return "";
   const life = lifeOf(owner);
-  if (life === "lives") return `${pool ? "machines " : ""}of run ${run}`;
+  if (life === "lives") return `${pool ? "machines " : ""}of ${named}`;
   return life === "dead"
-    ? `run ${run} is dead (process ${pidOf(owner)})${extended ? "" : "; gc removes it"}`
+    ? `${named} is dead (process ${pidOf(owner)})${extended ? "" : "; gc removes it"}`
     : `of run ${run} elsewhere`;
 }
 

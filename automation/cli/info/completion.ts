@@ -29,9 +29,7 @@ function argumentsOf({ registeredArguments }: Command): (Source | undefined)[] {
   return registeredArguments.map((argument) => {
     if (argument.argChoices !== undefined) return { words: argument.argChoices.join(" ") };
     if (argument.name() === "name") return { program: clusters };
-    if (argument.name() !== "node") return undefined;
-    // Only who must name a node may say which one by what it does.
-    return { program: argument.required ? `echo leader; ${nodes}` : nodes };
+    return argument.name() === "node" ? { program: `echo leader; ${nodes}` } : undefined;
   });
 }
 
@@ -67,10 +65,12 @@ function bash(root: Command): string {
   );
   return `_mesos_matrix() {
   local word=\${COMP_WORDS[COMP_CWORD]} given=() place= words= i
+  # Bash makes three words of --keep=always.
+  [[ $word != = ]] || word=
   for ((i = 1; i < COMP_CWORD; i++)); do
     case \${COMP_WORDS[i]} in
       --) return ;;
-      ${[...new Set(valued)].join(" | ")}) place=\${COMP_WORDS[i++]} ;;
+      ${[...new Set(valued)].join(" | ")}) place=\${COMP_WORDS[i++]}; [[ \${COMP_WORDS[i]} != = ]] || ((i++)) ;;
       -*) ;;
       *) given+=("\${COMP_WORDS[i]}") ;;
     esac

@@ -33,11 +33,12 @@ export function verdictTable(report: RunReport, columns = 80): string {
     ]);
   const seconds = Math.round((Date.parse(ended) - Date.parse(started)) / 1000);
   const time = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+  const wasStopped = cells.some(({ verdict }) => verdict === "interrupted");
   return [
     ...cells.map(rowOf),
     ...reasons,
     "",
-    cells.length === 0 ? headline(report) : `${headline(report)} in ${time}`,
+    cells.length === 0 ? headline(report) : `${headline(report)} ${wasStopped ? "after" : "in"} ${time}`,
     ...remarks(report, keptLines),
     `report: ${out}/report.html`,
   ]

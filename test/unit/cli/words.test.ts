@@ -107,6 +107,9 @@ describe("completion in a shell", () => {
     assert.equal(completed("report", "--format", "j"), "json junit");
     assert.equal(completed("preview", "--format", ""), "text json markdown annotations");
     assert.equal(completed("upgrade", "try-1", "--to", "1.10"), "1.10.0-rc1 1.10.0");
+    assert.equal(completed("run", "--keep", "=", "on"), "on-failure");
+    assert.equal(completed("run", "--keep", "="), "never on-failure always");
+    assert.equal(completed("run", "--keep", "=", "always", "--ret"), "--retry");
     assert.equal(completed("schema", "m"), "matrix");
     assert.equal(completed("run", ""), "", "the shell offers files");
     assert.equal(completed("up", "--", "--"), "", "the user's own command");
@@ -114,7 +117,7 @@ describe("completion in a shell", () => {
 
   it("knows the clusters and their nodes, and stays silent where no engine answers", () => {
     assert.equal(completed("down", "t"), "try-1 try-2");
-    assert.equal(completed("logs", "--tail", "5", "try-1", ""), "master-1");
+    assert.equal(completed("logs", "--tail", "5", "try-1", ""), "leader master-1");
     assert.equal(completed("kill", "try-1", ""), "leader master-1");
     assert.equal(completedWith(noDocker, ["down", ""]), "");
   });

@@ -52,7 +52,7 @@ describe("judge of readiness", () => {
         ? { metrics: { "master/elected": 1, "master/slaves_active": 1, "registrar/log/recovered": 1 } }
         : {},
     );
-    assert.deepEqual(found, ["the leading master counts 2 agents (master/slaves_active is 1)"]);
+    assert.deepEqual(found, ["the leading master counts 2 agents (master/slaves_active is still 1)"]);
   });
 
   it("wants exactly one leading master", () => {

@@ -47,6 +47,12 @@ describe("the judge", () => {
       failed({ code: 1, message: "npm said this", tests }),
       "the test ended with exit code 1: offers: are accepted: 2 !== 3 (and 1 more)",
     );
+    const mute = { ...tests, cases: [{ ...cases[0]!, name: "A.b", classname: "A.b", detail: "" }] };
+    assert.match(
+      failed({ code: 8, message: "A.b: a.cpp:3: no offer", tests: mute }),
+      /8: A\.b: a\.cpp:3: no offer$/,
+    );
+    assert.match(failed({ code: 8, message: "bye", tests: mute }), /8: A\.b$/);
     assert.equal(failed({ code: 0, timedOut: true }), "the test did not end within 60 s");
     assert.equal(failed({ code: undefined, signal: "SIGSEGV" }), "the test was ended by SIGSEGV");
   });
@@ -133,13 +139,14 @@ describe("the verdict table", () => {
     const failed = cell({ verdict: "failed", reason: "exit code 1", exitCode: 5, cause });
     const table = verdictTable(runReport([failed, { ...failed, displayName: "other" }]));
     assert.doesNotMatch(table, /likely cause/);
-    assert.equal(table.match(/for more about 2 cells/g)?.length, 1);
+    assert.equal(table.match(/more details on the 2 cells/g)?.length, 1);
     assert.doesNotMatch(table, /--keep/, "run itself ends with the whole command");
   });
 
   it("counts no cell as one of a real Mesos that was stopped before there was one", () => {
     const stopped = cell({ verdict: "interrupted", reason: "interrupted", simulated: false, phases: [] });
     assert.doesNotMatch(verdictTable(runReport([stopped])), /a real Mesos/);
+    assert.match(verdictTable(runReport([stopped])), /^0 of 1 cell passed, 1 was interrupted after \d+ /m);
   });
 
   it("says no more than a line of a cell that was stopped, where that holds all", () => {
