@@ -32,10 +32,17 @@ export function everyField(): readonly FieldRow[] {
 
 /** What `newer` has and `older` lacks. Of a new message only the field that holds it counts, not all that is in it. */
 export function fieldsAdded(older: string, newer: string): FieldRow[] {
-  const has = (version: string, { ranges }: FieldRow): boolean =>
-    ranges.some((range) => inRange(version, range));
   const messages = new Set(rows.filter((row) => has(older, row)).map(({ of }) => of));
   return rows.filter((row) => messages.has(row.of) && has(newer, row) && !has(older, row));
+}
+
+/** Whether any message or enum of this version has the name. */
+export function knowsField(name: string, version: string): boolean {
+  return rows.some((row) => row.name === name && has(version, row));
+}
+
+function has(version: string, { ranges }: FieldRow): boolean {
+  return ranges.some((range) => inRange(version, range));
 }
 
 function sourceOf(message: string): string {

@@ -6,6 +6,7 @@ import type { AgentState, Evidence, FrameworkState, TestEvidence } from "../evid
 import { failedTask } from "./failed-task";
 import { killedMeanwhile } from "./start";
 import { unacknowledged } from "./unacknowledged";
+import { unknownField } from "./unknown-field";
 import { firstLine, firstMatch, ofRole, type Cause } from "./cause";
 
 /** What makes a framework wait in vain on a cluster that is in order. */
@@ -127,6 +128,7 @@ export const testCauses: readonly Cause[] = [
       return otherRole(evidence, framework) ?? tooSmall(evidence, idle) ?? unanswered(evidence, framework);
     },
   },
+  unknownField,
   failedTask,
   killedMeanwhile,
   {

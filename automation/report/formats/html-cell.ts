@@ -2,7 +2,7 @@ import { anchor } from "./html-matrix";
 import { phaseWords } from "./html-timeline";
 import { markup, type Markup } from "./markup";
 import type { CellResult, RunReport, TestCase } from "../run-report";
-import { marks, needsReason, testsLine } from "../summary";
+import { marks, needsReason, testsLine, unknownCause } from "../summary";
 import { clip, duration, oneLine, readable, readableLine } from "../text";
 
 const longestName = 200;
@@ -46,10 +46,6 @@ ${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p
 
 /** What is said of the failure. */
 function said(cell: CellResult): Markup {
-  const cause =
-    cell.cause === null
-      ? markup``
-      : markup`<p class="cause"><strong>Likely cause</strong> ${oneLine(cell.cause.text, longestReason)}</p>\n`;
   const text = readable(clip(cell.reason, longestReason), longestLine);
   const reason =
     cell.reason === ""
@@ -58,8 +54,26 @@ function said(cell: CellResult): Markup {
   const warnings = cell.warnings.map(
     (warning) => markup`<p class="remark">${oneLine(warning, longestLine)}</p>\n`,
   );
-  return markup`${reason}${cause}${tests(cell)}${warnings}${attempts(cell)}`;
+  return markup`${reason}${cause(cell)}${tests(cell)}${warnings}${attempts(cell)}`;
 }
+
+/** The likely cause; where none is known, links to the files that say most. */
+function cause(cell: CellResult): Markup {
+  if (cell.cause === null) return markup``;
+  if (cell.cause.id !== unknownCause)
+    return markup`<p class="cause"><strong>Likely cause</strong> ${oneLine(cell.cause.text, longestReason)}</p>\n`;
+  const links = Object.entries(mostTelling)
+    .filter(([name]) => cell.evidence.includes(`${cell.name}/${name}`))
+    .map(
+      ([name, what]) => markup`<li><a href="${address(`${cell.name}/${name}`)}">${name}</a>: ${what}</li>`,
+    );
+  return links.length === 0 ? markup`` : markup`<h4>More details</h4><ul class="files">${links}</ul>\n`;
+}
+
+const mostTelling = {
+  "test.log": "all that the test printed",
+  "story.txt": "what the cluster and the test did, in time order",
+};
 
 function tests(cell: CellResult): Markup {
   const line = testsLine(cell);

@@ -22,6 +22,13 @@ const afterUpdate = (...lines: string[]): Evidence =>
     },
   });
 
+/** A test that ends with this message, on masters of this version. */
+const complaining = (version: string, message: string): Evidence =>
+  evidence({
+    nodes: { "master-1": { version } },
+    test: { ...test, outcome: { code: 1, signal: undefined, timedOut: false, message } },
+  });
+
 /** What real binaries wrote, by what is wrong. */
 const recorded: readonly (readonly [id: string, what: string, Evidence, says: RegExp])[] = [
   [
@@ -464,6 +471,12 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
     /agent-1 reported TASK_STARTING of the task ok, and waited 20 s for an answer; send ACKNOWLEDGE/,
   ],
   [
+    "unknown-field",
+    "a test that expects a reason which came with 1.6",
+    complaining("1.5.3", 'expected "REASON_MAX_COMPLETION_TIME_REACHED", got nil'),
+    /names REASON_MAX_COMPLETION_TIME_REACHED, which Mesos 1\.5\.3 does not have: it was added in 1\.6\.0-rc1$/,
+  ],
+  [
     "offers",
     "a task whose resources are allocated to another role than its offer's",
     evidence({
@@ -611,6 +624,9 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
 /** What looks a little like a cause and is none. */
 const innocent: readonly (readonly [what: string, Evidence])[] = [
   ["a test that failed on a healthy cluster", evidence()],
+  ["a field that the release has", complaining("1.6.1", "max_completion_time had no effect")],
+  ["a name that any program may use", complaining("1.1.0", "where 500 = response.status_code")],
+  ["a state of tasks before there was a v1 API", complaining("0.22.1", "no TASK_FINISHED came")],
   [
     "a status that was acknowledged",
     afterUpdate("Received task status update acknowledgement (UUID: ca77cf7b) for task ok"),

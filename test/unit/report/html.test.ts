@@ -20,6 +20,18 @@ describe("the HTML report", () => {
     assert.match(page, /24 of 24 cells ran the simulator, not a real Mesos/);
   });
 
+  it("links to the files that say most where no cause is known", () => {
+    const cause = { id: "unknown", text: "not known" };
+    const page = htmlReport(
+      runReport([cellResult({ verdict: "failed", name: "c", cause, evidence: ["c/story.txt"] })]),
+    );
+    assert.match(
+      page,
+      /More details<\/h4><ul class="files"><li><a href="c\/story\.txt">story\.txt<\/a>: [^<]*<\/li><\/ul>/,
+    );
+    assert.doesNotMatch(page, /Likely cause/);
+  });
+
   it("draws every phase of every cell to scale, and says the same in words", () => {
     const page = htmlReport(sampleReport());
     assert.equal(page.match(/<svg class="bar"/g)?.length, 2 + 24, "the scale, the images, one for each cell");

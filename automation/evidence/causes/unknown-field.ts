@@ -1,0 +1,25 @@
+import { fieldsAdded, knowsField } from "../../../mesos/api/fields";
+import type { Cause } from "./cause";
+
+/** What a framework fills in. Fields of other messages have names that any program may use, such as `status_code`. */
+const sent = ["TaskInfo", "FrameworkInfo", "ExecutorInfo"];
+
+/** Mesos ignores a field that it does not know, so only the test's own message shows that it counts on one. */
+export const unknownField: Cause = {
+  id: "unknown-field",
+  title: "a field or a value of the API that this release does not have",
+  source: "apache/mesos include/mesos/v1/mesos.proto, 3rdparty/stout/include/stout/protobuf.hpp",
+  find: ({ nodes, test }) => {
+    const words = new Set(test?.outcome?.message?.match(/\w+_\w+/g));
+    for (const { version, plan } of nodes) {
+      if (version === undefined || (plan.role !== "master" && plan.role !== "agent")) continue;
+      const found = fieldsAdded(version, "master").find(
+        ({ of, name }) =>
+          words.has(name) && (sent.includes(of) || /^[A-Z]/.test(name)) && !knowsField(name, version),
+      );
+      if (found !== undefined)
+        return `the test names ${found.name}, which Mesos ${version} does not have: it was added in ${found.ranges.at(-1)?.[0] ?? ""}`;
+    }
+    return undefined;
+  },
+};
