@@ -10,6 +10,9 @@ const ofExecutor =
 /** What a test says where a task's end surprised it. Others may be meant to fail. */
 const surprised = /\bTASK_(?:FAILED|LOST|GONE|ERROR)\b|\btask\b.*\b(?:failed|lost)\b/i;
 
+/** The end that a test waited for in vain. In "expected A to be B" the first one is what came. */
+const wanted = /\b(?:expected|want|wanted)\W+TASK_[A-Z_]+\b(?!\W+to )/gi;
+
 /** A task that failed is what most tests of frameworks stumble over, and the reason stands in its sandbox. */
 export const failedTask: Cause = {
   id: "failed-task",
@@ -22,7 +25,7 @@ export const failedTask: Cause = {
     const isNamed = (task: TaskOutput): boolean =>
       [task.id, endOf(task)].some((text) => text !== undefined && lines.some((line) => hasWords(line, text)));
     const named = failed.filter(isNamed);
-    const surprising = lines.some((line) => surprised.test(line));
+    const surprising = lines.some((line) => surprised.test(line.replace(wanted, "")));
     // One that was to fail mostly does so without a word.
     const [first, ...others] = (named.length > 0 ? named : surprising ? failed : []).toSorted(
       (a, b) => Number(lastWords(a) === undefined) - Number(lastWords(b) === undefined),

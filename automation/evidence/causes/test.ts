@@ -75,8 +75,9 @@ export const testCauses: readonly Cause[] = [
     source: "apache/mesos src/master/validation.cpp; an unknown type is read as none",
     find: (evidence) => {
       const lines = evidence.test?.lines ?? [];
-      if (firstMatch(lines, /Failed to validate \S*Call: Expecting 'type' to be present/) === undefined)
-        return undefined;
+      const noType = firstMatch(lines, /Failed to validate \S*Call: Expecting 'type' to be present/);
+      // Older releases do not read the JSON at all.
+      if ((noType ?? firstMatch(lines, /Failed to find enum for '/)) === undefined) return undefined;
       const version = ofRole(evidence, "master")[0]?.version ?? "";
       const unknown = everyCall().find(
         ({ api, type }) =>
@@ -84,6 +85,7 @@ export const testCauses: readonly Cause[] = [
           !knowsCall(api, version, type) &&
           firstMatch(lines, new RegExp(`\\b${type}\\b`)) !== undefined,
       );
+      if (unknown === undefined && noType === undefined) return undefined;
       return unknown === undefined
         ? `Mesos ${version} does not know the type of a call that the test sent, or the call has none; a newer release may know it; mesos-matrix explain with the call's name says which`
         : `the test sends the call ${unknown.type}, which Mesos ${version} does not know: it was added in ${unknown.range[0]}`;

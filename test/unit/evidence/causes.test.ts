@@ -29,6 +29,8 @@ const complaining = (version: string, message: string): Evidence =>
     test: { ...test, outcome: { code: 1, signal: undefined, timedOut: false, message } },
   });
 
+const failedOnPurpose = { id: "bad", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" };
+
 /** What real binaries wrote, by what is wrong. */
 const recorded: readonly (readonly [id: string, what: string, Evidence, says: RegExp])[] = [
   [
@@ -471,6 +473,26 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
     /agent-1 reported TASK_STARTING of the task ok, and waited 20 s for an answer; send ACKNOWLEDGE/,
   ],
   [
+    "unknown-call",
+    "a call that 1.4 cannot even read",
+    evidence({
+      nodes: { "master-1": { version: "1.4.3" } },
+      test: {
+        ...test,
+        lines: logLines(
+          "400 Failed to convert JSON into Call protobuf: Failed to find enum for 'UPDATE_FRAMEWORK'",
+        ),
+      },
+    }),
+    /sends the call UPDATE_FRAMEWORK, which Mesos 1\.4\.3 does not know/,
+  ],
+  [
+    "failed-task",
+    "a test that says first what came",
+    { ...complaining("1.11.0", "expected 'TASK_FAILED' to be 'TASK_FINISHED'"), tasks: [failedOnPurpose] },
+    /the task bad on agent-1 ended as TASK_FAILED/,
+  ],
+  [
     "unknown-field",
     "a test that expects a reason which came with 1.6",
     complaining("1.5.3", 'expected "REASON_MAX_COMPLETION_TIME_REACHED", got nil'),
@@ -624,6 +646,13 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
 /** What looks a little like a cause and is none. */
 const innocent: readonly (readonly [what: string, Evidence])[] = [
   ["a test that failed on a healthy cluster", evidence()],
+  [
+    "a task that did not fail as the test wanted, beside one that did",
+    {
+      ...complaining("1.11.0", 'expected: ["TASK_FAILED"] got: ["TASK_FINISHED"]'),
+      tasks: [failedOnPurpose],
+    },
+  ],
   ["a field that the release has", complaining("1.6.1", "max_completion_time had no effect")],
   ["a name that any program may use", complaining("1.1.0", "where 500 = response.status_code")],
   ["a state of tasks before there was a v1 API", complaining("0.22.1", "no TASK_FINISHED came")],
