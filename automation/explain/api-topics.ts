@@ -6,6 +6,7 @@ import {
 } from "../../mesos/api/capabilities";
 import { everyCall, type CallApi } from "../../mesos/api/calls";
 import { everyField } from "../../mesos/api/fields";
+import { wireChanges } from "../../mesos/changes/wire";
 import { allVersions } from "../../mesos/versions";
 import { rangeText } from "./ranges";
 import type { Subject } from "./topic";
@@ -52,7 +53,13 @@ export const fieldSubject: Subject = {
       kind: "field",
       name: first.name,
       title: "a field or a value in messages of the v1 API",
-      facts: rows.map(({ of, ranges, source }) => ({ label: of, text: rangeText(ranges), source })),
+      facts: [
+        ...rows.map(({ of, ranges, source }) => ({ label: of, text: rangeText(ranges), source })),
+        // That a message has it does not say that Mesos sends it.
+        ...wireChanges()
+          .filter(({ fact }) => first.name.includes("_") && fact.split(/\W+/).includes(first.name))
+          .map(({ since, fact, source }) => ({ label: `since ${since}`, text: fact, source })),
+      ],
     };
   },
   names: () => [...new Set(everyField().map(({ name }) => name))],

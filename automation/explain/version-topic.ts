@@ -167,8 +167,8 @@ function changesSince(before: string, tag: string): Fact[] {
   const isolators = tags
     .filter((one) => one.endsWith(".0-rc1") && atLeast(tag, one) && !atLeast(before, one))
     .flatMap((one) => isolatorsOf(one.replace("-rc1", "")));
-  const capabilities = (of: (version: string) => string[]): string[] =>
-    of(tag).filter((name) => !of(before).includes(name));
+  const capabilities = (holder: string, of: (version: string) => string[]): string[] =>
+    of(tag).flatMap((name) => (of(before).includes(name) ? [] : `${name} (${holder})`));
   return [
     ...wireChanges()
       .filter(({ since }) => atLeast(tag, since) && !atLeast(before, since))
@@ -200,9 +200,15 @@ function changesSince(before: string, tag: string): Fact[] {
       "apache/mesos docs/monitoring.md",
     ),
     ...list("new isolators", isolators, isolatorSource),
-    ...list("framework can", capabilities(frameworkCapabilities), capabilitySource),
-    ...list("agent can", capabilities(agentCapabilities), capabilitySource),
-    ...list("master can", capabilities(masterCapabilities), capabilitySource),
+    ...list(
+      "new capabilities",
+      [
+        ...capabilities("framework", frameworkCapabilities),
+        ...capabilities("agent", agentCapabilities),
+        ...capabilities("master", masterCapabilities),
+      ],
+      capabilitySource,
+    ),
     ...flags,
     ...environment(envRules(tag).filter((rule) => !envRules(before).includes(rule))),
   ];

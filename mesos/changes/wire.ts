@@ -64,7 +64,7 @@ const { has, all } = changeTable({
   ),
   tellsDisconnected: change(
     "1.0.0-rc1",
-    "a driver whose link broke is told so when it calls",
+    "a driver whose connection broke gets an error at its next call",
     "apache/mesos src/master/master.cpp",
   ),
   agentBinary: change(
@@ -84,7 +84,7 @@ const { has, all } = changeTable({
   ),
   subscribedMaster: change(
     "1.1.0-rc1",
-    "SUBSCRIBED tells of the master",
+    "SUBSCRIBED contains the master's MasterInfo",
     "apache/mesos include/mesos/v1/scheduler/scheduler.proto",
   ),
   totalResources: change(
@@ -129,7 +129,7 @@ const { has, all } = changeTable({
   ),
   writesEmptyLists: change(
     "1.10.0-rc1",
-    "answers of the operator API in JSON name frameworks, executors, tasks and agents where there are none; before, empty lists are left out",
+    "JSON answers of the operator API contain empty lists of frameworks, executors, tasks and agents; before, these were left out",
     "apache/mesos src/master/readonly_handler.cpp, src/slave/http.cpp",
   ),
   latestSandbox: change(
@@ -149,7 +149,7 @@ const { has, all } = changeTable({
   ),
   reregisterInOneWord: change(
     "1.6.0-rc1",
-    "a task of an executor that did not come back reads `did not reregister within`; before, `did not re-register within`",
+    "the message for a task whose executor did not come back says `did not reregister within`; before, `did not re-register within`",
     "apache/mesos src/slave/slave.cpp",
   ),
   executorHeartbeat: change(
@@ -240,7 +240,7 @@ export function sendsTaskStarting(version: string): boolean {
   return has("taskStarting", version);
 }
 
-/** Whether SUBSCRIBED tells of the master. Source: include/mesos/v1/scheduler/scheduler.proto at 1.0.0, 1.1.0. */
+/** Whether SUBSCRIBED contains the master's MasterInfo. Source: include/mesos/v1/scheduler/scheduler.proto at 1.0.0, 1.1.0. */
 export function subscribedHasMasterInfo(version: string): boolean {
   return has("subscribedMaster", version);
 }

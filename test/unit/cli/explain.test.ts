@@ -132,6 +132,7 @@ describe("explain", () => {
     for (const { of, name } of everyField())
       one(`field:${of}.${name}`, "field").facts.forEach(({ source = "" }) => assertSource(source));
     assert.match(textOf("max_completion_time", "field"), /TaskInfo +since 1\.6\.0-rc1/);
+    assert.match(textOf("TASK_STARTING", "field"), /since 1\.5\.0-rc1 +the built-in executors send/);
     assert.match(textOf("task_gone", "field"), /TaskState +since 1\.1\.0-rc1/);
     assert.match(
       textOf("REASON_TASK_KILLED_DURING_LAUNCH", "field"),
