@@ -43,7 +43,8 @@ export function remarks(
 ): string[] {
   const { cells, total, warnings } = report;
   const simulated = cells.filter((cell) => cell.simulated).length;
-  const ran = ({ phases }: CellResult): boolean => phases.some(({ phase }) => phase === "ready");
+  const ran = ({ phases, verdict }: CellResult): boolean =>
+    phases.some(({ phase }) => phase === (verdict === "interrupted" ? "test" : "ready"));
   const real = cells.filter((cell) => !cell.simulated && ran(cell)).length;
   return [
     ...(simulated > 0
@@ -56,6 +57,7 @@ export function remarks(
     ...allowed(cells),
     ...unexplained(cells),
     ...unused(cells),
+    ...withoutJunit(cells),
     ...cells.filter(({ kept }) => kept).flatMap(({ name }) => ofKept(name)),
     ...warnings,
   ];
@@ -89,11 +91,21 @@ function unused(cells: readonly CellResult[]): string[] {
   const skipped = Math.max(...idle.map(({ tests }) => tests?.skipped ?? 0));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
   return idle.every(({ warnings }) => warnings.includes(allSkipped))
-    ? [
-        `${which}: ${allSkipped}; test.log may say why; the tests may need a variable, or an option of their tool`,
-      ]
+    ? [`${which}: ${allSkipped}; test.log may say why; your tests may need a variable or an option to run`]
     : [
         `${which}: ${noFramework}${some}; check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
+      ];
+}
+
+/** How the warning of a cell begins whose test left no JUnit files. */
+export const noJunit = "test.junit: no file matches";
+
+function withoutJunit(cells: readonly CellResult[]): string[] {
+  const count = cells.filter(({ warnings }) => warnings.some((text) => text.startsWith(noJunit))).length;
+  return count === 0
+    ? []
+    : [
+        `${noJunit} in ${counted(count)}; let the test write its JUnit files below the folder MESOS_MATRIX_OUT`,
       ];
 }
 

@@ -43,6 +43,9 @@ describe("mesos-matrix bisect", function () {
       again.stdout,
       /^the test passes on 1\.7\.3 and fails on 1\.8\.0-rc1\nso the change came with 1\.8\.0-rc1$/m,
     );
-    assert.match(again.stdout, /^2 cells ran to search \d+ versions; 1 verdict comes from an earlier run/m);
+    assert.match(
+      again.stdout,
+      /^2 cells ran to search \d+ releases and candidates; 1 verdict comes from an earlier run/m,
+    );
   });
 });

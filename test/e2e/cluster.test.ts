@@ -46,6 +46,12 @@ describe("mesos-matrix up, env, logs, ls, down", function () {
     assert.equal(written(), state);
   });
 
+  it("says so when a command passes without any framework", async () => {
+    const { code, stderr } = await cli(["up", ...up, "--name", name, "--", "true"]);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /^no framework registered .* MESOS_MATRIX_MASTER$/m);
+  });
+
   it("gets back what somebody stopped when it is brought up again", async () => {
     await docker(["stop", "--time", "0", `${name}-agent-1`]);
     const { code, stderr } = await cli(["up", ...up, "--name", name]);

@@ -81,7 +81,7 @@ describe("a cell that fails", function () {
     const ls = await cli(["ls"]);
     assert.match(
       ls.stdout,
-      new RegExp(`^${name} .*kept by run ${report.run} in ${path.basename(root)}/$`, "m"),
+      new RegExp(`^${name} .*kept by run ${report.run} in .*/${path.basename(root)}$`, "m"),
     );
     for (const one of ["1.11.0", "1.4.3"]) {
       const down = await cli(["down", cell(one).name]);

@@ -1,4 +1,4 @@
-import * as path from "node:path";
+import * as os from "node:os";
 import { printable } from "../../../config/problems/wording";
 import { labelledClusters } from "../../inventory/engine-labels";
 import { onEngines } from "../../inventory/all-engines";
@@ -66,7 +66,7 @@ function expiry({ expires }: Pick<KnownCluster, "expires">, now: number): string
 
 /** Who is responsible for it. The folder of a run tells its cells from those of other projects. */
 function state({ worker, owner, kept, extended, run, pool, folder }: Omit<KnownCluster, "running">): string {
-  const where = folder === undefined ? "" : ` in ${printable(path.basename(folder))}/`;
+  const where = folder === undefined ? "" : ` in ${printable(fromHome(folder))}`;
   const named = `run ${run}${where}`;
   if (worker !== undefined) return `in use by ${where === "" ? `process ${worker.pid}` : named}`;
   if (kept) return `kept by ${named}`;
@@ -76,6 +76,11 @@ function state({ worker, owner, kept, extended, run, pool, folder }: Omit<KnownC
   return life === "dead"
     ? `${named} is dead (process ${pidOf(owner)})${extended ? "" : "; gc removes it"}`
     : `of run ${run} elsewhere`;
+}
+
+function fromHome(folder: string): string {
+  const home = os.homedir();
+  return folder.startsWith(`${home}/`) ? `~${folder.slice(home.length)}` : folder;
 }
 
 /** `3 d`, `5 h`, `12 min`, `40 s`. */

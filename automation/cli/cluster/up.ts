@@ -24,7 +24,8 @@ import { leftoversOf } from "../../inventory/engine-labels";
 import { withVariables } from "../../matrix/cell/test-variables";
 import { findCluster, newOwnership } from "../../inventory/find-cluster";
 import { located } from "../../inventory/host-addresses";
-import { keptLines } from "../../report/summary";
+import { wasUnused } from "../../cluster/unused";
+import { keptLines, noFramework } from "../../report/summary";
 import type { UpOutcome } from "../../worker/protocol";
 import { startWorker, underSignals } from "../../worker/spawn";
 import { remove } from "./down";
@@ -195,10 +196,14 @@ async function runCommandOn(
     const about = { cell: ownership.cell, tag: spec.masters.version, out };
     return await reachCluster(
       located(plan),
-      async ({ endpoints }) => {
-        const env = testEnvironment(endpoints ?? lostLeader(spec.name), about);
+      async ({ endpoints = lostLeader(spec.name) }) => {
+        const env = testEnvironment(endpoints, about);
         const argv = command.map((word) => withVariables(word, env));
-        return shellCode(await runChild({ argv, env, timeout: undefined, signal, log: undefined }));
+        const started = performance.now();
+        const code = shellCode(await runChild({ argv, env, timeout: undefined, signal, log: undefined }));
+        if (code === 0 && (await wasUnused(endpoints, (performance.now() - started) / 1000)))
+          say(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
+        return code;
       },
       signal,
       leader,

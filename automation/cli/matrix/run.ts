@@ -1,8 +1,9 @@
 import * as path from "node:path";
 import { loadMatrixFile } from "../../../config/load";
+import { allVersions } from "../../../mesos/versions";
 import { leftoversOf } from "../../inventory/engine-labels";
 import type { RunOptions } from "../../matrix/run";
-import type { RunReport, Verdict } from "../../report/run-report";
+import type { CellResult, RunReport, Verdict } from "../../report/run-report";
 import { timingsOf } from "../../matrix/order";
 import { previousReport, readResults } from "../../matrix/results/previous-runs";
 import { plannedRun, plannedRunText } from "../../matrix/dry-run";
@@ -67,7 +68,7 @@ export async function runCommand(
   printReport(report, options);
   if (interruption.giveUp.aborted) await listLeft(report);
   const verdicts = report.cells.map(({ verdict }) => verdict);
-  for (const step of nextSteps(verdicts, options)) say(step);
+  for (const step of [...nextSteps(verdicts, options), ...bisectStep(file, report.cells)]) say(step);
   return report.exitCode;
 }
 
@@ -84,6 +85,28 @@ export function nextSteps(
     ...(onlyFailed.length > 0 ? [`to run only what failed: ${again()}`] : []),
     ...(keep === "never" ? [`to keep a failed cluster for a look: ${again("--keep=on-failure")}`] : []),
   ];
+}
+
+/** Where cells differ in their version alone, and the verdict changes between two of them: the search for the version. */
+export function bisectStep(
+  file: string,
+  cells: readonly Pick<CellResult, "coordinates" | "verdict">[],
+): string[] {
+  if (cells.some(({ coordinates }) => Object.keys(coordinates).join() !== "mesos")) return [];
+  const judged = allVersions().flatMap(({ tag }) =>
+    cells.filter(
+      ({ coordinates, verdict }) => coordinates.mesos === tag && ["passed", "failed"].includes(verdict),
+    ),
+  );
+  const change = judged.findIndex(({ verdict }) => verdict !== judged[0]?.verdict);
+  if (change < 0) return [];
+  const ends = judged
+    .slice(change - 1, change + 1)
+    .flatMap(({ verdict, coordinates }) => [
+      verdict === "passed" ? "--good" : "--bad",
+      coordinates.mesos ?? "",
+    ]);
+  return [`to find the version with the change: ${givenCommand("bisect", ends, ["bisect", file])}`];
 }
 
 async function listLeft(report: RunReport): Promise<void> {

@@ -99,5 +99,7 @@ function after(before: Running | undefined, { phase, text }: RunEvent & { kind: 
 
 /** `mesos=1.7.1  test 00:41  last line`. */
 function runningLine(name: string, { phase, phaseSince, text }: Running): string {
-  return `${printable(name)}  ${phase.padEnd(7)} ${clock(phaseSince)}  ${text}`;
+  // `ready` would say that it is.
+  const word = phase === "ready" ? "wait" : phase;
+  return `${printable(name)}  ${word.padEnd(7)} ${clock(phaseSince)}  ${text}`;
 }

@@ -82,7 +82,8 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   // The ends are the user's: why one of them cannot be tested is told with it.
   const series = between.filter((member, i) => i === 0 || i === between.length - 1 || hasImage(member));
   const absent = between.filter((member) => !series.includes(member)).map(({ version }) => version);
-  if (absent.length > 0) onProgress(`bisect: without an image, so left out: ${absent.join(", ")}`);
+  if (absent.length > 0)
+    onProgress(`bisect: these versions have no image and are left out: ${absent.join(", ")}`);
   const tested = new Map<string, Tested>();
   // A release is its last candidate: what is saved by that is spent on looking at releases first.
   const versions = series.slice(1).reduce((sum, { alike }) => sum + 1 + alike.length, 0);

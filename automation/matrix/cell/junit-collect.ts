@@ -2,6 +2,7 @@ import { globSync, lstatSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { redaction } from "../../../engine/redact";
 import type { CellTests, TestCase } from "../../report/run-report";
+import { noJunit } from "../../report/summary";
 import { readJunit } from "./junit-read";
 
 /** A test may leave anything in its folder. */
@@ -26,7 +27,7 @@ export function collectTests(folder: string, glob: string, secrets: readonly str
   const found = globSync(glob, { cwd: folder })
     .filter((file) => lstatSync(path.join(folder, file), { throwIfNoEntry: false })?.isFile() === true)
     .sort();
-  if (found.length === 0) warnings.push(`test.junit: no file matches ${glob} below ${folder}`);
+  if (found.length === 0) warnings.push(`${noJunit} ${glob} below ${folder}`);
   if (found.length > mostFiles)
     warnings.push(`test.junit: only ${mostFiles} of ${found.length} files are read`);
   const cases: TestCase[] = [];

@@ -1,6 +1,6 @@
 import { printable } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../run-report";
-import { explanation, headline, keptLines, marks, remarks } from "../summary";
+import { allSkipped, explanation, headline, keptLines, marks, remarks } from "../summary";
 
 /**
  * The verdict table: one line a cell, then why cells did not pass, then what the whole means.
@@ -14,7 +14,7 @@ export function verdictTable(report: RunReport, columns = 80): string {
   const rowOf = (cell: CellResult): string => {
     const time = `${cell.seconds.toFixed(1)} s`.padStart(8);
     const row = [marks[cell.verdict], cell.displayName.padEnd(names), cell.verdict.padEnd(verdicts), time];
-    return rowWithReason(row.join("  "), cell.reason === cell.verdict ? "" : cell.reason, columns);
+    return rowWithReason(row.join("  "), noteOf(cell), columns);
   };
   // Of a cell that was stopped the row says all.
   const isTold = (cell: CellResult): boolean =>
@@ -44,6 +44,12 @@ export function verdictTable(report: RunReport, columns = 80): string {
   ]
     .map(printable)
     .join("\n");
+}
+
+/** What stands beside a verdict. A pass without any test must not look like another. */
+function noteOf({ verdict, reason, warnings }: CellResult): string {
+  if (reason === "" && warnings.includes(allSkipped)) return `but ${allSkipped}`;
+  return reason === verdict ? "" : reason;
 }
 
 /** A row of a table, filled up with as much of a reason as fits. */

@@ -6,7 +6,7 @@ import { addHelp } from "../../../automation/cli/help";
 import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
-import { nextSteps } from "../../../automation/cli/matrix/run";
+import { bisectStep, nextSteps } from "../../../automation/cli/matrix/run";
 import { asTyped, givenCommand } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/cli/wrap";
 
@@ -40,6 +40,17 @@ describe("commands in messages", () => {
     ]);
     assert.deepEqual(nextSteps(["passed", "failed"], { keep: "on-failure", rerun: "failed" }, given), []);
     assert.deepEqual(nextSteps(["passed", "refused"], { keep: "never" }, given), []);
+  });
+
+  it("offer a search between the two neighbouring versions whose verdicts differ", () => {
+    const verdicts = { "1.11.0": "passed", "1.4.3": "failed", "1.8.1": "error", "1.7.3": "failed" } as const;
+    const cells = Object.entries(verdicts).map(([mesos, verdict]) => ({ coordinates: { mesos }, verdict }));
+    assert.deepEqual(bisectStep("my m.yaml", cells), [
+      "to find the version with the change: mesos-matrix bisect 'my m.yaml' --bad 1.7.3 --good 1.11.0",
+    ]);
+    assert.deepEqual(bisectStep("m.yaml", cells.slice(1)), []);
+    const twoAxes = cells.map((cell) => ({ ...cell, coordinates: { ...cell.coordinates, timings: "fast" } }));
+    assert.deepEqual(bisectStep("m.yaml", twoAxes), []);
   });
 });
 

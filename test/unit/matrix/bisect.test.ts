@@ -87,7 +87,7 @@ describe("bisect", () => {
     assert.equal(result.answer.before, "1.7.3");
     assert.deepEqual(result.answer.uncertain, []);
     for (const version of versions) assert.ok(apacheVersions().includes(version), version);
-    assert.match(said[0] ?? "", /without an image, so left out: 1\.5\.0-rc1, .*1\.8\.0-rc1/);
+    assert.match(said[0] ?? "", /have no image and are left out: 1\.5\.0-rc1, .*1\.8\.0-rc1/);
     assert.match(bisectionText(result), /^so the change came with 1\.8\.0$/m);
   });
 

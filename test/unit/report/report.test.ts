@@ -143,8 +143,20 @@ describe("the verdict table", () => {
     assert.doesNotMatch(table, /--keep/, "run itself ends with the whole command");
   });
 
+  it("shows in the table that every test was skipped, and that JUnit files are missing", () => {
+    const warnings = ["every test was skipped", "test.junit: no file matches *.xml below /out"];
+    const table = verdictTable(runReport([cell({ warnings })]));
+    assert.match(table, /^✓ .* passed .* s {2}but every test was skipped$/m);
+    assert.match(table, /^test\.junit: no file matches in 1 cell; .*MESOS_MATRIX_OUT$/m);
+  });
+
   it("counts no cell as one of a real Mesos that was stopped before there was one", () => {
     const stopped = cell({ verdict: "interrupted", reason: "interrupted", simulated: false, phases: [] });
+    const starting = {
+      ...stopped,
+      phases: [{ phase: "ready" as const, started: "2026-01-31T12:00:00.000Z", seconds: 1 }],
+    };
+    assert.doesNotMatch(verdictTable(runReport([starting])), /a real Mesos/);
     assert.doesNotMatch(verdictTable(runReport([stopped])), /a real Mesos/);
     assert.match(verdictTable(runReport([stopped])), /^0 of 1 cell passed, 1 was interrupted after \d+ /m);
   });
