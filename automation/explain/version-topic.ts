@@ -16,7 +16,7 @@ import { isolatorsOf, isolatorSource } from "../../mesos/isolators";
 import { marathonLines } from "../../mesos/services/marathon";
 import { metrics } from "../../mesos/api/metrics";
 import { upgradesBetween } from "../../mesos/upgrades";
-import { allVersions, atLeast, findVersion, type MesosVersion } from "../../mesos/versions";
+import { allVersions, atLeast, findVersion, inRange, type MesosVersion } from "../../mesos/versions";
 import { wireChanges } from "../../mesos/changes/wire";
 import { bundledZookeeperClient } from "../../mesos/services/zookeeper";
 import { flagChanges } from "./flag-topic";
@@ -154,9 +154,9 @@ function changesSince(before: string, tag: string): Fact[] {
     return [list(`new ${role} flags`, added, source), list(`gone ${role} flags`, gone, source)].flat();
   });
   const news = (row: { range: EndpointRow["range"] }): boolean =>
-    atLeast(tag, row.range[0]) && !atLeast(before, row.range[0]);
+    atLeast(tag, row.range[0]) && inRange(tag, row.range) && !atLeast(before, row.range[0]);
   const lost = (row: { range: EndpointRow["range"] }): boolean =>
-    !atLeast(row.range[1], tag) && atLeast(row.range[1], before);
+    inRange(before, row.range) && !inRange(tag, row.range);
   const paths = (test: typeof news): string[] => [
     ...new Set(
       everyEndpoint()
