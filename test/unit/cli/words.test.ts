@@ -39,6 +39,8 @@ describe("commands in messages", () => {
       "to keep a failed cluster for a look: mesos-matrix run m.yaml --keep=on-failure",
     ]);
     assert.deepEqual(nextSteps(["passed", "failed"], { keep: "on-failure", rerun: "failed" }, given), []);
+    const shard = { index: 2, count: 2 };
+    assert.doesNotMatch(nextSteps(["passed", "failed"], { keep: "never", shard }, given).join(), /--rerun/);
     assert.deepEqual(nextSteps(["passed", "refused"], { keep: "never" }, given), []);
   });
 
@@ -48,7 +50,13 @@ describe("commands in messages", () => {
     assert.deepEqual(bisectStep("my m.yaml", cells), [
       "to find the version with the change: mesos-matrix bisect 'my m.yaml' --bad 1.7.3 --good 1.11.0",
     ]);
+    assert.match(bisectStep("m.yaml", cells, "out")[0] ?? "", / --out out$/);
     assert.deepEqual(bisectStep("m.yaml", cells.slice(1)), []);
+    const oneCommit = [
+      { coordinates: { mesos: "1.8.0-rc3" }, verdict: "passed" },
+      { coordinates: { mesos: "1.8.0" }, verdict: "failed" },
+    ] as const;
+    assert.deepEqual(bisectStep("m.yaml", oneCommit), []);
     const twoAxes = cells.map((cell) => ({ ...cell, coordinates: { ...cell.coordinates, timings: "fast" } }));
     assert.deepEqual(bisectStep("m.yaml", twoAxes), []);
   });
