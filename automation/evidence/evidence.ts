@@ -119,7 +119,8 @@ export interface TestEvidence {
   readonly started: string;
   readonly ended: string;
   readonly outcome:
-    | (Pick<TestOutcome, "code" | "signal" | "timedOut"> & Partial<Pick<TestOutcome, "message">>)
+    | (Pick<TestOutcome, "code" | "signal" | "timedOut"> &
+        Partial<Pick<TestOutcome, "message" | "complaint">>)
     | undefined;
   /** Its first and its last lines. */
   readonly lines: readonly LogLine[];

@@ -101,7 +101,9 @@ function unused(cells: readonly CellResult[]): string[] {
 export const noJunit = "test.junit: no file matches";
 
 function withoutJunit(cells: readonly CellResult[]): string[] {
-  const count = cells.filter(({ warnings }) => warnings.some((text) => text.startsWith(noJunit))).length;
+  const count = cells.filter(
+    ({ warnings, verdict }) => verdict !== "interrupted" && warnings.some((text) => text.startsWith(noJunit)),
+  ).length;
   return count === 0
     ? []
     : [

@@ -144,6 +144,8 @@ export interface TestOutcome {
   readonly signal: string | undefined;
   /** What it printed last of its own words; empty where there are none. */
   readonly message: string;
+  /** The same without the names of tests. */
+  readonly complaint?: string;
   /** What its JUnit files tell. */
   readonly tests: CellTests | undefined;
   readonly warnings: readonly string[];

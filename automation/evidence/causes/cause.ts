@@ -42,3 +42,8 @@ export function ofVersion({ version }: NodeEvidence): string {
 export function ofRole(evidence: Evidence, role: NodeEvidence["plan"]["role"]): NodeEvidence[] {
   return evidence.nodes.filter((node) => node.plan.role === role);
 }
+
+/** What the test says is wrong. The name of a test, such as "restarts a task that failed", is no evidence. */
+export function complaintOf(test: Evidence["test"]): string | undefined {
+  return test?.outcome?.complaint ?? test?.outcome?.message;
+}

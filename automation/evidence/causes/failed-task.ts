@@ -1,5 +1,5 @@
 import { taskFile, type TaskOutput } from "../evidence";
-import type { Cause } from "./cause";
+import { complaintOf, type Cause } from "./cause";
 
 const bad = ["TASK_FAILED", "TASK_LOST", "TASK_GONE"];
 
@@ -11,7 +11,7 @@ const ofExecutor =
 const surprised = /\bTASK_(?:FAILED|LOST|GONE|ERROR)\b|\btask\b.*\b(?:failed|lost)\b/i;
 
 /** The end that a test waited for in vain. In "expected A to be B" the first one is what came. */
-const wanted = /\b(?:expected|want|wanted)\W+TASK_[A-Z_]+\b(?!\W+to )/gi;
+const wanted = /\b(?:expected|want|wanted)\W+TASK_[A-Z_]+\b(?!.* to )/gi;
 
 /** A task that failed is what most tests of frameworks stumble over, and the reason stands in its sandbox. */
 export const failedTask: Cause = {
@@ -21,7 +21,7 @@ export const failedTask: Cause = {
   find: ({ tasks, test }) => {
     const failed = tasks.filter(({ state }) => bad.includes(state));
     // What else a test prints may be the end that it wanted.
-    const lines = test?.outcome?.message?.split("\n") ?? (test?.lines ?? []).map(({ text }) => text);
+    const lines = complaintOf(test)?.split("\n") ?? (test?.lines ?? []).map(({ text }) => text);
     const isNamed = (task: TaskOutput): boolean =>
       [task.id, endOf(task)].some((text) => text !== undefined && lines.some((line) => hasWords(line, text)));
     const named = failed.filter(isNamed);

@@ -130,8 +130,8 @@ export const testCauses: readonly Cause[] = [
       return otherRole(evidence, framework) ?? tooSmall(evidence, idle) ?? unanswered(evidence, framework);
     },
   },
-  unknownField,
   failedTask,
+  unknownField,
   killedMeanwhile,
   {
     id: "unnamed-path",

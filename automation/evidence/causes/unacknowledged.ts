@@ -24,7 +24,8 @@ export const unacknowledged: Cause = {
 const enoughSeconds = 3;
 
 /** An agent repeats an update after ten seconds, and many tests give up before. */
-function neverAcknowledged(agents: readonly NodeEvidence[], { test }: Evidence): string | undefined {
+function neverAcknowledged(agents: readonly NodeEvidence[], evidence: Evidence): string | undefined {
+  const { test } = evidence;
   if (test === undefined || firstLine(agents, /status update acknowledgement/) !== undefined)
     return undefined;
   const update = /Received (?:task )?status update (TASK_\w+) .*for task (\S+) of framework (\S+)/;
@@ -32,8 +33,8 @@ function neverAcknowledged(agents: readonly NodeEvidence[], { test }: Evidence):
     const first = log.find(({ text }) => update.test(text));
     if (first === undefined) continue;
     const [, state = "", task = "", framework = ""] = update.exec(first.text) ?? [];
-    const left = log.find(
-      ({ text }) => /hut(?:ting)? down framework /.test(text) && text.includes(framework),
+    const left = [...ofRole(evidence, "master").flatMap((master) => master.log), ...log].find(
+      ({ text }) => text.includes(framework) && /hut(?:ting)? down framework | disconnected$/.test(text),
     );
     const seconds = Math.floor((Date.parse(left?.at ?? test.ended) - Date.parse(first.at)) / 1000);
     if (seconds >= enoughSeconds)

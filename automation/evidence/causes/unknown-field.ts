@@ -1,8 +1,11 @@
 import { fieldsAdded, knowsField } from "../../../mesos/api/fields";
-import type { Cause } from "./cause";
+import { complaintOf, type Cause } from "./cause";
 
-/** What a framework fills in. Fields of other messages have names that any program may use, such as `status_code`. */
-const sent = ["TaskInfo", "FrameworkInfo", "ExecutorInfo"];
+/** What frameworks fill in or wait for. Other messages have names that any program may use, such as `status_code`. */
+const ofFrameworks = [
+  ...["TaskInfo", "FrameworkInfo", "ExecutorInfo"],
+  ...["TaskState", "TaskStatus.Reason", "FrameworkInfo.Capability.Type", "Offer.Operation.Type"],
+];
 
 /** Mesos ignores a field that it does not know, so only the test's own message shows that it counts on one. */
 export const unknownField: Cause = {
@@ -10,12 +13,11 @@ export const unknownField: Cause = {
   title: "a field or a value of the API that this release does not have",
   source: "apache/mesos include/mesos/v1/mesos.proto, 3rdparty/stout/include/stout/protobuf.hpp",
   find: ({ nodes, test }) => {
-    const words = new Set(test?.outcome?.message?.match(/\w+_\w+/g));
+    const words = new Set(complaintOf(test)?.match(/\w+_\w+/g));
     for (const { version, plan } of nodes) {
       if (version === undefined || (plan.role !== "master" && plan.role !== "agent")) continue;
       const found = fieldsAdded(version, "master").find(
-        ({ of, name }) =>
-          words.has(name) && (sent.includes(of) || /^[A-Z]/.test(name)) && !knowsField(name, version),
+        ({ of, name }) => words.has(name) && ofFrameworks.includes(of) && !knowsField(name, version),
       );
       if (found !== undefined)
         return `the test names ${found.name}, which Mesos ${version} does not have: it was added in ${found.ranges.at(-1)?.[0] ?? ""}`;

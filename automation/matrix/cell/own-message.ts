@@ -20,10 +20,13 @@ const heading =
 /** Rust's line before a message; older releases write the message into it. */
 const panicked = /^thread '.*' (?:\(\d+\) )?panicked at \S+:$/;
 
-/** What a test itself says of its failure: the last text that is neither a stack trace nor a tool's farewell, whole. */
-export function ownMessage(output: readonly string[]): string {
+/**
+ * What a test itself says of its failure: the last text that is neither a stack trace nor a tool's farewell, whole.
+ * @param named false: without the names of the tests that failed
+ */
+export function ownMessage(output: readonly string[], named = true): string {
   const lines = withoutList(withoutFields(output.map((line) => readableLine(line, longest))));
-  const summary = toldByTool(lines, mostLines, (line) => trace.test(line));
+  const summary = toldByTool(lines, mostLines, (line) => trace.test(line), named);
   if (summary !== undefined) return clip(summary, longest);
   const says = (line: string): boolean => !trace.test(line) && !farewell.test(line);
   const last = lines.findLastIndex(says);

@@ -28,17 +28,19 @@ const tools: readonly ((lines: readonly string[]) => readonly FailedTest[])[] = 
  * What a known tool says of the tests that failed, each with its name: of one all, of several a line each. Undefined: no such tool spoke.
  * @param most lines of the answer
  * @param isTrace whether a line only says where a program stood
+ * @param named false: without the names
  */
 export function toldByTool(
   lines: readonly string[],
   most: number,
   isTrace: (line: string) => boolean,
+  named: boolean,
 ): string | undefined {
   for (const tool of tools) {
     const failed = tool(lines).filter((test) => test.lines.length > 0);
     if (failed.length === 0) continue;
     const told = failed.flatMap(({ name, lines: [line = "", ...rest] }) => [
-      name === "" ? line : `${name}: ${line}`,
+      name === "" || !named ? line : `${name}: ${line}`,
       ...(failed.length === 1 ? rest : []),
     ]);
     return told.slice(0, most).join("\n");
@@ -65,11 +67,15 @@ function ofPytest(lines: readonly string[]): FailedTest[] {
     const before = wrong.test(lines[i - 1] ?? "") ? test.lines : [];
     test.lines = [...before, line.replace(wrong, "")];
   }
-  // It says where each value of an assertion comes from, down to the objects; the first step is enough.
+  // It says where each value of an assertion comes from, down to the objects; the first step is enough,
+  // unless that only names a method.
   const origin = /^ *\+ {3,}(?:where|and) /;
   return tests.map(({ name, lines: said }) => ({
     name,
-    lines: said.filter((line) => line.trim() !== "" && !origin.test(line)),
+    lines: said.filter(
+      (line, i) =>
+        line.trim() !== "" && (!origin.test(line) || /<(?:built-in|bound) method/.test(said[i - 1] ?? "")),
+    ),
   }));
 }
 
@@ -200,27 +206,30 @@ function ofJest(lines: readonly string[]): FailedTest[] {
 
 /** The error is the first line without indentation below the last traceback. */
 function ofUnittest(lines: readonly string[]): FailedTest[] {
+  const isRuler = (line: string): boolean => /^[-=]{70}$/.test(line);
+  if (!lines.includes("=".repeat(70))) return [];
   return sections(lines, /^(?:FAIL|ERROR): (\w+) \([\w.]+\)/).map(({ name, lines: below }) => {
-    const trace = below.slice(below.findLastIndex((line) => line.startsWith("Traceback ")) + 1);
-    const error = trace.slice(until(trace, (line) => /^\w/.test(line)).length);
-    return { name, lines: until(error, (line) => /^[-=]{20,}$/.test(line)) };
+    const body = until(below.slice(below.findIndex(isRuler) + 1), isRuler);
+    const trace = body.slice(body.findLastIndex((line) => line.startsWith("Traceback ")) + 1);
+    return { name, lines: trace.slice(until(trace, (line) => /^\w/.test(line)).length) };
   });
 }
 
 /** Below `1) Failure:` the name of the test, then its message; an error's stack is indented. */
 function ofMinitest(lines: readonly string[]): FailedTest[] {
   return sections(lines, /^ *(?:\d+\) )?(Failure|Error):$/).flatMap(({ lines: [head = "", ...below] }) => {
-    const name = /^(\S.*#.+?)(?: \[.*\])?:$/.exec(head)?.[1];
-    if (name === undefined) return [];
+    if (!head.includes("#") || !head.endsWith(":")) return [];
     const said = until(below, (line) => /^\d+ runs, |^ +\S+:\d+:in |^ *\d+\) Skipped:$/.test(line));
-    const [wanted, got] = ["-", "+"].map((sign) => said.slice(3).filter((line) => line.startsWith(sign)));
-    // Long values come as a diff, whose first lines say nothing.
-    const isDiff = said[0] === "--- expected" && wanted?.length === 1 && got?.length === 1;
-    return {
-      name,
-      lines: isDiff ? [`expected ${wanted[0]?.slice(1) ?? ""}, got ${got[0]?.slice(1) ?? ""}`] : said,
-    };
+    return { name: head.replace(/(?: \[[^[\]]*\])?:$/, ""), lines: comparedByMinitest(said) };
   });
+}
+
+/** Both values in one line: short ones stand below each other, and long ones come as a diff. */
+function comparedByMinitest(said: readonly string[]): readonly string[] {
+  const [first = "", second = "", , wanted = "", got = ""] = said;
+  if (said.length === 2 && second.startsWith("  Actual: ")) return [`${first}, ${second.trim()}`];
+  const isDiff = said.length === 5 && first === "--- expected";
+  return isDiff ? [`expected ${wanted.slice(1)}, got ${got.slice(1)}`] : said;
 }
 
 /** Below the name of an example the line of its source, then the message, then the stack behind `#`. */
@@ -239,25 +248,31 @@ function ofRspec(lines: readonly string[]): FailedTest[] {
 /** Between the start of a test and its verdict, each check that failed: its place, then what it compared. The first counts. */
 function ofGoogleTest(lines: readonly string[]): FailedTest[] {
   const place = /^(?:.*\/)?([^/]+): Failure$/;
+  // Nothing marks the end of a check: the test goes on, and so does its log.
+  const longestCheck = 5;
+  const glog = /^[IWEF]\d{4} /;
   return sections(lines, /^\[ RUN {6}\] (.+)$/).flatMap(({ name, lines: below }) => {
     const said = until(below, (line) => /^\[ +(?:FAILED|OK|SKIPPED) +\] /.test(line));
     const first = said.findIndex((line) => place.test(line));
     if (first < 0) return [];
-    const message = until(said.slice(first + 1), (line) => place.test(line)).map((line) => line.trim());
+    const message = until(
+      said.slice(first + 1, first + 1 + longestCheck),
+      (line) => place.test(line) || glog.test(line),
+    ).map((line) => line.trim());
     return { name, lines: [[`${place.exec(said[first] ?? "")?.[1] ?? ""}:`, ...message].join(" ")] };
   });
 }
 
 /** It lists what failed at its end. What a test printed stands below its verdict, and only with --output-on-failure. */
 function ofCtest(lines: readonly string[]): FailedTest[] {
-  const verdicts = sections(lines, /^ *\d+\/\d+ Test +#\d+: (\S+) /);
+  const verdicts = sections(lines, /^ *\d+\/\d+ Test +#\d+: (.+?) \.{3}/);
   const list = lines.lastIndexOf("The following tests FAILED:");
   return (list < 0 ? [] : lines.slice(list)).flatMap((line) => {
-    const [, name, how = ""] = /^\s+\d+ - (.+) \((.+)\)/.exec(line) ?? [];
+    const [, name, how = ""] = /^\s+\d+ - (.+) \(([^()]+)\)/.exec(line) ?? [];
     if (name === undefined) return [];
     const below = verdicts.find((test) => test.name === name)?.lines ?? [];
     const last = until(below, (text) => /^ +Start +\d+: |^\d+% tests passed/.test(text)).at(-1);
-    if (how !== "Failed") return { name, lines: [how] };
+    if (how !== "Failed") return { name, lines: [last === undefined ? how : `${how}, after: ${last}`] };
     return { name, lines: [last ?? "failed; ctest shows why with --output-on-failure"] };
   });
 }

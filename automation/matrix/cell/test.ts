@@ -104,6 +104,7 @@ async function testAt(
       signal: end.signal,
       timedOut: end.timedOut,
       message: ownMessage(newest.items()),
+      complaint: ownMessage(newest.items(), false),
       tests: collected.tests,
       warnings: [
         ...cut,

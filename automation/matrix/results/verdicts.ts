@@ -128,7 +128,7 @@ export function runExitCode(
 
 function testFailure(test: CellOutcome["test"], timeout: number): string {
   if (test === undefined) return "the test did not run";
-  const [failed = test.message, ...more] = messageSaysMore(test) ? [] : badTests(test);
+  const [failed = test.message, ...more] = failuresOf(test);
   const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
   const last = failed === "" ? "" : `: ${failed}${others}`;
   if (test.timedOut)
@@ -137,8 +137,15 @@ function testFailure(test: CellOutcome["test"], timeout: number): string {
   return `the test ended with exit code ${test.code ?? "?"}${last}`;
 }
 
-/** The JUnit files of ctest name the cases that failed and do not say why, which its output does. */
-function messageSaysMore({ tests, message }: NonNullable<CellOutcome["test"]>): boolean {
-  const bad = (tests?.cases ?? []).filter(({ outcome }) => outcome === "failed" || outcome === "error");
-  return bad.every((one) => one.message === "" && one.detail === "" && message.includes(one.name));
+/** The cases that failed. The JUnit files of ctest name them and do not say why, which its output does. */
+function failuresOf(test: NonNullable<CellOutcome["test"]>): string[] {
+  const bad = (test.tests?.cases ?? []).filter(({ outcome }) => outcome === "failed" || outcome === "error");
+  const [first] = bad;
+  if (
+    first === undefined ||
+    test.message === "" ||
+    bad.some(({ message, detail }) => message + detail !== "")
+  )
+    return badTests(test);
+  return [test.message.includes(first.name) ? test.message : `${first.name}: ${test.message}`];
 }

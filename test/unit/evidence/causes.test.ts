@@ -489,7 +489,10 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
   [
     "failed-task",
     "a test that says first what came",
-    { ...complaining("1.11.0", "expected 'TASK_FAILED' to be 'TASK_FINISHED'"), tasks: [failedOnPurpose] },
+    {
+      ...complaining("1.11.0", "expected [ 'TASK_FAILED', 'TASK_RUNNING' ] to include 'TASK_FINISHED'"),
+      tasks: [failedOnPurpose],
+    },
     /the task bad on agent-1 ended as TASK_FAILED/,
   ],
   [
@@ -651,6 +654,28 @@ const innocent: readonly (readonly [what: string, Evidence])[] = [
     {
       ...complaining("1.11.0", 'expected: ["TASK_FAILED"] got: ["TASK_FINISHED"]'),
       tasks: [failedOnPurpose],
+    },
+  ],
+  [
+    "a test whose name speaks of a task that failed",
+    evidence({
+      test: {
+        ...test,
+        outcome: { ...test.outcome!, message: "restarts a task that failed: 1 != 2", complaint: "1 != 2" },
+      },
+      tasks: [failedOnPurpose],
+    }),
+  ],
+  ["a variable that has the name of a value", complaining("1.4.3", "KeyError: 'HOST_PATH'")],
+  [
+    "a framework that lost its connection right after a status",
+    {
+      ...afterUpdate(),
+      nodes: afterUpdate().nodes.map((node) =>
+        node.plan.role === "master"
+          ? { ...node, log: logLines("Framework 9811-0000 (mine) disconnected") }
+          : node,
+      ),
     },
   ],
   ["a field that the release has", complaining("1.6.1", "max_completion_time had no effect")],

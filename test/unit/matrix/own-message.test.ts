@@ -288,6 +288,9 @@ FAIL`;
       said(pytest(["test_hello", chained])),
       "test_hello: requests.exceptions.ConnectionError: refused\nby 10.0.0.1",
     );
+    const method =
+      "E   assert False\nE    +  where False = <built-in method endswith>('D')\nE    +    where <built-in method endswith> = 'LOST'.endswith";
+    assert.match(said(pytest(["test_a", method])), /'LOST'/);
     const origins =
       "E       assert None == 1\nE        +  where None = get('a')\nE        +    where get = {}.get";
     assert.equal(said(pytest(["test_a", origins])), "test_a: assert None == 1\n+  where None = get('a')");
@@ -389,6 +392,7 @@ Traceback (most recent call last):\n  File "t.py", line 4, in t\n    run()\nValu
       said(`${unittest[0]}- a\n\n${"-".repeat(70)}\nRan 1 test in 0.7s`),
       "test_a: ValueError: 0\n- a",
     );
+    assert.equal(said("ERROR: connect (111)\nretrying\nno offer came"), "no offer came");
     assert.equal(said(jest.slice(jest.indexOf("  ● fails"))), "fails: Error: no offer");
   });
 
@@ -413,6 +417,9 @@ Timeout::Error: execution expired
       said(failure + error + end),
       'RunTest#test_ends: expected "TASK_FINISHED", got nil\nRunTest#test_offers: Timeout::Error: execution expired',
     );
+    const short = "  1) Failure:\nT#test_a [t.rb:1]:\nExpected: 1\n  Actual: 2\n";
+    assert.equal(said(short + end), "T#test_a: Expected: 1, Actual: 2");
+    assert.equal(ownMessage((short + end).split("\n"), false), "Expected: 1, Actual: 2");
     assert.equal(said(`no master given\n${rake}`), "no master given");
     const rspec = `Failures:
 
@@ -448,7 +455,12 @@ Failed
 [  FAILED  ] Run.Ends (6195 ms)`;
     assert.equal(said(ctest(google)), "Run.Ends: run_test.cpp:17: Value of: ended Actual: false");
     assert.equal(said(ctest("subscribed\nno offer came")), "Run.Ends: no offer came");
-    assert.equal(said(ctest("subscribed", "Timeout")), "Run.Ends: Timeout");
+    assert.equal(said(ctest("no offer").replaceAll("Run.Ends", "runs a task")), "runs a task: no offer");
+    assert.equal(
+      said(google.replace("Value of: ended", "Failed\nI0101 12:00:00.1 7 sched.cpp:1] New master")),
+      "Run.Ends: run_test.cpp:17: Failed",
+    );
+    assert.equal(said(ctest("subscribed", "Timeout")), "Run.Ends: Timeout, after: subscribed");
     assert.equal(said(ctest("")), "Run.Ends: failed; ctest shows why with --output-on-failure");
   });
 

@@ -52,7 +52,7 @@ describe("the judge", () => {
       failed({ code: 8, message: "A.b: a.cpp:3: no offer", tests: mute }),
       /8: A\.b: a\.cpp:3: no offer$/,
     );
-    assert.match(failed({ code: 8, message: "bye", tests: mute }), /8: A\.b$/);
+    assert.match(failed({ code: 8, message: "bye", tests: mute }), /8: A\.b: bye$/);
     assert.equal(failed({ code: 0, timedOut: true }), "the test did not end within 60 s");
     assert.equal(failed({ code: undefined, signal: "SIGSEGV" }), "the test was ended by SIGSEGV");
   });
