@@ -5,7 +5,7 @@ import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { flagBuildOption, flagStanding } from "../../mesos/flags/flag-history";
 import { flagValueFault } from "../../mesos/flags/flag-values";
 import { everyFlagName, flagRow, flagType, type FlagRow, type MesosRole } from "../../mesos/flags/flags";
-import { allVersions, inRange } from "../../mesos/versions";
+import { atLeast, allVersions, inRange } from "../../mesos/versions";
 import { rangeText } from "./ranges";
 import type { Fact, Subject, Topic } from "./topic";
 
@@ -173,9 +173,14 @@ export function flagChanges(
 ): { added: string[]; gone: string[] } {
   const has = (tag: string, name: string): boolean =>
     [...(flagRow(role, name)?.ranges ?? [])].some((range) => inRange(tag, range));
+  // A late patch of an old line has flags that the next line gets only with a patch of its own.
+  const withReturn = (name: string): string => {
+    const [back] = flagRow(role, name)?.ranges.find(([first]) => !atLeast(version, first)) ?? [];
+    return back === undefined ? name : `${name} (back in ${back})`;
+  };
   const names = everyFlagName(role);
   return {
     added: names.filter((name) => has(version, name) && !has(older, name)),
-    gone: names.filter((name) => has(older, name) && !has(version, name)),
+    gone: names.filter((name) => has(older, name) && !has(version, name)).map(withReturn),
   };
 }

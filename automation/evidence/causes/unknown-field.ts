@@ -1,4 +1,6 @@
 import { fieldsAdded, knowsField } from "../../../mesos/api/fields";
+import { wireChanges } from "../../../mesos/changes/wire";
+import { atLeast } from "../../../mesos/versions";
 import { complaintOf, type Cause } from "./cause";
 
 /** What frameworks fill in or wait for. Other messages have names that any program may use, such as `status_code`. */
@@ -21,6 +23,12 @@ export const unknownField: Cause = {
       );
       if (found !== undefined)
         return `the test names ${found.name}, which Mesos ${version} does not have: it was added in ${found.ranges.at(-1)?.[0] ?? ""}`;
+      // Its messages may have a value long before Mesos sends it.
+      const later = wireChanges().find(
+        ({ since, fact }) => words.has(/ send (\w+)$/.exec(fact)?.[1] ?? "") && !atLeast(version, since),
+      );
+      if (later !== undefined)
+        return `${later.fact} only from ${later.since} on, and this is Mesos ${version}`;
     }
     return undefined;
   },

@@ -149,6 +149,7 @@ describe("explain", () => {
     const text = textOf("1.5.3..1.6.1", "version");
     assert.match(text, /new fields .*TaskInfo\.max_completion_time/);
     assert.match(text, /new calls .*GROW_VOLUME/);
+    assert.match(text, /gone master flags +authentication_v0_timeout \(back in 1\.6\.2-rc1\)/);
     assert.doesNotMatch(text, /environment/);
     assert.doesNotMatch(textOf("1.6.1", "version"), /max_completion_time|environment/);
     assert.match(textOf("0.28.3..1.0.4", "version"), /environment +executors inherit nothing/);

@@ -497,6 +497,12 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
   ],
   [
     "unknown-field",
+    "a test that waits for a state which executors send from 1.5 on",
+    complaining("1.4.3", "assert 'TASK_RUNNING' == 'TASK_STARTING'"),
+    /^the built-in executors send TASK_STARTING only from 1\.5\.0-rc1 on, and this is Mesos 1\.4\.3$/,
+  ],
+  [
+    "unknown-field",
     "a test that expects a reason which came with 1.6",
     complaining("1.5.3", 'expected "REASON_MAX_COMPLETION_TIME_REACHED", got nil'),
     /names REASON_MAX_COMPLETION_TIME_REACHED, which Mesos 1\.5\.3 does not have: it was added in 1\.6\.0-rc1$/,
@@ -678,6 +684,7 @@ const innocent: readonly (readonly [what: string, Evidence])[] = [
       ),
     },
   ],
+  ["a state that the release sends", complaining("1.5.2", "no TASK_STARTING came")],
   ["a field that the release has", complaining("1.6.1", "max_completion_time had no effect")],
   ["a name that any program may use", complaining("1.1.0", "where 500 = response.status_code")],
   ["a state of tasks before there was a v1 API", complaining("0.22.1", "no TASK_FINISHED came")],
