@@ -1,7 +1,7 @@
 import { fieldsAdded, knowsField } from "../../../mesos/api/fields";
 import { wireChanges } from "../../../mesos/changes/wire";
 import { atLeast } from "../../../mesos/versions";
-import { complaintOf, type Cause } from "./cause";
+import { complaintOf, ofRole, type Cause } from "./cause";
 
 /** What frameworks fill in or wait for. Other messages have names that any program may use, such as `status_code`. */
 const ofFrameworks = [
@@ -14,10 +14,10 @@ export const unknownField: Cause = {
   id: "unknown-field",
   title: "a field or a value of the API that this release does not have",
   source: "apache/mesos include/mesos/v1/mesos.proto, 3rdparty/stout/include/stout/protobuf.hpp",
-  find: ({ nodes, test }) => {
-    const words = new Set(complaintOf(test)?.match(/\w+_\w+/g));
-    for (const { version, plan } of nodes) {
-      if (version === undefined || (plan.role !== "master" && plan.role !== "agent")) continue;
+  find: (evidence) => {
+    const words = new Set(complaintOf(evidence.test)?.match(/\w+_\w+/g));
+    const mesos = [...ofRole(evidence, "master"), ...ofRole(evidence, "agent")];
+    for (const version of new Set(mesos.flatMap((node) => node.version ?? []))) {
       const found = fieldsAdded(version, "master").find(
         ({ of, name }) => words.has(name) && ofFrameworks.includes(of) && !knowsField(name, version),
       );

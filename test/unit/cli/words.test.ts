@@ -6,7 +6,7 @@ import { addHelp } from "../../../automation/cli/help";
 import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
-import { bisectStep, nextSteps } from "../../../automation/cli/matrix/run";
+import { bisectStep, nextSteps } from "../../../automation/cli/matrix/next-steps";
 import { asTyped, givenCommand } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/cli/wrap";
 

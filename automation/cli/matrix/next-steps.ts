@@ -1,0 +1,46 @@
+import { allVersions, findVersion } from "../../../mesos/versions";
+import type { RunOptions } from "../../matrix/run";
+import type { Shard } from "../../matrix/shard";
+import type { CellResult, Verdict } from "../../report/run-report";
+import { defaultOut } from "../../system/paths";
+import { givenCommand } from "../typed";
+
+/** What to do after a run in which cells failed, as commands that can be pasted. */
+export function nextSteps(
+  verdicts: readonly Verdict[],
+  { rerun, keep, shard }: Pick<RunOptions, "keep"> & { readonly rerun?: "failed"; readonly shard?: Shard },
+  given = process.argv.slice(2),
+): string[] {
+  if (!verdicts.includes("failed") && !verdicts.includes("not-ready")) return [];
+  // The failed cells would be shared out anew, and this shard might get none.
+  const onlyFailed =
+    verdicts.includes("passed") && rerun === undefined && shard === undefined ? ["--rerun=failed"] : [];
+  const again = (...more: string[]): string => givenCommand("run", [...onlyFailed, ...more], given);
+  return [
+    ...(onlyFailed.length > 0 ? [`to run only what failed: ${again()}`] : []),
+    ...(keep === "never" ? [`to keep a failed cluster for a look: ${again("--keep=on-failure")}`] : []),
+  ];
+}
+
+/** Where cells differ in their version alone, and the verdict changes between two of them: the search for the version. */
+export function bisectStep(
+  file: string,
+  cells: readonly Pick<CellResult, "coordinates" | "verdict">[],
+  out = defaultOut,
+): string[] {
+  if (cells.some(({ coordinates }) => Object.keys(coordinates).join() !== "mesos")) return [];
+  const judged = allVersions().flatMap(({ tag }) =>
+    cells.filter(
+      ({ coordinates, verdict }) => coordinates.mesos === tag && ["passed", "failed"].includes(verdict),
+    ),
+  );
+  const change = judged.findIndex(({ verdict }) => verdict !== judged[0]?.verdict);
+  if (change < 0) return [];
+  const pair = judged
+    .slice(change - 1, change + 1)
+    .map(({ verdict, coordinates: { mesos = "" } }) => ({ verdict, mesos }));
+  if (new Set(pair.map(({ mesos }) => findVersion(mesos)?.commit)).size === 1) return [];
+  const ends = pair.flatMap(({ verdict, mesos }) => [verdict === "passed" ? "--good" : "--bad", mesos]);
+  const words = [...ends, ...(out === defaultOut ? [] : ["--out", out])];
+  return [`to find the version with the change: ${givenCommand("bisect", words, ["bisect", file])}`];
+}
