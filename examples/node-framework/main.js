@@ -83,7 +83,13 @@ async function main() {
  * the connection's own errors are not enough. @param {Scheduler} scheduler
  */
 async function followLeader(scheduler) {
+  /** Empty while a subscription is under way. */
   let subscribedAt = "";
+  let refused = false;
+  // A master that has just become the leader answers 503 until it has recovered its registry.
+  scheduler.on("error", (/** @type {{message?: string}} */ { message = "" }) => {
+    if (message.startsWith("Error registering")) refused = true;
+  });
   scheduler.on(
     "subscribed",
     () => (subscribedAt = `${scheduler.options.masterUrl}:${scheduler.options.port}`),
@@ -91,7 +97,8 @@ async function followLeader(scheduler) {
   while (Date.now() < deadline) {
     await pause(1000);
     const leader = await findLeader(masters);
-    if (!leader || subscribedAt === "" || subscribedAt === `${leader.host}:${leader.port}`) continue;
+    if (!leader) continue;
+    if (!refused && ["", `${leader.host}:${leader.port}`].includes(subscribedAt)) continue;
     console.log(`the leading master is now ${leader.host}:${leader.port}`);
     scheduler.httpRequest.destroy();
     scheduler.options.masterUrl = leader.host;
@@ -99,6 +106,7 @@ async function followLeader(scheduler) {
     scheduler.mesosStreamId = undefined;
     scheduler.generateRequestTemplate();
     subscribedAt = "";
+    refused = false;
     scheduler.subscribe();
   }
 }

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import * as path from "node:path";
+import { root, Scratch } from "../e2e/harness";
+
+describe("the sample framework", () => {
+  // A mock: a real master recovers too quickly for a test to meet that moment on purpose.
+  it("subscribes again where the leading master has not finished its recovery", async () => {
+    using scratch = new Scratch();
+    let subscriptions = 0;
+    await using master = createServer((request, response) => {
+      if (request.url === "/redirect")
+        response.writeHead(307, { location: `//${request.headers.host ?? ""}` }).end();
+      else if (request.method === "GET") response.end();
+      else if (++subscriptions === 1) response.writeHead(503).end("Master has not finished recovery");
+      else master.emit("again");
+    });
+    await once(master.listen(0, "127.0.0.1"), "listening");
+    const address = `127.0.0.1:${(master.address() as AddressInfo).port}`;
+    const framework = spawn(process.execPath, [path.join(root, "examples/node-framework/main.js")], {
+      env: { MESOS_MATRIX_MASTERS: address, MESOS_MATRIX_OUT: scratch.path },
+      stdio: "ignore",
+    });
+    const ended = once(framework, "exit");
+    await Promise.race([once(master, "again"), ended]);
+    framework.kill();
+    await ended;
+    assert.equal(subscriptions, 2);
+  });
+});
