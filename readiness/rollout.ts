@@ -196,9 +196,16 @@ async function bringLibrary({ node, to: [folder = ""] }: Change, links: HostLink
   const { container, program, host } = node;
   const script =
     'set -e; [ ! -e "$1" ] || exit 0; rm -rf "$1.new"; mkdir -p "$1.new"; cp /usr/lib/mesos/original/* "$1.new"; mv "$1.new" "$1"';
-  const reach = ["--rm", "--network", "none", "--volumes-from", container];
-  await docker(["run", ...reach, "--entrypoint", "sh", program.image, "-c", script, "sh", folder], {
-    engine: linkOf(links, host).engine,
+  const { engine } = linkOf(links, host);
+  const format = `{{index .Config.Labels "${LABEL.cluster}"}}`;
+  const cluster = (await docker(["container", "inspect", "--format", format, container], { engine })).trim();
+  // A client that is stopped may leave this container, never started. The next try knows it by its name, and `down` by its label.
+  const name = `${container}-release`;
+  await docker(["container", "rm", "--force", name], { engine, despite: /no such container/i });
+  const own = ["--rm", "--name", name, "--label", `${LABEL.cluster}=${cluster}`];
+  const reach = ["--network", "none", "--volumes-from", container];
+  await docker(["run", ...own, ...reach, "--entrypoint", "sh", program.image, "-c", script, "sh", folder], {
+    engine,
     timeout: 120,
   });
 }

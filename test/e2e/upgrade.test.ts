@@ -108,6 +108,16 @@ describe("an upgrade of real Mesos with tasks that run", () => {
     const half = await eventually("answer of every node", 60, () => versions().catch(() => undefined));
     assert.deepEqual(new Set(half.slice(0, 3)), new Set([version]));
     assert.equal(half[4], "1.4.3");
+    // As a kill leaves it that comes while a release is copied.
+    await docker([
+      "create",
+      "--name",
+      `${name}-agent-2-release`,
+      "--label",
+      `mesos-matrix.cluster=${name}`,
+      localBase,
+      "true",
+    ]);
   };
 
   after(async () => {
