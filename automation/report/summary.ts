@@ -1,5 +1,5 @@
 import { ALLOWED } from "../../config/compatibility/rule";
-import type { CellResult, RunReport, Verdict } from "./run-report";
+import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
 
 /** A sign for each verdict; the word stands beside it everywhere. */
 export const marks: Readonly<Record<Verdict, string>> = {
@@ -148,16 +148,19 @@ export function testsLine({ tests }: CellResult): string | undefined {
   return `${tests.total} test cases: ${[`${passed} passed`, ...bad].join(", ")}`;
 }
 
+/** Test cases that failed or ended with an error. */
+export function badCases(tests: CellResult["tests"] | undefined): TestCase[] {
+  return (tests?.cases ?? []).filter(({ outcome }) => outcome === "failed" || outcome === "error");
+}
+
 /** Test cases of a cell that did not pass: `suite: name: message`. */
 export function badTests({ tests }: { readonly tests: CellResult["tests"] | undefined }): string[] {
-  return (tests?.cases ?? [])
-    .filter(({ outcome }) => outcome === "failed" || outcome === "error")
-    .map(({ classname, suite, name, message, detail }) => {
-      const place = classname === "" ? suite : classname;
-      return [place === name ? "" : place, name, message === "" ? (detail.split("\n")[0] ?? "") : message]
-        .filter((part) => part !== "")
-        .join(": ");
-    });
+  return badCases(tests).map(({ classname, suite, name, message, detail }) => {
+    const place = classname === "" ? suite : classname;
+    return [place === name ? "" : place, name, message === "" ? (detail.split("\n")[0] ?? "") : message]
+      .filter((part) => part !== "")
+      .join(": ");
+  });
 }
 
 /** Every rule that `allow` overruled, with the number of cells in which it spoke. */

@@ -20,9 +20,6 @@ export interface Tested {
   readonly reused: boolean;
 }
 
-/** Verdicts that say something of the version. */
-const telling: ReadonlySet<CellResult["verdict"]> = new Set(["passed", "failed", "not-ready", "flaky"]);
-
 /** Earlier results below a folder of runs, newest first; what cannot be read is told and left out. */
 export function earlierReports(out: string, say: (text: string) => void): RunReport[] {
   return runFolders(out).flatMap((folder) => {
@@ -44,7 +41,7 @@ export function earlierVerdict(
 ): Tested | undefined {
   const found = reports.flatMap(({ run, out, cells }) =>
     cells
-      .filter((cell) => cell.fingerprint === print && telling.has(cell.verdict))
+      .filter((cell) => cell.fingerprint === print && isTelling(cell.verdict))
       .map((cell) => ({ run, out, cell })),
   );
   const [newest] = found;
@@ -77,13 +74,13 @@ export function testedCell(
 
 /** Whether a verdict says something of the version; an error or a refusal does not. */
 export function isTelling(verdict: CellResult["verdict"]): boolean {
-  return telling.has(verdict);
+  return ["passed", "failed", "not-ready", "flaky"].includes(verdict);
 }
 
 /** How a version stands against the good end; the good end itself is `same` whatever its verdict. */
 export function standingOf({ verdict }: Tested, good: Tested): Standing {
   if (verdict === "flaky") return "flaky";
-  if (!telling.has(verdict)) return "untestable";
+  if (!isTelling(verdict)) return "untestable";
   return passes(verdict) === passes(good.verdict) ? "same" : "changed";
 }
 

@@ -2,7 +2,7 @@ import { noteLine } from "../../../config/compatibility/review";
 import type { RuleNote } from "../../../config/spec";
 import type { CellOutcome, UpgradeOutcome } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
-import { badTests } from "../../report/summary";
+import { badCases, badTests } from "../../report/summary";
 
 /** What the judge says of a cell. */
 export type Judged = Pick<CellResult, "verdict" | "reason" | "exitCode">;
@@ -139,7 +139,7 @@ function testFailure(test: CellOutcome["test"], timeout: number): string {
 
 /** The cases that failed. The JUnit files of ctest name them and do not say why, which its output does. */
 function failuresOf(test: NonNullable<CellOutcome["test"]>): string[] {
-  const bad = (test.tests?.cases ?? []).filter(({ outcome }) => outcome === "failed" || outcome === "error");
+  const bad = badCases(test.tests);
   const [first] = bad;
   if (
     first === undefined ||

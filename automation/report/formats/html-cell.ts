@@ -2,7 +2,7 @@ import { anchor } from "./html-matrix";
 import { phaseWords } from "./html-timeline";
 import { markup, type Markup } from "./markup";
 import type { CellResult, RunReport, TestCase } from "../run-report";
-import { marks, needsReason, testsLine, unknownCause } from "../summary";
+import { badCases, marks, needsReason, testsLine, unknownCause } from "../summary";
 import { clip, duration, oneLine, readable, readableLine } from "../text";
 
 const longestName = 200;
@@ -78,7 +78,7 @@ const mostTelling = {
 function tests(cell: CellResult): Markup {
   const line = testsLine(cell);
   if (line === undefined) return markup``;
-  const bad = (cell.tests?.cases ?? []).filter(({ outcome }) => outcome === "failed" || outcome === "error");
+  const bad = badCases(cell.tests);
   const more =
     bad.length > mostTests ? markup`<p class="remark">… and ${bad.length - mostTests} more</p>` : markup``;
   return markup`<p class="about">${line}</p>\n${bad.slice(0, mostTests).map(testCase)}${more}`;
