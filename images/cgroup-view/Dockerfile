@@ -1,8 +1,8 @@
-# Compiles the library that agents preload on cgroup v2. A container of this image prints it in base64.
+# Compiles the library that agents preload on cgroup v2. Running this image prints the library in base64.
 ARG BASE
 FROM ${BASE}
 COPY build.sh cgroup-view.c /opt/mesos-matrix/source/
-# The processor of the agents' image, which may be emulated: x86_64 or aarch64.
+# The CPU architecture of the agents' image (x86_64 or aarch64), which may be emulated.
 ARG PROCESSOR
 RUN set -e; export DEBIAN_FRONTEND=noninteractive; \
   compiler=gcc; [ "$(uname -m)" = "$PROCESSOR" ] || compiler=gcc-$(echo "$PROCESSOR" | tr _ -)-linux-gnu; \

@@ -32,25 +32,27 @@ int strcmp(const char *a, const char *b);
 char *strstr(const char *text, const char *part);
 int unsetenv(const char *name);
 
-// Wrapper scripts, the keeper and `docker exec` load the library too. They see
-// the real host, and pass LD_PRELOAD on.
+// Whether this process is the Mesos agent. Other processes in the container,
+// such as wrapper scripts and `docker exec`, load the library too. They see the
+// real host and keep LD_PRELOAD unchanged.
 static int in_agent;
 
 __attribute__((constructor)) static void start(void) {
   const char *name = program_invocation_short_name;
-  // process::spawn identifies an agent that a wrapper runs under another name.
+  // If a wrapper has renamed the agent, recognise it by its process::spawn
+  // symbol.
   in_agent = strstr(name, "mesos-agent") || strstr(name, "mesos-slave") ||
              dlsym(RTLD_DEFAULT, "_ZN7process5spawnEPNS_11ProcessBaseEb");
   const char *preload = getenv("LD_PRELOAD");
   if (!in_agent || !preload || strstr(preload, FOLDER) != preload) return;
-  // Tasks may inherit the agent's environment. Ours is the first entry, and
-  // any others are the user's.
+  // Remove this library from LD_PRELOAD, because tasks may inherit the agent's
+  // environment. It is the first entry; any other entries belong to the user.
   const char *others = strchr(preload, ':');
   if (others) setenv("LD_PRELOAD", others + 1, 1);
   else unsetenv("LD_PRELOAD");
 }
 
-// --- The mount table: the hierarchy is listed right after cgroup2 ------------
+// The mount table: list the fake `cpu` hierarchy right after the cgroup2 entry.
 
 static struct mntent hierarchy = {"cgroup", FOLDER, "cgroup", "ro,cpu", 0, 0};
 static __thread int hierarchy_is_next;
@@ -76,9 +78,9 @@ struct mntent *getmntent_r(FILE *table, struct mntent *entry, char *buffer, int 
 
 static const char *redirected(const char *path) {
   if (!in_agent || !path) return path;
-  // From Linux 6.12 on, the real file may list no controller at all.
+  // Since Linux 6.12, the real /proc/cgroups may list no controllers at all.
   if (strcmp(path, "/proc/cgroups") == 0) return FOLDER "/cgroups";
-  // Releases up to 1.3.0 fail on the line `0::/` in this file.
+  // Mesos 1.3.0 and earlier cannot parse the `0::/` line in /proc/PID/cgroup.
   if (fnmatch("/proc/[0-9]*/cgroup", path, 0) == 0) return "/dev/null";
   return path;
 }

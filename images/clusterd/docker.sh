@@ -1,6 +1,6 @@
 #!/bin/sh
-# A wrapper for Docker clients 29.0 to 29.2. They do not negotiate an API version below 1.44, so older
-# engines, such as Debian 12's, refuse them. The error names the version that works.
+# A wrapper for Docker clients 29.0 to 29.2. These clients do not negotiate an API version below 1.44, so older engines,
+# such as Debian 12's, reject them. The wrapper reads a supported version from the engine's error message.
 client=$(dirname "$0")/../libexec/docker-client
 
 ask_engine() {

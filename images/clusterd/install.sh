@@ -1,4 +1,4 @@
-# Installs a release of Clusterd: install.sh RELEASE "URL SUITE COMPONENT" [ADDRESS OF THE KEY]
+# Installs a Clusterd release. Usage: install.sh RELEASE "URL SUITE COMPONENT" [KEY_URL]
 set -eu
 release=$1
 packages=$2
@@ -8,7 +8,7 @@ package=aventer-mesos
 processor=$(dpkg --print-architecture)
 export DEBIAN_FRONTEND=noninteractive
 
-# The text after the marker is shown to the user.
+# Exits with an error. The text after the "!!!" marker is shown to the user.
 fail() {
   echo "!!! $1" >&2
   exit 1
@@ -18,7 +18,7 @@ if [ -n "$address" ]; then
   /usr/lib/apt/apt-helper download-file "$address" "$here/key" >/dev/null ||
     fail "the key that signs the packages cannot be fetched from $address: name a file with it as clusterd: { key: FILE }"
 fi
-# apt uses the file extension to tell armored keys from binary ones.
+# apt relies on the file extension to distinguish ASCII-armoured keys from binary keys.
 case $(head -n 1 "$here/key" | tr -d '\0') in
   -----BEGIN*) keyring=/usr/share/keyrings/clusterd.asc ;;
   *) keyring=/usr/share/keyrings/clusterd.gpg ;;
@@ -35,7 +35,7 @@ case $said in
   *NO_PUBKEY*)
     fail "the packages are signed by another key than the one that was given: name the one of their publisher as clusterd: { key: FILE }" ;;
 esac
-# Such as 1.11.0-0.7.1.ubuntu2404; older ones end after the release.
+# Package versions look like 1.11.0-0.7.1.ubuntu2404. Older versions have no distribution suffix.
 versions=$(apt-cache madison "$package" | awk '{ print $3 }' | sort -uV)
 for version in $versions; do
   case $version in
@@ -53,7 +53,7 @@ echo "--- installing $found"
 apt-get update -qq
 apt-get install -y -qq --no-install-recommends "$package=$found"
 
-# Some releases are installed below /usr/local.
+# Some releases install under /usr/local, so link their directories into /usr.
 for part in libexec/mesos share/mesos; do
   [ -e "/usr/$part" ] || ln -s "/usr/local/$part" "/usr/$part"
 done
@@ -64,6 +64,6 @@ for program in mesos-master mesos-agent; do
     fail "$program $found does not run on this system, which lacks $(echo $missing): name the one for which it was built as clusterd: { base: ... }"
 done
 
-# Later package installs on top of this image must not depend on this key.
+# Remove the repository and its key, so that images built on this one can run apt without them.
 apt-get clean
 rm -rf "$list" "$keyring" /tmp/* /var/lib/apt/lists/* "$here"

@@ -1,20 +1,20 @@
-# Installs what all releases share. It is one build step, because files deleted in a later layer still take
-# up space.
+# Installs the dependencies that all releases share. This is a single build step, because files deleted in a later layer
+# still take up space.
 set -eu
 export DEBIAN_FRONTEND=noninteractive
 
 echo "--- installing what Clusterd needs"
 apt-get update -qq
-# Packages before 0.7.0 do not declare their dependencies.
+# List the libraries explicitly, because Clusterd packages before 0.7.0 do not declare their dependencies.
 apt-get install -y -qq --no-install-recommends ca-certificates \
   libapr1 libcurl4 libevent-2.1-7 libevent-core-2.1-7 libevent-openssl-2.1-7 libevent-pthreads-2.1-7 \
   libsasl2-modules libsvn1 libunwind8
 
-# Extracts only the Docker client, for --containerizers=docker,mesos. Newer distributions package it
-# separately.
+# Extract only the Docker client, which --containerizers=docker,mesos needs. Newer distributions ship the client as a
+# separate package.
 echo "--- adding the Docker client"
 client=docker.io
-# apt also knows names that other packages merely suggest, so look for a version that can be installed.
+# Check that docker-cli has an installable version, because apt also lists names that other packages only suggest.
 if [ -n "$(apt-cache madison docker-cli)" ]; then client=docker-cli; fi
 here=$(cd "$(dirname "$0")" && pwd)
 cd /tmp

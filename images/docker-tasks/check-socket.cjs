@@ -1,5 +1,5 @@
-// Runs in a container with a candidate for the engine's socket at /run/docker.sock. Exits with 0 if the engine behind
-// that socket knows this very container, whose host name is its id: a machine may have more than one engine.
+// Checks that the socket mounted at /run/docker.sock belongs to the right engine, since a machine may have several.
+// Exits with 0 if that engine knows the container running this script. The container's host name is its id.
 "use strict";
 const path = `/containers/${require("node:os").hostname()}/json`;
 require("node:http")

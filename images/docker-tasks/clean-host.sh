@@ -1,5 +1,5 @@
-# Removes what a stopped agent has left on its host. Runs in a container that sees the host's processes and cgroups.
-# $1: the agent's cgroup root. If the agent shared its mounts, its work_dir is mounted at /work_dir, shared as well.
+# Removes what a stopped agent left behind on its host. Runs in a container that sees the host's processes and cgroups.
+# $1 is the agent's cgroup root. If the agent used shared mounts, its work_dir is a shared mount at /work_dir.
 set -u
 root=$1
 case $root in
@@ -8,12 +8,13 @@ mesos-matrix-?*) ;;
 *) exit 2 ;;
 esac
 
-# The first pattern is for cgroup v2, the second for the hierarchies of v1. Children are listed before their parents.
+# Lists the agent's cgroups, children first. The first pattern is for cgroup v2, and the second is for cgroup v1.
 cgroups() {
   find /sys/fs/cgroup/"$root" /sys/fs/cgroup/*/"$root" -depth -type d 2>/dev/null
 }
 
-# Tasks outlive the agent's container if an isolator has moved them out of all of its cgroups.
+# Kill any remaining tasks. A task outlives the agent's container if an isolator moved it out of the container's
+# cgroups.
 tries=0
 while [ -n "$(cgroups)" ] && [ $((tries += 1)) -le 100 ]; do
   cgroups | while read -r cgroup; do
@@ -24,7 +25,7 @@ while [ -n "$(cgroups)" ] && [ $((tries += 1)) -le 100 ]; do
   [ -z "$(cgroups)" ] || sleep 0.1
 done
 
-# The mount table writes a space in a path as \040.
+# Lists the mounts under /work_dir. The mount table escapes a space as \040, so sed converts the escapes for printf %b.
 mounts() {
   cut -d ' ' -f 5 /proc/self/mountinfo | grep '^/work_dir/' | sort -r | sed 's/\\/\\0/g'
 }

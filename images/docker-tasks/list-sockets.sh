@@ -1,9 +1,9 @@
-# Prints the paths of the API sockets on which a Docker or Podman daemon listens.
-# Runs in a container that shares the processes and the network of the engine's machine.
+# Prints the paths of the API sockets that a Docker or Podman daemon is listening on.
+# Runs in a container that shares the PID and network namespaces of the engine's machine.
 daemons=$(grep -lxE 'dockerd|podman' /proc/[0-9]*/comm 2>/dev/null)
 open=$(for name in $daemons; do readlink "${name%comm}"fd/* 2>/dev/null; done)
 while read -r _ _ _ flags _ _ inode path; do
-  # The flag of a socket that accepts connections.
+  # The flag 00010000 marks a listening socket.
   [ "$flags" = 00010000 ] || continue
   case $path in
     */libnetwork/* | */metrics.sock) ;;

@@ -1,4 +1,4 @@
-# What `mesos-matrix doctor` builds and starts. TOKEN is new each time, so the RUN step never comes from a cache.
+# The test image that `mesos-matrix doctor` builds and runs. TOKEN changes every time, so the RUN step is never cached.
 ARG BASE
 FROM ${BASE}
 ARG TOKEN

@@ -1,9 +1,10 @@
-# Answers every HTTP request on port 5050 with /token. Perl is the only interpreter in Debian's base image.
+# Answers every HTTP request on port 5050 with the contents of /token. This is written in Perl because Debian's base
+# image has no other interpreter.
 use strict;
 use warnings;
 use IO::Socket::INET;
 
-# If doctor is killed before it removes the container, this does not run for ever.
+# Exit after a timeout, in case `doctor` is killed before it can remove the container.
 $SIG{ALRM} = sub { exit };
 alarm 300;
 $SIG{PIPE} = 'IGNORE';

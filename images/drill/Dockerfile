@@ -1,4 +1,5 @@
-# The tools for a drill's network faults. They run next to a node, in its namespaces, so the node's image needs none.
+# The tools that a drill uses to inject network faults. They run in a separate container that shares a node's
+# namespaces, so the node's image does not need to include them.
 ARG BASE
 FROM ${BASE}
 RUN apt-get update -qq \

@@ -1,9 +1,9 @@
-# Makes TCP sockets of the processes in this pid namespace discard whatever they receive, or hear again.
+# Makes the given TCP sockets in this pid namespace drop all incoming packets (on), or restores them (off).
 # Usage: perl deafen.pl on|off PORT-PEER:PEERPORT...
 #
-# A container on its host's network has no firewall of its own, so this sets an option on the sockets themselves:
-# with IP_MINTTL at 255, the kernel silently drops every packet that was sent with a usual TTL (RFC 5082). As no
-# acknowledgement arrives any more, the socket also stops sending new data after one retransmission timeout.
+# A container that uses host networking has no firewall of its own, so this script sets a socket option instead. When
+# IP_MINTTL is 255, the kernel silently drops every packet sent with a normal TTL (RFC 5082). Because acknowledgements
+# no longer arrive, the socket also stops sending new data after one retransmission timeout.
 use strict;
 use warnings;
 use Socket qw(AF_INET IPPROTO_IP inet_ntoa sockaddr_family unpack_sockaddr_in);
@@ -33,9 +33,9 @@ sub borrow {
   my $error = $!;
   open(my $closed_on_return, "<&=", $process) if $process >= 0;
   if ($copy < 0) {
-    # ESRCH and EBADF.
+    # ESRCH (3) or EBADF (9): the process has exited or has closed the descriptor.
     return if $error == 3 || $error == 9;
-    # Nothing can have been deafened on such a host.
+    # If the sockets are inaccessible, "on" cannot have worked either, so there is nothing to undo.
     exit 0 if $switch eq "off";
     die "cannot reach the master's sockets ($error); this needs Linux 5.6 and Docker 20.10 or newer on its host\n";
   }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the distribution's default Java runtime, unless the image has one.
+# Installs the distribution's default Java runtime, unless the image already has Java.
 set -eu
 if command -v java >/dev/null; then exit 0; fi
 if ! command -v apt-get >/dev/null; then
@@ -9,10 +9,10 @@ fi
 
 echo "--- installing a Java runtime"
 export DEBIAN_FRONTEND=noninteractive
-# Slim images lack this folder, which the packages of older Java releases expect.
+# Older Java packages expect this folder, but slim images do not have it.
 mkdir -p /usr/share/man/man1
 apt-get update -qq
-# The start scripts of Spark and Flink call ps.
+# Install procps too, because the Spark and Flink start scripts call ps.
 apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io default-jre-headless procps
 apt-get clean
 rm -rf /var/lib/apt/lists/*

@@ -1,4 +1,4 @@
-# HAProxy from Debian's package, driven by our bridge to Marathon.
+# Debian's HAProxy package, plus the bridge that configures it from Marathon's state.
 ARG BASE
 FROM ${BASE}
 RUN apt-get update -qq \

@@ -1,4 +1,4 @@
-# Mesos-DNS, built from its Go module by the set-up, for machines that reach no image registry.
+# A Mesos-DNS image for machines that cannot reach an image registry. The binary is built beforehand from its Go module.
 ARG BASE
 FROM ${BASE}
 COPY mesos-dns /mesos-dns

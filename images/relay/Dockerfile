@@ -1,4 +1,4 @@
-# Just Node: the relay's program (engine/relay/program.ts) is passed on the command line.
+# This image contains only Node, because the relay program (engine/relay/program.ts) is passed on the command line.
 ARG BASE
 FROM ${BASE}
 COPY node /usr/local/bin/node

@@ -1,4 +1,4 @@
-# skopeo, which converts images with a schema 1 manifest for engines that refuse them.
+# Installs skopeo, which converts images with a schema 1 manifest for engines that no longer accept that format.
 ARG BASE
 FROM ${BASE}
 RUN echo "--- installing skopeo" \
@@ -9,7 +9,7 @@ RUN echo "--- installing skopeo" \
   && rm -rf /var/lib/apt/lists/* \
   && mkdir -p /etc/docker \
   && ln -s /run/skopeo/certs.d /etc/docker/certs.d
-# convert.sh writes the files in /run/skopeo.
+# convert.sh creates the files in /run/skopeo when the container starts.
 RUN ln -sf /run/skopeo/registries.conf /etc/containers/registries.conf
 ENV REGISTRY_AUTH_FILE=/run/skopeo/auth.json \
   SSL_CERT_DIR=/etc/ssl/certs:/run/skopeo/authorities

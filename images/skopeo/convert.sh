@@ -4,8 +4,8 @@
 # The image in the archive is called NAME:<digest of the original manifest>. The script prints "N MB" while it works and
 # "ready" at the end. It exits when its standard input closes, so it never outlives its caller.
 #
-# Standard input starts with the files for /run/skopeo, because they hold passwords: one "PATH BASE64" per line, then an
-# empty line.
+# The files for /run/skopeo contain passwords, so they are sent on standard input: one "PATH BASE64" line per file,
+# followed by an empty line.
 set -euo pipefail
 reference=$1 repository=$2 name=$3
 
@@ -27,7 +27,7 @@ convert() {
 
 report() {
   while sleep 3; do
-    # skopeo removes its temporary files while du counts them.
+    # du can fail if skopeo removes a temporary file while du is counting it.
     size=$(du --summarize --block-size=MB /var/tmp 2>/dev/null) || continue
     echo "${size%%MB*} MB"
   done

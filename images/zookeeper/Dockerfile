@@ -1,8 +1,8 @@
-# ZooKeeper from Debian's packages, for machines that reach no image registry.
+# A ZooKeeper image built from Debian's packages, for machines that cannot reach an image registry.
 ARG BASE
 FROM ${BASE}
-# Install only the library. The package `zookeeper` pulls in a graphical Java and doubles the size, and hosts
-# receive the image over ssh.
+# Install only the library. The `zookeeper` package pulls in a non-headless Java runtime and doubles the image size,
+# which matters because the image is copied to hosts over ssh.
 RUN apt-get update -qq \
   && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
     libzookeeper-java libslf4j-java openjdk-17-jre-headless \

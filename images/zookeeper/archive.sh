@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs a server and a client once at build time, and saves the classes that they load in a shared archive,
-# which makes both start much faster. As in a cluster, the server is a member of an ensemble.
+# Speeds up the start of ZooKeeper's server and client. Runs both once at build time, and saves the classes they load in
+# a shared archive. The server runs in ensemble mode, as it does in a cluster.
 set -eu
 jars=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
 mkdir -p /tmp/archive/data

@@ -8,7 +8,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { textOf } from "./engine";
 import { asLast, atLeastApi, atMostApi, kindOf, onlyTasksOf, type Kind } from "./request-head";
 
-/** No Docker client sends request headers this large. */
+/** The size limit for request headers, in bytes. No Docker client comes close to it. */
 const longestHead = 1024 * 1024;
 
 /** The hooks through which the proxy changes requests and responses. */
@@ -42,7 +42,7 @@ export function apiServer(engine: string, changes: Changes): Server {
       else response.writeHead(500, ownHeaders).end(JSON.stringify({ message }));
     });
   });
-  // A client that waits for a container to exit can stay silent indefinitely.
+  // Disable the timeout, because a client that is waiting for a container to exit can stay silent indefinitely.
   changed.requestTimeout = 0;
   return createServer({ allowHalfOpen: true }, (client) => {
     client.on("error", () => client.destroy());
@@ -65,11 +65,11 @@ export function apiServer(engine: string, changes: Changes): Server {
 /** The kinds of request that the proxy handles itself. All others pass through. */
 const answered: ReadonlySet<Kind> = new Set<Kind>(["create", "start", "inspect", "image"]);
 
-/** Headers that depend on the connection or the body's length, and so are not forwarded. */
+/** Headers that are not forwarded, because they depend on the connection or on the body's length. */
 const perMessage = new Set(["connection", "content-length", "transfer-encoding"]);
 const ownHeaders = { "Content-Type": "application/json", Connection: "close" };
 
-/** Waits for the complete headers of a connection's first request. */
+/** Waits until all the headers of a connection's first request have arrived. */
 function onHead(client: Socket, then: (head: string, rest: Buffer) => void): void {
   let read = Buffer.alloc(0);
   const look = (part: Buffer): void => {

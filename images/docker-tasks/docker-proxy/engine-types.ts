@@ -36,7 +36,7 @@ export interface Container {
   readonly State: {
     readonly Running: boolean;
     readonly Status: string;
-    /** ISO time of its last start. */
+    /** When the container last started, as an ISO timestamp. */
     readonly StartedAt: string;
   };
   readonly Config: { readonly Labels: Labels | null; readonly Env?: readonly string[] | null };

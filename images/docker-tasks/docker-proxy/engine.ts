@@ -13,11 +13,15 @@ export interface ContainerEvent {
   readonly Actor?: { readonly ID?: string; readonly Attributes?: Readonly<Record<string, string>> };
 }
 
-/** A client for the Docker engine behind a socket. It uses the engine's own API version. */
+/** A client that talks to a Docker engine over a socket, using the engine's default API version. */
 export class Engine {
   constructor(readonly socketPath: string) {}
 
-  /** @returns the response body, or undefined if it is empty @throws EngineError */
+  /**
+   * Sends a request to the engine.
+   * @returns the response body, or undefined if it is empty
+   * @throws EngineError
+   */
   async ask(method: "GET" | "POST" | "DELETE", path: string): Promise<unknown> {
     const answer = await this.#call(method, path);
     const body = await textOf(answer);
@@ -27,8 +31,8 @@ export class Engine {
   }
 
   /**
-   * Streams container events until the engine closes the stream. `onOpen` is called once no event can be
-   * missed.
+   * Streams container events until the engine closes the stream. `onOpen` is called as soon as the subscription is
+   * active.
    */
   async follow(onOpen: () => void, onEvent: (event: ContainerEvent) => void): Promise<void> {
     const filters = JSON.stringify({ type: ["container"], event: ["create", "start", "die", "destroy"] });

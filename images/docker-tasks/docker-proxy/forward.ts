@@ -8,14 +8,14 @@ export interface Target {
   readonly port: number;
 }
 
-/** A listening port whose traffic goes to a target that may become known later. */
+/** A listening port that forwards traffic to a target. The target can be set after the port is opened. */
 export interface Forward {
   aim(target: Target): void;
-  /** Frees the port at once. */
+  /** Releases the port immediately. */
   close(): void;
 }
 
-/** Like Docker's own proxy, forgets a UDP client after this many milliseconds of silence. */
+/** A UDP client is forgotten after this many milliseconds of inactivity, as in Docker's own proxy. */
 const silence = 90_000;
 
 /** Listens on the agent's port. Rejects if the port is in use. */

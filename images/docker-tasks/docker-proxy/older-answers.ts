@@ -1,8 +1,11 @@
 import type { Container, Image } from "./engine-types";
 
 /**
- * Mesos reads fields that newer engines omit: an image's `ContainerConfig` (removed in API 1.45), its
- * entrypoint and variables if they are empty (1.52), and a container's address on the default network (1.52).
+ * Mesos reads some fields that newer engines omit:
+ * - an image's `ContainerConfig` (removed in API 1.45)
+ * - an image's entrypoint and environment variables, if they are empty (1.52)
+ * - a container's address on the default network (1.52)
+ *
  * Sources: apache/mesos src/docker/docker.cpp, moby/moby api/docs/CHANGELOG.md.
  */
 

@@ -10,14 +10,14 @@ import type { ProxySettings } from "./settings";
 import { TaskPorts } from "./task-ports";
 import { agentLabel, asAsked, isOnHost, orphansOf, taskRequest, type TaskFile } from "./tasks";
 
-/** One agent's view of the Docker engine: it sees only its own tasks, and acts as their host. */
+/** The Docker proxy for one agent. It shows the agent only its own tasks, and makes the agent act as their host. */
 export class DockerProxy implements Changes {
   readonly agent: string;
   oldestApi: string | undefined;
   newestApi: string | undefined;
   readonly #engine: Engine;
   readonly #ports: TaskPorts;
-  /** Serializes event handling, in the order in which the engine sent the events. */
+  /** A promise chain that ensures events are handled one at a time, in the order the engine sent them. */
   #last = Promise.resolve();
 
   constructor(private readonly settings: ProxySettings) {
@@ -39,7 +39,7 @@ export class DockerProxy implements Changes {
           (event) => this.#next(() => this.#happened(event)),
         )
         .catch(say);
-      // The engine is restarting. Its containers may survive that.
+      // The engine is restarting, and its containers may still be running. Wait, then reconnect.
       await pause(1000);
     }
   }
@@ -85,8 +85,8 @@ export class DockerProxy implements Changes {
   }
 
   /**
-   * A network namespace dies with the container that owns it. So after the proxy restarts, this restarts the
-   * agent and stops the tasks that shared its network.
+   * After the proxy restarts, restarts the agent and kills the tasks that shared the proxy's network. This is needed
+   * because a network namespace is lost when the container that owns it stops.
    */
   async #takeBack(): Promise<void> {
     const self = await this.#inspect(this.settings.proxy);
@@ -126,8 +126,8 @@ export class DockerProxy implements Changes {
   }
 
   /**
-   * Stops tasks whose executors died with the agent's container. Mesos reports them as failed, but forgets
-   * their containers, which keep holding their ports. Seen with 1.11.0.
+   * Kills tasks whose executors died with the agent's container. Mesos (seen with 1.11.0) reports these tasks as failed
+   * but leaves their containers running, so their ports stay in use.
    */
   async #endOrphans(): Promise<void> {
     for (const task of orphansOf(await this.#tasks())) {
@@ -144,8 +144,8 @@ export class DockerProxy implements Changes {
   }
 
   /**
-   * Removes tasks that the agent started before it had a proxy. It can no longer see them, and they listen on
-   * all of the machine's addresses.
+   * Removes tasks that the agent started before it had a proxy. The proxy hides these tasks from the agent, and they
+   * would keep listening on all of the machine's addresses.
    */
   async #removeUnseen(agent: string): Promise<void> {
     const { Mounts = [] } = (await this.#inspect(agent)) ?? {};
@@ -167,7 +167,9 @@ export class DockerProxy implements Changes {
     return (await found.catch(() => undefined)) as Container | undefined;
   }
 
-  /** If the image does not exist, let the engine report that. */
+  /**
+   * Lists the ports that the image exposes. A missing image gives an empty list; the engine reports the error later.
+   */
   async #exposed({ Image = "" }: CreateRequest): Promise<PortName[]> {
     const image = await this.#engine.ask("GET", `/images/${Image}/json`).catch(() => undefined);
     const { Config } = (image ?? {}) as { Config?: { ExposedPorts?: Record<PortName, unknown> | null } };

@@ -1,6 +1,6 @@
 import { agentLabel } from "./tasks";
 
-/** How the proxy handles a request. `pass` means that it forwards it unchanged. */
+/** How the proxy handles a request. `pass` means that the request is forwarded unchanged. */
 export type Kind = "create" | "start" | "inspect" | "image" | "list" | "hijack" | "pass";
 
 const kinds: readonly (readonly [Kind, RegExp])[] = [
@@ -9,24 +9,24 @@ const kinds: readonly (readonly [Kind, RegExp])[] = [
   ["inspect", /^GET (?:\/v[\d.]+)?\/containers\/[^/?]+\/json(?:\?| )/],
   ["image", /^GET (?:\/v[\d.]+)?\/images\/[^? ]+\/json(?:\?| )/],
   ["list", /^GET (?:\/v[\d.]+)?\/containers\/json(?:\?| )/],
-  // After the response, these connections carry a container's streams or another protocol.
+  // After the HTTP response, these requests reuse the connection for a container's streams or for another protocol.
   [
     "hijack",
     /^\S+ (?:\/v[\d.]+)?\/(?:containers\/[^/?]+\/attach|exec\/[^/?]+\/start|session|grpc)(?:[/?]| )/,
   ],
 ];
 
-/** @param head the request line and headers */
+/** Classifies a request. `head` is the request line and the headers. */
 export function kindOf(head: string): Kind {
   return kinds.find(([, pattern]) => pattern.test(head))?.[0] ?? "pass";
 }
 
-/** The oldest API version whose requests newer engines still understand, even if they reject its number. */
+/** The oldest minor API version that is safe to raise. Newer engines reject the number but understand the requests. */
 const oldestRaised = 40;
 
 /**
- * Raises the request's API version to the engine's oldest, if the client's is slightly older. Debian 12's
- * client uses 1.41, and Engine 29.0 to 29.2 accept nothing before 1.44.
+ * Raises the request's API version to the engine's minimum if the client is only slightly too old. For example, Debian
+ * 12's client uses 1.41, but Engine 29.0 to 29.2 require at least 1.44.
  * @param oldest the engine's oldest version, such as `1.44`, or undefined if unknown
  */
 export function atLeastApi(oldest: string | undefined, head: string): string {
@@ -37,8 +37,8 @@ export function atLeastApi(oldest: string | undefined, head: string): string {
 }
 
 /**
- * Lowers the request's API version to the engine's newest. Clients 29.0 to 29.2 need that with engines before
- * 25.
+ * Lowers the request's API version to the engine's maximum. Docker clients 29.0 to 29.2 need this to talk to engines
+ * older than version 25.
  * @param newest the engine's newest version, such as `1.41`, or undefined if unknown
  */
 export function atMostApi(newest: string | undefined, head: string): string {
@@ -48,7 +48,7 @@ export function atMostApi(newest: string | undefined, head: string): string {
   );
 }
 
-/** Marks a request as the last on its connection, because the next one might need different handling. */
+/** Adds `Connection: close`, because the next request on the same connection might need different handling. */
 export function asLast(head: string): string {
   const [first = "", ...headers] = head.split("\r\n");
   return [first, "Connection: close", ...headers.filter((line) => !/^connection:/i.test(line))].join("\r\n");

@@ -1,15 +1,15 @@
 /** The startup settings of one agent's proxy. */
 export interface ProxySettings {
-  /** The names of the agent's container and the proxy's. Both use the proxy's network. */
+  /** The names of the agent and proxy containers. Both containers use the proxy's network. */
   readonly agent: string;
   readonly proxy: string;
-  /** Their shared address on the cluster's network, and this machine's address on it. */
+  /** The IP address that the agent and the proxy share on the cluster's network. `gateway` is the host's address. */
   readonly address: string;
   readonly gateway: string;
-  /** The engine's own socket. */
+  /** The path of the real Docker engine's socket. */
   readonly engine: string;
-  /** The folder with the agent's socket. The path is the same in both containers. */
+  /** The folder that holds the socket the agent connects to. It has the same path in the agent and proxy containers. */
   readonly folder: string;
-  /** The same folder's path on the engine's host. */
+  /** The path of `folder` on the engine's host. */
   readonly folderOnHost: string;
 }

@@ -3,14 +3,14 @@ import type { Container, PortName } from "./engine-types";
 import { forward, type Forward } from "./forward";
 import { portsOf, type TaskPort } from "./tasks";
 
-/** The number of attempts, and the milliseconds between them. */
+/** How many times to try opening a port, and how long to wait between attempts. */
 const patience = { tries: 10, milliseconds: 100 };
 
 type Open = readonly { readonly of: PortName; readonly forward: Forward }[];
 
-/** The agent's ports that forward to its tasks. Each is open while the task's container runs. */
+/** Manages the agent ports that forward to tasks. A port stays open while its task's container is running. */
 export class TaskPorts {
-  /** Keyed by the id of the task's container. */
+  /** The open ports, keyed by the task's container id. */
   readonly #open = new Map<string, Open>();
 
   /** @param gateway the address at which the engine publishes the tasks' ports */
@@ -18,12 +18,12 @@ export class TaskPorts {
 
   /**
    * Opens the ports of a task that is about to start.
-   * @throws Error with the engine's wording if a port is in use
+   * @throws Error if a port is in use, with the same message that Docker would give
    */
   async open(task: Container): Promise<void> {
     const ports = portsOf(task);
     if (ports.length === 0 || this.#open.has(task.Id)) return;
-    // A framework may learn that the port's previous task has ended before the engine tells us.
+    // Retry, because a framework may reuse a port before the engine has told us that the previous task ended.
     for (let tries = 1; ; tries++) {
       try {
         this.#open.set(task.Id, await openAll(ports));
@@ -35,7 +35,7 @@ export class TaskPorts {
     }
   }
 
-  /** Points the open ports at the task once it is running. */
+  /** Starts forwarding the open ports to the task. Call this once the task is running. */
   aim(task: Container): void {
     for (const { of, forward } of this.#open.get(task.Id) ?? []) {
       const port = task.NetworkSettings.Ports?.[of]?.[0]?.HostPort;
@@ -49,7 +49,7 @@ export class TaskPorts {
   }
 }
 
-/** Opens all of the ports, or none. */
+/** Opens all the ports. If any port fails to open, closes the others again. */
 async function openAll(ports: readonly TaskPort[]): Promise<Open> {
   const open: { of: PortName; forward: Forward }[] = [];
   try {

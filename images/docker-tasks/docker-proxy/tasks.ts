@@ -8,14 +8,14 @@ import type {
 } from "./engine-types";
 import type { ProxySettings } from "./settings";
 
-/** Names the agent that a task's container belongs to. An agent sees only its own. */
+/** The label that records which agent a task's container belongs to. Each agent sees only its own containers. */
 export const agentLabel = "mesos-matrix.task-of";
-/** The network mode that a task asked for, if it was given a different one. */
+/** The label that records a task's requested network mode, if the proxy replaced that mode. */
 const networkLabel = "mesos-matrix.task-network";
-/** The ports that a task asked for, as JSON of `PortBindings`. */
+/** The label that records a task's requested ports, as JSON-encoded `PortBindings`. */
 const portsLabel = "mesos-matrix.task-ports";
 
-/** A file that is mounted into a task's container in place of one that the engine would generate. */
+/** A file that is mounted into a task's container to replace the file that the engine would generate. */
 export interface TaskFile {
   readonly path: string;
   readonly content: string;
@@ -42,9 +42,10 @@ const ownNetworkSettings = [
 ];
 
 /**
- * Rewrites a task's container so that the agent acts as its host. `host` networking becomes the agent's
- * network. Ports are published only for the proxy, which forwards to them from the agent's address.
- * @param exposed the ports that the image exposes, for tasks that publish all of them
+ * Rewrites the request that creates a task's container, so that the agent acts as the task's host. A task with `host`
+ * networking joins the agent's network. Ports are published only to the proxy, which forwards traffic to them from the
+ * agent's address.
+ * @param exposed the ports that the image exposes, used if the task publishes all ports
  */
 export function taskRequest(
   asked: CreateRequest,
@@ -89,7 +90,7 @@ export function taskRequest(
   };
 }
 
-/** Whether a task asked for its host's network. */
+/** Whether a task requested host networking. */
 export function isOnHost({ Config }: Pick<Container, "Config">): boolean {
   return Config.Labels?.[networkLabel] === "host";
 }
@@ -107,9 +108,9 @@ export function portsOf({ Config }: Pick<Container, "Config">): TaskPort[] {
 }
 
 /**
- * The containers that are left without an executor when the agent's container stops. Executors that run in
- * containers of their own survive that.
- * Source of names and variables: apache/mesos src/slave/containerizer/docker.cpp.
+ * Returns the containers that lose their executor when the agent's container stops. An executor that runs in its own
+ * container is not affected.
+ * The container and variable names come from apache/mesos src/slave/containerizer/docker.cpp.
  */
 export function orphansOf<T extends Pick<Container, "Name" | "Config">>(containers: readonly T[]): T[] {
   const names = new Set(containers.map(({ Name }) => Name));
@@ -121,7 +122,7 @@ export function orphansOf<T extends Pick<Container, "Name" | "Config">>(containe
   );
 }
 
-/** Undoes our changes in an inspected container, so that the agent and executor see what they asked for. */
+/** Hides the proxy's changes in an inspect response, so that the agent and executor see the settings they requested. */
 export function asAsked<T extends Container>(container: T, { address }: Pick<ProxySettings, "address">): T {
   const { Config, HostConfig, NetworkSettings } = container;
   if (isOnHost(container)) {
@@ -160,8 +161,8 @@ function hasNumber({ HostPort }: PortBinding): boolean {
 }
 
 /**
- * Binds to a free port on this machine's address in the cluster's network, or on loopback if any port will
- * do.
+ * Rewrites port bindings for the engine. A port with a fixed host port is published on a free port at the gateway
+ * address. Any other port is published on loopback.
  */
 function published(bindings: PortBindings, gateway: string): PortBindings {
   return Object.fromEntries(
@@ -177,13 +178,14 @@ function published(bindings: PortBindings, gateway: string): PortBindings {
 }
 
 /**
- * An agent mounts its own socket into executors that run in containers. Translates that path to the host's.
+ * Translates a bind mount's source from the agent's socket folder to the same folder on the host. This is needed
+ * because the agent mounts its Docker socket into executors that run in containers.
  */
 function onHost(bind: string, { folder, folderOnHost }: ProxySettings): string {
   return bind.startsWith(`${folder}/`) ? `${folderOnHost}${bind.slice(folder.length)}` : bind;
 }
 
-/** The engine generates no name files for a container that shares another's network, so we supply them. */
+/** Generates /etc/resolv.conf and /etc/hosts, which the engine does not do for containers that share a network. */
 function filesOf(
   { Dns, DnsSearch, DnsOptions, ExtraHosts }: HostConfig,
   { agent, address, gateway }: ProxySettings,

@@ -6,13 +6,13 @@ import type { MarathonState } from "./marathon-model";
 import { type Refusal, type Service, type Services, servicesOf } from "./services";
 import type { BridgeSettings } from "./settings";
 
-/** Milliseconds to wait after an event. Events come in bursts, and one sync covers them all. */
+/** Milliseconds to wait before syncing after an event, so that a single sync covers a whole burst of events. */
 const gather = 100;
 /** Milliseconds between retries while Marathon or HAProxy is failing. */
 const retry = 1000;
 
 export interface LastError {
-  /** ISO time. */
+  /** When the error occurred, as an ISO timestamp. */
   readonly at: string;
   readonly text: string;
 }
@@ -20,12 +20,12 @@ export interface LastError {
 /** The bridge's state, as its status page reports it. */
 export interface BridgeStatus {
   readonly marathons: readonly string[];
-  /** The Marathon that responded last. */
+  /** The URL of the Marathon instance that responded most recently. */
   readonly marathon: string;
   readonly stream: "open" | "closed" | "unused";
-  /** ISO time of the full sync that HAProxy is serving. Undefined before the first one. */
+  /** When the last successful sync started, as an ISO timestamp. Undefined until the first sync. */
   readonly lastSync: string | undefined;
-  /** Seconds since that sync. */
+  /** Seconds since the last successful sync. */
   readonly staleSeconds: number | undefined;
   /** Whether the last sync is so old that the routes may be wrong. */
   readonly stale: boolean;
@@ -128,7 +128,7 @@ export class Bridge {
       wasHealthy: this.#healthy,
     });
     this.#healthy = found.healthy;
-    // Ports that we already serve are in use by our own HAProxy.
+    // Skip the check for ports that we already serve, because our own HAProxy is listening on them.
     const ours = new Set(this.#shown.services.map(({ port }) => port));
     const taken = new Set<number>();
     for (const { port } of found.services)
@@ -146,12 +146,12 @@ export class Bridge {
     };
   }
 
-  /** After a restart, HAProxy may be serving ports that the bridge no longer remembers. */
+  /** Whether a port is free or already bound by HAProxy, which can restart with ports from its saved configuration. */
   async #canServe(port: number): Promise<boolean> {
     return this.haproxy.text.includes(`  bind *:${port}\n`) || portIsFree(port);
   }
 
-  /** Drops the services that HAProxy rejects, one at a time, until it accepts the rest. */
+  /** Removes the services that HAProxy rejects, repeating until it accepts the configuration. */
   async #acceptable(
     found: Services,
   ): Promise<Pick<Services, "services" | "refused" | "notes"> & { config: HaproxyConfig }> {

@@ -4,16 +4,16 @@ import type { Service } from "./services";
 /** An HAProxy configuration, with the service that each line belongs to. */
 export interface HaproxyConfig {
   readonly text: string;
-  /** Embedded in the configuration, so that we can ask HAProxy which one it is running. */
+  /** An id embedded in the configuration, so that we can ask HAProxy which configuration it is running. */
   readonly id: string;
-  /** The service that a line (1-based) belongs to. Undefined for the lines that every configuration has. */
+  /** Returns the service that a line (1-based) belongs to, or undefined for lines common to every configuration. */
   ownerOf(line: number): Service | undefined;
 }
 
 export interface HaproxySettings {
-  /** Port of the apps with a virtual host. */
+  /** The HTTP port shared by all apps that have a virtual host. */
   readonly httpPort: number;
-  /** Port of HAProxy's statistics. */
+  /** The port of HAProxy's statistics page. */
   readonly statsPort: number;
   /** The local port of the bridge's status page. */
   readonly pagePort: number;
@@ -24,7 +24,7 @@ export interface HaproxySettings {
 /** The prefix of a configuration's id in HAProxy's status output. */
 export const idPrefix = "mesos-matrix-";
 
-/** Lines, and the service to which they belong. */
+/** Configuration lines, each paired with the service it belongs to. */
 type Lines = readonly { readonly line: string; readonly owner: Service | undefined }[];
 
 /** Generates the configuration for these services. The output is deterministic. */
@@ -52,7 +52,7 @@ function base({ statsPort, pagePort, socket }: HaproxySettings): string[] {
     "  maxconn 8192",
     "  user haproxy",
     "  group haproxy",
-    // The listening sockets are handed to the next process, so a reload refuses no connections.
+    // Hand the listening sockets over to the next process, so that no connections are refused during a reload.
     `  stats socket ${socket} mode 600 level admin expose-fd listeners`,
     "  hard-stop-after 10m",
     "",
@@ -81,7 +81,7 @@ function base({ statsPort, pagePort, socket }: HaproxySettings): string[] {
   ];
 }
 
-/** One frontend for all apps with a virtual host. Longer paths come first, so that `/` is the fallback. */
+/** Builds the frontend for all apps with a virtual host. Longer paths come first, so that `/` is the fallback. */
 function virtualHosts(services: readonly Service[], port: number): Lines {
   const routes = services
     .flatMap((service) => service.labels.vhosts.map((host) => ({ service, host, path: service.labels.path })))
@@ -118,7 +118,7 @@ function sections(service: Service): string[] {
       : []),
     ...(http && labels.sticky ? ["  cookie mesos_matrix_server insert indirect nocache"] : []),
     ...(!http && labels.sticky ? ["  stick-table type ip size 10k expire 30m", "  stick on src"] : []),
-    // Refused connections reveal a dead task before Marathon reports it. Recheck it soon.
+    // Mark a task as down after refused connections, without waiting for Marathon, and then recheck it frequently.
     "  default-server check inter 2s fastinter 500ms downinter 500ms fall 3 rise 1 observe layer4 error-limit 3 on-error mark-down",
     ...servers.map(({ host, port: at }) => {
       const server = `${host.replaceAll(/[^\w.-]/g, "_")}_${at}`;

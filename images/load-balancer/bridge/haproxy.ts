@@ -5,13 +5,13 @@ import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { type HaproxyConfig, idPrefix } from "./haproxy-config";
 
-/** Seconds. */
+/** Timeouts, in seconds. */
 const checkTimeout = 20;
 const reloadTimeout = 15;
 
 /** An error that `haproxy -c` found in a configuration. */
 export interface Objection {
-  /** The faulty line (1-based), or undefined if HAProxy names none. */
+  /** The number of the invalid line (1-based), or undefined if HAProxy does not report a line. */
   readonly line: number | undefined;
   readonly why: string;
 }
@@ -23,14 +23,14 @@ export class Haproxy {
   readonly #candidate: string;
   #process: ChildProcess | undefined;
 
-  /** @param folder holds the configuration and the socket; a configuration from before a restart is reused */
+  /** @param folder where the configuration and the socket are stored; an existing configuration is reused */
   constructor(folder: string) {
     this.socket = path.join(folder, "admin.sock");
     this.#active = path.join(folder, "haproxy.cfg");
     this.#candidate = path.join(folder, "candidate.cfg");
   }
 
-  /** The configuration with which HAProxy runs; empty before `start`. */
+  /** The text of HAProxy's active configuration. Empty before `start` is called. */
   get text(): string {
     return existsSync(this.#active) ? readFileSync(this.#active, "utf8") : "";
   }
@@ -55,7 +55,7 @@ export class Haproxy {
     this.#process?.removeAllListeners("exit").kill("SIGTERM");
   }
 
-  /** Validates a configuration with HAProxy. Returns its errors, or nothing if it is valid. */
+  /** Validates a configuration with HAProxy. Returns the errors, or an empty list if the configuration is valid. */
   async objections(config: HaproxyConfig): Promise<Objection[]> {
     writeFileSync(this.#candidate, config.text);
     const said = await run("haproxy", ["-c", "-f", this.#candidate]);
@@ -63,8 +63,8 @@ export class Haproxy {
   }
 
   /**
-   * Switches to a validated configuration. Open connections stay with the old process.
-   * @throws Error if HAProxy keeps the previous configuration, which is then restored in the file
+   * Switches to a validated configuration. The old process keeps serving its open connections.
+   * @throws Error if HAProxy does not load the new configuration; the previous file is then restored
    */
   async reload(config: HaproxyConfig): Promise<void> {
     const before = this.text;
@@ -94,7 +94,7 @@ export class Haproxy {
   }
 }
 
-/** Whether a local port is free. `haproxy -c` does not check that. */
+/** Checks whether a local port is free, which `haproxy -c` does not do. */
 export function portIsFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -1,10 +1,10 @@
 /** Parses app labels as marathon-lb defines them. Source: mesosphere/marathon-lb Longhelp.md. */
 
-/** The settings that an app's labels give one of its ports. */
+/** The settings for one of an app's ports, as read from the app's labels. */
 export interface PortLabels {
   readonly groups: readonly string[];
   readonly vhosts: readonly string[];
-  /** `/` matches every path. */
+  /** The URL path prefix to route. `/` matches every path. */
   readonly path: string;
   readonly mode: "http" | "tcp";
   /** Overrides the app's service port. */
@@ -59,7 +59,7 @@ export function portLabels(labels: Labels, n: number): { read: PortLabels; fault
   };
 }
 
-/** Labels that the bridge does not support. The app is still served. */
+/** Lists the HAPROXY_ labels that the bridge does not support. They do not prevent the app from being served. */
 export function unknownLabels(labels: Labels): string[] {
   return Object.keys(labels)
     .filter((label) => label.startsWith("HAPROXY_") && label !== "HAPROXY_GROUP")

@@ -22,7 +22,7 @@ async function main([settingsFile, folder]: readonly string[]): Promise<number> 
   const stop = new AbortController();
   let code = 0;
   haproxy.start(bridge.firstConfig(), (why) => {
-    // Docker restarts both, with the last good configuration.
+    // Exit, so that Docker restarts the bridge and HAProxy with the last good configuration.
     process.stderr.write(`bridge: HAProxy: ${why}\n`);
     code = 1;
     stop.abort();

@@ -5,21 +5,21 @@ const answerTimeout = 5;
 /** Reopen the event stream after this many seconds of silence, since a connection can die unnoticed. */
 const quietTimeout = 60;
 
-/** Queries a cluster's Marathons, starting with the one that responded last. */
+/** Queries a cluster's Marathon instances, starting with the one that responded most recently. */
 export class MarathonClient {
   #current = 0;
 
-  /** @param urls `http://host:port` of every Marathon */
+  /** @param urls the URL (`http://host:port`) of each Marathon instance */
   constructor(readonly urls: readonly string[]) {}
 
-  /** The Marathon that answered last. */
+  /** The URL of the Marathon instance that responded most recently. */
   get current(): string {
     return this.urls[this.#current] ?? "";
   }
 
   /**
-   * Fetches all apps and tasks from the first Marathon that responds.
-   * @throws Error with the reasons if none does
+   * Fetches all apps and tasks from the first Marathon instance that responds.
+   * @throws Error listing each failure if no instance responds
    */
   async state(): Promise<MarathonState> {
     const failures: string[] = [];
@@ -36,8 +36,8 @@ export class MarathonClient {
   }
 
   /**
-   * Follows the event stream of the Marathon that responded last. Resolves when the stream ends or stays
-   * silent for too long. Rejects if it cannot be opened, or breaks.
+   * Follows the event stream of the current Marathon instance. Resolves when the stream ends or stays silent for too
+   * long. Rejects if the stream cannot be opened or the connection breaks.
    */
   async follow(on: { open: () => void; event: () => void }, signal: AbortSignal): Promise<void> {
     const control = new AbortController();
@@ -73,7 +73,7 @@ export class MarathonClient {
   }
 }
 
-/** fetch only reports "fetch failed". The real reason is in `cause`. */
+/** Returns an error's underlying message. fetch only reports "fetch failed" and puts the real reason in `cause`. */
 export function reason(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   return cause instanceof Error ? cause.message : String(cause);

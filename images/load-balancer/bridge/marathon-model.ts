@@ -1,13 +1,13 @@
 import { z } from "zod";
 
 /**
- * The fields that the bridge reads from Marathon's responses. It ignores all others, and requires only those
- * that every release has. Source: mesosphere/marathon docs/docs/rest-api (0.8 to 1.10).
+ * The fields that the bridge reads from Marathon's responses. Other fields are ignored, and a field is required only if
+ * every release has it. Source: mesosphere/marathon docs/docs/rest-api (0.8 to 1.10).
  */
 
 const port = z.int().min(0).max(65_535);
 
-/** An app's ports are in one of four places, depending on the release and the app's network. */
+/** Marathon lists an app's ports in one of four fields, depending on the release and the app's network mode. */
 const mapping = z.object({ servicePort: port.optional(), containerPort: port.nullish() });
 
 const appSchema = z.object({
@@ -29,7 +29,7 @@ const taskSchema = z.object({
   appId: z.string(),
   host: z.string(),
   ports: z.array(port).nullish(),
-  /** Missing in releases before 0.13. */
+  /** Marathon releases before 0.13 omit this field. */
   state: z.string().optional(),
   ipAddresses: z.array(z.object({ ipAddress: z.string() })).nullish(),
   healthCheckResults: z.array(z.object({ alive: z.boolean() }).nullable()).nullish(),
@@ -52,8 +52,8 @@ export interface MarathonState {
 }
 
 /**
- * Parses the responses of `/v2/apps` and `/v2/tasks`. A malformed entry affects only its own app.
- * @throws Error if a response is not from Marathon at all
+ * Parses the responses of `/v2/apps` and `/v2/tasks`. A malformed entry affects only the app it belongs to.
+ * @throws Error if a response does not contain the expected list
  */
 export function readState(apps: unknown, tasks: unknown): MarathonState {
   const readApps = readList(apps, "apps", appSchema);

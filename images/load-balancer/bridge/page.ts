@@ -117,7 +117,7 @@ const entities: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** Ids, labels and errors are untrusted text. */
+/** Escapes text for HTML, because ids, labels and error messages are untrusted. */
 function escape(text: string): string {
   return text.replaceAll(/[&<>"']/g, (char) => entities[char] ?? "");
 }

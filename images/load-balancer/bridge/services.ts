@@ -1,23 +1,23 @@
 import { type LabelFault, portLabels, type PortLabels, unknownLabels } from "./labels";
 import type { MarathonApp, MarathonState, MarathonTask } from "./marathon-model";
 
-/** One task of an app, at one of its ports. */
+/** A backend server: the host and port of one task. */
 export interface Server {
   readonly host: string;
   readonly port: number;
 }
 
-/** One port of an app as HAProxy serves it. */
+/** An app port that HAProxy serves. */
 export interface Service {
   readonly app: string;
-  /** The port that the load balancer serves it on. */
+  /** The port that the load balancer listens on for this service. */
   readonly port: number;
   readonly labels: PortLabels;
-  /** Sorted by host and port: the same tasks give the same configuration. */
+  /** The servers, sorted by host and port so that the same tasks always produce the same configuration. */
   readonly servers: readonly Server[];
 }
 
-/** A part of an app that is not served, and why. */
+/** An app port or route that is not served, with the reason. */
 export interface Refusal {
   readonly app: string;
   readonly why: string;
@@ -26,14 +26,14 @@ export interface Refusal {
 export interface Services {
   readonly services: readonly Service[];
   readonly refused: readonly Refusal[];
-  /** Labels without effect, by app. */
+  /** Notes about app labels that have no effect. */
   readonly notes: readonly Refusal[];
   /** Tasks that have passed their health checks. Pass this to the next call as `wasHealthy`. */
   readonly healthy: ReadonlySet<string>;
 }
 
 export interface ServiceOptions {
-  /** Values of HAPROXY_GROUP that are served; `*` is every app. */
+  /** The HAPROXY_GROUP values to serve. `*` matches every app. */
   readonly groups: readonly string[];
   /** Ports that the load balancer itself needs. */
   readonly reserved: readonly number[];
@@ -41,11 +41,11 @@ export interface ServiceOptions {
   readonly wasHealthy: ReadonlySet<string>;
 }
 
-/** The agent host names that are safe to put into HAProxy's configuration. */
+/** Matches agent host names that are safe to put into HAProxy's configuration. */
 const hostText = /^[a-z0-9][a-z0-9.:-]{0,252}$/i;
 
 /**
- * Derives the services from Marathon's state. A faulty app loses its own routes, and affects no other app.
+ * Derives the services from Marathon's state. A misconfigured app loses its routes, but other apps are not affected.
  */
 export function servicesOf(state: MarathonState, options: ServiceOptions): Services {
   const refused: Refusal[] = state.unreadable.map(({ id, why }) => ({ app: id, why }));
@@ -93,7 +93,7 @@ function servicesOfApp(
   });
 }
 
-/** The app's service ports, in the order in which its labels number them. */
+/** Returns the app's service ports, in the order that the `HAPROXY_n_` labels refer to them. */
 function servicePorts(app: MarathonApp): { port: number | undefined; containerPort: number | undefined }[] {
   const mappings = app.container?.portMappings ?? app.container?.docker?.portMappings;
   if (mappings !== undefined && mappings !== null && mappings.length > 0) {
@@ -106,7 +106,7 @@ function servicePorts(app: MarathonApp): { port: number | undefined; containerPo
   return (definitions ?? app.ports ?? []).map((port) => ({ port, containerPort: undefined }));
 }
 
-/** A task without host ports has its own IP address. */
+/** Returns the address of a task's `n`th port. If there is no host port, uses the task's own IP address. */
 function serverOf(task: MarathonTask, n: number, containerPort: number | undefined): Server | undefined {
   const hostPort = task.ports?.[n] ?? 0;
   const own = task.ipAddresses?.[0]?.ipAddress;
@@ -124,7 +124,8 @@ function runs({ state }: MarathonTask): boolean {
 }
 
 /**
- * A newly elected Marathon has no health results yet. Until it does, tasks that were healthy stay healthy.
+ * Whether a task is healthy. A task with no health results keeps its previous status, because a newly elected Marathon
+ * leader starts without any results.
  */
 function isHealthy(task: MarathonTask, before: ReadonlySet<string>): boolean {
   const results = (task.healthCheckResults ?? []).filter((result) => result !== null);
@@ -136,7 +137,8 @@ function isInGroup(own: readonly string[], served: readonly string[]): boolean {
 }
 
 /**
- * If two apps claim the same host and path, the first by id wins. The other is served only on its own port.
+ * Reports apps that claim the same host and path. The app whose id sorts first gets the route, and the others are
+ * served only on their own ports.
  */
 function sharedHosts(services: readonly Service[]): Refusal[] {
   const owners = new Map<string, string>();

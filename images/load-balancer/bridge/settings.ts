@@ -2,11 +2,11 @@ import { z } from "zod";
 
 /** The bridge's settings, read from a JSON file. Unknown keys are an error. */
 const schema = z.strictObject({
-  /** `http://host:port` of every Marathon of the cluster. */
+  /** The URL (`http://host:port`) of each Marathon instance in the cluster. */
   marathons: z.array(z.url({ protocol: /^https?$/ })).min(1),
-  /** Values of HAPROXY_GROUP that are served; `*` is every app. */
+  /** The HAPROXY_GROUP values to serve. `*` matches every app. */
   groups: z.array(z.string()).min(1),
-  /** `events`: follow Marathon's event stream, with a periodic full sync. `poll`: only the periodic sync. */
+  /** Both modes run a periodic full sync. `events` also follows Marathon's event stream; `poll` does not. */
   mode: z.enum(["events", "poll"]),
   /** Seconds between full syncs. */
   resyncSeconds: z.number().positive(),
@@ -17,7 +17,7 @@ const schema = z.strictObject({
 
 export type BridgeSettings = z.infer<typeof schema>;
 
-/** @throws Error that describes what is invalid */
+/** Parses the settings from JSON. Throws an error that describes any invalid setting. */
 export function readSettings(json: string): BridgeSettings {
   const read = schema.safeParse(JSON.parse(json));
   if (read.success) return read.data;
