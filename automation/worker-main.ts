@@ -19,8 +19,9 @@ import { LockedError, takeLock } from "./system/lock-file";
 import { stackLock } from "./system/paths";
 
 /**
- * The worker process. Each cluster gets its own, so that a crash in one Pulumi program cannot affect the
- * others. It exits when its parent does, so a dead parent leaves labelled resources but no processes.
+ * The entry point of a worker process. Each cluster gets a separate worker, so that a crash in one Pulumi
+ * program cannot affect other clusters. A worker exits when its parent dies, which leaves labelled resources
+ * behind but no processes.
  */
 const cancel = new AbortController();
 
@@ -39,9 +40,7 @@ function destroying(text: string): void {
   progress("destroy", text);
 }
 
-/**
- * Runs a job under the cluster's lock. If another process holds it, reports the holder and changes nothing.
- */
+/** Runs a job under the cluster's lock. If the lock is taken, reports which process holds it and changes nothing. */
 async function work(job: Job): Promise<Answers[keyof Answers]> {
   const name = stackOf(job);
   try {
@@ -52,7 +51,7 @@ async function work(job: Job): Promise<Answers[keyof Answers]> {
       lock.release();
     }
   } catch (error) {
-    // When a cell's worker fails, its parent keeps the evidence and removes the cluster.
+    // Do not handle a cell job's error here, because the parent process saves the evidence and removes the cluster.
     const expected = job.kind === "cell" ? undefined : expectedFailure(error);
     if (expected !== undefined) {
       const { kind, message } = expected;
@@ -69,7 +68,7 @@ async function work(job: Job): Promise<Answers[keyof Answers]> {
   }
 }
 
-/** Pulumi's SDK is loaded lazily, because most removals do not need it. */
+/** Runs a job. Pulumi's SDK is loaded lazily, because most removals do not need it. */
 async function runJob(job: Job): Promise<Answers[keyof Answers]> {
   switch (job.kind) {
     case "cell":
@@ -96,8 +95,8 @@ async function up(job: UpJob): Promise<UpOutcome> {
 }
 
 /**
- * Creates cloud machines. If some cannot be created, those that were created are removed, because they would
- * cost money without being used.
+ * Creates cloud machines. If any of them cannot be created, the rest are removed again, because they would cost
+ * money without being used.
  */
 async function hosts(job: HostsJob): Promise<UpOutcome> {
   const { makeHostsStack } = await import("./hosts/gcp/machines-stack.js");

@@ -1,8 +1,8 @@
 import { warn } from "./messages";
 
 /**
- * Handles Ctrl-C and SIGTERM. The first signal aborts `signal`: stop, clean up and report. The second aborts
- * `giveUp`: exit at once and report what is left.
+ * Handles Ctrl-C and SIGTERM. The first interruption aborts `signal`, which tells the command to stop, clean up
+ * and report. The second aborts `giveUp`, which tells it to exit at once and report what was not removed.
  */
 export class Interruption {
   /**

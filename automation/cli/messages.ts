@@ -2,7 +2,7 @@ import { chooseLogger, type ViewOptions, type Logger } from "./progress/choose";
 import { asTyped } from "./typed";
 import { widthOf, wrapped } from "./wrap";
 
-/** A process runs one command, so it has one logger. */
+/** The logger for the whole process, which only ever runs one command. */
 let logger: Logger = chooseLogger({});
 
 /** Chooses the logger for standard error, once the options are known. */
@@ -11,9 +11,8 @@ export function configureLogger(options: ViewOptions): void {
 }
 
 /**
- * Keeps the command running after the reader of its output has exited, as with `| head -1` or a `tee` that
- * the same Ctrl-C killed. Without an error listener, the next write would crash the process and leave its
- * resources behind.
+ * Keeps the command running if its output pipe is closed, for example by `| head -1` or because Ctrl-C killed
+ * `tee`. Without an error listener, the next write would crash the process and leave its resources behind.
  */
 export function ignoreBrokenPipes(): void {
   for (const stream of [process.stdout, process.stderr]) {

@@ -52,7 +52,7 @@ export function duration(text: string): number {
   return seconds(text, durationRule);
 }
 
-/** Checks a duration, and leaves it as written. */
+/** Validates a duration and returns its text unchanged. */
 export function durationText(text: string): string {
   seconds(text, durationRule);
   return text;
@@ -81,8 +81,8 @@ export function backend(text: string): string {
 }
 
 /**
- * Pulumi would resolve a relative path against each stack's working directory. `file://.` is left as it is,
- * because existing stacks may be stored there.
+ * Makes a relative `file://` URL absolute, because Pulumi would resolve it against each stack's working
+ * directory. `file://.` is left unchanged, because existing stacks may be stored there.
  */
 function withAbsoluteFolder(url: string): string {
   const relative = /^file:\/\/(?![/~]|[./]+(?:\?|$))(.+)$/.exec(url)?.[1];

@@ -31,8 +31,8 @@ const help = Object.assign(new Help(), {
 });
 
 /**
- * Wraps long lines at spaces, but never inside a command, address or path. Continuation lines align with the
- * text after the line's label, or are indented by two more columns if it has none.
+ * Wraps long lines at spaces, but never inside a command, address or path. If a line starts with a label, its
+ * continuation lines align with the text after the label. Otherwise they are indented by two more columns.
  */
 export function wrapped(text: string, width: number | undefined): string {
   if (width === undefined) return text;

@@ -4,8 +4,8 @@ import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { observe } from "../../readiness/observe";
 import { waitFor } from "../../readiness/wait";
 
-/** Mesos-DNS' default refresh interval, and the extra time that we wait, both in seconds. */
-const usualRefresh = 60;
+/** The default refresh interval of Mesos-DNS and an extra grace period, both in seconds. */
+const defaultRefresh = 60;
 const grace = 30;
 /** The maximum length of a DNS label (RFC 1123). Mesos-DNS truncates longer labels. */
 const longest = 63;
@@ -24,7 +24,7 @@ export function appNames({ spec, plan }: Pick<PreparedCluster, "spec" | "plan">)
     .map((label) => `${label}.${framework.toLowerCase()}.${dns.domain}`);
 }
 
-/** Waits until Mesos-DNS resolves the apps, since it only polls the master periodically. */
+/** Waits until Mesos-DNS resolves the apps' names. This takes time, because it polls the master at intervals. */
 export async function waitForNames(
   cluster: PreparedCluster,
   { say, signal }: { readonly say: (line: string) => void; readonly signal: AbortSignal },
@@ -36,9 +36,9 @@ export async function waitForNames(
   });
   if (nodes.length === 0) return;
   const { mesosDns, timings } = cluster.spec;
-  const refresh = Number(mesosDns?.config.refreshSeconds ?? (timings === "fast" ? 1 : usualRefresh));
+  const refresh = Number(mesosDns?.config.refreshSeconds ?? (timings === "fast" ? 1 : defaultRefresh));
   say(`waiting for Mesos-DNS, which polls for apps every ${refresh} s (mesosDns.config.refreshSeconds)`);
-  const waited = await withHosts(readiness.hosts, (links) =>
+  const outcome = await withHosts(readiness.hosts, (links) =>
     waitFor(
       async () => {
         const unmet = (await observe({ ...readiness, nodes }, links, signal)).flatMap((one) => one.unmet);
@@ -48,5 +48,5 @@ export async function waitForNames(
     ),
   );
   // A missing name is not a failure, because the user's Mesos-DNS config may change how names are formed.
-  if (waited.ended !== "ready") say(`not yet: ${waited.value.join("; ")}`);
+  if (outcome.ended !== "ready") say(`not yet: ${outcome.value.join("; ")}`);
 }

@@ -36,8 +36,8 @@ export async function keepApps(
 
 /**
  * Removes apps whose first deployment failed and that have since been deleted from the config. Marathon still
- * runs them, but Pulumi has no resource to delete. Does nothing while no Marathon responds, because the
- * pending change may be what repairs Marathon.
+ * runs them, but Pulumi has no resource to delete. Does nothing if Marathon is down, because the pending change
+ * may be needed to repair it.
  * @throws PreconditionError if Marathon fails to remove an app
  */
 export async function removeAbandonedApps(

@@ -22,7 +22,7 @@ export async function detachOthers(
             ["network", "disconnect", "--force", network, other],
             `was disconnected from it\nto remove it: docker rm --force ${other}`,
           ];
-      // If this fails, the network is later reported as a leftover.
+      // If the docker command fails, the network is reported later as a leftover resource.
       const end = await docker(words).then(
         () => done,
         (error: unknown) =>

@@ -35,7 +35,8 @@ export async function readyToChange(
 }
 
 /**
- * Fails if a ZooKeeper server is down, because a membership change needs a vote that might then never finish.
+ * Fails if a ZooKeeper server is down. Changing the ensemble's membership needs a vote, which might never
+ * finish without that server.
  */
 async function requireZookeeperServers(cluster: string, readiness: ReadinessPlan): Promise<void> {
   const servers = { ...readiness, nodes: readiness.nodes.filter(({ role }) => role === "zookeeper") };
@@ -51,8 +52,8 @@ async function requireZookeeperServers(cluster: string, readiness: ReadinessPlan
 }
 
 /**
- * Returns the masters that are about to be removed, if the remaining masters might have an incomplete
- * registry without them.
+ * Returns the masters that are about to be removed, but only if removing them could leave the remaining masters
+ * with an incomplete registry.
  */
 function leavingMasters(before: ClusterPlan, after: ClusterPlan): ReadonlySet<string> {
   const masters = before.containers.filter(({ role }) => role === "master").map(({ key }) => key);

@@ -10,8 +10,8 @@ import { planChange } from "./change";
 import { dangerWarning } from "./danger-text";
 
 /**
- * If this variable is set and not empty, the Pulumi program resolves its images again. It exists because
- * `pulumi up` cannot take our flags.
+ * If this environment variable is set and not empty, the Pulumi program resolves its images again. A variable
+ * is needed because `pulumi up` does not accept our command-line flags.
  */
 export const refreshVariable = "MESOS_MATRIX_REFRESH_IMAGES";
 
@@ -29,9 +29,9 @@ export interface ProgramOwner {
 }
 
 /**
- * Plans the change to one cluster of the running Pulumi program, and warns if it risks losing data or tasks.
- * Outside a preview it also prepares the running cluster for the change, so the caller must then declare the
- * resources of the returned `after` cluster. A program may call this for several clusters with different
+ * Plans the change to one cluster in the running Pulumi program, and warns if data or tasks could be lost.
+ * Except during a preview, it also prepares the running cluster for the change, so the caller must then declare
+ * the resources of the returned `after` cluster. A program may call this for several clusters with different
  * names.
  * @throws PreconditionError if the change cannot begin
  */

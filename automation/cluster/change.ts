@@ -28,7 +28,7 @@ export interface ChangeOptions extends WorkOptions {
   readonly fixedPorts?: boolean | undefined;
   /** Called with the findings of the compatibility rules, before any slow step begins. */
   readonly onReview?: (review: Review) => void;
-  /** Plan even a cluster that the rules refuse, because the caller only reports the change. Default: false. */
+  /** Plan the change even if the compatibility rules refuse it, for callers that only display it. Default: false. */
   readonly reportOnly?: boolean;
 }
 
@@ -74,8 +74,8 @@ export async function planChange(spec: ClusterSpec, options: ChangeOptions): Pro
 }
 
 /**
- * Decides whether Pulumi needs a refresh. A refresh takes most of the time of a small update, but is the only
- * way for Pulumi to notice a container that was removed or stopped by hand. For a local cluster, listing the
+ * Decides whether Pulumi needs a refresh. Refreshing is the slowest part of a small update, but without it
+ * Pulumi does not notice a container that was removed or stopped by hand. For a local cluster, listing the
  * containers shows whether that happened.
  */
 async function mayDifferFromState({ target }: ClusterSpec, before: Deployed | undefined): Promise<boolean> {
@@ -84,8 +84,8 @@ async function mayDifferFromState({ target }: ClusterSpec, before: Deployed | un
 }
 
 /**
- * Whether the plan is already deployed. Always false if it has secrets or files, because only Pulumi can
- * compare their contents.
+ * Whether the plan is already deployed. Always false if the plan includes secrets or files, because only Pulumi
+ * can compare their contents.
  */
 function isApplied(before: Deployed | undefined, { spec, plan }: PreparedCluster): boolean {
   return before?.doubts.length === 0 && same(before.applied, plan) && contentsOf(spec).length === 0;

@@ -11,9 +11,9 @@ import { throughTunnels } from "./tunnels";
 
 /** A cluster's endpoints as seen from this process. */
 export interface Reached {
-  /** Undefined while no single master leads. */
+  /** Undefined unless exactly one master is the leader. */
   readonly endpoints: Endpoints | undefined;
-  /** The endpoints without tunnels, for a container on the cluster's own network. */
+  /** The cluster's direct endpoints, for use by a container on the cluster's network, which needs no tunnels. */
   readonly own: Endpoints | undefined;
   /** Resolves with the name of a connection that was lost, such as `host a`. Never resolves if there are no tunnels. */
   readonly lost: Promise<string>;
@@ -49,8 +49,8 @@ export async function reachCluster<T>(
 
 /**
  * Finds or builds the image of the relay container, which forwards connections into the cluster. `up` usually
- * builds the image, but does not detect the need for it if a second engine on this machine uses the same
- * default bridge addresses.
+ * builds this image in advance. However, it wrongly skips the build if a second Docker engine on this machine
+ * uses the same default bridge addresses.
  */
 async function relayImageFor(
   { leader }: Endpoints,

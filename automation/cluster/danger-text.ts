@@ -5,8 +5,8 @@ import type { ClusterChange } from "../../plan/cluster-change";
 type Risks = Pick<ClusterChange, "after" | "diff" | "dangers" | "tasksAtRisk">;
 
 /**
- * Returns the message with which `up` refuses a dangerous change, or undefined if the config confirms all of
- * its risks.
+ * Returns the error message that `up` prints when it refuses a dangerous change, or undefined if the config
+ * confirms every risk.
  */
 export function dangerRefusal(change: Risks): string | undefined {
   const { lines, ids } = unconfirmed(change);

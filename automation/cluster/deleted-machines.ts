@@ -6,9 +6,9 @@ import { recordedHosts } from "../inventory/host-record";
 import { forgetHosts } from "./removal";
 
 /**
- * Asks Google which of a cluster's machines still exist, and drops the others from the stack along with
- * everything on them, so that the next update recreates them. A plain refresh would fail, because it queries
- * their Docker engines.
+ * Queries Google Cloud for the cluster's machines. Deleted machines and their resources are dropped from the
+ * stack, so that the next update recreates them. A plain Pulumi refresh would fail, because it would try to
+ * reach their Docker engines.
  * @returns the keys of the deleted machines
  */
 export async function forgetDeletedMachines(

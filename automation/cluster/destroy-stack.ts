@@ -12,8 +12,8 @@ export interface Destroyed {
 
 /**
  * Destroys a stack's resources.
- * @param machines whether the stack has cloud machines; if so, a failed destroy is retried, because they
- * cannot be removed by label
+ * @param machines whether the stack has cloud machines; if so, a failed destroy is retried, because machines
+ * cannot be removed by label afterwards
  */
 export async function destroyStack(
   stack: Pick<Stack, "cancel" | "destroy" | "refresh">,

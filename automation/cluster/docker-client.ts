@@ -110,8 +110,8 @@ export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) =
 }
 
 /**
- * Finds a docker client that works in the agent's image. Returns undefined if the image has its own, and
- * otherwise the path of this machine's client, to be mounted.
+ * Finds a docker client that works in the agent's image. Returns undefined if the image includes a client.
+ * Otherwise returns the path of this machine's client, which is then mounted into the container.
  */
 async function clientFor(group: AgentGroupSpec, owner: string, image: string): Promise<string | undefined> {
   const expected = hasOwn(group);

@@ -15,9 +15,10 @@ import { endLeftoverProcesses } from "../system/leftover-processes";
 export type OnProgress = (text: string) => void;
 
 /**
- * Removes a cluster. Stops any processes that are still working on it, destroys its stack, removes whatever
- * still has its label (an interrupted destroy reports success), and finally deletes its record. A purely
- * local cluster is removed directly through Docker, which is five times faster than Pulumi.
+ * Removes a cluster. Stops any processes that are still working on it, destroys its stack, removes any
+ * resources that still have its label, and finally deletes its record. The label check is needed because Pulumi
+ * reports success even for an interrupted destroy. A purely local cluster is removed directly through Docker,
+ * which is five times faster than Pulumi.
  * @param known the stack, if the caller has already opened it
  * @param special hosts to skip because they are gone for good, and whether to remove other containers on the
  * cluster's network
@@ -35,7 +36,8 @@ export async function takeDown(
   const stack = onlyContainers(name) ? undefined : (known ?? (await readableStack(name)));
   if (forget.length > 0) await forgetHosts(name, forget, stack);
   const pool = isPool(readRecord(name));
-  // A cloud network or service account may exist before the first machine is recorded.
+  // Check the target as well as the recorded hosts, because a cloud network or service account may exist before
+  // the first machine is recorded.
   const machines =
     readRecord(name)?.target === "gcp" || recordedHosts(name).some(({ made }) => made === true);
   if (!machines) await detachOthers(name, removeAttached, onProgress);
@@ -54,8 +56,8 @@ export async function takeDown(
   const onHosts = recordedHosts(name).length > 0;
   const left = await removeEverywhere(name);
   if (onHosts && stack !== undefined && failure !== undefined && left.length === 0) {
-    // Retry the destroy. A stuck container may have blocked the cleanup of its host, and all containers are
-    // gone now.
+    // Retry the destroy now that all containers are gone, because a stuck container may have blocked the
+    // cleanup of its host.
     await stack
       .destroy({ suppressOutputs: true, showSecrets: false, continueOnError: true, refresh: true })
       .catch(() => onProgress("the firewalls of its hosts may still have its rules"));

@@ -41,11 +41,11 @@ export interface Endpoints {
   readonly masters: readonly NodeEndpoint[];
   readonly agents: readonly NodeEndpoint[];
   readonly zookeeper: string;
-  /** DNS over UDP and TCP, and the HTTP API. Undefined if the cluster has no Mesos-DNS. */
+  /** The Mesos-DNS endpoints for DNS (UDP and TCP) and its HTTP API. Undefined if the cluster has no Mesos-DNS. */
   readonly dns: (ServiceEndpoint & { readonly http: ServiceEndpoint; readonly domain: string }) | undefined;
   /**
-   * The HTTP port for apps with a virtual host, and the health page. Undefined if the cluster has no load
-   * balancer.
+   * The load balancer's endpoints: its HTTP port for apps that have a virtual host, and its health page.
+   * Undefined if the cluster has no load balancer.
    */
   readonly loadBalancer: (ServiceEndpoint & { readonly page: ServiceEndpoint }) | undefined;
   /**
@@ -64,15 +64,15 @@ export interface Endpoints {
   /** Set if the cluster is on the local engine, but this process cannot reach its internal addresses. */
   readonly unrouted?: true;
   /**
-   * The `host:port` of a SOCKS proxy into the cluster. Set if its internal addresses are unreachable from
-   * here.
+   * The `host:port` of a SOCKS proxy into the cluster. Set if this process cannot reach the cluster's internal
+   * addresses.
    */
   readonly socks?: string;
 }
 
 /**
- * Finds the cluster's endpoints. Returns undefined unless exactly one master leads.
- * @param proven the key of a master that was just seen leading; passing it saves half a second, because Mesos
+ * Finds the cluster's endpoints. Returns undefined unless exactly one master is the leader.
+ * @param proven the key of the leader, if it was just checked; passing it saves half a second, because Mesos
  * serves its metrics only twice a second
  */
 export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise<Endpoints | undefined> {
@@ -184,8 +184,8 @@ function serviceEndpoints(
 }
 
 /**
- * Builds the environment of a test command. It has the cluster's internal addresses if the test can reach
- * them, and otherwise tunnels or published ports.
+ * Builds the environment variables for a test command. They contain the cluster's internal addresses if the
+ * test can reach those, and otherwise the addresses of tunnels or published ports.
  * @param about.tag the version as the user wrote it
  * @param about.inside the test's address if it runs in a container next to the cluster
  */

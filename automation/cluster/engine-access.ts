@@ -10,7 +10,7 @@ import { ipNumber, ipText } from "../../plan/subnet";
 import { registryOf } from "../images/registry/look-up";
 import { provideRelayImage } from "../images/sources/relay";
 
-/** Caches the mount sources that the engine is known to be able to access. */
+/** Caches the mount sources that have already been verified as accessible to the engine. */
 const visible = new Set<string>();
 
 /**
@@ -33,7 +33,7 @@ export async function prepareAccess(
   try {
     image = await provideRelayImage({ ...work, registry: registryOf(spec.registry) });
   } catch (error) {
-    // On macOS and Windows, the engine's virtual machine forwards published ports.
+    // The cluster may work without a relay on macOS and Windows, where the engine's VM forwards published ports.
     const mayWorkAnyway = routed || process.platform !== "linux";
     if (!mayWorkAnyway || !(error instanceof PreconditionError)) throw error;
     work.say(`continuing without a relay: ${error.message}`);
@@ -68,8 +68,8 @@ async function refuseInvisible(sources: readonly string[], image: string): Promi
 }
 
 /**
- * Whether this process can reach the engine's default bridge. It is tested in place of the cluster's network,
- * which does not exist yet.
+ * Whether this process can reach the engine's default bridge. The bridge is tested because the cluster's own
+ * network does not exist yet.
  */
 export async function isDefaultBridgeRouted(): Promise<boolean> {
   const [bridge] = await inspectNetworks(["bridge"]);

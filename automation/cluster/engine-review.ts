@@ -8,7 +8,7 @@ import type { DockerInfo, DockerVersion } from "../../engine/docker-types";
 import { PreconditionError } from "../../engine/precondition";
 import { coveringRoute } from "./subnet";
 
-/** A healthy engine reports its version in well under a second, even under load. */
+/** The timeout for the engine's version request. A healthy engine responds in well under a second, even under load. */
 export const firstAnswerSeconds = 8;
 
 let known: Promise<HostFacts> | undefined;

@@ -10,8 +10,9 @@ import { packageRoot } from "../system/paths";
 let known: string | undefined;
 
 /**
- * The path of the engine's socket on the engine's own machine, which is where mounts are resolved. The client's path may
- * be different (Docker Desktop, Colima, a CI job in a container) or not exist (TCP), so each candidate is tried in a container.
+ * Finds the path of the Docker socket on the engine's machine, where mounts are resolved. The client may use a
+ * different path (Docker Desktop, Colima, a CI job in a container) or none at all (TCP), so each candidate is
+ * tested in a container.
  * @param nodeImage an image that has Node and a shell
  * @throws PreconditionError if containers cannot reach the engine through any socket
  */
@@ -19,8 +20,8 @@ export async function findEngineSocket(nodeImage: string, signal?: AbortSignal):
   if (known !== undefined) return known;
   const run = (args: readonly string[]): Promise<string | undefined> => outputOf(args, signal);
   const tried = new Set<string>();
-  // Try the standard path first. Running clusters have it mounted, and a different path would replace their
-  // agents.
+  // Try the standard path first. Running clusters already mount it, and switching to another path would
+  // recreate their agents.
   for (const candidates of [() => [usualSocket], clientSockets, () => daemonSockets(nodeImage, run)]) {
     for (const socket of await candidates()) {
       if (tried.has(socket)) continue;
@@ -51,7 +52,7 @@ async function daemonSockets(
   image: string,
   run: (args: readonly string[]) => Promise<string | undefined>,
 ): Promise<string[]> {
-  // Reading another process's descriptors needs SYS_PTRACE, and Docker's AppArmor profile forbids it.
+  // Reading another process's file descriptors needs SYS_PTRACE, and is blocked by Docker's AppArmor profile.
   const access = ["--cap-add", "SYS_PTRACE", "--security-opt", "apparmor=unconfined"];
   const options = ["--pid", "host", "--network", "host", ...access, "--entrypoint", "sh"];
   const listed = await run([...options, image, "-c", program("list-sockets.sh")]);
@@ -59,8 +60,8 @@ async function daemonSockets(
 }
 
 /**
- * Reads a helper script, to be passed to a container as an argument. Running clusters may use older images
- * that do not contain it.
+ * Reads a helper script so that it can be passed to a container as an argument. This is needed because running
+ * clusters may use older images that lack the script.
  */
 function program(name: string): string {
   return readFileSync(path.join(packageRoot, "images", "docker-tasks", name), "utf8");

@@ -13,14 +13,14 @@ const pauseMilliseconds = 500;
 
 /**
  * Returns the keys of the nodes that do not respond. The caller recreates these nodes, because they have no
- * state worth keeping and their original settings may be why they fail.
+ * state worth keeping and their old settings may be the cause of the failure.
  */
 export async function failingNodes(
   plan: ClusterPlan,
   keys: ReadonlySet<string>,
 ): Promise<ReadonlySet<string>> {
   const { readiness } = located(plan);
-  // An agent with a Docker proxy is reached through the proxy's ports.
+  // Include the Docker proxies, because an agent that has a proxy is reached through the proxy's ports.
   const nodes = readiness.nodes.filter(({ key, role }) => keys.has(key) || role === "docker-proxy");
   try {
     const { value } = await withHosts(readiness.hosts, (links) =>

@@ -15,7 +15,7 @@ const stuck = /task ([0-9a-f]{64}): already exists|id already in use/;
  */
 const nameConflict = /The container name "[^"]+" is already in use by container "([0-9a-f]{64})"/g;
 
-/** Kills the processes of container $1. Plain shell, because images have no pgrep. */
+/** A script that kills the processes of container $1. It uses plain shell, because the images have no pgrep. */
 const killScript = `for file in /proc/[0-9]*/cgroup; do
   while read -r line; do
     case $line in *"$1"*) pid=\${file#/proc/}; kill -9 "\${pid%/cgroup}"; break;; esac
@@ -23,10 +23,10 @@ const killScript = `for file in /proc/[0-9]*/cgroup; do
 done 2>/dev/null; true`;
 
 /**
- * Removes the half-created containers and orphaned processes that an engine crash left, so that they can be
- * recreated.
+ * Removes the half-created containers and orphaned processes left by an engine crash, so that the containers
+ * can be recreated.
  * @param errors Pulumi's error messages
- * @returns whether there were any
+ * @returns whether anything was removed
  */
 export async function removeOrphanedContainers(
   plan: ClusterPlan,

@@ -23,7 +23,7 @@ export async function leaderOf(name: string): Promise<string | undefined> {
   return withHosts(readiness.hosts, async (links) => (await leaderNow(readiness, links))?.key);
 }
 
-/** Builds the error message for an unknown node name, or for `leader` while no master leads. */
+/** Builds the error message for an unknown node name, or for the name `leader` if there is currently no leader. */
 export function unknownNode(cluster: string, wanted: string, nodes: readonly string[]): string {
   return wanted === "leader"
     ? `${cluster} has no leading master now\nsee mesos-matrix status ${cluster}`

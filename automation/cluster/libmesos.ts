@@ -82,7 +82,10 @@ export function setByUser(env: Environment): { readonly library: boolean; readon
   };
 }
 
-/** @throws LibmesosError if the published library does not exist for this kind of machine */
+/**
+ * Checks that the published libmesos is available for this platform and architecture.
+ * @throws LibmesosError if it is not
+ */
 export function requirePlatform(platform: string, arch: string): void {
   if (platform === "linux" && arch === "x64") return;
   const system = platform === "darwin" ? "macOS" : platform;
@@ -92,8 +95,8 @@ export function requirePlatform(platform: string, arch: string): void {
 }
 
 /**
- * The error for a test that reaches its cluster only through the relay, so that masters cannot connect back
- * to it.
+ * Builds the error for a test that can reach its cluster only through the relay container. In that case, the
+ * masters cannot connect back to the test.
  */
 export function relayOnlyError(): LibmesosError {
   return new LibmesosError(

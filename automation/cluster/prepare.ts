@@ -18,9 +18,9 @@ import { dockerInputs, keepsEngineSocket } from "./docker-client";
 import { resolveImages, type Resolving } from "../images/resolve";
 
 interface PrepareOptions extends WorkOptions {
-  /** The newest plan of the existing cluster; undefined for a new one. */
+  /** The most recent plan of the existing cluster, or undefined if the cluster is new. */
   readonly before: ClusterPlan | undefined;
-  /** Whether to publish on the default ports. Undefined keeps the choice made at creation. */
+  /** Whether to publish the default ports. If undefined, the setting from the cluster's creation is kept. */
   readonly fixedPorts: boolean | undefined;
   /** Whether to recreate containers that would otherwise be kept. */
   readonly refresh: boolean;

@@ -24,7 +24,7 @@ export interface ClusterOutputs {
   readonly mesosDns?: pulumi.Output<string>;
   /** The load balancer's health page, if the cluster has one. */
   readonly loadBalancer?: pulumi.Output<string>;
-  /** The machines that the stack created, for another cluster's `hostsFrom`. */
+  /** The machines that the stack created, which another cluster can use through `hostsFrom`. */
   readonly hosts?: pulumi.Output<PoolHost[]>;
 }
 
@@ -35,7 +35,7 @@ export interface ClusterOutputs {
 export async function clusterArgs(prepared: PreparedCluster, given?: GcpHosts): Promise<MesosClusterArgs> {
   const { spec, plan } = prepared;
   const made = given ?? (await machinesOf(prepared));
-  // The addresses of machines that the stack creates are not known yet.
+  // Do not record the hosts of a gcp target here, because their addresses are unknown until they are created.
   if (spec.target.kind !== "gcp") recordHosts(plan);
   return {
     plan,
@@ -50,8 +50,8 @@ export async function clusterArgs(prepared: PreparedCluster, given?: GcpHosts): 
 
 /**
  * Declares the cluster's resources. Call this from a Pulumi program.
- * @param isNew whether none of the resources exists yet; `newClusterVariable` passes that on to their helper
- * programs
+ * @param isNew true if none of the resources exists yet; their helper programs receive this flag through
+ * `newClusterVariable`
  */
 export async function declareCluster(prepared: PreparedCluster, isNew = false): Promise<ClusterOutputs> {
   const { spec } = prepared;

@@ -29,14 +29,15 @@ export async function readyWithApps(
   return { kind: "ready" };
 }
 
-/** Checks that an existing cluster is ready, and that its apps match its file. */
+/** Checks that an existing cluster is ready, and that its apps match its config file. */
 export async function proveAgain(prepared: PreparedCluster, options: Progress): Promise<UpOutcome> {
   const { signal, onProgress } = options;
   const plan = located(prepared.plan);
   const proof = await proveReady(plan.readiness, { signal, onProgress: () => undefined });
   if (!("ready" in proof)) return notReady(proof, plan.cluster);
-  const wrong = await keepApps(plan, (line) => onProgress("ready", line));
-  if (wrong !== undefined) return { kind: "not-ready", message: `${plan.cluster} is not ready: ${wrong}` };
+  const problem = await keepApps(plan, (line) => onProgress("ready", line));
+  if (problem !== undefined)
+    return { kind: "not-ready", message: `${plan.cluster} is not ready: ${problem}` };
   return readyWithApps(prepared, proof.leader.key, options);
 }
 

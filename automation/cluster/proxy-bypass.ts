@@ -5,7 +5,7 @@ interface Node {
   readonly address: string;
 }
 
-/** The endpoint fields that the proxy exemptions are built from. */
+/** The endpoint fields that are needed to exempt a cluster from the user's HTTP proxy. */
 interface Endpoints {
   readonly leader: Node;
   readonly masters: readonly Node[];
@@ -41,8 +41,8 @@ export function withProxyBypass(
   inherited: Environment,
 ): Record<string, string> {
   const env = { ...inherited, ...variables };
-  // With tunnels, the cluster is reached on loopback. Do not exempt its internal addresses then: no_proxy
-  // also overrides --proxy, so curl could not use MESOS_MATRIX_PROXY.
+  // If tunnels are in use, the cluster is reached on loopback and its internal addresses must not be exempted.
+  // no_proxy also overrides --proxy, so curl would be unable to use MESOS_MATRIX_PROXY.
   const direct = variables.MESOS_MATRIX_MASTER === endpoints.leader.address;
   const hosts = direct
     ? [...addressesOf(endpoints), endpoints.hostIp, variables.MESOS_MATRIX_HOST_IP ?? ""]
@@ -79,9 +79,7 @@ function noProxy(env: Environment, hosts: readonly string[]): Record<string, str
 
 const nonProxyOption = /["']?-Dhttp\.nonProxyHosts=["']?([^\s"']*)["']?/g;
 
-/**
- * Sets the JVM's exemptions in `_JAVA_OPTIONS`, which overrides the other JVM variables and the command line.
- */
+/** Sets the JVM's proxy exemptions in `_JAVA_OPTIONS`, which overrides the other JVM variables and the command line. */
 function nonProxyHosts(env: Environment, patterns: readonly string[]): Record<string, string> {
   const options = jvmVariables.map((name) => env[name] ?? "").join(" ");
   if (!/-Dhttps?\.proxyHost=/.test(options)) return {};

@@ -28,8 +28,8 @@ export async function removeEverywhere(cluster: string): Promise<string[]> {
 }
 
 /**
- * Drops everything on these hosts from the stack's state and our record, so that nothing logs in to them
- * again.
+ * Drops the resources on the given hosts from the stack's state and the cluster's record, so that no later
+ * command tries to connect to those hosts.
  * @throws PreconditionError if the cluster has no such host
  */
 export async function forgetHosts(

@@ -7,7 +7,7 @@ import { release, reserve } from "../system/reservation";
 import { machineRanges } from "../system/routes";
 
 const reservations = "subnets";
-const mostNamed = 3;
+const maxNamed = 3;
 
 /** Thrown if all subnets that a cluster could use are taken. */
 export class NoSubnetError extends PreconditionError {}
@@ -29,7 +29,7 @@ export async function chooseSubnet({ name, target }: Pick<ClusterSpec, "name" | 
     );
   }
   const used = [...networks, ...machineRanges()];
-  // If only one subnet is possible, skip the reservation. A stale reservation would only block it.
+  // Skip the reservation if only one subnet is possible, because a stale reservation would block that subnet.
   const only = wanted?.endsWith(`/${subnetBits}`) === true;
   const chosen = candidates(wanted === undefined ? privateRanges : [wanted], used, name).find(
     ({ subnet }) => only || reserve(reservations, subnet.replace("/", "_"), name),
@@ -68,12 +68,12 @@ export function coveringRoute(): string | undefined {
 }
 
 function noRoom(wanted: string | undefined, used: readonly UsedRange[]): PreconditionError {
-  // Each Docker network also shows up as a local route and address.
+  // Drop overlapping ranges, because each Docker network also appears as a local route and address.
   const found = obstacles(wanted === undefined ? privateRanges : [wanted], used).filter(
     (range, i, all) => !all.slice(0, i).some(({ cidr }) => overlaps(cidr, range.cidr)),
   );
-  const names = found.slice(0, mostNamed).map(({ name }) => name);
-  const more = found.length > mostNamed ? ` and ${found.length - mostNamed} more` : "";
+  const names = found.slice(0, maxNamed).map(({ name }) => name);
+  const more = found.length > maxNamed ? ` and ${found.length - maxNamed} more` : "";
   const by = found.length === 0 ? "clusters that are starting" : `${names.join(", ")}${more}`;
   const where = wanted === undefined ? privateRanges.join(", ") : `target.subnet ${wanted}`;
   const other =

@@ -25,7 +25,7 @@ export async function tasksAtRisk({ plan, applied }: Deployed, after: ClusterPla
   try {
     answer = (await askLeader(located(plan).readiness, "/frameworks")) as Frameworks | undefined;
   } catch (error) {
-    // Ignore an unreachable host here, because the update reports it with a remedy.
+    // Ignore an unreachable host here, because the update reports it later and suggests a fix.
     if (error instanceof HostError) return [];
     const why = error instanceof Error ? error.message : String(error);
     return [

@@ -2,8 +2,8 @@ import { httpGet } from "../../engine/http-get";
 import type { Endpoints } from "./endpoints";
 
 /**
- * Whether all masters respond, and no framework ever contacted any of them.
- * @param seconds the test's duration; a master that restarted during the test has lost its counters
+ * Whether the cluster was unused, meaning that all masters respond and no framework has contacted any of them.
+ * @param seconds the test's duration, used to detect a master that restarted and so lost its counters
  */
 export async function wasUnused({ masters }: Endpoints, seconds: number): Promise<boolean> {
   const counts = masters.map(async ({ published }) => {

@@ -40,7 +40,7 @@ export async function unreachableHostLines({ hosts }: ClusterPlan): Promise<stri
 
 /**
  * Converts an error from `pulumi up` to an outcome.
- * @param report the path of the readiness check's report, which has the most precise reason if it exists
+ * @param report the path of the readiness check's report; if that file exists, it gives the most precise reason
  */
 export function failure(error: unknown, name: string, errors: readonly string[], report: string): UpOutcome {
   if (existsSync(report)) {

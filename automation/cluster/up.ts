@@ -41,7 +41,8 @@ interface ClusterStack {
 }
 
 /**
- * Applies a change to the cluster's stack, and waits until the cluster is ready. The caller holds its lock.
+ * Applies a change to the cluster's stack, and waits until the cluster is ready. The caller must hold the
+ * cluster's lock.
  */
 export async function bringUp(change: ClusterChange, options: Progress): Promise<BroughtUp> {
   const { before, after } = change;
@@ -91,7 +92,7 @@ function reportFile(name: string): string {
 async function open(prepared: PreparedCluster): Promise<ClusterStack> {
   const { spec, plan } = prepared;
   rmSync(reportFile(spec.name), { force: true });
-  // Fail here on an unreadable file or secret: inside Pulumi's program the error would come with a stack trace.
+  // Read the files and secrets now to fail early. Inside the Pulumi program, the error would include a stack trace.
   readContents(contentsOf(spec));
   const isNew = isKnown(spec.name) === false;
   const program = async (): Promise<Record<string, unknown>> => ({
@@ -121,7 +122,7 @@ async function update(
   { signal, onProgress }: Progress,
 ): Promise<string | undefined> {
   const { spec, plan } = after;
-  // Pulumi ignores a signal that is already aborted.
+  // Check the signal here, because Pulumi ignores a signal that is already aborted.
   signal.throwIfAborted();
   const silent = existed && spec.target.kind === "gcp" ? await unreachableHostLines(located(plan)) : [];
   if (silent.length > 0) {
@@ -140,11 +141,11 @@ async function update(
   const onEvent = (event: EngineEvent): void => {
     follow(event);
     const text = errorText(event);
-    // "update canceled" only follows an earlier error.
+    // Ignore "update canceled", which is only a consequence of an earlier error.
     if (text !== undefined && text !== "update canceled") errors.push(text);
   };
-  // Pulumi's default is four operations per processor, but containers mostly wait for the engine. Hosts keep the
-  // default, because sshd refuses more than a few new connections at once.
+  // Raise Pulumi's default of four operations per processor, because container operations mostly wait for the
+  // engine. Keep the default for remote hosts, because sshd accepts only a few new connections at once.
   const parallel = spec.target.kind === "local" ? { parallel: 64 } : {};
   const up = async (refresh: boolean): Promise<string | undefined> => {
     const options = { suppressOutputs: true, showSecrets: false, refresh, ...parallel, onEvent };

@@ -47,8 +47,8 @@ export function containerMemory(spec: ClusterSpec): number {
 }
 
 /**
- * The capacity that is available for cells on this machine right now.
- * @param concurrency how many cells run at once, or `auto` for one per processor; memory limits both
+ * Returns the capacity that is currently available for cells on this machine.
+ * @param concurrency how many cells run at once, or `auto` for one per processor; free memory may reduce either
  */
 export function machineCapacity(concurrency: number | "auto"): Capacity {
   return {

@@ -8,7 +8,7 @@ export type RunEvent =
   | { readonly kind: "images"; readonly text: string }
   /** Preparation is complete, and cells may now start. */
   | { readonly kind: "started"; readonly run: string; readonly total: number; readonly slots: number }
-  /** A cell did not pass and is being retried. `attempt` counts from 1, so the first retry has 2. */
+  /** A cell did not pass and is being retried. `attempt` counts from 1, so the first retry is attempt 2. */
   | { readonly kind: "retry"; readonly cell: string; readonly attempt: number }
   | {
       readonly kind: "phase";

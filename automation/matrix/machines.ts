@@ -32,8 +32,8 @@ export interface PoolOptions {
 }
 
 /**
- * Creates the machines for a run's cells. Cells with the same requirements share a pool, sized for the
- * largest of them. Google deletes the machines after their target's `ttl`, whatever happens to the run.
+ * Creates the machines for a run's cells. Cells with the same requirements share a pool, which is sized for the
+ * largest cell. Google Cloud deletes the machines when the target's `ttl` expires, whatever happens to the run.
  */
 export async function makePools(cells: readonly CellSpec[], options: PoolOptions): Promise<Pool[]> {
   const pools = machinePools(cells);
@@ -52,13 +52,13 @@ export function onPool(cell: CellSpec, pools: readonly Pool[]): CellSpec | strin
   if (pool === undefined) return "the machines for its run were not created";
   if (pool.failure !== undefined) return `the machines for its run could not be created: ${pool.failure}`;
   const { firewall } = target;
-  const there: SshTarget = { kind: "ssh", hosts: [], hostsFrom: pool.name, prepare: false, firewall };
-  return { ...cell, cluster: { ...cell.cluster, target: there } };
+  const poolTarget: SshTarget = { kind: "ssh", hosts: [], hostsFrom: pool.name, prepare: false, firewall };
+  return { ...cell, cluster: { ...cell.cluster, target: poolTarget } };
 }
 
 /**
- * Removes the machines after the last cell, even after Ctrl-C. Machines that host a kept cluster stay until
- * they expire. Returns descriptions of what could not be removed.
+ * Removes the machines once the last cell has finished, even after Ctrl-C. If a cluster is being kept, its
+ * machines stay until they expire. Returns descriptions of what could not be removed.
  */
 export async function removePools(
   pools: readonly Pool[],

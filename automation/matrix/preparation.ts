@@ -15,7 +15,7 @@ import type { ChosenCell } from "./selection";
 import { prepareTest } from "./test-program";
 import { contentsOf, secretVariables } from "../../plan/contents";
 
-/** How many cells resolve their images at once. More would only compete for bandwidth to the registry. */
+/** How many cells resolve their images at once. A higher number would not help, because they share the bandwidth. */
 const atOnce = 3;
 
 /** A cell's images, or a message saying why they are unavailable. */

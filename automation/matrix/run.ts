@@ -39,7 +39,8 @@ export interface RunOptions {
    */
   readonly concurrency?: number | "auto";
   /**
-   * Earlier durations of the cells, so that the longest start first. Without them, cells run in file order.
+   * The cells' durations in earlier runs, used to start the slowest cells first. By default, cells run in file
+   * order.
    */
   readonly timings?: Timings;
   /** The display names of cells that start before all others. */
@@ -54,7 +55,7 @@ export interface RunOptions {
   readonly reuse?: boolean;
   /** With `reuse`: the seconds after which an unused cluster is removed. Defaults to 30 minutes. */
   readonly idleTimeout?: number | undefined;
-  /** Whether to stop starting cells once one has not passed. Running cells still finish. */
+  /** Whether to stop starting new cells after a cell does not pass. Running cells still finish. */
   readonly failFast?: boolean;
   /** Whether a refused or flaky cell makes the run fail. */
   readonly strict?: boolean;
@@ -120,7 +121,7 @@ async function runChosen(
     const here = await cellsHere(chosen);
     for (const text of [...(matrix.notes ?? []), ...cellNotes(here.map(({ cell }) => cell))])
       onEvent({ kind: "note", text });
-    // All cells have the same target.
+    // Take the target from the first cell that will run, because all cells have the same target.
     const target = here.find(({ cell }) => cell.refused.length === 0)?.cell.cluster.target;
     if (options.reuse === true && target?.kind === "local") {
       const { idleTimeout = defaultIdleTimeout } = options;
@@ -159,7 +160,7 @@ async function runChosen(
     onEvent({ kind: "note", text: `target.subnet has room for only ${subnets} of the cells at a time` });
   onEvent({ kind: "started", run, total: cells.length, slots: room.slots });
   const turns = longestFirst(
-    // After an interruption no cell starts, so do not report cells as lacking machines.
+    // Do not assign machines after an interruption. No cell will start, so missing machines are not an error.
     signal.aborted ? decided : decided.map((turn) => placed(turn, pools)),
     timings ?? new Map<string, number>(),
     first,
@@ -173,8 +174,8 @@ async function runChosen(
     const onProgress = (news: Progress): void => {
       if (news.phase === "test") onSuperseded ??= addAbortListener(superseded, () => testStop.abort());
       onEvent({ ...news, kind: "phase", cell: about.displayName });
-      // Let the next cell start during the cleanup only for local clusters. We cannot tell whether remote
-      // hosts have memory for another cluster.
+      // If the cluster is local, let the next cell start during the cleanup. For remote hosts, we cannot tell
+      // whether there is enough memory for another cluster.
       if (news.phase === "destroy" && cell.cluster.target.kind === "local") onCleanup();
     };
     return attemptCell(
@@ -210,7 +211,7 @@ async function runChosen(
   return record.end();
 }
 
-/** Locks the output folder, so that the earlier results that this run reads there do not change. */
+/** Locks the output folder, so that no other run changes the earlier results while this run uses them. */
 function lockFolder(folder: string, work: string): Lock | undefined {
   try {
     return takeLock(path.join(folder, ".lock"), work);

@@ -18,7 +18,7 @@ export interface Policy {
   readonly room: Capacity;
   /** How many times a cell that did not pass is retried. */
   readonly retries: number;
-  /** Whether to stop starting cells once one has not passed. */
+  /** Whether to stop starting new cells after a cell does not pass. */
   readonly failFast: boolean;
   readonly strict: boolean;
   readonly signal: AbortSignal;

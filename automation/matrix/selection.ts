@@ -95,14 +95,14 @@ function failedCells(cells: readonly CellSpec[], report: RunReport): readonly Ce
   );
 }
 
-const mostValues = 12;
+const maxValues = 12;
 
 function matchesNothing(only: readonly string[], cells: readonly CellSpec[]): ConfigError {
   const axes = Object.keys(cells[0]?.coordinates ?? {});
   const offered = axes.map((axis) => {
     const values = [...new Set(cells.map(({ coordinates }) => coordinates[axis] ?? ""))];
-    const more = values.length > mostValues ? ", ..." : "";
-    return `${axis} is ${oneOf(values.slice(0, mostValues))}${more}`;
+    const more = values.length > maxValues ? ", ..." : "";
+    return `${axis} is ${oneOf(values.slice(0, maxValues))}${more}`;
   });
   return mistake(
     "--only",

@@ -1,4 +1,4 @@
-/** One of several workers that share a matrix. `index` counts from 1. */
+/** The part of a matrix that one of several parallel jobs runs. `index` counts from 1. */
 export interface Shard {
   readonly index: number;
   readonly count: number;

@@ -6,8 +6,8 @@ import { Newest } from "../system/newest";
 import { linesForMessage, ownMessage } from "./cell/own-message";
 
 /**
- * Builds the test once, before any cell starts. Cells run their tests concurrently in one folder, where two
- * compilers would conflict, and a test that does not compile says nothing about Mesos.
+ * Builds the test once, before any cell starts. Cells run their tests concurrently in one folder, so separate
+ * builds would conflict. A compile error is also unrelated to the Mesos version.
  * @param out the folder for `build.log`
  * @throws PreconditionError if the build fails
  */

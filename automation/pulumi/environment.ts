@@ -3,9 +3,10 @@ import { launchScript } from "../system/launch";
 import { ownVariables } from "../system/child-process";
 
 /**
- * Sets the environment variables that Pulumi needs: the CLI and plugins that were found at installation (or
- * else those on PATH), a file backend, and our passphrase. The user's own settings take precedence, and test
- * commands do not inherit ours. In a clone, bin/mesos-matrix has already set them.
+ * Sets the environment variables that Pulumi needs: the paths of its CLI and plugins, a file backend, and our
+ * passphrase. The paths are those found at installation, with PATH as the fallback. The user's own settings
+ * take precedence, and test commands do not inherit the variables set here. In a git clone, bin/mesos-matrix
+ * has already set them.
  */
 export function setPulumiEnvironment(): void {
   if (process.env[ownVariables] !== undefined) return;

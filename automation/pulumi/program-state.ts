@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { StateResource } from "./state";
 
-/** A resource as a running program sees it. The program cannot see the resource's inputs. */
+/** The fields of a resource that a running Pulumi program can read. The resource's inputs are not available. */
 export type OwnResource = Pick<StateResource, "type" | "urn" | "outputs">;
 
 /**

@@ -24,16 +24,17 @@ export async function sshAgent(): Promise<Agent> {
 }
 
 /**
- * Environment overrides that hide a dead agent from Pulumi. Its command provider fails on a stale
- * SSH_AUTH_SOCK even if it has a key (pulumi/pulumi-command provider/pkg/provider/remote/connection.go).
+ * Returns environment overrides that hide a dead ssh agent from Pulumi. Pulumi's command provider fails on a
+ * stale SSH_AUTH_SOCK even if it is given a key (pulumi/pulumi-command
+ * provider/pkg/provider/remote/connection.go).
  */
 export async function withoutDeadAgent(): Promise<Record<string, string>> {
   return (await sshAgent()).gone ? { SSH_AUTH_SOCK: "" } : {};
 }
 
 /**
- * Fails early if the ssh agent is dead. Under `pulumi up`, we cannot hide it by changing the provider's
- * environment.
+ * Fails early if the ssh agent is dead. When the user runs `pulumi up` directly, we cannot remove SSH_AUTH_SOCK
+ * from the provider's environment.
  * @throws PreconditionError
  */
 export async function refuseDeadAgent(): Promise<void> {

@@ -111,7 +111,7 @@ export async function findStack(name: string): Promise<Stack | undefined> {
   }
 }
 
-/** Finds a stack of the Pulumi project in this folder. It runs the project's own program. */
+/** Finds a stack of the Pulumi project in the current folder. Such a stack runs the project's own program. */
 export async function projectStack(name: string): Promise<Stack | undefined> {
   try {
     const place = {

@@ -17,7 +17,7 @@ export interface CellJob {
   /** The folder for the cell's evidence. */
   readonly out: string;
   readonly keep: Keep;
-  /** Set with `--reuse`. If `leader` is set, the cluster already exists and is ready. */
+  /** Set only if the run uses `--reuse`. If `leader` is defined, the cluster already exists and is ready. */
   readonly warm?: { readonly leader: string | undefined } | undefined;
   /** The upgrade to perform while the test runs, if any. */
   readonly upgrade?: ClusterUpgrade;
@@ -28,7 +28,7 @@ export interface CellJob {
 export interface ClusterUpgrade {
   readonly spec: ClusterSpec;
   readonly images: PlanInputs["images"];
-  /** How many seconds after the test starts the upgrade begins. */
+  /** The delay in seconds between the start of the test and the start of the upgrade. */
   readonly after: number;
 }
 
@@ -75,14 +75,14 @@ export interface Abort {
 }
 
 /**
- * The abort reason if the parent process has died. The worker then exits without removing the cluster, which
- * `ls` still shows and `down` can remove.
+ * The abort reason that is used if the parent process has died. The worker then exits without removing the
+ * cluster. `ls` still lists the cluster, and `down` can remove it.
  */
 export const runnerGone = "the runner is gone";
 
 /**
- * `images` delivers images to the cluster's hosts, `create` creates the containers, and `ready` waits for the
- * cluster.
+ * The phases of a job. `images` uploads images to the cluster's hosts, `create` creates the containers, and
+ * `ready` waits until the cluster is ready.
  */
 export type Phase = "images" | "create" | "ready" | "test" | "destroy";
 
@@ -119,7 +119,7 @@ export interface CellOutcome {
   readonly drill?: DrillOutcome & { readonly steps: readonly CellEvent[] };
 }
 
-/** How a drill went. It has exactly one of `result`, `missed` and `error`. */
+/** The outcome of a drill. Exactly one of `result`, `missed` and `error` is set. */
 export interface DrillOutcome {
   readonly name: DrillName;
   /** The results of the recovery checks, if the fault was injected and undone. */
@@ -156,7 +156,7 @@ export const untouched: Omit<CellOutcome, "up"> = {
 export type UpOutcome =
   | {
       readonly kind: "ready";
-      /** The key of the master that was just seen leading. */
+      /** The key of the master that was the leader at the most recent check. */
       readonly leader?: string | undefined;
     }
   | {
@@ -185,7 +185,7 @@ export interface Removal {
   readonly left: readonly string[];
 }
 
-/** The answer type for each kind of job. */
+/** The type of the worker's response for each kind of job. */
 export interface Answers {
   readonly cell: CellOutcome;
   readonly up: UpOutcome;
@@ -198,7 +198,7 @@ export interface Answer {
   readonly value: Answers[keyof Answers];
 }
 
-/** The answer of a worker that failed with an internal error. */
+/** The response of a worker that failed with an internal error. */
 export interface Failure {
   readonly kind: "failure";
   readonly message: string;

@@ -5,13 +5,13 @@ import { workerProgram, workerVariable } from "../system/leftover-processes";
 import { stackOf, type Answers, type FromWorker, type Job, type Progress } from "./protocol";
 
 /**
- * Two limits in seconds: how long a worker may take to exit after it has answered, and how long it may take
- * to clean up after it was asked to stop.
+ * Two limits in seconds: how long a worker may take to exit after sending its result, and how long it may take
+ * to clean up after being asked to stop.
  */
-const farewellSeconds = 10;
+const exitSeconds = 10;
 const cleanUpSeconds = 300;
 
-/** How a worker ended: either with an answer, or with a description of how it died. */
+/** How a worker ended: either its result, or a description of how it died. */
 export type WorkerEnd<J extends Job> =
   | { readonly answer: Answers[J["kind"]] }
   | { readonly died: string; readonly killed: boolean };
@@ -34,8 +34,8 @@ export function startWorker<J extends Job>(
   onProgress: (progress: Progress) => void,
 ): Worker<J> {
   const output = log === undefined ? 2 : openSync(log, "a");
-  // Limit V8's young generation. By default V8 keeps the 64 MiB that module loading needs, which adds up when
-  // many workers wait for their tests.
+  // Limit the size of V8's young generation. By default it stays at the 64 MiB reached while loading modules,
+  // which wastes memory when many workers are waiting for their tests.
   const args = ["--max-semi-space-size=2", path.join(__dirname, "..", workerProgram)];
   const { child } = startProgram(process.execPath, args, {
     // Use a separate process group, so that Ctrl-C in the terminal reaches only this process. Otherwise
@@ -62,8 +62,8 @@ export function startWorker<J extends Job>(
         message.kind === "answer"
           ? { answer: message.value as Answers[J["kind"]] }
           : { died: message.message, killed };
-      // The worker has answered, so kill it if something keeps it from exiting.
-      setTimeout(kill, farewellSeconds * 1000).unref();
+      // The worker has sent its result, so kill it if it does not exit in time.
+      setTimeout(kill, exitSeconds * 1000).unref();
     });
     child.once("error", (error) => {
       resolve({ died: error.message, killed });

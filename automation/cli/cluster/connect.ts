@@ -55,7 +55,7 @@ function aborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve();
     signal.addEventListener("abort", () => resolve());
-    // An abort listener alone would not keep the process alive.
+    // Start a timer to keep the process alive, because an abort listener alone would let it exit.
     const alive = setInterval(() => undefined, 60_000);
     signal.addEventListener("abort", () => clearInterval(alive));
   });

@@ -60,7 +60,7 @@ async function removeAndReport(
   }
   say(existed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
   if (process.env.MESOS_MATRIX_CLUSTER === name)
-    say(`this shell still has the cluster's variables: ${forgetting()}`);
+    say(`this shell still has the cluster's variables: ${unsetCommand()}`);
   return 0;
 }
 
@@ -68,7 +68,7 @@ async function removeAndReport(
  * Returns the shell command that undoes `eval "$(mesos-matrix env NAME)"`. Stale variables could point a test
  * at another cluster that has taken over the addresses.
  */
-function forgetting(): string {
+function unsetCommand(): string {
   const given =
     /^MESOS_MATRIX_(?:MASTERS?|ZK|MARATHON|DNS|LB|MESOS_VERSION|HOST_IP|CELL|CLUSTER|OUT|CLUSTER_FILE)$/;
   return ["unset", ...Object.keys(process.env).filter((name) => given.test(name))].join(" ");

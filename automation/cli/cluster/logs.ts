@@ -21,14 +21,14 @@ export interface LogsCommandOptions {
 }
 
 /** The maximum number of lines per container. The newest lines are kept. */
-const mostLines = 20_000;
+const maxLines = 20_000;
 /**
- * Two intervals in milliseconds. `gather` is how long lines from several containers are buffered for sorting.
- * `again` is how long to wait before reattaching to the log of a container that exited.
+ * Two intervals in milliseconds: how long lines from several containers are buffered for sorting, and how long
+ * to wait before reattaching to the log of a container that exited.
  */
-const gather = 200;
-const again = 1000;
-/** A timeout in seconds that is effectively infinite. Node's timers allow little more. */
+const sortBufferMilliseconds = 200;
+const reattachMilliseconds = 1000;
+/** A timeout in seconds that is effectively infinite. It is close to the maximum that Node's timers support. */
 const forever = 2_000_000;
 
 /** A container's output, with a timestamp on each line. */
@@ -59,7 +59,7 @@ export async function logsCommand(
   const nodeOf = (container: string): string => container.slice(name.length + 1);
   const { found, unreachable } = await onWanted(name, wanted, async (container, engine) => ({
     container,
-    lines: await timedLines(container, options.tail ?? mostLines, engine, options.since),
+    lines: await timedLines(container, options.tail ?? maxLines, engine, options.since),
   }));
   const logs = found.toSorted((a, b) => (a.container < b.container ? -1 : 1));
   const show = (some: readonly Log[]): void => {
@@ -108,13 +108,13 @@ async function follow(
   const { signal } = interruption;
   const waiting: Log[] = [];
   const flush = (): void => show(waiting.splice(0));
-  const timer = setInterval(flush, gather);
+  const timer = setInterval(flush, sortBufferMilliseconds);
   const began = new Date().toISOString();
   const newest = new Map(logs.map(({ container, lines }) => [container, stamp(lines.at(-1) ?? "")]));
   try {
     await onWanted(name, [...newest.keys()], async (container, engine) => {
-      // Keep retrying, because an exited container may restart, such as a leader that a test killed. Only a
-      // removed container causes an error.
+      // Keep retrying, because an exited container may restart (for example, a leader that a test killed). The
+      // loop only fails if the container has been removed.
       for (;;) {
         const seen = newest.get(container) ?? "";
         const since = seen === "" ? (options.tail === 0 ? began : options.since) : seen;
@@ -133,7 +133,7 @@ async function follow(
         };
         try {
           await dockerStream([...words, container], { engine, signal, both: true, timeout: forever, onLine });
-          await pause(again, undefined, { signal });
+          await pause(reattachMilliseconds, undefined, { signal });
         } catch (error) {
           if (signal.aborted || error instanceof DockerError) return;
           throw error;

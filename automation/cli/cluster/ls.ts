@@ -12,7 +12,7 @@ import { answer, say } from "../messages";
  * this machine.
  */
 export async function lsCommand(options: { json?: boolean }): Promise<number> {
-  const clusters = await counted(await inventory());
+  const clusters = await withRunningCounts(await inventory());
   if (clusters.length === 0 && options.json !== true) {
     say("no clusters");
     return 0;
@@ -46,7 +46,7 @@ export async function lsCommand(options: { json?: boolean }): Promise<number> {
  * host does not respond. Clusters that were removed by hand are omitted, even though their record still
  * exists.
  */
-async function counted(
+async function withRunningCounts(
   clusters: readonly KnownCluster[],
 ): Promise<(Omit<KnownCluster, "running"> & { running: number | undefined })[]> {
   const all = await Promise.all(

@@ -8,8 +8,8 @@ import type { Interruption } from "../interruption";
 import { rest, warn, working } from "../messages";
 
 /**
- * Removes a cluster in this process if Pulumi is not needed, because starting a worker would make it 20%
- * slower.
+ * Removes a cluster that does not need Pulumi. This runs in the current process, because starting a worker
+ * would make the removal 20% slower.
  * @returns descriptions of what could not be removed, or undefined if Ctrl-C killed one of our docker clients
  * and a worker must take over
  */

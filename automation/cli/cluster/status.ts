@@ -80,7 +80,7 @@ export async function statusCommand(
 
 /**
  * `mesos-matrix wait NAME`: waits until the cluster is ready again, and exits with 4 on timeout. `timeout` is
- * in seconds, and defaults to the cluster's own.
+ * in seconds, and defaults to the cluster's readiness timeout.
  */
 export async function waitCommand(
   name: string,

@@ -51,8 +51,8 @@ export interface UpCommandOptions {
 const exitCodes = { "not-ready": 4, "wrong-version": 1, precondition: 3, locked: 3, error: 1 };
 
 /**
- * `mesos-matrix up [FILE] [-- CMD...]`. Without CMD, the cluster keeps running. With CMD, the exit code is
- * CMD's.
+ * `mesos-matrix up [FILE] [-- CMD...]`: starts a cluster. If CMD is given, this runs it and returns its exit
+ * code. Otherwise the cluster is left running.
  */
 export async function upCommand(
   given: { readonly file: string | undefined; readonly command: readonly string[] },
@@ -91,8 +91,8 @@ export async function upCommand(
   interruption.cleaning = () =>
     keep ? `${spec.name} stays` : `removing ${spec.name}; Ctrl-C again leaves it as it is`;
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
-  // With a remote backend, `status` and `env` read only the local cluster record. The worker updates that
-  // record, so it must run even if nothing changed.
+  // Skip the worker only if nothing changed and the Pulumi backend is local. With a remote backend, the worker
+  // must update the local cluster record, because `status` and `env` read nothing else.
   const skip = change.unchanged && isKnown(spec.name) === true;
   const up = skip ? await checkReady(prepared, signal) : await bringUp(change, keep, interruption);
   const { image, masters, agents } = options;
@@ -103,7 +103,7 @@ export async function upCommand(
     if (interruption.giveUp.aborted)
       warn(`${spec.name} was not removed\nremove it with: mesos-matrix down ${spec.name}`);
     if (signal.aborted) {
-      // Confirm that the interrupted cluster was removed, but only if it ran on the local engine.
+      // Tell the user that the interrupted cluster was removed. This is checked only for local clusters.
       const here = spec.target.kind === "local";
       if (here && !keep && (await leftoversOf(spec.name)).length === 0) say(`${spec.name} is removed`);
       return 130;

@@ -58,7 +58,10 @@ export async function upgradeCommand(
   return code;
 }
 
-/** @throws InvalidArgumentError if Mesos cannot make this upgrade in one step */
+/**
+ * Rejects an upgrade that Mesos cannot make in one step.
+ * @throws InvalidArgumentError
+ */
 function refuseDetour({ cluster, readiness }: ClusterPlan, to: string): void {
   for (const from of new Set(readiness.nodes.map(versionOf))) {
     const between =

@@ -10,12 +10,13 @@ import { clusterNotes, matrixNotes } from "../../../plan/notes";
 import { contentsOf } from "../../../plan/contents";
 
 /**
- * `mesos-matrix check FILE`: reports every problem in a file, or summarizes it. Exits with 2 on problems, or
- * if the rules reject every cell. It starts nothing, and contacts neither Docker nor a registry.
+ * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with
+ * 2 if there are problems, or if the compatibility rules reject every cell. It starts nothing, and contacts
+ * neither Docker nor a registry.
  */
 export function checkCommand(file: string, options: { readonly json?: boolean }): number {
   const found = loadAnyFile(file);
-  // Also read the files that flags refer to, because `up` and `run` would fail on them.
+  // Also read the files that Mesos flags refer to, because `up` and `run` would fail if one were unreadable.
   const clusters =
     found.kind === "Cluster" ? [found.cluster] : found.matrix.cells.map((cell) => cell.cluster);
   readContents(clusters.flatMap(contentsOf).filter(({ secret }) => !secret));

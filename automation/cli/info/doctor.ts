@@ -9,7 +9,8 @@ import { answer, rest, working } from "../messages";
 const marks = { ok: "✓", warn: "!", block: "✗" } as const;
 
 /**
- * `mesos-matrix doctor`: inspects this machine, then runs trials on it. Exits with 3 if no cluster can start.
+ * `mesos-matrix doctor`: inspects this machine and runs a series of practical checks on it. Exits with 3 if no
+ * cluster can start.
  */
 export async function doctorCommand(
   options: { readonly json?: boolean },

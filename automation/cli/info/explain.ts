@@ -4,8 +4,9 @@ import { topicText } from "../../explain/text";
 import { answer, warn } from "../messages";
 
 /**
- * `mesos-matrix explain WORD`: describes a flag, rule, version, image or other topic, with the versions that
- * have it and the source. A word with several meanings gets all of them. Exits with 2 if the word is unknown.
+ * `mesos-matrix explain WORD`: describes a flag, rule, version, image or other topic, including the Mesos
+ * versions it applies to and the source of the information. If the word has several meanings, all are shown.
+ * Exits with 2 if the word is unknown.
  */
 export function explainCommand(word: string, options: { readonly json?: boolean }): number {
   const topics = topicsOf(word);

@@ -16,7 +16,8 @@ export interface InitCommandOptions {
 }
 
 /**
- * `mesos-matrix init [FILE]`: writes a commented file with every default. Never overwrites an existing file.
+ * `mesos-matrix init [FILE]`: writes a commented config file that lists every default. It never overwrites an
+ * existing file.
  */
 export function initCommand(file: string | undefined, options: InitCommandOptions): number {
   const { kind = /matrix/i.test(path.basename(file ?? "")) ? "matrix" : "cluster", json } = options;
@@ -36,12 +37,13 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   const name = printable(target);
   const chosen = options.kind !== undefined || /cluster/i.test(file ?? "");
   for (const line of jvmNotes(jvm)) say(line);
-  for (const line of kind === "matrix" ? ofMatrix(name, test, variable) : ofCluster(name, chosen)) say(line);
+  for (const line of kind === "matrix" ? matrixHints(name, test, variable) : clusterHints(name, chosen))
+    say(line);
   return 0;
 }
 
-/** Prints what `init` detected for a matrix file, and what to do next. */
-function ofMatrix(
+/** Returns the lines that tell the user what `init` detected for a matrix file, and what to do next. */
+function matrixHints(
   file: string,
   test: FoundTests | undefined,
   variable: MasterVariable | undefined,
@@ -62,10 +64,10 @@ function ofMatrix(
 }
 
 /**
- * Prints what to do next with a new cluster file.
+ * Returns the lines that tell the user what to do next with a new cluster file.
  * @param chosen whether the user explicitly asked for a cluster file; if not, they may have wanted a matrix
  */
-function ofCluster(file: string, chosen: boolean): string[] {
+function clusterHints(file: string, chosen: boolean): string[] {
   const next = `next: mesos-matrix up ${file}`;
   if (chosen) return [next];
   const test = testCommand(process.cwd());

@@ -26,7 +26,7 @@ export function jvmNeeds(folder: string): JvmNeeds | undefined {
 /** Uncomments the keys that a JVM project needs in the text of a new cluster or matrix file. */
 export function withJvmKeys(text: string, needs: JvmNeeds | undefined): string {
   if (needs === undefined) return text;
-  // Executors need image: apache, because the registry images have only Java 8 or older, if any.
+  // Custom executors need `image: apache`, because the registry images have either no Java or at most Java 8.
   const forExecutor = needs.executor ? ["java: true", "mesos: { image: apache }", "image: apache"] : [];
   const keys = ["libmesos: true", ...forExecutor];
   return text.replaceAll(/^( +)# (.*)$/gm, (line, indent: string, key: string) =>

@@ -13,11 +13,11 @@ export interface MasterVariable {
 const source = /\.(?:py|go|[cm]?[jt]s|java|kt|scala|rs|rb|cc?|cpp|cxx|h|hpp)$/;
 /** Folders of third-party code and build output. */
 const foreign = /^(?:\..*|node_modules|vendor|venv|target|build|dist|out)$/;
-const mostFiles = 300;
-const mostBytes = 200_000;
+const maxFiles = 300;
+const maxBytes = 200_000;
 
 /** Matches MESOS_MASTER, TASKER_MASTER_URL and MESOS_URL, but not MASTER_KEY or MESOS_NATIVE_JAVA_LIBRARY. */
-const ofMaster =
+const masterVariableName =
   /(?:^|_)MASTER(?:_(?:URL|URI|ADDR|ADDRESS|ENDPOINT))?$|(?:^|_)MESOS_(?:URL|URI|ADDR|ADDRESS|ENDPOINT)$|_MESOS$/;
 
 /** Environment lookups in Python, Go, Node.js, the JVM, Rust, Ruby and C. `env = "NAME"` is clap's syntax. */
@@ -41,7 +41,7 @@ export function masterVariable(folder: string): MasterVariable | undefined {
     const text = readFileSync(path.join(folder, file), "utf8");
     for (const [, quoted, bare = "", after = ""] of text.matchAll(reads)) {
       const name = quoted ?? bare;
-      if (!ofMaster.test(name) || name.startsWith("MESOS_MATRIX_")) continue;
+      if (!masterVariableName.test(name) || name.startsWith("MESOS_MATRIX_")) continue;
       const before = found.get(name);
       found.set(name, {
         name,
@@ -65,18 +65,14 @@ function isUrl(name: string, after: string): boolean {
 function sourcesIn(folder: string): string[] {
   const files: string[] = [];
   const open = [""];
-  while (open.length > 0 && files.length < mostFiles) {
+  while (open.length > 0 && files.length < maxFiles) {
     const at = open.shift() ?? "";
     for (const entry of readdirSync(path.join(folder, at), { withFileTypes: true })) {
       const name = path.join(at, entry.name);
       if (entry.isDirectory() && !foreign.test(entry.name)) open.push(name);
-      else if (
-        entry.isFile() &&
-        source.test(entry.name) &&
-        statSync(path.join(folder, name)).size < mostBytes
-      )
+      else if (entry.isFile() && source.test(entry.name) && statSync(path.join(folder, name)).size < maxBytes)
         files.push(name);
     }
   }
-  return files.slice(0, mostFiles);
+  return files.slice(0, maxFiles);
 }

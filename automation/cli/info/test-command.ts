@@ -16,7 +16,7 @@ export interface FoundTests extends Pick<Project, "command" | "build"> {
   readonly file: string;
 }
 
-/** `npm init` writes a test script that only prints an error. */
+/** Matches a real test script, but not the placeholder from `npm init` that only prints an error. */
 const hasTests = /"test"\s*:\s*"(?!echo )/;
 
 const rakeTests = /\bTestTask\b|\btask[ (]+(?::test\b|test:)/;
@@ -26,7 +26,8 @@ const projects: readonly Project[] = [
   { files: ["package.json", "pnpm-lock.yaml"], says: hasTests, command: ["pnpm", "test"] },
   { files: ["package.json", "yarn.lock"], says: hasTests, command: ["yarn", "test"] },
   { files: ["package.json"], says: hasTests, command: ["npm", "test"] },
-  // Go and Gradle would skip a test that already passed, even against a different cluster.
+  // Disable test caching for Go and Gradle. Otherwise they would skip a test that has already passed, even
+  // against a different cluster.
   {
     files: ["go.mod"],
     command: ["go", "test", "-count=1", "./..."],
@@ -56,11 +57,11 @@ const projects: readonly Project[] = [
 
 /** Detects how the project in `folder` runs its tests. */
 export function testCommand(folder: string): FoundTests | undefined {
-  const there = (file: string): boolean => existsSync(path.join(folder, file));
+  const exists = (file: string): boolean => existsSync(path.join(folder, file));
   for (const { files, says, command, build } of projects) {
     const [file = ""] = files;
     if (
-      files.every(there) &&
+      files.every(exists) &&
       (says === undefined || says.test(readFileSync(path.join(folder, file), "utf8")))
     ) {
       const all = moreArguments(folder, file, command);
@@ -76,7 +77,7 @@ export function testCommand(folder: string): FoundTests | undefined {
  */
 const exitFlags: Readonly<Record<string, string>> = { jest: "--forceExit", mocha: "--exit" };
 
-/** Extra arguments that tests against a cluster need. */
+/** Returns the extra arguments that the test command needs in order to run against a cluster. */
 function moreArguments(folder: string, file: string, [program]: readonly string[]): string[] {
   if (file === "Cargo.toml") return ignoresTests(folder) ? ["--", "--include-ignored"] : [];
   if (file !== "package.json") return [];
@@ -90,7 +91,10 @@ function moreArguments(folder: string, file: string, [program]: readonly string[
   return program === "npm" ? ["--", flag] : [flag];
 }
 
-/** Rust tests that need a cluster are usually marked `#[ignore]`, and cargo skips them. */
+/**
+ * Whether any Rust test is marked `#[ignore]`. Tests that need a cluster usually are, and cargo skips them by
+ * default.
+ */
 function ignoresTests(folder: string): boolean {
   const place = path.join(folder, "tests");
   if (!existsSync(place)) return false;
@@ -102,8 +106,8 @@ const pythonFile =
   /^(?:pyproject\.toml|setup\.(?:py|cfg)|pytest\.ini|requirements.*\.txt)$|^(?:test_.*|.*_test|conftest)\.py$/;
 
 /**
- * The commands that run Python with a project's own packages, each with the file that identifies the package
- * manager.
+ * The commands that run Python with a project's dependencies. Each is paired with the file that identifies its
+ * package manager.
  */
 const pythons: readonly (readonly [file: string, command: readonly string[]])[] = [
   [".venv/bin/python", [".venv/bin/python"]],

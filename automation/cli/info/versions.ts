@@ -18,8 +18,8 @@ export interface VersionsCommandOptions {
 }
 
 /**
- * `mesos-matrix versions`: lists the known releases, oldest first, with the sources that have a real image of
- * each. `--rc` adds release candidates.
+ * `mesos-matrix versions`: lists the known Mesos releases, oldest first, and where an image of each is
+ * available. `--rc` adds release candidates.
  */
 export function versionsCommand({ since, rc, vendor, json }: VersionsCommandOptions): number {
   if (since !== undefined && findVersion(since) === undefined) throw unknown(since);

@@ -54,7 +54,7 @@ export async function bisectCommand(
       return report;
     },
   });
-  // Print a blank line, because the last progress lines look much like the table.
+  // Print a blank line to separate the results table from the progress lines, which look similar.
   if (options.logFormat !== "json") say("");
   answer(options, result, `${bisectionText(result, widthOf(process.stdout))}\n`);
   warmNote(cells).forEach(say);

@@ -11,8 +11,8 @@ export interface MergeCommandOptions {
 }
 
 /**
- * `mesos-matrix merge DIR... --out DIR`: merges the reports and evidence of a run's shards into one run. It
- * exits with the whole run's code, so that one CI job can represent all shards.
+ * `mesos-matrix merge DIR... --out DIR`: merges the reports and evidence of a run's shards. It returns the exit
+ * code of the combined run, so that one CI job can report the result of all shards.
  */
 export function mergeCommand(folders: readonly string[], options: MergeCommandOptions): number {
   const out = path.resolve(options.out);
@@ -26,7 +26,7 @@ export function mergeCommand(folders: readonly string[], options: MergeCommandOp
   return report.exitCode;
 }
 
-/** Rejects a non-empty folder, where a second merge would mix the files of two runs. */
+/** Rejects a non-empty output folder, because merging into it could mix the files of two runs. */
 function refuseUsed(out: string): void {
   let names: readonly string[];
   try {

@@ -6,7 +6,7 @@ import type { CellResult, Verdict } from "../../report/run-report";
 import { defaultOut } from "../../system/paths";
 import { givenCommand } from "../typed";
 
-/** Suggests commands to paste after a run in which cells failed. */
+/** Suggests commands that the user can run next if some cells failed. */
 export function nextSteps(
   verdicts: readonly Verdict[],
   { rerun, keep, shard }: Pick<RunOptions, "keep"> & { readonly rerun?: "failed"; readonly shard?: Shard },
@@ -49,7 +49,7 @@ export function bisectStep(
   return [`to find the version that changed the result: ${givenCommand("bisect", words, ["bisect", file])}`];
 }
 
-/** Says that clusters are still running after `--reuse`, and how to remove them. */
+/** Returns a note that tells the user that `--reuse` left clusters running, and how to remove them. */
 export function warmNote(cells: readonly Pick<CellResult, "cluster">[]): string[] {
   const count = cells.filter(
     ({ cluster }) => cluster !== undefined && readWarm(cluster) !== undefined,

@@ -74,7 +74,7 @@ export async function runCommand(
     return (await import("./watch.js")).watchCommand({ file, work: { ...work, out }, options }, interruption);
   }
   const report = await watchedRun(matrix, work, options, interruption);
-  // Print a blank line, because the last progress lines look much like the table.
+  // Print a blank line to separate the results table from the progress lines, which look similar.
   if (options.logFormat !== "json") say("");
   printReport(report, options);
   if (interruption.giveUp.aborted) await listLeft(report);

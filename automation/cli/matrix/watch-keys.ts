@@ -4,7 +4,7 @@ export type KeyAction = "all" | "failed" | "quit" | "interrupt";
 
 export const keysHint = "a: run all, f: run failed, q: quit";
 
-/** In raw mode, Ctrl-C and Ctrl-D arrive as characters. */
+/** Maps keys to actions. Ctrl-C and Ctrl-D are included because they arrive as ordinary characters in raw mode. */
 const actions: Readonly<Record<string, KeyAction>> = {
   a: "all",
   "\r": "all",

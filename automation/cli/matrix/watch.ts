@@ -21,7 +21,7 @@ export interface WatchCommand {
   readonly options: ViewOptions & { readonly json?: boolean };
 }
 
-const mostNamed = 3;
+const maxNamed = 3;
 
 /** `mesos-matrix run --watch FILE`: runs the matrix on warm clusters, and again whenever a file changes. */
 export async function watchCommand(command: WatchCommand, interruption: Interruption): Promise<number> {
@@ -111,6 +111,6 @@ function reportExpected(error: unknown): [] {
 
 /** Formats a list of files, such as `src/a.ts, src/b.ts, src/c.ts and 4 more`. */
 function listed(files: readonly string[]): string {
-  const names = files.slice(0, mostNamed).map((file) => path.relative(".", file));
-  return names.join(", ") + (files.length > mostNamed ? ` and ${files.length - mostNamed} more` : "");
+  const names = files.slice(0, maxNamed).map((file) => path.relative(".", file));
+  return names.join(", ") + (files.length > maxNamed ? ` and ${files.length - maxNamed} more` : "");
 }

@@ -13,7 +13,7 @@ export interface ViewOptions {
   /** Show every status change, and the tests' output. */
   readonly verbose?: boolean;
   readonly logFormat?: LogFormat;
-  /** On a terminal, show a run as a table of these cells. */
+  /** The cells to display as a table if the run is shown on a terminal. */
   readonly table?: CellTable;
 }
 
@@ -26,7 +26,7 @@ export interface Logger {
   readonly say: (text: string) => void;
   /** Prints a warning, even in quiet mode. */
   readonly warn: (text: string) => void;
-  /** Shows the current activity on a terminal's last line, or elsewhere as ordinary progress. */
+  /** Shows the current activity on the terminal's last line. If there is no terminal, logs it as progress. */
   readonly working: (text: string) => void;
   /** Clears the status line, so that other code can write to the terminal. */
   readonly rest: () => void;

@@ -16,15 +16,15 @@ export class Foot {
   /** @param above complete lines to print permanently, or an empty string */
   draw(above: string, lines: readonly string[]): void {
     const shown = lines.map((line) => fitted(line, this.terminal.columns - 1));
-    const said = wrapped(above, widthOf({ isTTY: true, columns: this.terminal.columns }));
-    this.terminal.write(this.#erase() + said + shown.map((line) => `${line}\n`).join(""));
+    const wrappedText = wrapped(above, widthOf({ isTTY: true, columns: this.terminal.columns }));
+    this.terminal.write(this.#erase() + wrappedText + shown.map((line) => `${line}\n`).join(""));
     this.#widths = shown.map(columnsOf);
   }
 
   /**
-   * Returns the escape sequences that erase the footer. They go to the start of the line first, because
-   * Ctrl-C leaves `^C` there, and they account for lines that wrapped when the terminal was narrowed. Lines
-   * are erased one by one, because tmux copies a screen into its history if it is cleared all at once.
+   * Returns the escape sequences that erase the footer. The cursor first moves to the start of the line,
+   * because Ctrl-C leaves `^C` there. Lines that wrapped when the terminal was narrowed are erased too. Lines
+   * are erased one by one, because tmux copies the screen into its history if it is cleared all at once.
    */
   #erase(): string {
     const { columns } = this.terminal;

@@ -5,8 +5,8 @@ import type { RunEvent, View } from "../../matrix/events";
 export function jsonView(write: (text: string) => void, now: () => string, verbose: boolean): View {
   return {
     show(event) {
-      const told = fields(event, verbose);
-      if (told !== undefined) write(`${escapedJson(JSON.stringify({ at: now(), ...told }))}\n`);
+      const eventFields = fields(event, verbose);
+      if (eventFields !== undefined) write(`${escapedJson(JSON.stringify({ at: now(), ...eventFields }))}\n`);
     },
     close: () => undefined,
   };

@@ -9,7 +9,7 @@ export function finishedLine(result: CellResult, colours = false): string {
   return `${markOf(result, colours)} ${printable(`${displayName}${word}`)}  ${seconds.toFixed(0)} s${reuseMark(result)}`;
 }
 
-/** The symbol of a verdict: green for a pass, red if it fails the run, otherwise yellow. */
+/** Returns the symbol for a verdict: green for a pass, red if the verdict fails the run, and otherwise yellow. */
 export function markOf({ verdict, exitCode }: CellResult, colours: boolean): string {
   return colours
     ? coloured(marks[verdict], verdict === "passed" ? 32 : exitCode === 0 ? 33 : 31)

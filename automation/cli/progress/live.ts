@@ -30,9 +30,9 @@ const pause = 100;
 const longestName = 40;
 
 /**
- * A live display at the bottom of a terminal: a line with the phase of each running cell, and a footer with
- * counts and the time left. Finished cells scroll up. Cells that do not fit are only counted.
- * @param table keeps a row for every cell instead, if the terminal is high enough
+ * A live display at the bottom of a terminal. It shows the phase of each running cell, and a footer with counts
+ * and the time left. Finished cells scroll up. Cells that do not fit on the screen appear only in the counts.
+ * @param table if given, every cell keeps its own row, provided that the terminal is tall enough
  */
 export function liveView(terminal: Terminal, colours = false, table?: CellTable): View {
   const rows = table !== undefined && table.cells.length <= terminal.rows - 3 ? table.cells : undefined;

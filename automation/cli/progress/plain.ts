@@ -4,7 +4,7 @@ import type { Phase } from "../../worker/protocol";
 import type { RunEvent, View } from "../../matrix/events";
 import { finishedLine, retryLine } from "./lines";
 
-/** The label of each phase. Plain "ready" would suggest that the cluster is already ready. */
+/** The label of each phase. The `ready` phase is relabelled, because the cluster is not yet ready during it. */
 const words: Readonly<Record<Phase, string>> = {
   images: "images",
   create: "create",
@@ -54,9 +54,9 @@ export function plainView(write: (text: string) => void, verbose = false): View 
           const before = running.get(cell);
           // Print a line only when the phase changes, because the status text within a phase changes too
           // often.
-          const goesOn = before?.phase === phase;
-          if (!goesOn) write(`${printable(cell)}: ${words[phase]}\n`);
-          running.set(cell, { phase, text, since: goesOn ? before.since : performance.now() });
+          const samePhase = before?.phase === phase;
+          if (!samePhase) write(`${printable(cell)}: ${words[phase]}\n`);
+          running.set(cell, { phase, text, since: samePhase ? before.since : performance.now() });
           if (verbose) write(details(event));
           return;
         }

@@ -7,7 +7,7 @@ const pause = 250;
 export interface StatusLine {
   /** Writes complete lines above the status line. */
   readonly write: (lines: string) => void;
-  /** Shows the current activity, with the time since the first call. */
+  /** Shows the current activity and the time elapsed since the first call. */
   readonly working: (text: string) => void;
   /** Clears the line. */
   readonly rest: () => void;

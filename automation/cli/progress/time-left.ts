@@ -1,6 +1,6 @@
 /**
- * Estimates the seconds until the last cell finishes, based on the cells that have finished. Returns
- * undefined until the first one has.
+ * Estimates the seconds until the last cell finishes, based on the cells that have finished. Returns undefined
+ * if no cell has finished yet.
  * @param cells.times the durations of the finished cells
  * @param cells.running the seconds since each running cell started
  */

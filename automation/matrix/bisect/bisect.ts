@@ -28,8 +28,8 @@ export interface BisectOptions {
    */
   readonly earlier: readonly RunReport[];
   /**
-   * Runs a one-cell matrix. That matrix has its own name, so that `--rerun` does not mistake it for a run of
-   * the whole matrix.
+   * Runs a matrix with a single cell. This matrix has a separate name, so that `--rerun` does not mistake the
+   * result for a run of the whole matrix.
    */
   readonly run: (matrix: MatrixSpec) => Promise<RunReport>;
   readonly onProgress: (text: string) => void;
@@ -43,14 +43,14 @@ export interface Bisection {
   /** The older end of the searched range. `bad` is the newer end. */
   readonly good: string;
   readonly bad: string;
-  /** The number of releases and candidates after `good`, up to and including `bad`. */
+  /** The number of releases and release candidates after `good`, up to and including `bad`. */
   readonly versions: number;
   readonly answer: Answer;
   /** Other tags that share a commit with the first changed version. */
   readonly alike: readonly string[];
   /**
-   * The releases between the last unchanged and the first changed version that have no image. The change may
-   * be in one of them.
+   * The releases that have no image and lie between the last unchanged version and the first changed one. Any
+   * of them may have introduced the change.
    */
   readonly withoutImage: readonly string[];
   /** Every version that was considered, oldest first. */
@@ -68,8 +68,7 @@ type Answer = Found | { readonly kind: "impossible" | "interrupted"; readonly wh
  * @throws ConfigError if the file, the versions or the cell selection is invalid
  */
 export async function bisect(text: string, file: string, given: BisectOptions): Promise<Bisection> {
-  // Swap the ends if necessary: if the test passes only on the newer version, the user passes that as
-  // `--good`.
+  // Swap the two versions if `good` is the newer one, which happens when the user is looking for a fix.
   const options = isNewer(given.good, given.bad) ? { ...given, good: given.bad, bad: given.good } : given;
   const { good, bad, earlier, signal, onProgress } = options;
   const chosen = chooseCell(text, file, options);
@@ -129,7 +128,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     let version: string;
     if (step.kind === "probe") ({ version } = step);
     else {
-      const again = doubtful(step, options, tested);
+      const again = versionToRetest(step, options, tested);
       if (again === undefined)
         return end(
           (step.kind === "impossible" ? otherReason(tested.get(good), tested.get(bad)) : undefined) ?? step,
@@ -157,8 +156,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
       return end({ kind: "interrupted", why: "interrupted" });
     }
     const before = tested.get(version)?.verdict;
-    // A fresh verdict contradicts an earlier one, so something has changed and no other earlier verdict can
-    // be trusted.
+    // If the new verdict contradicts an earlier one, something has changed, so discard all reused verdicts.
     if (before !== undefined && before !== cell.verdict)
       for (const one of [...tested.values()].filter(({ reused }) => reused)) tested.delete(one.version);
     tested.set(version, testedCell(version, cell, report, false));
@@ -170,8 +168,8 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
 }
 
 /**
- * Lists the versions without an image between the last unchanged and the first changed version. Candidates
- * are included only if the result is a candidate.
+ * Lists the versions that have no image and lie between the last unchanged version and the first changed one.
+ * Release candidates are included only if the first changed version is itself a release candidate.
  */
 function leftOut(absent: readonly string[], { before, first }: Found): string[] {
   const isCandidate = (version: string): boolean => version.includes("-rc");
@@ -182,10 +180,10 @@ function leftOut(absent: readonly string[], { before, first }: Found): string[] 
 }
 
 /**
- * Finds a version that the result depends on, but whose verdict came from an earlier run. It must be tested
- * again, because the test's variables and programs may have changed since.
+ * Finds a version whose verdict decides the result but was reused from an earlier run. That version must be
+ * tested again, because the test's variables and programs may have changed since.
  */
-function doubtful(
+function versionToRetest(
   answer: Answer,
   { good, bad }: Pick<BisectOptions, "good" | "bad">,
   tested: ReadonlyMap<string, Tested>,
@@ -208,10 +206,7 @@ function otherReason(good: Tested | undefined, bad: Tested | undefined): Answer 
   return { kind: "impossible", why };
 }
 
-/**
- * Whether it is known in advance which versions have an image. That is not the case for a user's own
- * registry.
- */
+/** Whether the list of versions that have an image is known in advance. It is unknown for a custom registry. */
 function imagesKnown({ masters, agents, registry }: ClusterSpec): boolean {
   return [masters, ...agents].every(
     ({ image, version }) => registry !== undefined || sourceHas(image.kind, version) !== false,

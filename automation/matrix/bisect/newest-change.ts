@@ -36,7 +36,7 @@ async function filesOf(folder: string): Promise<string[]> {
   return (await gitFiles(folder, ["--cached", "--others", "--exclude-standard", ":/"])) ?? below(folder, "");
 }
 
-/** Returns undefined if git is missing or the folder is not in a repository. */
+/** Lists files with git. Returns undefined if git is missing or the folder is not in a repository. */
 async function gitFiles(folder: string, args: readonly string[]): Promise<string[] | undefined> {
   const { code, stdout } = await runProgram("git", ["-C", folder, "ls-files", "-z", ...args], {
     timeout: 120,
@@ -48,8 +48,8 @@ async function gitFiles(folder: string, args: readonly string[]): Promise<string
 const packageFolders = ["node_modules", "vendor", ".venv", "venv"];
 
 /**
- * Lists the git-ignored paths that can affect a test: single files that are not output, and the files that
- * package managers update on an install.
+ * Lists the git-ignored paths that can affect a test: individual files other than output, and the files that
+ * package managers update when they install packages.
  */
 async function ignoredIn(folder: string): Promise<string[]> {
   const ignored = await gitFiles(folder, [

@@ -30,10 +30,11 @@ export type Step =
   | { readonly kind: "impossible"; readonly why: string };
 
 /**
- * Returns the next version to test, or the answer. Bisection takes ceil(log2 n) tests besides the two ends.
- * Among the versions that keep the search within `budget`, it prefers minor releases, then patch releases,
- * then candidates, and picks the one nearest the middle.
- * @param budget the tests allowed besides the two ends; if no order fits, the search uses as few as possible
+ * Returns the next version to test, or the final result. Bisection needs ceil(log2 n) tests in addition to
+ * `good` and `bad`. Among the versions that keep the search within `budget`, it prefers minor releases, then
+ * patch releases, then release candidates, and picks the one nearest the middle.
+ * @param budget the number of tests allowed in addition to `good` and `bad`; if that is too few, the search
+ * uses as few as possible
  */
 export function nextStep(
   series: readonly Member[],
@@ -67,7 +68,8 @@ export function nextStep(
 }
 
 /**
- * The maximum number of versions that a bisection tests besides `good` and `bad`, if every version can be tested.
+ * The maximum number of versions that a bisection tests in addition to `good` and `bad`, assuming that every
+ * version can be tested.
  */
 export function mostProbes(versions: number): number {
   return Math.ceil(Math.log2(Math.max(1, versions)));

@@ -5,9 +5,9 @@ import { oneOf, show } from "../../../config/problems/wording";
 /** One version in the range that is being bisected. */
 export interface Member {
   readonly version: string;
-  /** Other tags of the same commit. A release shares its commit with its last candidate. */
+  /** Other tags of the same commit. For example, a release shares its commit with its last release candidate. */
   readonly alike: readonly string[];
-  /** Lower ranks are tried first: 0 for a minor release, 1 for a patch release, 2 for a candidate. */
+  /** Lower ranks are tried first: 0 for a minor release, 1 for a patch release, 2 for a release candidate. */
   readonly rank: number;
 }
 

@@ -58,7 +58,7 @@ export interface AttemptedCell {
   readonly warm?: WarmPool | undefined;
 }
 
-/** Makes one attempt at a cell in its own worker. Returns the timings, the verdict and the files it left. */
+/** Makes one attempt at a cell in a separate worker. Returns the timings, the verdict and the output files. */
 export async function attemptCell(attempted: AttemptedCell, options: AttemptOptions): Promise<CellResult> {
   const { cell, about, images, run, test, testImage, libmesos, folder, keep } = attempted;
   if (images === undefined) throw new Error(`${about.displayName} is to start without images`);

@@ -39,10 +39,10 @@ export async function drillMeanwhile(
         await aborted(AbortSignal.any([begun.signal, testEnded]));
         const needsFramework = test.framework !== false;
         const options = { signal, testEnded, earlier, needsFramework, onStep: step, onWaiting: say };
-        // The drill has no timeout of its own, because the test's timeout limits it.
+        // Give the drill no timeout, because the test's timeout already limits it.
         return performDrill(plan, drill, site, { ...options, momentSeconds: Infinity });
       }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
-      // Notify the test even after a failure, or it would wait until its timeout.
+      // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
       if (!testEnded.aborted && !signal.aborted) tellTest("drilled", name);
       return outcome;
     } catch (error) {

@@ -5,11 +5,11 @@ import type { CellTests, TestCase } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
 import { readJunit } from "./junit-read";
 
-/** Limits on what is read, because a test may leave any amount of data in its folder. */
-const mostFiles = 1000;
-const mostBytes = 32 * 1024 * 1024;
+/** Limits on the JUnit files that are read, because a test may leave any amount of data in its folder. */
+const maxFiles = 1000;
+const maxBytes = 32 * 1024 * 1024;
 /** The maximum number of test cases in a cell's report. Cases that did not pass are kept first. */
-const mostCases = 1000;
+const maxCases = 1000;
 
 /** The results in a test's JUnit files, and warnings about the files. */
 export interface CollectedTests {
@@ -29,14 +29,14 @@ export function collectTests(folder: string, glob: string, secrets: readonly str
     .filter((file) => lstatSync(path.join(folder, file), { throwIfNoEntry: false })?.isFile() === true)
     .sort();
   if (found.length === 0) warnings.push(`${noJunit} ${glob} below ${folder}`);
-  if (found.length > mostFiles)
-    warnings.push(`test.junit: only ${mostFiles} of ${found.length} files are read`);
+  if (found.length > maxFiles)
+    warnings.push(`test.junit: only ${maxFiles} of ${found.length} files are read`);
   const cases: TestCase[] = [];
   let files = 0;
-  for (const file of found.slice(0, mostFiles)) {
+  for (const file of found.slice(0, maxFiles)) {
     try {
-      if (lstatSync(path.join(folder, file)).size > mostBytes)
-        throw new Error(`is larger than ${mostBytes} bytes`);
+      if (lstatSync(path.join(folder, file)).size > maxBytes)
+        throw new Error(`is larger than ${maxBytes} bytes`);
       // Push the cases one by one, because spreading a large suite could exceed the argument limit.
       for (const one of readJunit(readFileSync(path.join(folder, file)), clean)) cases.push(one);
       files++;
@@ -61,7 +61,7 @@ function summed(files: number, cases: readonly TestCase[]): CellTests {
 }
 
 function kept(cases: readonly TestCase[]): readonly TestCase[] {
-  if (cases.length <= mostCases) return cases;
+  if (cases.length <= maxCases) return cases;
   const rank = ({ outcome }: TestCase): number => (outcome === "passed" ? 1 : 0);
-  return cases.toSorted((a, b) => rank(a) - rank(b)).slice(0, mostCases);
+  return cases.toSorted((a, b) => rank(a) - rank(b)).slice(0, maxCases);
 }

@@ -6,10 +6,10 @@ import type { CellResult } from "../../report/run-report";
 /** How many lines a report keeps of the test's output, and of each container's log. */
 const linesOfTest = 60;
 const linesOfLog = 30;
-/** How many bytes at the end of a file are read to find those lines. */
+/** How many bytes are read from the end of a log file to find its last lines. */
 const window = 64 * 1024;
-/** The maximum number of files to list, because a test may fill its folder with any number. */
-const mostFiles = 500;
+/** The maximum number of files to list, because a test may create any number of files. */
+const maxFiles = 500;
 
 /**
  * Summarizes a finished cell's folder for its report.
@@ -40,7 +40,7 @@ export function keptFiles(
 function filesOf(folder: string): string[] {
   const found: string[] = [];
   const open = [""];
-  while (open.length > 0 && found.length < mostFiles) {
+  while (open.length > 0 && found.length < maxFiles) {
     const at = open.shift() ?? "";
     const entries = readable(() => readdirSync(path.join(folder, at), { withFileTypes: true })) ?? [];
     for (const entry of entries) {
@@ -49,13 +49,13 @@ function filesOf(folder: string): string[] {
       else if (entry.isFile()) found.push(name);
     }
   }
-  return found.sort().slice(0, mostFiles);
+  return found.sort().slice(0, maxFiles);
 }
 
 /** The last lines of a file, or none if it is unreadable. Invalid UTF-8 becomes replacement characters. */
 function tail(file: string, lines: number, secrets: readonly string[]): string[] {
-  // Read a little before the window and drop that part after redacting, so that a secret on the boundary is
-  // still hidden.
+  // Read a few extra bytes before the window, so that a secret that spans the boundary is still redacted. The
+  // extra bytes are dropped afterwards.
   const margin = Math.max(0, ...secrets.map((secret) => Buffer.byteLength(secret)));
   const text = readable(() => {
     const fd = openSync(file, "r");

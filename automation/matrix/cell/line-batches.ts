@@ -1,14 +1,14 @@
 import { Newest } from "../../system/newest";
 import type { LineBatch } from "../../worker/protocol";
 
-const mostLines = 50;
+const maxLines = 50;
 
 /**
  * Emits a bounded batch of lines at most every `pause` milliseconds. A test may print faster than anyone can
  * read, and each message costs the runner time and memory.
  */
 export class PacedLines {
-  #lines = new Newest<string>(mostLines);
+  #lines = new Newest<string>(maxLines);
   #timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -27,7 +27,7 @@ export class PacedLines {
     this.#timer = undefined;
     const batch = { lines: this.#lines.items(), leftOut: this.#lines.leftOut };
     if (batch.lines.length === 0) return;
-    this.#lines = new Newest(mostLines);
+    this.#lines = new Newest(maxLines);
     this.onBatch(batch);
   }
 }

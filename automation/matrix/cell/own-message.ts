@@ -4,7 +4,7 @@ import { messageFromTestTool } from "./test-tools";
 /** How many lines at the end of a test's output are examined. */
 export const linesForMessage = 300;
 /** The maximum lines and characters of a failure message. A longer one would be unreadable in a table. */
-const mostLines = 20;
+const maxLines = 20;
 const longest = 4000;
 
 /** Stack trace lines of Node, Java, .NET, Python, Go, Ruby and Rust, and Jest's source excerpts. */
@@ -17,9 +17,7 @@ const farewell =
 const heading =
   /^(?:● |panic: |thread '.*' .*panicked at |(?:[\w ]+ )?(?:"[^"]*" )?[\w.$]*(?:Error|Exception)(?: \[\w+\])?(?::|$))/;
 
-/**
- * Matches the line that Rust prints before a panic message. Older Rust releases put the message in this line.
- */
+/** Matches the line that Rust prints before a panic message. Older Rust releases print both on the same line. */
 const panicked = /^thread '.*' (?:\(\d+\) )?panicked at \S+:$/;
 
 /**
@@ -29,7 +27,7 @@ const panicked = /^thread '.*' (?:\(\d+\) )?panicked at \S+:$/;
  */
 export function ownMessage(output: readonly string[], named = true): string {
   const lines = withoutList(withoutFields(output.map((line) => readableLine(line, longest))));
-  const summary = messageFromTestTool(lines, mostLines, (line) => trace.test(line), named);
+  const summary = messageFromTestTool(lines, maxLines, (line) => trace.test(line), named);
   if (summary !== undefined) return clip(summary, longest);
   const says = (line: string): boolean => !trace.test(line) && !farewell.test(line);
   const last = lines.findLastIndex(says);
@@ -38,7 +36,7 @@ export function ownMessage(output: readonly string[], named = true): string {
   const before = lines.slice(0, last + 1);
   const gap = before.findLastIndex((line) => trace.test(line));
   const start = before.findLastIndex((line) => heading.test(line.trim()));
-  const whole = start > gap && last - start < mostLines ? before.slice(start) : before.slice(last);
+  const whole = start > gap && last - start < maxLines ? before.slice(start) : before.slice(last);
   const text = whole.filter((line) => line.trim() !== "" && !panicked.test(line.trim())).join("\n");
   return clip(text.trim(), longest);
 }

@@ -47,7 +47,7 @@ export async function runCell(
   if (up.kind === "ready" && !signal.aborted) {
     onProgress("test", "");
     const started = new Date().toISOString();
-    const said = new TestLines();
+    const testOutput = new TestLines();
     const news = (text: string): void => onProgress("test", text);
     const upgrade =
       job.upgrade === undefined
@@ -62,7 +62,7 @@ export async function runCell(
         secrets,
         leader: up.leader,
         onLine: (line) => {
-          said.add(line);
+          testOutput.add(line);
         },
         onLines: (batch) => {
           onProgress("test", batch.lines.at(-1) ?? "", batch);
@@ -75,7 +75,7 @@ export async function runCell(
     upgraded = await upgrade?.end();
     drilled = await drill?.end();
     const { command } = job.test;
-    test = { command, started, ended, outcome, drill: drilled?.result, lines: said.lines() };
+    test = { command, started, ended, outcome, drill: drilled?.result, lines: testOutput.lines() };
   }
   const end = failure ?? up;
   const passed = outcome?.code === 0 && !outcome.timedOut && upgraded?.over !== false && drillPassed(drilled);

@@ -35,7 +35,7 @@ export function testAddress({ network }: ClusterPlan): string | undefined {
 /** A test's container that has been created. */
 export interface CreatedContainer {
   readonly name: string;
-  /** Call this after the test: it makes the test's files available to the user. Returns warnings. */
+  /** Makes the files that the test wrote available to the user. Call this after the test. Returns any warnings. */
   collectFiles(): Promise<string[]>;
 }
 

@@ -11,7 +11,8 @@ import { signs } from "./meanwhile";
 const copyTimeout = 600;
 
 /**
- * Copies a file or folder into a container, preserving owners and modes, for an engine that cannot mount it.
+ * Copies a file or folder into a container, preserving owners and modes. Used if the engine cannot mount the
+ * path.
  * @param wanted filters by absolute local path
  */
 export async function copyInto(

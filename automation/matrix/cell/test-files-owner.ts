@@ -10,9 +10,8 @@ const clockSlack = 1000;
 const pathsPerCall = 500;
 
 /**
- * Changes the owner of the files that a test's container created to the user who runs mesos-matrix. The test
- * itself runs as the image's user, because many images require that: with `--user`, Maven has no home folder
- * and apt-get fails.
+ * Gives the current user ownership of the files that a test's container created. The test itself runs as the
+ * image's user, because many images require that: with `--user`, Maven has no home folder and apt-get fails.
  * @param image the test's image, which provides `chown`
  * @param since when the container was created, in epoch milliseconds
  * @returns a warning if some files could not be changed

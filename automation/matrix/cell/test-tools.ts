@@ -27,26 +27,26 @@ const tools: readonly ((lines: readonly string[]) => readonly FailedTest[])[] = 
 /**
  * Extracts the failed tests from a known tool's output, with their names. A single failure is shown in full,
  * and several get one line each. Returns undefined if no tool is recognized.
- * @param most the maximum number of lines
+ * @param maxLines the maximum number of lines
  * @param isTrace whether a line is part of a stack trace
  * @param named whether to include the names
  */
 export function messageFromTestTool(
   lines: readonly string[],
-  most: number,
+  maxLines: number,
   isTrace: (line: string) => boolean,
   named: boolean,
 ): string | undefined {
   for (const tool of tools) {
     const failed = tool(lines).filter((test) => test.lines.length > 0);
     if (failed.length === 0) continue;
-    const told = failed.flatMap(({ name, lines: [line = "", ...rest] }) => [
+    const summaryLines = failed.flatMap(({ name, lines: [line = "", ...rest] }) => [
       name === "" || !named ? line : `${name}: ${line}`,
       ...(failed.length === 1 ? rest : []),
     ]);
-    return told.slice(0, most).join("\n");
+    return summaryLines.slice(0, maxLines).join("\n");
   }
-  return ofBuildTool(lines, isTrace)?.slice(0, most).join("\n");
+  return ofBuildTool(lines, isTrace)?.slice(0, maxLines).join("\n");
 }
 
 /** Returns the lines before the first one that matches `isEnd`, or all lines if none matches. */
@@ -61,24 +61,25 @@ function until(lines: readonly string[], isEnd: (line: string) => boolean): read
  */
 function ofPytest(lines: readonly string[]): FailedTest[] {
   // pytest separates the parts of a comparison with a line that contains only "E".
-  const wrong = /^E(?: {3,}|$)/;
+  const errorPrefix = /^E(?: {3,}|$)/;
   const tests: { readonly name: string; lines: string[] }[] = [];
   for (const [i, line] of lines.entries()) {
     const name = /^_{3,} (.+?) _{3,}$/.exec(line)?.[1];
     if (name !== undefined) tests.push({ name, lines: [] });
     const test = tests.at(-1);
-    if (test === undefined || !wrong.test(line)) continue;
-    const before = wrong.test(lines[i - 1] ?? "") ? test.lines : [];
-    test.lines = [...before, line.replace(wrong, "")];
+    if (test === undefined || !errorPrefix.test(line)) continue;
+    const before = errorPrefix.test(lines[i - 1] ?? "") ? test.lines : [];
+    test.lines = [...before, line.replace(errorPrefix, "")];
   }
-  // Drop pytest's "where" and "and" lines, which trace the origin of an assertion's values, unless the
-  // previous line only names a method.
+  // Drop pytest's "where" and "and" lines, which show where an assertion's values came from. Keep such a line
+  // if the previous line only names a method.
   const origin = /^ *\+ {3,}(?:where|and) /;
-  return tests.map(({ name, lines: said }) => ({
+  return tests.map(({ name, lines: messageLines }) => ({
     name,
-    lines: said.filter(
+    lines: messageLines.filter(
       (line, i) =>
-        line.trim() !== "" && (!origin.test(line) || /<(?:built-in|bound) method/.test(said[i - 1] ?? "")),
+        line.trim() !== "" &&
+        (!origin.test(line) || /<(?:built-in|bound) method/.test(messageLines[i - 1] ?? "")),
     ),
   }));
 }
@@ -89,11 +90,11 @@ function ofPytest(lines: readonly string[]): FailedTest[] {
  */
 function ofCargo(lines: readonly string[]): FailedTest[] {
   return sections(lines, /^---- (.+) stdout ----$/).map(({ name, lines: below }) => {
-    const said = until(below, (text) => /^(?:stack backtrace|failures):$|^note: /.test(text));
-    const start = said.findLastIndex((text) => /^thread '.*' .*panicked at |^Error: /.test(text));
-    const [, place] = /panicked at (\S+:\d+):\d+:$/.exec(said[start] ?? "") ?? [];
-    if (place === undefined) return { name, lines: said.slice(Math.max(0, start)) };
-    const [message = "", ...rest] = said.slice(start + 1);
+    const messageLines = until(below, (text) => /^(?:stack backtrace|failures):$|^note: /.test(text));
+    const start = messageLines.findLastIndex((text) => /^thread '.*' .*panicked at |^Error: /.test(text));
+    const [, place] = /panicked at (\S+:\d+):\d+:$/.exec(messageLines[start] ?? "") ?? [];
+    if (place === undefined) return { name, lines: messageLines.slice(Math.max(0, start)) };
+    const [message = "", ...rest] = messageLines.slice(start + 1);
     return { name, lines: [`${place}: ${message}`, ...rest] };
   });
 }
@@ -123,8 +124,13 @@ function ofGoPanic(lines: readonly string[]): FailedTest[] {
   if (at < 0 || !lines.some((line) => /^goroutine \d+ \[/.test(line))) return [];
   const stacks = lines.slice(at).map((line) => /^\s+(\/\S+\.go:\d+)\b/.exec(line)?.[1]);
   const place = stacks.find((file) => file !== undefined && !/\/go[\d.]*\/src\/|\/pkg\/mod\//.test(file));
-  const said = until(lines.slice(at), (line) => line.trim() === "").map((line) => line.trim());
-  return [{ name: "", lines: place === undefined ? said : [...said, `at ${place.replace(/^.*\//, "")}`] }];
+  const messageLines = until(lines.slice(at), (line) => line.trim() === "").map((line) => line.trim());
+  return [
+    {
+      name: "",
+      lines: place === undefined ? messageLines : [...messageLines, `at ${place.replace(/^.*\//, "")}`],
+    },
+  ];
 }
 
 /**
@@ -132,7 +138,7 @@ function ofGoPanic(lines: readonly string[]): FailedTest[] {
  * with those of other tests.
  */
 function ofGo(lines: readonly string[]): FailedTest[] {
-  const said = new Map<string, string>();
+  const messageLines = new Map<string, string>();
   const failed: string[] = [];
   const isVerbose = lines.some((line) => line.startsWith("=== RUN "));
   let current = "";
@@ -142,10 +148,11 @@ function ofGo(lines: readonly string[]): FailedTest[] {
     current = next ?? name ?? current;
     if (end === "FAIL" && name !== undefined) failed.push(name);
     // Use the last message in verbose output, and the first one otherwise.
-    if (/^ {4,}\S+\.go:\d+: /.test(line) && (isVerbose || !said.has(current))) said.set(current, line.trim());
+    if (/^ {4,}\S+\.go:\d+: /.test(line) && (isVerbose || !messageLines.has(current)))
+      messageLines.set(current, line.trim());
   }
   return failed.flatMap((name) => {
-    const text = said.get(name);
+    const text = messageLines.get(name);
     return text === undefined ? [] : [{ name, lines: [text] }];
   });
 }
@@ -219,11 +226,11 @@ function ofJest(lines: readonly string[]): FailedTest[] {
   const summary = Math.max(0, lines.lastIndexOf("Summary of all failing tests"));
   const tests = sections(lines.slice(summary), /^ {2}● (.+)$/).filter(({ name }) => name !== "Console");
   return tests.map(({ name, lines: below }) => {
-    const said = below.map((line) => line.trim());
+    const messageLines = below.map((line) => line.trim());
     // The message is followed by a source excerpt, the stack and the counts.
     return {
       name,
-      lines: until(said, (line) => /^(?:> *)?\d* \| |^\d+ \||^at |^Test(?: Suite)?s: /.test(line)),
+      lines: until(messageLines, (line) => /^(?:> *)?\d* \| |^\d+ \||^at |^Test(?: Suite)?s: /.test(line)),
     };
   });
 }
@@ -246,8 +253,8 @@ function ofUnittest(lines: readonly string[]): FailedTest[] {
 function ofMinitest(lines: readonly string[]): FailedTest[] {
   return sections(lines, /^ *(?:\d+\) )?(Failure|Error):$/).flatMap(({ lines: [head = "", ...below] }) => {
     if (!head.includes("#") || !head.endsWith(":")) return [];
-    const said = until(below, (line) => /^\d+ runs, |^ +\S+:\d+:in |^ *\d+\) Skipped:$/.test(line));
-    return { name: head.replace(/(?: \[[^[\]]*\])?:$/, ""), lines: comparedByMinitest(said) };
+    const messageLines = until(below, (line) => /^\d+ runs, |^ +\S+:\d+:in |^ *\d+\) Skipped:$/.test(line));
+    return { name: head.replace(/(?: \[[^[\]]*\])?:$/, ""), lines: comparedByMinitest(messageLines) };
   });
 }
 
@@ -255,11 +262,11 @@ function ofMinitest(lines: readonly string[]): FailedTest[] {
  * Puts the expected and actual values on one line. minitest prints short values on separate lines, and long
  * ones as a diff.
  */
-function comparedByMinitest(said: readonly string[]): readonly string[] {
-  const [first = "", second = "", , wanted = "", got = ""] = said;
-  if (said.length === 2 && second.startsWith("  Actual: ")) return [`${first}, ${second.trim()}`];
-  const isDiff = said.length === 5 && first === "--- expected";
-  return isDiff ? [`expected ${wanted.slice(1)}, got ${got.slice(1)}`] : said;
+function comparedByMinitest(messageLines: readonly string[]): readonly string[] {
+  const [first = "", second = "", , wanted = "", got = ""] = messageLines;
+  if (messageLines.length === 2 && second.startsWith("  Actual: ")) return [`${first}, ${second.trim()}`];
+  const isDiff = messageLines.length === 5 && first === "--- expected";
+  return isDiff ? [`expected ${wanted.slice(1)}, got ${got.slice(1)}`] : messageLines;
 }
 
 /**
@@ -269,12 +276,15 @@ function comparedByMinitest(said: readonly string[]): readonly string[] {
 function ofRspec(lines: readonly string[]): FailedTest[] {
   const start = lines.lastIndexOf("Failures:");
   return sections(start < 0 ? [] : lines.slice(start), /^ +\d+\) (.+)$/).map(({ name, lines: below }) => {
-    const said = until(
+    const messageLines = until(
       below.map((line) => line.trim()),
       (line) => line.startsWith("# "),
     );
-    const message = said.filter((line) => !/^Failure\/Error:|^\(compared using /.test(line));
-    return { name, lines: said.length === 0 ? [] : [(message.length > 0 ? message : said).join(" ")] };
+    const message = messageLines.filter((line) => !/^Failure\/Error:|^\(compared using /.test(line));
+    return {
+      name,
+      lines: messageLines.length === 0 ? [] : [(message.length > 0 ? message : messageLines).join(" ")],
+    };
   });
 }
 
@@ -284,19 +294,18 @@ function ofRspec(lines: readonly string[]): FailedTest[] {
  */
 function ofGoogleTest(lines: readonly string[]): FailedTest[] {
   const place = /^(?:.*\/)?([^/]+): Failure$/;
-  // The maximum number of lines per failed check. Nothing marks the end of a check, because the test and its
-  // log continue.
+  // Limit the lines per failed check, because nothing separates a check's message from the log output that follows.
   const longestCheck = 5;
   const glog = /^[IWEF]\d{4} /;
   return sections(lines, /^\[ RUN {6}\] (.+)$/).flatMap(({ name, lines: below }) => {
-    const said = until(below, (line) => /^\[ +(?:FAILED|OK|SKIPPED) +\] /.test(line));
-    const first = said.findIndex((line) => place.test(line));
+    const messageLines = until(below, (line) => /^\[ +(?:FAILED|OK|SKIPPED) +\] /.test(line));
+    const first = messageLines.findIndex((line) => place.test(line));
     if (first < 0) return [];
     const message = until(
-      said.slice(first + 1, first + 1 + longestCheck),
+      messageLines.slice(first + 1, first + 1 + longestCheck),
       (line) => place.test(line) || glog.test(line),
     ).map((line) => line.trim());
-    return { name, lines: [[`${place.exec(said[first] ?? "")?.[1] ?? ""}:`, ...message].join(" ")] };
+    return { name, lines: [[`${place.exec(messageLines[first] ?? "")?.[1] ?? ""}:`, ...message].join(" ")] };
   });
 }
 
@@ -327,7 +336,7 @@ const summaries: readonly { readonly head: RegExp; readonly end: RegExp }[] = [
   { head: /^Results :$/, end: /^Tests run: / },
   { head: /^\S.* > .* FAILED$/, end: /^\s*$/ },
 ];
-/** Maven's line prefixes and rulers. */
+/** Matches Maven's line prefixes and separator lines. */
 const level = /^\[(?:ERROR|INFO)\] +(?:-+$)?|^(?:Failed tests|Tests in error):/;
 
 function ofBuildTool(

@@ -25,7 +25,7 @@ import {
   type CreatedContainer,
 } from "./test-container";
 
-/** Longer lines are ignored when looking for a test tool's summary of counts. */
+/** The maximum length of a line that is searched for the test tool's summary. Longer lines are ignored. */
 const longestLine = 200;
 
 /** Milliseconds between progress reports from a test. */
@@ -46,7 +46,7 @@ export async function runTest(job: CellJob, options: TestOptions): Promise<TestO
 }
 
 interface TestOptions {
-  /** The key of the master that was just seen leading. */
+  /** The key of the master that was the leader at the most recent check. */
   readonly leader: string | undefined;
   readonly signal: AbortSignal;
   /** Called just before the command starts. */

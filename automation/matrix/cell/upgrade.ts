@@ -8,9 +8,9 @@ import type { CellJob, UpgradeOutcome } from "../../worker/protocol";
 import { meanwhile, type Meanwhile } from "./meanwhile";
 
 /**
- * Upgrades the cell's cluster node by node, starting some seconds after the test. No container is replaced,
- * so Pulumi is not involved. The new plan is saved in the cluster's record, and the stack catches up at the
- * next `up`.
+ * Upgrades the cell's cluster node by node, beginning a set time after the test starts. No container is
+ * replaced, so Pulumi is not involved. The new plan is saved in the cluster's record, and the next `up` updates
+ * the stack.
  */
 export function upgradeMeanwhile(
   { change, out, upgrade }: CellJob & Required<Pick<CellJob, "upgrade">>,

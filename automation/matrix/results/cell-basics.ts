@@ -30,8 +30,8 @@ export function unstarted(about: CellBasics, judged: Judged): CellResult {
 }
 
 /**
- * A hash of a cell's cluster, test and drill, excluding its name. A verdict can be reused only if the fingerprints
- * match.
+ * Hashes a cell's cluster, test and drill settings, excluding the cluster's name. An earlier verdict can be
+ * reused only if this hash is unchanged.
  */
 export function fingerprint({ cluster, drill }: Pick<CellSpec, "cluster" | "drill">, test: TestSpec): string {
   const text = JSON.stringify([{ ...cluster, name: "" }, test, ...(drill === undefined ? [] : [drill])]);

@@ -5,11 +5,11 @@ import { dataFile, readReport } from "./run-folder";
 import type { RunReport } from "../../report/run-report";
 
 /** How many older runs to search for cells that the latest run did not include. */
-const mostRuns = 50;
+const maxRuns = 50;
 
 /**
  * Reads an earlier run's results from `folder`. If no folder is given, uses the matrix's newest run under
- * `out`, plus the latest results of any cells that the run did not include.
+ * `out`. Cells that are missing from that run get their latest results from older runs.
  * @throws ConfigError if there is no such run, or it is unreadable
  */
 export function previousReport(where: {
@@ -27,7 +27,7 @@ export function previousReport(where: {
       if (report.matrix !== where.matrix) continue;
       newest ??= report;
       for (const cell of report.cells) if (!last.has(cell.displayName)) last.set(cell.displayName, cell);
-      if (++runs === mostRuns) break;
+      if (++runs === maxRuns) break;
     } catch (error) {
       // Older runs that cannot be read are skipped.
       if (newest === undefined) throw error;

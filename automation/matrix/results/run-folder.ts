@@ -16,10 +16,10 @@ export const dataFile = "report.json";
 
 /** The size limit for `report.json` in bytes. No real run comes close. */
 const largest = 256 * 1024 * 1024;
-const mostProblems = 20;
+const maxProblems = 20;
 
 /**
- * Creates a run's folder and writes an initial report, in case the run dies without writing another.
+ * Creates a run's folder and writes an initial report, so that a report exists even if the run crashes.
  * @throws PreconditionError if the folder is not writable
  */
 export function beginReports(report: RunReport, folder: string): void {
@@ -75,7 +75,7 @@ export function readReport(folder: string): RunReport {
     const cure = "it is damaged or was changed by hand: use the file that the run wrote";
     throw new ConfigError(
       checked.error.issues
-        .slice(0, mostProblems)
+        .slice(0, maxProblems)
         .map(({ path: at, message }) => problem(file, message, cure, at.map(String).join("."))),
     );
   }
@@ -113,7 +113,7 @@ function readText(file: string, folder: string): string {
   }
 }
 
-/** For a folder without a report, suggests which folder to pass instead. */
+/** Suggests which folder to pass instead if the given folder has no report. */
 function runsBelow(folder: string): string {
   let names: string[] = [];
   try {

@@ -46,7 +46,7 @@ export class RunRecord {
     });
   }
 
-  /** Records run-level resources that could not be removed. A run that leaves machines behind has failed. */
+  /** Records run-level resources that could not be removed. Leaving machines behind makes the run fail. */
   leave(things: readonly string[]): void {
     this.#left.push(...things.map((thing) => `could not be removed: ${thing}`));
   }

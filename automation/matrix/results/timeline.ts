@@ -11,8 +11,8 @@ export function isoTime(milliseconds: number): string {
   return new Date(milliseconds).toISOString();
 }
 
-/** The most events that a cell's report holds. Beyond that, the middle ones are dropped. */
-const mostEvents = 200;
+/** The maximum number of events in a cell's report. If there are more, events in the middle are dropped. */
+const maxEvents = 200;
 
 /** Records a cell's phases and events, with their times, from its worker's progress messages. */
 export class CellRecord {
@@ -26,14 +26,14 @@ export class CellRecord {
     this.#spans = [{ phase: "create", from: this.#started, to: this.#started }];
   }
 
-  /** Records a progress message. The first message of a phase starts it and ends the previous one. */
+  /** Records a progress message. If the message belongs to a new phase, the previous phase ends. */
   progress(phase: Phase, text: string): void {
     const now = this.clock();
     if (this.#spans.at(-1)?.phase !== phase) {
       this.#close(now);
       this.#spans.push({ phase, from: now, to: now });
     }
-    // Do not record the test's output as events, because it has its own log.
+    // Do not record the test's output as events, because it is saved in a separate log.
     if (text !== "" && phase !== "test") this.#note({ at: isoTime(now), source: phase, text });
   }
 
@@ -60,7 +60,7 @@ export class CellRecord {
 
   #note(event: CellEvent): void {
     this.#events.push(event);
-    if (this.#events.length > mostEvents) this.#events.splice(mostEvents / 2, 1);
+    if (this.#events.length > maxEvents) this.#events.splice(maxEvents / 2, 1);
   }
 }
 

@@ -69,7 +69,10 @@ export function drillPassed(drill: DrillOutcome | undefined): boolean {
   return drill === undefined || (drillProblem(drill) === undefined && drill.cutShort !== true);
 }
 
-/** Judges a cell that has a drill. @param ofTest why the test failed, if it did */
+/**
+ * Decides the verdict of a cell that has a drill.
+ * @param ofTest why the test failed, if it did
+ */
 function judgeDrill(drill: DrillOutcome, ofTest: readonly string[]): Judged {
   const problem = drillProblem(drill);
   if (problem?.of === "drill") return { verdict: "error", reason: problem.reason, exitCode: 3 };
@@ -89,17 +92,17 @@ function judgeDrill(drill: DrillOutcome, ofTest: readonly string[]): Judged {
   };
 }
 
-/** Judges a cell that a compatibility rule refused. With `--strict`, the refusal counts as a config error. */
+/** Returns the verdict for a cell that a compatibility rule refused. With `--strict`, this is a config error. */
 export function judgeRefused(refused: readonly RuleNote[], strict: boolean): Judged {
   return { verdict: "refused", reason: refused.map(noteLine).join("\n"), exitCode: strict ? 2 : 0 };
 }
 
-/** Judges a cell that could not start because of a missing prerequisite on this machine. */
+/** Returns the verdict for a cell that could not start because this machine lacks a prerequisite. */
 export function judgeMissing(reason: string): Judged {
   return { verdict: "error", reason, exitCode: 3 };
 }
 
-/** Whether a retry could give a different result. It cannot if this machine lacks a prerequisite. */
+/** Whether a retry could give a different result. Retrying is pointless if this machine lacks a prerequisite. */
 export function mayPassOnRetry({ verdict, exitCode }: Pick<CellResult, "verdict" | "exitCode">): boolean {
   return verdict === "failed" || verdict === "not-ready" || (verdict === "error" && exitCode === 1);
 }
@@ -109,7 +112,7 @@ export function mayRunAgain({ verdict }: Pick<CellResult, "verdict">): boolean {
   return verdict !== "passed" && verdict !== "flaky" && verdict !== "refused";
 }
 
-/** Combines all attempts at a cell. The last one counts, and a pass after retries is `flaky`. */
+/** Combines the results of a cell's attempts. The last attempt decides, and a pass after a retry is `flaky`. */
 export function judgeRetried(results: readonly CellResult[], strict: boolean): CellResult {
   const last = results.at(-1);
   if (last === undefined) throw new Error("a cell without an attempt has no result");
@@ -165,9 +168,7 @@ function testFailure(test: CellOutcome["test"], timeout: number): string {
   return `the test ended with exit code ${test.code ?? "?"}${last}`;
 }
 
-/**
- * Describes the failed test cases. ctest's JUnit files give no reasons, so these are taken from its output.
- */
+/** Describes the failed test cases. ctest's JUnit files omit the reasons, so they are read from ctest's output. */
 function failuresOf(test: NonNullable<CellOutcome["test"]>): string[] {
   const bad = badCases(test.tests);
   const [first] = bad;

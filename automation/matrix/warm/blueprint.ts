@@ -1,5 +1,6 @@
-// A reset recreates a cluster's containers and volumes without Pulumi, from Docker's description of the
-// originals. This avoids a second translation of the plan, which could drift from Pulumi's.
+// A reset recreates a cluster's containers and volumes from Docker's description of the originals, without
+// using Pulumi. Building them from the plan instead would duplicate the Pulumi code, and the two could drift
+// apart.
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { engineRequest } from "../../../engine/docker-api";
@@ -12,13 +13,13 @@ import { stackFolder } from "../../pulumi/stack-folder";
 import { replaceFile } from "../../system/replace-file";
 
 /**
- * The settings of a cluster's containers and volumes before its first test. It contains no secrets, which are
- * uploaded as files.
+ * The settings of a cluster's containers and volumes before its first test. Secrets are not included, because
+ * they are uploaded as files.
  */
 export interface Blueprint {
   readonly containers: Readonly<Record<string, ContainerSettings>>;
   readonly volumes: readonly { readonly Name: string; readonly Labels: Labels | null }[];
-  /** How many frameworks the new cluster had: Marathon, and any that its apps run. */
+  /** The number of frameworks on the newly created cluster, such as Marathon and any frameworks deployed as apps. */
   readonly frameworks: number;
 }
 
@@ -45,8 +46,8 @@ export function readBlueprint(cluster: string): Blueprint {
 }
 
 /**
- * Fails if the cluster is warm, or was warm until `--keep` handed it to the user. After a reset, Pulumi's
- * state refers to containers that no longer exist, so an update would fail.
+ * Rejects an update of a warm cluster, including one that `--keep` has since handed over to the user. After a
+ * reset, Pulumi's state refers to containers that no longer exist, so the update would fail.
  * @throws PreconditionError
  */
 export function refuseIfEverWarm(cluster: string): void {

@@ -19,7 +19,7 @@ const pollMilliseconds = 250;
  * This background process gives up after this many failures, for example if Docker is not running. The next
  * run or `gc` then handles the cluster.
  */
-const mostFailures = 12;
+const maxFailures = 12;
 
 async function main(name: string): Promise<void> {
   // Leave the project's folder, so that this process does not keep it from being unmounted.
@@ -27,7 +27,7 @@ async function main(name: string): Promise<void> {
   const own = freeLock(caretakerLock(name));
   if (own === undefined) return;
   try {
-    for (let failures = 0; readWarm(name) !== undefined && failures < mostFailures;) {
+    for (let failures = 0; readWarm(name) !== undefined && failures < maxFailures;) {
       await doDueChore(name).catch(() => pause(pollMilliseconds * 2 ** ++failures));
       await pause(pollMilliseconds);
     }
@@ -72,8 +72,8 @@ async function doDueChore(name: string): Promise<void> {
 }
 
 /**
- * Takes one of the shared lock files that limit the background processes of all warm clusters to one job per
- * CPU. Otherwise a large matrix would overload the machine.
+ * Takes a free job slot (a lock file). The slots limit the background processes of all warm clusters to one job
+ * per CPU, so that a large matrix does not overload the machine.
  */
 function freeSlot(): Lock | undefined {
   for (let n = 1; n <= os.availableParallelism(); n++) {

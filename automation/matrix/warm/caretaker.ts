@@ -1,5 +1,6 @@
-// Each warm cluster has a background process that outlives the run: it resets the cluster after a test, and removes
-// it when it has been idle for too long, or when a killed process has left it dirty.
+// Each warm cluster has a background process that outlives the run and resets the cluster after each test. The
+// process removes the cluster if it has been idle for too long, or if a killed process left it in a dirty
+// state.
 import * as path from "node:path";
 import { startProgram } from "../../../engine/program";
 import { warmFolder, type WarmRecord } from "../../inventory/warm-record";

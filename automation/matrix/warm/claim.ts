@@ -17,7 +17,7 @@ export async function claimWhenIdle(
   for (let waited = false; ; waited = true) {
     const claim = tryClaim(name, work);
     if ("release" in claim) return claim;
-    // Do not wait for a test, or for a process on another machine, whose death we could not detect.
+    // Give up if a test holds the lock, or if the holder is on another machine, where we cannot detect that it died.
     if (claim.work === "test" || lifeOf(claim.process) === "elsewhere") return undefined;
     if (!waited) onWait();
     await pause(50, undefined, { signal });

@@ -1,6 +1,5 @@
-// The background process that resets a warm cluster has no terminal, so it saves its failures for the cell's
-// next run to report. Otherwise, a reset that always fails would only be noticed as runs that never get
-// faster.
+// The background process that resets a warm cluster has no terminal, so it saves its errors and the cell's next
+// run reports them. Otherwise, the only symptom of a failing reset would be that runs never get faster.
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
@@ -12,10 +11,7 @@ export function saveFailure(cell: Cell, text: string): void {
   writeFileSync(fileOf(cell), text);
 }
 
-/**
- * Returns the last error that was saved while the cell's warm cluster was handled in the background, and
- * deletes the saved copy.
- */
+/** Returns and deletes the last error that was saved by the background process of the cell's warm cluster. */
 export function takeFailure(cell: Cell): string | undefined {
   try {
     const text = readFileSync(fileOf(cell), "utf8");

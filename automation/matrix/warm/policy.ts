@@ -1,12 +1,12 @@
-// The decisions about warm clusters, as pure functions.
+// Pure functions that decide when warm clusters are reset, removed or evicted.
 import { isBusy, type WarmRecord } from "../../inventory/warm-record";
 
 /** How many seconds an unused cluster is kept, unless `--idle-timeout` overrides that. */
 export const defaultIdleTimeout = 30 * 60;
 
 /**
- * Decides whether a warm cluster that no process has locked is due to be reset or removed.
- * @param extended the ISO time until which `extend` has prolonged its life, if any
+ * Decides whether an unlocked warm cluster is due to be reset or removed.
+ * @param extended the ISO expiry time that was set with `extend`, if any
  */
 export function dueChore(
   { state, idleUntil, resetAt = "" }: Pick<WarmRecord, "state" | "idleUntil" | "resetAt">,
@@ -19,9 +19,9 @@ export function dueChore(
 }
 
 /**
- * Sorts idle clusters in the order in which they are evicted to make room. Clusters of other matrices go
- * first, least recently used first. The current matrix's clusters go most recently used first, because its
- * cells always run in the same order, so its least recently used cluster is needed next.
+ * Sorts idle clusters into eviction order. Clusters of other matrices come first, starting with the least
+ * recently used. The current matrix's clusters follow, starting with the most recently used: its cells always
+ * run in the same order, so the least recently used cluster is the next one needed.
  */
 export function evictionOrder<Idle extends Pick<WarmRecord, "lastUsed">>(
   idle: readonly Idle[],

@@ -46,8 +46,8 @@ export interface PoolOptions {
 }
 
 /**
- * The maximum seconds by which a cluster's reset is deferred while the run continues, so that resets do not
- * slow down a run of short tests.
+ * The maximum number of seconds that a cluster's reset is deferred while the run continues. Deferring keeps
+ * resets from slowing down a run of short tests.
  */
 const resetDelay = 10;
 
@@ -70,7 +70,7 @@ export class WarmPool {
     private readonly engine: string,
   ) {
     this.memory = options.freeMemory + memoryOf(this.#idle());
-    // Restart the background process of any warm cluster that has lost it, for example after a reboot.
+    // Restart any warm cluster's background process that is no longer running, for example after a reboot.
     this.#all().forEach(ensureCaretaker);
   }
 
@@ -91,7 +91,7 @@ export class WarmPool {
     const failure = takeFailure({ folder: this.#folder, cell: cell.displayName });
     if (failure !== undefined)
       this.options.onNote(`${cell.displayName} gets a new cluster, because ${failure}`);
-    // Plan new clusters one at a time, or two cells would count on the same free memory or subnet.
+    // Plan new clusters one at a time, or two cells could claim the same free memory or subnet.
     const created = this.#creating.then(() => this.#create(cell, planAs, progress));
     this.#creating = created.catch(() => undefined);
     return created;

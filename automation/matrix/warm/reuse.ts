@@ -34,15 +34,16 @@ export async function matchingChange(
     const change = await planAs(name, ownership);
     return same(change.after.plan, localPlan(name)) ? change : undefined;
   } catch (error) {
-    // The cluster does not match, for example because the config now names another subnet. Any other problem
-    // recurs when the new cluster is planned.
+    // A precondition error means that the cluster does not match, for example because the configured subnet
+    // changed. If the cause is something else, the error occurs again when the new cluster is planned.
     if (isPrecondition(error)) return undefined;
     throw error;
   }
 }
 
 /**
- * Verifies that a warm cluster that the caller has locked is clean and ready, resetting it first if necessary.
+ * Verifies that a warm cluster is clean and ready, resetting it first if necessary. The caller must hold its
+ * lock.
  * @returns the key of the leading master
  * @throws Error with the reason why the cluster cannot be used
  */

@@ -12,7 +12,7 @@ export interface Signed {
   readonly signature: string;
   /** The key of the leading master. */
   readonly leader: string;
-  /** How many frameworks the leader knows, whether or not they are connected. */
+  /** The number of frameworks known to the leader, including disconnected ones. */
   readonly frameworks: number;
 }
 
@@ -42,10 +42,7 @@ export async function signatureOf(
   };
 }
 
-/**
- * Computes the fingerprint of a cluster that was ready a moment ago, as `signatureOf` does, but waits if the
- * leader has just changed.
- */
+/** Like `signatureOf`, but waits if the leader has just changed. Use this for a cluster that was ready a moment ago. */
 export async function awaitSignature(
   plan: ClusterPlan,
   signal: AbortSignal | undefined,

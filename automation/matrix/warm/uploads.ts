@@ -1,5 +1,5 @@
-// The plan has only the names of a cluster's secrets and of the user's files. Their contents are read from the
-// containers, so that nothing about a secret is stored for a warm cluster, not even a hash.
+// The plan contains only the names of a cluster's secrets and user files. Their contents are read back from the
+// containers, so that no secret, or even its hash, has to be stored for a warm cluster.
 import { fileText } from "../../../engine/container-log";
 import { contentsOf } from "../../../plan/contents";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";

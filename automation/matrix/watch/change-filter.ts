@@ -10,7 +10,7 @@ import type { FileChange } from "./file-watcher";
 export type Meaning = "edit" | "unclear" | "output" | "nothing";
 
 /**
- * How many consecutive runs must change a file before it counts as the test's output. The limit differs for
+ * How many consecutive runs must change a file before it counts as the test's output. The limit is higher for
  * files that the user has edited.
  */
 const limits = { unknown: 2, edited: 10 };
@@ -50,13 +50,13 @@ export class ChangeFilter {
       return "edit";
     }
     const isEdited = this.#edited.has(file);
-    // Formatters and generators rewrite the user's files without changing them.
+    // Ignore a rewrite that leaves the content unchanged, as formatters and code generators often do.
     if (isEdited && !this.#hasNewContent(file)) return "nothing";
     const streak = (before?.streak ?? 0) + (before?.run === this.#run ? 0 : 1);
     // Treat a created or deleted file as test output at once, because a test may use new file names in every
     // run.
-    const cameOrWent = kind !== "modified" && !isEdited;
-    const isOutput = wasOutput || cameOrWent || streak >= (isEdited ? limits.edited : limits.unknown);
+    const createdOrDeleted = kind !== "modified" && !isEdited;
+    const isOutput = wasOutput || createdOrDeleted || streak >= (isEdited ? limits.edited : limits.unknown);
     this.#recent.set(file, { run: this.#run, streak, isOutput });
     if (isOutput) return wasOutput ? "nothing" : "output";
     return isEdited ? "edit" : "unclear";

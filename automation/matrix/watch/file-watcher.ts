@@ -13,7 +13,7 @@ export interface FileChange {
 export interface WatcherOptions {
   /** The ignore rules that the watched folder inherits. */
   readonly rules: IgnoreRules;
-  /** Whether to skip a file or folder in addition to those that the rules ignore. */
+  /** Returns true for files and folders to skip even though no ignore rule matches them. */
   readonly skips: (file: string, stats: Stats) => boolean;
   readonly onChanges: (changes: readonly FileChange[]) => void;
   /** Called if the folder can no longer be watched completely. */
@@ -118,7 +118,7 @@ export class FileWatcher {
     if (inherited === undefined || stats === undefined) return;
     if (!isRoot && (isIgnored(inherited, place, stats.isDirectory()) || skips(place, stats))) return;
     if (stats.isDirectory()) {
-      // Watch first and list second, so that no file can appear unnoticed in between.
+      // Start watching before listing the folder, so that a file created between the two steps is not missed.
       const watcher = ifReadable(() => this.#watch(place));
       if (watcher === undefined) return;
       this.#folders.set(place, { watcher, rules: withOwnRules(inherited, place) });
@@ -152,8 +152,8 @@ export class FileWatcher {
 }
 
 /**
- * Runs `read`, and returns undefined if the file was just removed or belongs to another user, as files
- * written by containers often do.
+ * Runs `read`, and returns undefined if the file was just removed or belongs to another user. Files written by
+ * containers often have another owner.
  */
 function ifReadable<T>(read: () => T): T | undefined {
   try {

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import ignore, { type Ignore } from "ignore";
 import { runProgram } from "../../../engine/program";
 
-/** The ignore files that apply in a folder, the one with the highest precedence first. */
+/** The ignore files that apply to a folder, in descending order of precedence. */
 export type IgnoreRules = readonly { readonly base: string; readonly patterns: Ignore }[];
 
 /**
@@ -29,7 +29,7 @@ export async function inheritedRules(folder: string): Promise<IgnoreRules> {
     ...rulesIn(path.join(top, ".git", "info", "exclude"), top),
     ...rulesIn(await usersIgnoreFile(), top),
   ];
-  // A project inside an ignored folder is not part of that repository.
+  // If the repository ignores the project's folder, the project is not part of it, so use only the built-in rules.
   return isIgnored(rules, folder, true) ? own : [...rules, ...own];
 }
 
@@ -66,7 +66,7 @@ async function usersIgnoreFile(): Promise<string> {
   return path.join(config === "" ? path.join(os.homedir(), ".config") : config, "git", "ignore");
 }
 
-/** Like git, skips a file that is missing or unreadable. */
+/** Reads the rules in an ignore file. A missing or unreadable file is skipped, as it is by git. */
 function rulesIn(file: string, base: string): IgnoreRules {
   try {
     return [{ base, patterns: parsed(readFileSync(file, "utf8")) }];

@@ -12,8 +12,8 @@ export interface Project {
   readonly out: string;
 }
 
-/** Matches the names that runs create in `--out`. That folder may also contain the user's own files. */
-const ofRuns = /^(?:[0-9a-f]{8}$|\.lock)/;
+/** Matches the files and folders that runs create in the `--out` folder, which may also contain the user's files. */
+const runOutputName = /^(?:[0-9a-f]{8}$|\.lock)/;
 
 /**
  * Watches a project's folder and its matrix file, except for files that git ignores or that mesos-matrix
@@ -28,7 +28,7 @@ export async function watchProject(
   const redirected = [fstatSync(1), fstatSync(2)];
   const skips = (file: string, { dev, ino }: Stats): boolean =>
     ours.includes(file) ||
-    (path.dirname(file) === out && ofRuns.test(path.basename(file))) ||
+    (path.dirname(file) === out && runOutputName.test(path.basename(file))) ||
     redirected.some((output) => output.dev === dev && output.ino === ino);
   const watcher = new FileWatcher(folder, { rules: await inheritedRules(folder), skips, ...listeners });
   // Poll the matrix file, which works even if it is ignored, outside the folder, or a symbolic link.

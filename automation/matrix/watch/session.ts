@@ -29,7 +29,7 @@ export interface SessionSteps {
 /** For this many milliseconds after a run, a pipe such as `tee` may still be writing our output to a file. */
 const pipeDelay = 1000;
 
-/** Decides when a watched matrix runs again, and which cells. One round runs at a time. */
+/** Decides when to rerun a watched matrix, and which cells to include. Only one round runs at a time. */
 export class WatchSession {
   readonly #filter: ChangeFilter;
   readonly #failed = new Set<string>();
