@@ -55,7 +55,7 @@ export async function loginOf({ node, engine }: Asked): Promise<Login | undefine
     const { principal, secret } = first;
     return { principal, authorization: `Basic ${Buffer.from(`${principal}:${secret}`).toString("base64")}` };
   } catch {
-    // Without credentials the request stays rejected, and the caller reports that.
+    // If the file is unreadable, return no credentials. The caller then reports that the request was rejected.
     return undefined;
   }
 }

@@ -2,7 +2,7 @@ import type { MountSpec } from "../config/spec";
 import { DockerError } from "./docker";
 
 /**
- * Builds the docker arguments for a bind mount. With `shared`, submounts propagate between container and
+ * Builds the docker arguments for a bind mount. If `shared` is set, submounts propagate between the container and the
  * host.
  */
 export function bindMountArgs({
@@ -13,7 +13,7 @@ export function bindMountArgs({
 }: MountSpec & { readonly shared?: true }): string[] {
   const fields = ["type=bind", `source=${source}`, `target=${target}`, ...(readOnly ? ["readonly"] : [])];
   if (shared === true) fields.push("bind-propagation=rshared");
-  // The docker client parses the `--mount` value as a line of CSV.
+  // Quote the fields, because the docker client parses the `--mount` value as a line of CSV.
   const quoted = fields.map((field) => (/[",\n]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field));
   return ["--mount", quoted.join(",")];
 }

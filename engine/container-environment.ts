@@ -4,8 +4,8 @@ import { clientConfigFolder, usualSocket } from "./docker-address";
 import { inspectImages } from "./docker-queries";
 
 /**
- * The variables that a container gets implicitly: the image's, and the proxies from the docker client's
- * config.
+ * Returns the environment variables that a container gets implicitly, from its image and from the proxy settings in the
+ * docker client's config.
  */
 export async function impliedEnvironment(image: string): Promise<Record<string, string>> {
   const [inspected] = await inspectImages([image]);

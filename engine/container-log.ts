@@ -3,8 +3,8 @@ import { docker, DockerError, lastLines } from "./docker";
 import { redact } from "./redact";
 
 /**
- * The last lines of a node's log, redacted, because Mesos prints the whole value of a flag that it cannot
- * parse (stout flags.hpp, "Failed to load value").
+ * Returns the last lines of a node's log. Secrets are redacted, because Mesos prints the whole value of any flag that
+ * it cannot parse (stout flags.hpp, "Failed to load value").
  */
 export async function quoteLines(
   { container, secretFiles = [] }: ReadinessNode,
@@ -27,7 +27,7 @@ export async function quoteLines(
   }
 }
 
-/** Reads a file from a container, running or not. */
+/** Reads a file from a container, even if the container is stopped. */
 export async function fileText(container: string, file: string, engine?: string): Promise<string> {
   const archive = await docker(["cp", "--follow-link", `${container}:${file}`, "-"], { engine });
   const chunks: Buffer[] = [];

@@ -8,15 +8,15 @@ export interface ContainerState {
   readonly status: string;
   readonly exitCode: number;
   readonly restarts: number;
-  /** TCP port of the container -> port at 127.0.0.1. */
+  /** Maps the container's TCP ports to the ports where they are published on 127.0.0.1. */
   readonly published: Readonly<Record<number, number>>;
-  /** UDP port of the container -> port at 127.0.0.1. */
+  /** Maps the container's UDP ports to the ports where they are published on 127.0.0.1. */
   readonly publishedUdp: Readonly<Record<number, number>>;
   /** The cluster network that the container is attached to, if any. */
   readonly network?: { readonly cluster: string; readonly name: string; readonly gateway: string };
 }
 
-/** The states of the containers that exist, by name. */
+/** Returns the states of these containers by name, omitting any that do not exist. */
 export async function containerStates(
   names: readonly string[],
   options: QueryOptions = {},
@@ -25,7 +25,7 @@ export async function containerStates(
   return new Map(withSharedPorts(inspected).map((c) => [c.Name.replace(/^\//, ""), stateOf(c)]));
 }
 
-/** Copies the published ports to each container that shares another container's network namespace. */
+/** If a container shares another container's network namespace, gives it that container's published ports. */
 export function withSharedPorts(containers: readonly DockerContainer[]): DockerContainer[] {
   return containers.map((container) => {
     const { NetworkMode } = container.HostConfig;

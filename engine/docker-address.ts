@@ -40,15 +40,18 @@ export async function clientAddress(): Promise<string> {
   return (await currentContext())?.Endpoints.docker?.Host ?? `unix://${usualSocket}`;
 }
 
-/** The path of an engine's socket (default: the client's engine). Undefined if it is reached by TCP or ssh. */
+/**
+ * Returns the path of an engine's socket, or undefined if the engine is reached by TCP or ssh. Defaults to the docker
+ * client's engine.
+ */
 export async function clientSocket(engine?: string): Promise<string | undefined> {
   return /^unix:\/\/(\/.+)$/.exec(engine ?? (await clientAddress()))?.[1];
 }
 
 /**
  * Returns the engine address from the current Docker context, or undefined if Pulumi's Docker provider can find the
- * engine without it. The provider reads DOCKER_HOST and knows the default socket, but ignores contexts.
- * @throws PreconditionError if the context needs certificates, which the provider would not find either
+ * engine by itself. The provider reads DOCKER_HOST and knows the default socket, but ignores contexts.
+ * @throws PreconditionError if the context needs certificates, because the provider would not find them
  */
 export async function engineAddress(): Promise<string | undefined> {
   const context = await currentContext();

@@ -29,7 +29,10 @@ export async function engineRequest(
     return await new Promise<string>((resolve, reject) => {
       request(options, (response) => {
         const succeeded = (response.statusCode ?? 500) < 300;
-        text(response).then((said) => (succeeded ? resolve(said) : reject(new Error(said.trim()))), reject);
+        text(response).then(
+          (reply) => (succeeded ? resolve(reply) : reject(new Error(reply.trim()))),
+          reject,
+        );
       })
         .on("error", reject)
         .end(body === undefined || Buffer.isBuffer(body) ? body : JSON.stringify(body));

@@ -15,15 +15,13 @@ import { httpGet } from "./http-get";
 
 export type QueryOptions = Pick<DockerOptions, "engine" | "signal" | "timeout">;
 
-/**
- * Docker's list filters. To match, an object needs all of the labels, and at least one of the names and of the states.
- */
+/** Docker's list filters. An object matches if it has all of the labels, any of the names and any of the states. */
 export interface Filters {
   /** Label filters, each of the form `key` or `key=value`. */
   readonly label?: readonly string[];
   /** Regular expressions that are matched against the name. */
   readonly name?: readonly string[];
-  /** Containers only: `created`, `running`, `exited`, ... */
+  /** The container states to match, such as `created`, `running` or `exited`. Applies only to containers. */
   readonly status?: readonly string[];
 }
 
@@ -122,7 +120,7 @@ async function query<T>(
     const socketPath = await clientSocket(engine);
     if (socketPath !== undefined) {
       const deadline = AbortSignal.any([AbortSignal.timeout(timeout * 1000), ...(signal ? [signal] : [])]);
-      // One call may inspect many objects in parallel, and each request adds a listener to this signal.
+      // Lift the listener limit, because one call may send many requests in parallel and each listens to this signal.
       setMaxListeners(0, deadline);
       return await overSocket(async (path) => {
         const { status, body } = await httpGet({ socketPath }, path, userAgent, deadline);

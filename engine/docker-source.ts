@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { checkedApiVariable, dockerWords, type DockerOptions } from "./docker";
 import { startProgram } from "./program";
 
-/** A docker command whose output is streamed to another, such as `docker save`. */
+/** A docker command, such as `docker save`, whose output is streamed to another command. */
 export interface DockerSource {
   readonly output: Readable;
   /**

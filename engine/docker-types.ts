@@ -13,7 +13,7 @@ export interface DockerContainer {
   readonly State: {
     readonly Status: string;
     readonly ExitCode: number;
-    /** Starts with `0001-` if the container never ran. */
+    /** The time at which the container started. Begins with `0001-` if the container never ran. */
     readonly StartedAt: string;
     readonly FinishedAt: string;
     readonly OOMKilled: boolean;
@@ -93,7 +93,7 @@ export interface DockerVersion {
   readonly ApiVersion: string;
   readonly MinAPIVersion?: string;
   readonly Os: string;
-  /** Go's name for the processor: `amd64`, `arm64`. */
+  /** The CPU architecture as Go names it, such as `amd64` or `arm64`. */
   readonly Arch: string;
   readonly Components?: readonly { readonly Name: string }[] | null;
 }
@@ -104,7 +104,7 @@ export interface DockerInfo {
   readonly OperatingSystem?: string;
   readonly OSType?: string;
   readonly KernelVersion?: string;
-  /** The kernel's name for the processor: `x86_64`, `aarch64`. */
+  /** The CPU architecture as the kernel names it, such as `x86_64` or `aarch64`. */
   readonly Architecture?: string;
   readonly NCPU?: number;
   readonly MemTotal?: number;

@@ -9,13 +9,13 @@ export class DockerTimeoutError extends DockerError {}
 
 /** The docker client is not installed, or cannot reach an engine. */
 export class NoEngineError extends DockerError {
-  constructor(said: string, options?: ErrorOptions) {
-    const remedy = /permission denied/i.test(said)
+  constructor(detail: string, options?: ErrorOptions) {
+    const remedy = /permission denied/i.test(detail)
       ? "add your user to the group docker, and log in again"
-      : said.includes("unable to resolve docker endpoint")
+      : detail.includes("unable to resolve docker endpoint")
         ? "check DOCKER_HOST and docker context ls"
         : "start it, or run the set-up again";
-    super(`no Docker engine answers (${said})\n${remedy}`, options);
+    super(`no Docker engine answers (${detail})\n${remedy}`, options);
   }
 }
 
@@ -35,9 +35,9 @@ const pinnedApis = new Map<string | undefined, string>();
 const checkedEngines = new Map<string | undefined, Promise<unknown>>();
 
 export interface DockerOptions {
-  /** The engine's address; default: the client's own (DOCKER_HOST, context or socket). */
+  /** The engine's address. By default the client uses DOCKER_HOST, its current context or the default socket. */
   readonly engine?: string | undefined;
-  /** The folder with the client's settings and logins; default: the user's. */
+  /** The folder that holds the client's settings and logins. Defaults to the user's own config folder. */
   readonly config?: string | undefined;
   /** The timeout in seconds. Default: 30. */
   readonly timeout?: number;
@@ -53,7 +53,7 @@ export interface DockerOptions {
 }
 
 /**
- * Runs a command of the docker client and returns its standard output. To list or inspect, use docker-queries.ts.
+ * Runs a docker command and returns its standard output. To list or inspect objects, use docker-queries.ts instead.
  * @throws NoEngineError if no engine answers; DockerError if the command fails or times out
  */
 export async function docker(args: readonly string[], options: DockerOptions = {}): Promise<string> {
@@ -62,7 +62,7 @@ export async function docker(args: readonly string[], options: DockerOptions = {
   const env = { ...apiVariable(engine), ...options.env };
   const result = await runProgram("docker", dockerWords(args, options), { timeout, signal, env, detached });
   const { code, stdout, stderr } = result;
-  // Check `docker info --format` even on success, because it exits with 0 if the engine rejects the API version.
+  // `docker info --format` exits with 0 even if the engine rejects the API version, so always check its stderr.
   const refused = code !== 0 || args[0] === "info" ? tooNew.exec(stderr) : null;
   if (refused !== null && !pinned) {
     pinnedApis.set(engine, refused[1] ?? refused[2] ?? "");
@@ -142,7 +142,7 @@ export function dockerWords(
 }
 
 /**
- * The error for a docker command that did not exit with 0.
+ * Builds the error for a docker command that failed.
  * @param timeout the command's time limit in seconds
  */
 export function dockerFailure(args: readonly string[], end: ProgramEnd, timeout: number): DockerError {

@@ -6,7 +6,10 @@ import { isPrecondition } from "./precondition";
 
 /** A failure that is not a bug in mesos-matrix, and is therefore reported without a stack trace. */
 export interface ExpectedFailure {
-  /** The cause: the user's file (`config`), this machine or a host (`precondition`), or Docker or Pulumi (`tool`). */
+  /**
+   * What caused the failure: the user's config file (`config`), this machine or a host (`precondition`), or Docker or
+   * Pulumi (`tool`).
+   */
   readonly kind: "config" | "precondition" | "tool";
   readonly message: string;
 }
@@ -50,7 +53,7 @@ function stateHome(): string {
   return XDG_STATE_HOME === "" ? join(HOME, ".local") : XDG_STATE_HOME;
 }
 
-/** The text of any error, for a message or a report. */
+/** Formats any error as text for a message or a report. */
 export function failureMessage(error: unknown): string {
   return expectedFailure(error)?.message ?? (error instanceof Error ? error.message : String(error));
 }

@@ -11,8 +11,8 @@ import { inspectContainers, listContainers, liveStates } from "./docker-queries"
 import type { DockerContainer, DockerVolume } from "./docker-types";
 
 /**
- * The cleanup script's path, relative to dist/engine. Its text is passed as an argument, so that any image with a shell
- * can run it.
+ * The cleanup script's path, resolved from dist/engine. The script's text is passed as an argument, so that any image
+ * with a shell can run it.
  */
 const script = path.join(__dirname, "..", "..", "images", "docker-tasks", "clean-host.sh");
 
@@ -51,9 +51,9 @@ export interface AgentObjects {
 }
 
 /**
- * Stops the agents that can leave cgroups or mounts behind, and cleans up after them. Their containers are not removed
- * here, so that an interrupted removal can be resumed.
- * @returns descriptions of what could not be removed
+ * Stops the agents that may leave cgroups or mounts behind, and cleans up after them. The agents' containers are not
+ * removed here, so that an interrupted removal can be resumed.
+ * @returns descriptions of anything that could not be removed
  */
 export async function cleanAfterAgents(
   cluster: string,

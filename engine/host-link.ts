@@ -8,20 +8,20 @@ export interface Destination {
   readonly port: number;
 }
 
-/** How this machine talks to one host of a cluster. */
+/** The connection from this machine to one of a cluster's hosts. */
 export interface HostLink {
   /** The address of the host's Docker engine. If undefined, the docker client's default is used. */
   readonly engine: string | undefined;
-  /** Returns a local port or socket that leads to a container's port, or undefined if the port is unreachable. */
+  /** Returns a local port or socket that forwards to a container's port, or undefined if that port is unreachable. */
   route(to: Destination, container: ContainerState): Promise<Route | undefined>;
   /**
-   * Returns a `host:port` that leads to a container's port, for client libraries that cannot use a Unix socket. It also
-   * works for unpublished ports.
+   * Returns a `host:port` that forwards to a container's port, for client libraries that cannot use a Unix socket. This
+   * also works for unpublished ports.
    */
   tcpAddress(to: Destination, container: ContainerState): Promise<string>;
   /**
-   * Returns a function that sends UDP datagrams from inside the cluster's network. Undefined if this machine can send
-   * them directly, or if the host cannot send any.
+   * Returns a function that sends UDP datagrams from inside the cluster's network. Returns undefined if this machine
+   * can send them directly, or if the host is unable to send them.
    */
   datagram(to: Destination, container: ContainerState): Promise<Exchange | undefined>;
 }

@@ -33,7 +33,7 @@ export async function withHosts<T>(
   ).finally(() => localLink.close());
 }
 
-/** Opens an ssh connection to each host, passes them to `work` in the order of `hosts`, and closes them. */
+/** Opens an ssh connection to each host, runs `work`, and closes the connections. They are in the order of `hosts`. */
 export async function withLinks<T>(
   hosts: readonly Reachable[],
   work: (links: readonly SshLink[]) => Promise<T>,
@@ -49,7 +49,7 @@ export async function withLinks<T>(
   }
 }
 
-/** Combines the HostErrors of several hosts into one and throws it. Any other kind of error is thrown instead. */
+/** Throws one HostError that combines the errors of several hosts. An error of any other type takes precedence. */
 export function throwTogether(errors: readonly unknown[]): void {
   const other = errors.find((error) => !(error instanceof HostError));
   if (other !== undefined) throw other as Error;

@@ -11,7 +11,8 @@ export interface HttpAnswer {
 const httpTimeout = 3000;
 
 /**
- * An HTTP agent that never uses a proxy, even if NODE_USE_ENV_PROXY is set. Otherwise it matches Node's global agent.
+ * An HTTP agent that never uses a proxy, even if NODE_USE_ENV_PROXY is set. Its other settings match those of Node's
+ * global agent.
  */
 export const directAgent = new Agent({ keepAlive: true, timeout: 5000 });
 

@@ -51,7 +51,7 @@ export class LocalLink implements HostLink {
 
 async function relayIfNeeded(address: string, network: ClusterNetwork): Promise<RelayTunnels | undefined> {
   if (await isRouted(address, network.gateway)) return undefined;
-  // Without a relay image, fall back to the published ports. This happens for clusters that an earlier mesos-matrix
+  // Fall back to the published ports if there is no relay image. This happens for clusters that an earlier mesos-matrix
   // release created on Docker Desktop.
   const image = await findRelayImage();
   return image === undefined ? undefined : new RelayTunnels(await Relay.open(network, image));

@@ -1,7 +1,7 @@
 import { NoEngineError } from "./docker";
 import { HostError } from "./ssh/link";
 
-/** This machine lacks a prerequisite. The message includes the remedy. Exit code 3. */
+/** Thrown if this machine lacks a prerequisite. The message includes the remedy, and the command exits with code 3. */
 export class PreconditionError extends Error {
   override readonly name = "PreconditionError";
 }

@@ -3,11 +3,11 @@ import { spawn, type ChildProcess, type StdioOptions } from "node:child_process"
 export interface ProgramOptions {
   /** Variables to add to this process's environment. `undefined` removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
-  /** Seconds until the program is killed; default: no limit. */
+  /** The program is killed after this many seconds. By default there is no limit. */
   readonly timeout?: number | undefined;
   /** The program is killed when this signal is aborted. */
   readonly signal?: AbortSignal | undefined;
-  /** Default: stdin is ignored, and stdout and stderr are piped. */
+  /** By default, stdin is ignored, and stdout and stderr are piped. */
   readonly stdio?: StdioOptions;
   /** Starts the program in its own process group, which Ctrl-C does not reach. */
   readonly detached?: boolean;

@@ -1,9 +1,9 @@
 import { CredentialsError, parseCredentials } from "../mesos/flags/credentials";
 
-/** Shorter secrets are not redacted, because they would match unrelated text everywhere. */
+/** Secrets shorter than this are not redacted, because they would match unrelated text everywhere. */
 const shortestSecret = 4;
 
-/** Shorter lines of a multi-line secret are not redacted on their own, because they are mostly just brackets. */
+/** A line of a multi-line secret is redacted separately only if it is this long. Shorter lines are mostly brackets. */
 const shortestLine = 8;
 
 /**
@@ -24,7 +24,7 @@ export function redaction(secrets: readonly string[]): (text: string) => string 
   return (text) => replaceAll(text, parts).replaceAll(quoted, "$1[secret]");
 }
 
-/** For invalid JSON, Mesos quotes the text from the error to the end of the line (picojson.h). */
+/** Matches Mesos' error for invalid JSON, which quotes the rest of the line and so may reveal a secret (picojson.h). */
 const quoted = /(syntax error at line \d+ near: ).+/g;
 
 /** Redacts secrets in a byte stream, even across chunk boundaries. */
@@ -33,7 +33,7 @@ export class Redactor {
   #rest = "";
 
   constructor(secrets: readonly string[]) {
-    // Match bytes as latin1, since a chunk may also split a character.
+    // Match the raw bytes by decoding them as latin1, because a chunk may end in the middle of a character.
     this.#secrets = longestFirst(
       partsOf(secrets).map((part) => Buffer.from(part, "utf8").toString("latin1")),
     );

@@ -5,7 +5,7 @@ import { docker } from "./docker";
 import { listContainers, liveStates } from "./docker-queries";
 import { linkOf, withHosts } from "./hosts";
 
-/** The seconds that a container gets to exit before it is killed, and the time limit of the `docker stop` command. */
+/** How long a container has to exit before it is killed, and the timeout of `docker stop`, both in seconds. */
 const graceSeconds = 10;
 const stopTimeout = 60;
 
@@ -29,8 +29,8 @@ port=$(sh "$0" list | sed -n "s/^server[.]$(cat /data/myid)=[^:]*:\\([0-9]*\\):.
 }
 
 /**
- * Stops a host's containers that are no longer planned. Pulumi only deletes them at the very end, and until
- * then a surplus master would vote under the wrong quorum, and a surplus agent would be counted.
+ * Stops a host's containers that are no longer in the plan. Pulumi deletes them only at the end of the update. Until
+ * then, a surplus master would vote with the wrong quorum size, and a surplus agent would still be counted.
  * @returns the names of the stopped containers
  * @throws HostError, DockerError
  */
@@ -44,8 +44,7 @@ export function retire({ cluster, host, containers, sharing = [] }: RetirementPl
       ({ name, networks }) => !containers.includes(name) || (sharing.includes(name) && networks.length > 0),
     );
     const leaving = rows.map(({ name }) => name);
-    // Remove the ZooKeeper leader last, so that there is only one election and a server that is about to leave cannot
-    // win it.
+    // Remove the ZooKeeper leader last, so that there is only one election and no departing server can win it.
     const servers = await Promise.all(
       rows
         .filter(({ labels }) => labels[LABEL.role] === "zookeeper")

@@ -3,13 +3,13 @@ import { createSocket } from "node:dgram";
 const discardPort = 9;
 
 /**
- * Whether this process can reach a container directly. It cannot if the engine runs in a virtual machine or
- * another network namespace, or if a VPN's routes or firewall capture the address.
+ * Whether this process can reach a container directly. It cannot if the engine runs in a virtual machine or another
+ * network namespace, or if a VPN's routes or firewall capture the address.
  *
- * Connecting a UDP socket sends nothing, but makes the kernel choose a route, and only the route over the
- * engine's bridge has the gateway as its source. So we never send to an unrelated host with the same address,
- * and the result does not depend on whether the container is up. A firewall that drops the datagram makes
- * `send` fail.
+ * Connecting a UDP socket sends nothing, but makes the kernel choose a route. The socket's source address is the
+ * gateway only if that route uses the engine's bridge. This way we never send to an unrelated host with the same
+ * address, and the result does not depend on whether the container is up. If a firewall drops the datagram, `send`
+ * fails.
  */
 export function isRouted(address: string, gateway: string): Promise<boolean> {
   const socket = createSocket("udp4");

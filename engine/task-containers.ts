@@ -3,7 +3,7 @@ import { docker } from "./docker";
 import { inspectContainers, listContainers } from "./docker-queries";
 
 /**
- * The prefix of the containers that agents start. Source: DOCKER_NAME_PREFIX, apache/mesos
+ * The name prefix of the containers that agents start. Source: DOCKER_NAME_PREFIX, apache/mesos
  * src/slave/containerizer/docker.hpp.
  */
 const prefix = "mesos-";
@@ -28,8 +28,8 @@ export async function removeTaskContainers(volume: string, engine?: string): Pro
 
 async function containersWithSandbox(own: (path: string) => boolean, engine?: string): Promise<string[]> {
   const named = await listContainers({ name: [`^/?${prefix}`] }, { engine });
-  // Skip the cluster's own containers. An agent also mounts its work_dir, and in a matrix run its container name also
-  // starts with `mesos-`.
+  // Skip the cluster's own containers. An agent's container would otherwise match, because it mounts the work_dir and,
+  // in a matrix run, has a name that starts with `mesos-`.
   const ids = named.filter(({ labels }) => labels[LABEL.cluster] === undefined).map(({ id }) => id);
   return (await inspectContainers(ids, { engine }))
     .filter(({ Mounts }) => Mounts.some(({ Source = "" }) => own(Source)))

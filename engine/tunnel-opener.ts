@@ -1,4 +1,4 @@
-/** Opens ports on this machine's loopback address that lead into a cluster. Each method returns `127.0.0.1:port`. */
+/** Forwards loopback ports on this machine into a cluster. Each method returns `127.0.0.1:port`. */
 export interface TunnelOpener {
   /** Forwards TCP connections to one port in the cluster. */
   publish(address: string, port: number): Promise<string>;

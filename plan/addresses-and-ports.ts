@@ -18,9 +18,7 @@ export type Place = Pick<ContainerPlan, "host" | "network" | "address"> & {
 /** The roles that listen on a network port. Docker proxies are excluded, because they use a Unix socket. */
 type Listening = Exclude<Role, "docker-proxy">;
 
-/**
- * The default ports of each role. The first is used for health checks, and speaks HTTP except for ZooKeeper.
- */
+/** The default ports of each role. The first port is used for health checks. It serves HTTP, except on ZooKeeper. */
 export const usualPorts: Readonly<Record<Listening, readonly [number, ...number[]]>> = {
   zookeeper: [2181, 2888, 3888],
   master: [5050],
@@ -29,7 +27,7 @@ export const usualPorts: Readonly<Record<Listening, readonly [number, ...number[
   marathon: [8080, 9095],
   // The Mesos-DNS HTTP API, and DNS over UDP and TCP.
   "mesos-dns": [8123, 53],
-  // The ports of our HAProxy configurator's health page, the apps' virtual hosts, and HAProxy's statistics page.
+  // These ports serve the health page of our HAProxy configurator, the apps' virtual hosts, and HAProxy's statistics.
   "load-balancer": [9091, 80, 9090],
 };
 

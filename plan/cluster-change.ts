@@ -5,11 +5,11 @@ import type { Ownership } from "./inputs";
 import type { PreparedCluster } from "./prepared-cluster";
 import type { AppPlan, ClusterPlan } from "./types";
 
-/** What is known about an existing cluster. Only `automation/inventory/deployed.ts` produces one. */
+/** What is known about an existing cluster. Only `automation/inventory/deployed.ts` creates values of this type. */
 export interface Deployed {
   /**
-   * The most recent plan, which the next plan builds on: `attempted` if it is set, and otherwise the plan stored in the
-   * stack.
+   * The most recent plan, on which the next plan is based. This is `attempted` if that is set, and otherwise the plan
+   * stored in the stack.
    */
   readonly plan: ClusterPlan | undefined;
   /** The last plan that Pulumi applied completely, minus any containers and volumes that are no longer in the state. */
@@ -23,7 +23,10 @@ export interface Deployed {
   readonly ownership: Ownership | undefined;
   /** The resources, such as `container agent-1`, whose Pulumi state does not match the last fully applied plan. */
   readonly unknown: readonly string[];
-  /** Apps of `plan` that Pulumi has no resource for, because their first deployment failed. Marathon may still run them. */
+  /**
+   * The apps in `plan` that have no Pulumi resource because their first deployment failed. Marathon may still be
+   * running them.
+   */
   readonly untrackedApps?: readonly AppPlan[];
   /** Reasons why this information may be incomplete, one sentence each. */
   readonly doubts: readonly string[];
@@ -31,12 +34,12 @@ export interface Deployed {
   readonly interrupted: boolean;
 }
 
-/** A planned change of a cluster, or its creation. Only `automation/cluster/change.ts` produces one. */
+/** A planned change to a cluster, or its creation. Only `automation/cluster/change.ts` creates values of this type. */
 export interface ClusterChange {
   /** The existing cluster, or undefined if the cluster is new. */
   readonly before: Deployed | undefined;
   readonly after: PreparedCluster;
-  /** The verdicts of the compatibility rules, including those about this machine. */
+  /** The results of the compatibility checks, including the checks on this machine. */
   readonly review: Review;
   /** The changes from the applied plan to the new one. If no plan was ever applied, everything counts as created. */
   readonly diff: PlanChanges;
@@ -49,6 +52,6 @@ export interface ClusterChange {
   readonly tasksAtRisk: readonly string[];
   /** Whether Pulumi is certain to find nothing to do. */
   readonly unchanged: boolean;
-  /** Whether the engines may differ from Pulumi's state, so that an update must refresh it first. */
+  /** Whether Pulumi's state may be out of date, in which case an update must refresh it first. */
   readonly needsRefresh: boolean;
 }

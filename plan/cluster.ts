@@ -33,7 +33,7 @@ import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from ".
 import { membersProgram } from "./containers/zookeeper-members";
 import { avoidingVarRun } from "./var-run";
 
-/** Plans a whole cluster. Pure: the same arguments always give the same plan. */
+/** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */
 export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
   const places = placesOf(inputs);
   const hosts = hostPlans(spec, inputs);
@@ -204,8 +204,8 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
 }
 
 /**
- * Builds a Mesos container's entrypoint. If the image has the keeper, a supervisor that can restart Mesos without
- * restarting the container, Mesos runs under it.
+ * Builds a Mesos container's entrypoint. If the image includes our supervisor (`mesos-keeper`), Mesos runs under it, so
+ * that Mesos can be restarted without restarting the container.
  */
 function kept({ keeper }: ResolvedImage, program: string): string[] {
   return keeper === true ? [keeperProgram, program] : [program];

@@ -22,8 +22,8 @@ export function contentsOf(spec: ClusterSpec): Content[] {
 }
 
 /**
- * The secrets in an environment.
- * @param owner the config section that has the environment, such as `masters` or `test`
+ * Lists the secrets among a set of environment variables.
+ * @param owner the config section that sets the variables, such as `masters` or `test`
  */
 export function secretVariables(env: Readonly<Record<string, EnvValue>>, owner: string): Content[] {
   return Object.entries(env).flatMap(([name, source]): Content[] =>

@@ -14,7 +14,7 @@ import { stayingContainers } from "./var-run";
 
 /**
  * Returns the keys of the deployed agents that keep the container settings from an earlier mesos-matrix release.
- * @param plan plans the cluster, using the old settings for the given agents
+ * @param plan a function that plans the cluster, using the old settings for the given agents
  */
 export function earlierAgents(
   deployed: ClusterPlan,

@@ -5,7 +5,7 @@ import type { ClusterPlan, ContainerPlan } from "./types";
 // Some container settings change without the user asking: they come from a newer mesos-matrix release, or from a host's
 // /etc/hosts. A running container gets such a change only when it is replaced for another reason.
 
-/** Returns the plan with the settings that the user does not control reset to their deployed values. */
+/** Returns a copy of the plan in which all settings outside the user's control keep their deployed values. */
 export function withEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
   const containers = plan.containers.map((container) => {
     const old = deployed.containers.find(({ key }) => key === container.key);
@@ -15,8 +15,8 @@ export function withEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): C
 }
 
 /**
- * Keeps the deployed values of the settings that the user does not control, but only in containers that are not being
- * replaced for another reason.
+ * Keeps the deployed values of settings outside the user's control, except in containers that are being replaced
+ * anyway.
  */
 export function keepingEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
   const earlier = withEarlierSettings(plan, deployed);

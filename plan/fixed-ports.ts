@@ -2,7 +2,7 @@ import type { ClusterPlan, ContainerPlan, PortPlan } from "./types";
 
 /** Each additional node of a role is published 100 ports above the previous one, as on remote hosts. */
 const step = 100;
-/** Ports below this may be used by this machine's own services, such as DNS, so they are published on random ports. */
+/** Ports below this are published on random ports, because this machine's own services, such as DNS, may use them. */
 const firstFixed = 1024;
 
 /**

@@ -5,7 +5,7 @@ import type { RemoteHost } from "./inputs";
 /** The key of this machine, which is the only host when the target is `local`. */
 export const localHost = "local";
 
-/** The hosts that a target lists or creates; none for `local`. */
+/** Returns the hosts that a target lists or creates. The `local` target has none. */
 export function hostsOf(target: TargetSpec): readonly SshHostSpec[] {
   switch (target.kind) {
     case "local":
@@ -18,9 +18,9 @@ export function hostsOf(target: TargetSpec): readonly SshHostSpec[] {
 }
 
 /**
- * The host for the nth node of a role (0-based; -1 is the last), round-robin over the eligible hosts in file order.
- * Appending a host never moves a node that was not sharing its host with another of its role.
- * @throws if no host is eligible, which config validation rules out
+ * Picks the host for the nth node of a role (0-based; -1 is the last), going round-robin through the eligible hosts in
+ * config order. Appending a host can move a node only if it shared its host with another node of the same role.
+ * @throws if no host is eligible, which config validation prevents
  */
 export function hostFor(hosts: readonly RemoteHost[], role: Placement, n: number): RemoteHost {
   const eligible = hosts.filter(({ roles }) => roles.includes(role));

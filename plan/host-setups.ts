@@ -7,7 +7,7 @@ import { portsFrom } from "./ports";
 import { hostNeeds } from "./hosts/preparation";
 import type { ContainerPlan, HostPlan, HostSetupPlan } from "./types";
 
-/** Plans the setup of every SSH host, which happens before any of the cluster runs there. */
+/** Plans the setup of every SSH host. A host is set up before any of the cluster's containers run on it. */
 export function hostSetups(
   spec: ClusterSpec,
   hosts: readonly HostPlan[],
@@ -25,8 +25,8 @@ export function hostSetups(
   });
   return remote.map(({ key }) => ({
     host: key,
-    // Google Cloud machines are prepared by their startup script, but one that was created before the cluster needed
-    // cgroup v1 must still be reconfigured and rebooted.
+    // Google Cloud machines are prepared by their startup script. However, if the cluster needs cgroup v1, a machine
+    // that was created without it must still be reconfigured and rebooted.
     prepare: target.kind === "ssh" ? target.prepare : needs.cgroupV1,
     needs,
     firewall: target.firewall

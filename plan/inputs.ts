@@ -3,9 +3,7 @@ import type { Right } from "../mesos/rights";
 
 /** The result of resolving a spec's image source: an image that is now on the engine. */
 export interface ResolvedImage {
-  /**
-   * The image source that was resolved, serialised for comparison. The image is reused as long as this is unchanged.
-   */
+  /** The requested image source, serialised for comparison. The image is reused as long as this string is unchanged. */
   readonly asked: string;
   /** The readable name: `mesos-matrix/simulator:1f2e...`. */
   readonly reference: string;
@@ -21,15 +19,15 @@ export interface ResolvedImage {
   readonly env: Readonly<Record<string, string>>;
   /** Set if containers of this image can switch to another Mesos release without being replaced. */
   readonly keeper?: true;
-  /** Set if the image was built for a different Mesos tag that points to the same commit. Holds that tag. */
+  /** If the image was built for a different Mesos tag that points to the same commit, this is that tag. */
   readonly sameCommitAs?: string;
 }
 
-/** What planning needs besides the spec, gathered beforehand. */
+/** The information that planning needs besides the spec. It is gathered before planning starts. */
 export interface PlanInputs {
   /**
-   * The resolved images, keyed by config section: `zookeeper`, `masters`, `agents[0]`. Without a `dockerProxy` image,
-   * agents that run Docker tasks talk to the engine directly.
+   * The resolved images, keyed by config section, such as `zookeeper`, `masters` or `agents[0]`. If there is no
+   * `dockerProxy` image, agents that run Docker tasks talk to the engine directly.
    */
   readonly images: Readonly<Record<string, ResolvedImage>>;
   /** A free /20, such as `10.192.16.0/20`. Undefined if the containers use host networking. */
@@ -46,8 +44,8 @@ export interface PlanInputs {
    */
   readonly keepVarRun?: readonly string[];
   /**
-   * Keys of running agents that keep the privileges that an earlier mesos-matrix release gave them. By default
-   * plan/earlier-agents.ts decides.
+   * The keys of running agents that keep their privileges from an earlier mesos-matrix release. If this is not set,
+   * plan/earlier-agents.ts determines them.
    */
   readonly earlierAgents?: readonly string[];
   /** Container privileges that this machine's engine cannot grant. Defaults to none. */
@@ -55,9 +53,9 @@ export interface PlanInputs {
   readonly ownership: Ownership;
 }
 
-/** Facts and decisions about the SSH hosts. */
+/** The SSH hosts, and the ports that were chosen on them. */
 export interface RemoteInputs {
-  /** The hosts, in the order of the config file or of the stack that created them. */
+  /** The hosts, in the order in which the config file or the stack that created them lists them. */
   readonly hosts: readonly RemoteHost[];
   /** Free ports for each container, by key. Containers that are not listed use the default ports. */
   readonly ports: Readonly<Record<string, PortsOf>>;
@@ -93,8 +91,8 @@ export interface DockerInputs {
   /** The data folder of each host's engine, by host key. Hosts that are not listed use the default. */
   readonly roots: Readonly<Record<string, string>>;
   /**
-   * The path of the host's docker client for each agent group that needs it mounted, keyed by config section. The other
-   * groups' images include a client.
+   * The path of the host's docker client, keyed by the config section of each agent group that needs it mounted. Groups
+   * whose images include a client are not listed.
    */
   readonly clients: Readonly<Record<string, string>>;
   /** The path of the engine's socket on the engine's machine. Defaults to /var/run/docker.sock. */

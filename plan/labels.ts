@@ -1,6 +1,6 @@
 /**
- * The labels on a cluster's containers, networks and volumes. Clusters from earlier releases carry them, so
- * they must never be renamed.
+ * The labels on a cluster's containers, networks and volumes. They must never be renamed, because clusters created by
+ * earlier releases use them.
  */
 export const LABEL = {
   run: "mesos-matrix.run",
@@ -11,7 +11,7 @@ export const LABEL = {
   /** The process that is responsible for removing the cluster. */
   owner: "mesos-matrix.owner",
   /**
-   * Labels an empty marker volume, whose existence shows that the cluster was kept on purpose or had its lifetime
+   * The label of an empty marker volume. The volume shows that the cluster was kept on purpose or had its lifetime
    * extended.
    */
   lease: "mesos-matrix.lease",

@@ -10,7 +10,7 @@ import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
  * @param before the plan that created the containers, if any
  */
 export function withLivingContainers(plan: ClusterPlan, before: ClusterPlan | undefined): ClusterPlan {
-  // A new network replaces every container.
+  // If the network changes, every container is replaced.
   if (before === undefined || !same(before.network, plan.network)) return plan;
   const previous = new Map(before.containers.map((container) => [container.key, container]));
   return {
@@ -20,7 +20,7 @@ export function withLivingContainers(plan: ClusterPlan, before: ClusterPlan | un
       if (container.role === "zookeeper") return withFirstMembers(container, old, before);
       if (old === undefined && joins(container, before))
         return { ...container, madeWith: idleSettings(container) };
-      // Keep the container only if its volumes are unchanged, because an agent with a new volume is a new agent.
+      // Keep the container only if its volumes are unchanged, because a new volume gives an agent a new identity.
       const stays = old !== undefined && same(volumesOf(before, old), volumesOf(plan, container));
       return stays ? living(container, madeWith(old), old) : container;
     }),
@@ -87,7 +87,7 @@ function hasKeeper([first]: readonly string[]): boolean {
   return first === keeperProgram;
 }
 
-/** Keys of the containers whose program changes in place. */
+/** Returns the keys of the containers whose Mesos release or flags change without the container being replaced. */
 export function changingPrograms(before: ClusterPlan, after: ClusterPlan): ReadonlySet<string> {
   const previous = new Map(before.containers.map((container) => [container.key, container]));
   const program = ({ image, entrypoint, argv }: ContainerPlan): object => ({ image, entrypoint, argv });

@@ -63,8 +63,8 @@ export function scopedName(owner: string, name: string): string {
 }
 
 /**
- * The cluster or host pool in a resource's name. Undefined in stacks from release 0.1, whose names have no
- * prefix.
+ * Extracts the name of the cluster or host pool from a resource's URN. Returns undefined for stacks from release 0.1,
+ * whose resource names have no such prefix.
  */
 export function ownerOf(urn: string): string | undefined {
   return /::([^:/]+)\/[^:]*$/.exec(urn)?.[1];

@@ -4,7 +4,7 @@ import type { ContainerPlan } from "./types";
 /** Whether a cluster runs real Mesos or the simulator. Custom images count as real. */
 export type MesosKind = "real" | "simulated";
 
-/** Tells from its image name whether a master or agent runs real Mesos or the simulator. */
+/** Determines from the image name whether a master or agent runs real Mesos or the simulator. */
 export function kindOfImage(reference: string): MesosKind {
   return /(?:^|\/)mesos-matrix\/simulator:/.test(reference) ? "simulated" : "real";
 }

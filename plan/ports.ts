@@ -5,9 +5,9 @@ import type { ContainerPlan } from "./types";
 
 /** The ports already in use on a host. */
 export interface TakenPorts {
-  /** Ports used or reserved by our other clusters, running or not. */
+  /** Whether another of our clusters, running or not, has reserved a port. */
   readonly ours: (port: number) => boolean;
-  /** Ports on which something else listens. */
+  /** Whether an unrelated program is listening on a port. */
   readonly foreign: (port: number) => boolean;
 }
 
@@ -29,9 +29,9 @@ const step = 100;
 const taskBlocks = [...blocks(31_000, 32_700), ...blocks(21_000, 30_900)];
 
 /**
- * Chooses ports for containers on their hosts' networks. Existing containers keep their ports. New containers take the
- * default ports, or higher ones if another of our clusters uses those. A port used by another program is reported,
- * never silently avoided.
+ * Chooses ports for containers that use host networking. Existing containers keep their ports. New containers get the
+ * default ports, or higher ones if another of our clusters uses the defaults. A conflict with an unrelated program is
+ * reported rather than silently avoided.
  */
 export function choosePorts(
   containers: readonly WantedPorts[],
@@ -64,7 +64,7 @@ export function choosePorts(
   return { ports, taken };
 }
 
-/** Chooses ports as if the hosts were empty. */
+/** Chooses ports as if nothing else were running on the hosts. */
 export function portsOnEmptyHosts(
   spec: ClusterSpec,
   machines: Omit<RemoteInputs, "ports">,

@@ -9,8 +9,8 @@ import type { ClusterPlan } from "./types";
 import { keepingVarRun } from "./var-run";
 
 /**
- * A cluster that is ready to be created. Creation, readiness, tests and status all take this value instead of
- * planning again, so they agree on what the cluster is.
+ * A cluster that is ready to be created. Creation, readiness checks, tests and status all use this value instead of
+ * planning again, so they all work from the same plan.
  */
 export interface PreparedCluster {
   /**
@@ -22,8 +22,8 @@ export interface PreparedCluster {
 }
 
 /**
- * Plans a spec's cluster once all inputs are known.
- * @param deployed the plan it was last deployed with, if any
+ * Plans a cluster once all inputs are known.
+ * @param deployed the plan that the cluster was last deployed with, if any
  */
 export function preparedCluster(
   spec: ClusterSpec,

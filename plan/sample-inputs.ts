@@ -15,9 +15,8 @@ import { subnetBits } from "./subnet";
 const sampleSubnet = "10.192.0.0/20";
 
 /**
- * Builds inputs for a plan that is only displayed, without contacting any engine, registry or host. Images
- * are named as they would be requested, the subnet is an example, and hosts have the addresses from the
- * config.
+ * Builds inputs for a plan that is only displayed, without contacting any engine, registry or host. The inputs use the
+ * requested image names, an example subnet, and the host addresses from the config.
  */
 export function unresolvedInputs(spec: ClusterSpec): PlanInputs {
   return {
@@ -36,9 +35,7 @@ export function unresolvedInputs(spec: ClusterSpec): PlanInputs {
   };
 }
 
-/**
- * Predicts, without resolving the image, whether it includes our supervisor, which makes in-place upgrades possible.
- */
+/** Predicts whether an image includes our supervisor, which in-place upgrades need, without resolving the image. */
 function hasKeeper({ masters, agents }: ClusterSpec, owner: string): boolean {
   const group = agents.find((_, g) => owner === `agents[${g}]`);
   const { image } = group ?? masters;
@@ -81,8 +78,8 @@ export function wantedImage(source: ImageSource, role: MesosRole, version: strin
 }
 
 /**
- * Formats a non-vendor image source for display. Uses `repository:tag` if the source has them, and otherwise the
- * source's kind followed by its settings or the version.
+ * Formats a non-vendor image source for display. The result is `repository:tag` if the source has both. Otherwise it is
+ * the source's kind, followed by its settings or the version.
  */
 function otherImage(source: { readonly kind: string }, version: string): string {
   const { kind, repository, tag, ...rest } = source as Readonly<Record<string, unknown>> & { kind: string };
@@ -101,8 +98,7 @@ function askedFor(name: string, { registry }: ClusterSpec): string {
 
 function remote(spec: ClusterSpec): RemoteInputs {
   const hosts = hostsOf(spec.target);
-  // We know nothing yet about hosts that another stack creates, not even how many, so one placeholder
-  // represents them all.
+  // If another stack creates the hosts, we do not yet know even how many there are, so use a single placeholder.
   const named = hosts.length > 0 ? hosts : [{ ...unknownHost, privateAddress: undefined }];
   const machines = {
     hosts: named.map(({ name, login, roles, privateAddress }) => ({
@@ -117,8 +113,8 @@ function remote(spec: ClusterSpec): RemoteInputs {
 }
 
 function unresolved(reference: string): ResolvedImage {
-  const nobody = { asked: "", digest: undefined, platform: "unknown", source: "unresolved" } as const;
-  return { reference, id: reference, ...nobody, env: {} };
+  const placeholders = { asked: "", digest: undefined, platform: "unknown", source: "unresolved" } as const;
+  return { reference, id: reference, ...placeholders, env: {} };
 }
 
 /**

@@ -32,9 +32,9 @@ export interface Candidate {
 }
 
 /**
- * Lists the usable subnets within `ranges`, best first. Subnets that no existing route covers come first. Next come
- * those inside the broadest routes, because they are the least likely to hide a real host.
- * @param cluster the cluster's name, which is hashed to spread clusters over a range and give each a stable subnet
+ * Lists the usable subnets within `ranges`, best first. Subnets outside all existing routes come first. Subnets inside
+ * the broadest routes come next, because they are the least likely to hide a real host.
+ * @param cluster the cluster's name; its hash spreads clusters over a range and gives each one a stable subnet
  */
 export function candidates(
   ranges: readonly string[],

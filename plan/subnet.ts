@@ -1,9 +1,11 @@
-/** Size of a cluster's network: sixteen blocks of 256 addresses, the first for ZooKeeper and the masters. */
+/**
+ * The prefix length of a cluster's subnet: 16 blocks of 256 addresses. ZooKeeper and the masters use the first block.
+ */
 export const subnetBits = 20;
 
 /**
- * Assigns fixed addresses that never shift when containers are added. Mesos uses the address as the hostname, and an
- * agent with a new hostname is a new agent. Node and group numbers start at 1.
+ * Assigns fixed addresses that never shift when containers are added. Mesos uses an agent's address as its hostname,
+ * and treats an agent whose hostname changes as a new agent. Node and group numbers start at 1.
  */
 export class Addresses {
   readonly #base: number;
@@ -49,7 +51,7 @@ export class Addresses {
   }
 }
 
-/** Lists the addresses that are reserved for relay containers. No planned container gets one of them. */
+/** Lists the addresses that are reserved for relay containers. They are never assigned to a planned container. */
 export function relayAddresses(gateway: string): string[] {
   return Array.from({ length: 150 }, (_, i) => ipText(ipNumber(gateway) + 99 + i));
 }

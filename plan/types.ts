@@ -17,7 +17,7 @@ export interface ClusterPlan {
   readonly images: Readonly<Record<string, ResolvedImage>>;
   /** The machines whose engines run the containers: this one, or SSH hosts. */
   readonly hosts: readonly HostPlan[];
-  /** How SSH hosts are set up before anything runs on them. Empty for this machine. */
+  /** How each SSH host is set up before anything runs on it. Empty if the cluster runs on this machine. */
   readonly setups: readonly HostSetupPlan[];
   /** The cluster's own network. Undefined if its containers use host networking. */
   readonly network: NetworkPlan | undefined;
@@ -65,11 +65,11 @@ export interface SshHostPlan {
   readonly machine?: string;
 }
 
-/** The state that a host must be in for the cluster. */
+/** The setup that the cluster requires on a host. */
 export interface HostSetupPlan {
   /** The host's key. */
   readonly host: string;
-  /** Whether to install what is missing, or only report it. */
+  /** Whether to install missing prerequisites on the host. If false, they are only reported. */
   readonly prepare: boolean;
   readonly needs: HostNeeds;
   /** The host's firewall rules. Undefined if mesos-matrix does not manage the firewall. */
@@ -78,7 +78,7 @@ export interface HostSetupPlan {
 
 export interface NetworkPlan {
   readonly name: string;
-  /** CIDR, for example `10.209.17.0/24`. */
+  /** The subnet in CIDR notation, such as `10.209.17.0/24`. */
   readonly subnet: string;
   /** This machine's own address on the network. */
   readonly gateway: string;
@@ -103,8 +103,8 @@ export type Role =
 
 export interface ContainerPlan {
   /**
-   * Stable and unique within the cluster, such as `master-1`. Serves as logical resource name, network alias
-   * and hostname.
+   * An identifier such as `master-1` that is stable and unique within the cluster. It serves as the container's logical
+   * resource name, network alias and hostname.
    */
   readonly key: string;
   /** The container's name on the engine: `<cluster>-<key>`. */
@@ -112,15 +112,15 @@ export interface ContainerPlan {
   readonly role: Role;
   /** The key of the host on which the container runs. */
   readonly host: string;
-  /** Which network the container uses. With `cluster` it has its own `address`; with `host` it shares the host's. */
+  /** The container's network. On `cluster` it has its own IP address; on `host` it shares the host's address. */
   readonly network: "cluster" | "host";
   /** Image id (`sha256:...`). */
   readonly image: string;
-  /** If empty, the image's entrypoint is used. */
+  /** The container's entrypoint. If it is empty, the image's entrypoint is used. */
   readonly entrypoint: readonly string[];
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** The key of the container whose network namespace this one joins. Absent if it has its own. */
+  /** The key of another container whose network namespace this container joins, if any. */
   readonly networkOf?: string;
   /** The container's hostname. Defaults to its key. */
   readonly hostname?: string;
@@ -142,8 +142,8 @@ export interface ContainerPlan {
   /** Docker security options, such as `seccomp=unconfined`. */
   readonly securityOptions?: readonly string[];
   /**
-   * Whether mounts under the container's volume also appear on the host. The volume must have the same path on both
-   * sides.
+   * Whether mounts under the container's volume also appear on the host. The volume must have the same path on the host
+   * and in the container.
    */
   readonly sharesMounts?: true;
   /** Whether the container shares the host's PID namespace. */
@@ -177,8 +177,8 @@ export interface HostMountPlan {
 }
 
 /**
- * A file copied into the container before it starts: its content, or the name of the secret or user file that
- * provides it.
+ * A file that is copied into the container before it starts. The plan holds either the content itself or the name of
+ * the secret or user file that provides it.
  */
 export type UploadPlan =
   | { readonly path: string; readonly content: string; readonly executable?: true; readonly base64?: true }
@@ -248,7 +248,7 @@ export interface ReadinessNode {
   readonly dns?: { readonly name: string; readonly port: number } | undefined;
   /** Set for a load balancer without a known health check. Any HTTP response then counts as ready. */
   readonly anyAnswer?: true;
-  /** Files in the container that contain secrets, which must never be quoted. */
+  /** The files in the container that contain secrets. Their content must never appear in messages. */
   readonly secretFiles?: readonly string[];
   /** For a ZooKeeper server in a dynamic ensemble: its member entry, `server.1=10.0.0.1:2888:...`. */
   readonly member?: string;
@@ -259,11 +259,11 @@ export interface ReadinessNode {
 /** The Mesos release and flags to run in a container that supports in-place changes. */
 export interface ProgramPlan {
   /**
-   * The name of an image that contains this Mesos release. The name is used because the id may differ between engines.
+   * The name of an image that contains this Mesos release. The id is not used, because it may differ between engines.
    */
   readonly image: string;
   /** The program and its flags. */
   readonly words: readonly string[];
-  /** A folder in the container that survives restarts and receives the release's library. */
+  /** The folder in the container that the Mesos release's library is copied to. It survives restarts. */
   readonly folder: string;
 }

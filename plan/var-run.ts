@@ -4,8 +4,8 @@ import { asMade, withLivingContainers } from "./living-containers";
 import type { PlanInputs } from "./inputs";
 import type { ClusterPlan, ContainerPlan, HostMountPlan } from "./types";
 
-// In most images /var/run is a link to /run, and current engines cannot upload a file to a container if a mount's
-// target passes through it (moby/moby#52653). Earlier mesos-matrix releases mounted the Docker socket under /var/run.
+// In most images, /var/run is a link to /run. Current Docker engines cannot upload files to a container that has a
+// mount under that link (moby/moby#52653). Earlier mesos-matrix releases mounted the Docker socket under /var/run.
 
 /** Moves a container's mount targets from /var/run to /run, unless the container is listed in `keepVarRun`. */
 export function avoidingVarRun(
@@ -20,9 +20,9 @@ export function avoidingVarRun(
 }
 
 /**
- * Returns the keys of the deployed containers that keep their mounts under /var/run, which are those that are not being
- * replaced for another reason.
- * @param plan plans the cluster, leaving the given containers' mounts under /var/run
+ * Returns the keys of the deployed containers that keep their mounts under /var/run. A container keeps them unless it
+ * is being replaced anyway.
+ * @param plan a function that plans the cluster, leaving the given containers' mounts under /var/run
  */
 export function keepingVarRun(
   deployed: ClusterPlan,

@@ -15,14 +15,14 @@ interface ClientConfig {
   readonly HttpHeaders?: unknown;
   /** Proxy settings, keyed by the engine's address or `default`. */
   readonly proxies?: Readonly<Record<string, ClientProxies>>;
-  /** Logins by registry, unless a credential helper stores them. */
+  /** The logins for each registry, except for those that a credential helper stores. */
   readonly auths?: Readonly<Record<string, Login>>;
   /** The credential helper for each registry, and the default helper for all other registries. */
   readonly credHelpers?: Readonly<Record<string, string>>;
   readonly credsStore?: string;
 }
 
-/** Reads the docker client's config. Like the client, this ignores a file that it cannot read. */
+/** Reads the docker client's config file. An unreadable file is ignored, just as the client ignores it. */
 export async function clientConfig(): Promise<ClientConfig> {
   try {
     const text = await readFile(path.join(clientConfigFolder(), "config.json"), "utf8");

@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs";
 import { lstat, readdir, readlink } from "node:fs/promises";
 import * as path from "node:path";
 
-/** Whether to include a path under the folder. Excluded folders are not entered. */
+/** Decides whether to include a path, given relative to the folder. Excluded subfolders are not searched. */
 export type Counts = (relative: string) => boolean;
 
 /** Lists the regular files and links under a folder, sorted. Links are not followed. */

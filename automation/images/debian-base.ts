@@ -3,19 +3,16 @@ import { PreconditionError } from "../../engine/precondition";
 import { findImage } from "./engine-images";
 import { pull, type PullOptions } from "./registry/pull";
 
-/** This project's installation step builds this image with debootstrap if no registry is reachable. */
+/** The Debian image that this project's installation step builds with debootstrap if no registry is reachable. */
 export const localBase = "mesos-matrix/debian:bookworm";
 const official = "debian:bookworm-slim";
 
-/**
- * Caches the base image's id while a cluster's images are resolved, because nearly all of them are built on
- * that image.
- */
+/** Caches the base image's id while a cluster's images are being resolved, because nearly all of them need it. */
 const known = new WeakMap<PullOptions, Promise<string>>();
 
 /**
- * The id of the Debian image that all our images are built on. It is never updated, because that would
- * rebuild them all.
+ * Returns the id of the Debian image that all our images are built on. The base image is never updated, because every
+ * other image would then have to be rebuilt.
  */
 export function baseImage(options: PullOptions): Promise<string> {
   const found = known.get(options) ?? findBase(options);

@@ -12,8 +12,8 @@ interface Order {
 }
 
 /**
- * Run by the resource that delivers an image to a host. Reads the image and host from standard input and
- * writes progress to standard error. Prints the image's id on that host if it differs from the local one.
+ * The entry point for the Pulumi resource that delivers an image to a host. Reads the image and host from standard
+ * input and writes progress to standard error. Prints the image's id on that host if it differs from the local id.
  */
 async function main(): Promise<number> {
   const { id, reference, registry, host } = JSON.parse(await text(process.stdin)) as Order;
@@ -26,8 +26,8 @@ async function main(): Promise<number> {
     const link = await SshLink.open(host, cancel.signal);
     try {
       const delivery = { say, signal: cancel.signal, registry };
-      const there = await deliver({ id, reference }, { key: host.key, engine: link.engine }, delivery);
-      if (there.id !== id) process.stdout.write(there.id);
+      const delivered = await deliver({ id, reference }, { key: host.key, engine: link.engine }, delivery);
+      if (delivered.id !== id) process.stdout.write(delivered.id);
     } finally {
       await link.close();
     }

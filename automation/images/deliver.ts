@@ -12,13 +12,13 @@ import { pull } from "./registry/pull";
 
 /** A machine whose engine needs an image. */
 export interface ImageHost {
-  /** Its name in messages. */
+  /** The host's name, as shown in messages. */
   readonly key: string;
-  /** The address of its engine, in the docker client's format. */
+  /** The address of the host's Docker engine, in the docker client's format. */
   readonly engine: string;
 }
 
-/** The fields of an image that delivery needs. */
+/** The image fields that are needed to deliver an image to a host. */
 type Deliverable = Pick<ResolvedImage, "id" | "reference">;
 
 /** Options for delivering images to other hosts. */
@@ -27,18 +27,18 @@ export interface Delivery extends WorkOptions {
   readonly registry: Registry | undefined;
 }
 
-/** How an image reached a host, and its id there. The id differs if that engine uses another image store. */
+/** How an image reached a host, and its id there. The id may differ if the host uses another kind of image store. */
 export interface Delivered {
   readonly how: "present" | "pulled" | "sent";
   readonly id: string;
 }
 
-/** The timeout for one image, in seconds. */
+/** The timeout for sending one image, in seconds. */
 const sendTimeout = 1800;
 
 /**
- * Delivers an image to a host's engine unless it has it already. The host pulls it if it can reach the
- * registry, and otherwise receives it from this machine.
+ * Delivers an image to a host's engine, unless the image is already there. The host pulls the image if it can reach the
+ * registry; otherwise this machine uploads it.
  */
 export async function deliver(image: Deliverable, host: ImageHost, delivery: Delivery): Promise<Delivered> {
   const { id, reference } = image;
@@ -48,10 +48,10 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
       `this machine's engine has lost ${reference} (${id})\npass --refresh-images to get it again`,
     );
   /** Returns the image's id on the host, if the host has this exact image under one of the given names. */
-  const idThere = async (names: readonly string[]): Promise<string | undefined> => {
+  const idOnHost = async (names: readonly string[]): Promise<string | undefined> => {
     for (const name of names) {
-      const there = await findImage(name, host.engine);
-      if (there !== undefined && (there.id === id || there.content === own.content)) return there.id;
+      const onHost = await findImage(name, host.engine);
+      if (onHost !== undefined && (onHost.id === id || onHost.content === own.content)) return onHost.id;
     }
     return undefined;
   };
@@ -59,18 +59,18 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
   // image.
   const digests = isConverted(own) ? [] : own.digests;
   const published = digests.filter((digest) => !digest.startsWith(buildPrefix)).slice(0, 1);
-  const present = await idThere([id, reference, ...published]);
+  const present = await idOnHost([id, reference, ...published]);
   if (present !== undefined) return { how: "present", id: present };
   await refuseOtherPlatform(reference, own.platform, host);
   const say = (line: string): void => delivery.say(`${host.key}: ${line}`);
   for (const digest of published) {
     const failure = await pull(digest, delivery.registry, { ...delivery, say }, host.engine);
-    const pulled = failure === undefined ? await idThere([digest]) : undefined;
+    const pulled = failure === undefined ? await idOnHost([digest]) : undefined;
     if (pulled !== undefined) return { how: "pulled", id: pulled };
     say(`its engine cannot pull from the registry (${failure?.said ?? "it got a different image"})`);
   }
   say(`sending ${reference}`);
-  const sent = await idThere(await send(image, host, { ...delivery, say }));
+  const sent = await idOnHost(await send(image, host, { ...delivery, say }));
   if (sent !== undefined) return { how: "sent", id: sent };
   throw new PreconditionError(`host ${host.key} received ${reference}, but its engine does not have it`);
 }
@@ -90,8 +90,7 @@ async function refuseOtherPlatform(
 
 /** Uploads the image, and returns the names under which the host's engine loaded it. */
 async function send(image: Deliverable, { engine }: ImageHost, delivery: Delivery): Promise<string[]> {
-  // Send it by name if the name still refers to this image, because `docker image prune` removes unnamed
-  // images.
+  // Send the image by name if the name still refers to it, because `docker image prune` removes unnamed images.
   const named = (await findImage(image.reference))?.id === image.id;
   const name = named ? image.reference : image.id;
   const saved = dockerSource(["save", name]);

@@ -17,11 +17,11 @@ const buildFormat = 2;
 
 /** An image in an engine's store. */
 export interface EngineImage {
-  /** `sha256:...`: the digest of the image's config, or of its manifest with containerd's image store. */
+  /** The image id (`sha256:...`). It is the digest of the config, or of the manifest in containerd's image store. */
   readonly id: string;
   /** A fingerprint that, unlike the id, is the same on every engine. */
   readonly content: string;
-  /** `repository@sha256:...` for each registry that it was pulled from. */
+  /** One `repository@sha256:...` entry for each registry that the image was pulled from. */
   readonly digests: readonly string[];
   /** All names (`repository:tag`) of the image. */
   readonly tags: readonly string[];
@@ -30,7 +30,7 @@ export interface EngineImage {
 }
 
 /**
- * Looks up an image by reference or id. Undefined if the engine does not have it.
+ * Looks up an image by reference or id. Returns undefined if the engine does not have the image.
  * @param engine defaults to the user's engine
  */
 export async function findImage(reference: string, engine?: string): Promise<EngineImage | undefined> {
@@ -51,7 +51,7 @@ export async function findImage(reference: string, engine?: string): Promise<Eng
 function contentOf({ Created, RootFS, Config }: DockerImage): string {
   const { Env, Entrypoint, Cmd, User, WorkingDir } = Config ?? {};
   const parts = [Created, RootFS.Layers, Env, Entrypoint, Cmd, User, WorkingDir];
-  // Engines represent empty values differently.
+  // Normalise missing values, because engines represent them in different ways.
   return JSON.stringify(parts.map((part) => part ?? ""));
 }
 
@@ -63,19 +63,19 @@ export async function engineArchitecture(): Promise<string> {
 export interface BuildContext {
   /** The repository is `mesos-matrix/<name>`, and the tag is a hash of the fields below. */
   readonly name: string;
-  /** Files of the build context: name -> path on this machine. */
+  /** The files of the build context, as a map from file name to path on this machine. */
   readonly files: Readonly<Record<string, string>>;
   /** The build arguments. The `BASE` argument may be an image id. */
   readonly args: Readonly<Record<string, string>>;
-  /** Text to hash in place of a file that is slow to read, such as its version. Keyed by file name. */
+  /** Maps the name of a file that is slow to read to a text, such as its version, that is hashed instead. */
   readonly known?: Readonly<Record<string, string>>;
-  /** `host` builds on the host's network, to reach loopback addresses. Defaults to the engine's network. */
+  /** Set to `host` if the build must reach loopback addresses on the host. Defaults to the engine's network. */
   readonly network?: "host" | undefined;
 }
 
 /** Extracts the image names and ids from the output of `docker load`. */
-export function loadedImages(said: string): string[] {
-  return [...said.matchAll(/^Loaded image(?: ID)?: (\S+)$/gm)].map(([, name = ""]) => name);
+export function loadedImages(output: string): string[] {
+  return [...output.matchAll(/^Loaded image(?: ID)?: (\S+)$/gm)].map(([, name = ""]) => name);
 }
 
 /** Builds one of our images, unless the engine has one with the same content. @throws BuildError */
@@ -92,7 +92,7 @@ export async function buildOnce(context: BuildContext, options: WorkOptions): Pr
   });
 }
 
-/** Returns an image, building it if the engine lacks it. One process builds it while the others wait. */
+/** Returns an image, building it first if the engine lacks it. Only one process builds it; any others wait. */
 export async function findOrBuild(
   reference: string,
   options: WorkOptions,
@@ -110,7 +110,7 @@ export interface BuiltImage extends EngineImage {
   readonly reference: string;
 }
 
-/** Builds an image, whether or not the engine has it. @throws BuildError */
+/** Builds an image, even if the engine already has it. @throws BuildError */
 export async function build(request: DockerBuild, options: WorkOptions): Promise<BuiltImage> {
   await dockerBuild(request, options);
   return builtImage(request.reference);
@@ -125,7 +125,7 @@ export async function builtImage(reference: string): Promise<BuiltImage> {
   );
 }
 
-/** The name that building this context would give the image. */
+/** Returns the name that an image built from this context would have. */
 export function buildReference(context: BuildContext): string {
   return `${buildPrefix}${context.name}:${contentHash(context)}`;
 }

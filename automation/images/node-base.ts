@@ -25,9 +25,9 @@ export interface NodeImage {
 }
 
 /**
- * Builds a Node-based image unless the engine already has it. On Linux with the engine's architecture, it
- * uses the Node binary that npm installed with this package. Elsewhere, such as on macOS, it pulls a Node
- * image.
+ * Builds a Node-based image unless the engine already has it. If this machine runs Linux and has the engine's
+ * architecture, the build uses the Node binary that npm installed with this package. Elsewhere, such as on macOS, a
+ * Node image is pulled.
  */
 export async function buildOnNode(
   { name, what, folder, files }: NodeImage,

@@ -7,7 +7,7 @@ import { stateDir } from "../system/paths";
 import { lifeOf } from "../system/process-name";
 
 /** Milliseconds between attempts to take a lock. */
-const rest = 300;
+const retryDelay = 300;
 
 /**
  * Lets only one process at a time build an image. The others wait, and then find it already built.
@@ -18,7 +18,7 @@ export async function withBuildLock<T>(
   options: WorkOptions,
   make: () => Promise<T>,
 ): Promise<T> {
-  const lock = await turn(reference, options);
+  const lock = await waitForLock(reference, options);
   try {
     return await make();
   } finally {
@@ -27,24 +27,23 @@ export async function withBuildLock<T>(
 }
 
 /**
- * Waits for the build lock. Returns undefined if it is unknown whether the lock's holder is alive. Two
- * processes may then build the same image, which is harmless.
+ * Waits for the build lock. Returns undefined if we cannot tell whether the lock's holder is alive. Two processes may
+ * then build the same image, which is harmless.
  */
-async function turn(reference: string, { say, signal }: WorkOptions): Promise<Lock | undefined> {
+async function waitForLock(reference: string, { say, signal }: WorkOptions): Promise<Lock | undefined> {
   const name = createHash("sha256").update(reference).digest("hex").slice(0, 16);
   const file = path.join(stateDir(), "builds", `${name}.lock`);
-  for (let told = false; ; told = true) {
+  for (let reported = false; ; reported = true) {
     signal?.throwIfAborted();
     try {
       return takeLock(file, `builds ${reference}`);
     } catch (error) {
       if (!(error instanceof LockedError)) throw error;
       if (lifeOf(error.holder.process) !== "lives") return undefined;
-      // Do not report waiting for another cell of this run, because the user already sees that cell's
-      // progress.
-      if (!told && error.holder.pid !== process.pid)
+      // Print nothing if another cell of this run holds the lock, because the user already sees that cell's progress.
+      if (!reported && error.holder.pid !== process.pid)
         say(`waiting for process ${error.holder.pid}, which builds ${reference}`);
     }
-    await pause(rest, undefined, { signal });
+    await pause(retryDelay, undefined, { signal });
   }
 }

@@ -22,9 +22,9 @@ export interface Resolving extends WorkOptions {
    * unchanged.
    */
   readonly kept?: PlanInputs["images"] | undefined;
-  /** Whether to resolve every image again, even if it is pinned or on the engine. Default: false. */
+  /** Whether to resolve every image again, even if it is pinned or the engine already has it. Default: false. */
   readonly refresh?: boolean;
-  /** Whether agents may get Docker proxies; default true. */
+  /** Whether agents may use Docker proxies. Default: true. */
   readonly dockerProxy?: boolean;
   /** Caches this run's resolved images by request, because many cells request the same images. */
   readonly known?: Map<string, Promise<Answer>>;
@@ -37,7 +37,7 @@ interface ImageRequest {
   readonly asked: string;
   /** Where the image comes from. Undefined means any available source. */
   readonly source: Source | undefined;
-  /** The fallback if `source` has no image: the source for another tag of the same Mesos commit. */
+  /** The source to use if `source` has no image. It refers to another tag of the same Mesos commit. */
   readonly twinSource?: Source | undefined;
   /**
    * The request key that earlier mesos-matrix releases stored for the same config, if it differs from the
@@ -72,7 +72,8 @@ export async function resolveImages(spec: ClusterSpec, resolving: Resolving): Pr
   const all = requests(spec).filter(
     ({ owner }) => owner !== "dockerProxy" || resolving.dockerProxy !== false,
   );
-  // A build uses one CPU. ZooKeeper's image shares no layers with the others, so it is resolved in parallel.
+  // Resolve ZooKeeper's image in parallel with the others, because it shares no layers with them and a build uses only
+  // one CPU.
   const zookeeper = inTurn(all.filter(({ owner }) => owner === "zookeeper"));
   const others = inTurn(all.filter(({ owner }) => owner !== "zookeeper"));
   await Promise.allSettled([zookeeper, others]);
@@ -111,7 +112,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ];
     return {
       owner,
-      // Leave out whether the image source was the default, so that a cluster keeps the image it was created
+      // Omit the `usual` flag, which marks a default image source, so that a cluster keeps the image it was created
       // with.
       asked: text(question({ ...image, usual: undefined })),
       formerlyAsked:
@@ -172,8 +173,8 @@ function explained(error: unknown, { owner }: ImageRequest): unknown {
 async function resolve(request: ImageRequest, options: ImageOptions, resolving: Resolving): Promise<Answer> {
   const kept = resolving.kept?.[request.owner];
   if (kept !== undefined && [request.asked, request.formerlyAsked].includes(kept.asked) && !options.refresh) {
-    const still = await canReusePinned(kept, request, options);
-    if (still) return kept;
+    const reusable = await canReusePinned(kept, request, options);
+    if (reusable) return kept;
   }
   const known = resolving.known?.get(request.asked);
   if (known !== undefined) return known;
@@ -183,9 +184,9 @@ async function resolve(request: ImageRequest, options: ImageOptions, resolving: 
 }
 
 /**
- * Whether a previously resolved image can be reused. An image built from the user's files is not reused while
- * those files exist, because they may have changed. Images with our own programs are reused, so that updating
- * mesos-matrix replaces no running container. If the engine has lost the image, it is pulled again by digest.
+ * Whether a previously resolved image can be reused. An image built from the user's files is not reused while those
+ * files exist, because they may have changed. Images that contain our own programs are reused, so that updating
+ * mesos-matrix does not replace running containers. An image that is missing from the engine is pulled by digest.
  */
 async function canReusePinned(
   kept: ResolvedImage,

@@ -24,7 +24,7 @@ export interface ClusterNetwork {
 const connectionWindow = 2 ** 24;
 const startSeconds = 60;
 const stopSeconds = 20;
-/** How many addresses to try, since another process's relay may have picked the same one. */
+/** How many IP addresses to try, because another process's relay may have picked the same address. */
 const addressTries = 5;
 
 /** The id of a relay image, if the engine has one. */
@@ -80,8 +80,8 @@ export class Relay {
     });
     const child = client.child as ChildProcessWithoutNullStreams;
     const ended = client.ended.then(({ startError, stderr }) => startError?.message ?? stderr.trim());
-    // Node's HTTP/2 stops reading while a write is pending, so two full pipes would deadlock. With a buffer larger than the
-    // flow control window, this side's writes never wait.
+    // Buffer more than the flow control window, so that our writes never block. Node's HTTP/2 stops reading while a
+    // write is pending, which would cause a deadlock if both pipes were full.
     const outgoing = new PassThrough({ highWaterMark: 4 * connectionWindow });
     outgoing.pipe(child.stdin);
     const session = connect("http://relay", {
@@ -125,7 +125,7 @@ export class Relay {
     return Buffer.concat(chunks);
   }
 
-  /** Stops the relay. Resolves once its container has been removed and no longer keeps the network in use. */
+  /** Stops the relay. Resolves once its container has been removed, after which the network can be removed too. */
   async close(): Promise<void> {
     this.child.stdin.end();
     const timer = setTimeout(() => this.child.kill("SIGKILL"), stopSeconds * 1000);

@@ -30,7 +30,7 @@ export class RelayTunnels implements TunnelOpener {
       this.relay
         .exchange(address, port, query)
         .then((answer) => socket.send(answer, from.port, from.address))
-        // A lost datagram is normal for UDP: the client retries.
+        // Ignore failures, because UDP clients expect lost datagrams and will retry.
         .catch(() => undefined);
     });
     try {

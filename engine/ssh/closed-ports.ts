@@ -14,7 +14,7 @@ const program = [
   ") & done; wait",
 ].join("\n");
 
-/** The addresses that the host cannot reach. Empty if the host has no bash to test with. */
+/** Returns the addresses that the host cannot reach. Returns an empty list if bash is not installed on the host. */
 export async function closedPorts(link: Pick<SshLink, "try">, places: readonly string[]): Promise<string[]> {
   const { stdout } = await link.try("bash", "-c", program, "bash", ...places);
   return places.filter((place) => stdout.split("\n").includes(place));

@@ -3,9 +3,9 @@ import type { SshLink } from "./link";
 const answerSeconds = 2;
 
 /**
- * sshd does not forward UDP, so use bash's /dev/udp. Each write or read is one datagram, and `dd` stops
- * printf from flushing at every newline. Arguments: address, port, the datagram as a printf format, and its
- * length.
+ * A script that exchanges one datagram through bash's /dev/udp, because sshd does not forward UDP. Each write is one
+ * datagram, so `dd` buffers the output of printf, which would otherwise flush at every newline. The arguments are the
+ * address, the port, the datagram as a printf format, and the datagram's length.
  */
 const program = [
   'exec 3<>"/dev/udp/$1/$2"',
@@ -24,9 +24,9 @@ export async function datagrams(
   if (code !== 0) return undefined;
   return async (datagram) => {
     const text = [...datagram].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join("");
-    const words = [address, String(port), text, String(datagram.length)];
-    const said = await link.try("bash", "-c", program, "bash", ...words);
-    const bytes = said.stdout.trim().split(/\s+/).filter(Boolean);
+    const args = [address, String(port), text, String(datagram.length)];
+    const result = await link.try("bash", "-c", program, "bash", ...args);
+    const bytes = result.stdout.trim().split(/\s+/).filter(Boolean);
     if (bytes.length === 0) throw new Error("no answer over UDP");
     return Buffer.from(bytes.map((byte) => Number.parseInt(byte, 16)));
   };

@@ -83,7 +83,8 @@ async function refused({ user, identity }: Reachable["login"]): Promise<string> 
 }
 
 /**
- * Fetches the host's current key, and formats its fingerprint for comparison and the key for pasting into `hostKey`.
+ * Fetches the host's current key. Returns its fingerprint, for the user to verify, and the key itself, to paste into
+ * `hostKey`.
  */
 async function offered({ login }: Reachable): Promise<string> {
   const scanned = await output("ssh-keyscan", [

@@ -7,7 +7,7 @@ import { collect, runProgram, startProgram } from "../program";
 import { sshFailure } from "./failure";
 import { type Reachable, sshOptions, sshDestination } from "./login";
 
-/** A cluster's host is unusable. The message names the host, the cause and the remedy. */
+/** Thrown if one of a cluster's hosts is unusable. The message names the host, the cause and the remedy. */
 export class HostError extends Error {
   override readonly name = "HostError";
 }
@@ -29,14 +29,14 @@ export class SshLink {
 
   /** @throws HostError if the login fails */
   static async open(host: Reachable, signal?: AbortSignal): Promise<SshLink> {
-    // A private folder for the sockets, with a short name because socket paths are limited in length.
+    // Create a private folder for the sockets. Its name is short, because socket paths are limited in length.
     const folder = await mkdtemp(path.join(socketFolder(), "mm-"));
     const args = [
       ...["-T", "-oControlMaster=yes", `-oControlPath=${path.join(folder, "c")}`, "-oControlPersist=no"],
       ...["-oStreamLocalBindUnlink=yes", "-L", `${path.join(folder, "docker")}:${engineSocket}`],
       ...sshOptions(host.login),
       ...sshDestination(host.login),
-      // The remote `cat` echoes our input, which confirms the login, and exits when this process does.
+      // Run `cat` on the host. Its echo confirms that the login succeeded, and it exits when this process does.
       "cat",
     ];
     const { child } = startProgram("ssh", args, { stdio: "pipe", detached: true });
@@ -68,7 +68,7 @@ export class SshLink {
     );
   }
 
-  /** Runs a command on the host, whatever its exit code. Arguments are quoted, so they arrive unchanged. */
+  /** Runs a command on the host without throwing if it fails. Arguments are quoted, so they arrive unchanged. */
   try(...argv: readonly string[]): Promise<{ code: number; stdout: string; stderr: string }> {
     return this.#control(["--", argv.map(shellQuoted).join(" ")]);
   }
@@ -128,7 +128,7 @@ export class SshLink {
   }
 }
 
-/** Socket paths are limited to about 100 bytes, and must be safe in ssh options and Docker URLs. */
+/** Picks a folder for sockets. Their paths must fit in about 100 bytes and be safe in ssh options and Docker URLs. */
 function socketFolder(): string {
   return /^[\w./-]{1,55}$/.test(os.tmpdir()) ? os.tmpdir() : "/tmp";
 }

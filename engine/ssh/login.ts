@@ -9,14 +9,14 @@ export interface Reachable {
 /** The timeout for both the TCP connection and the ssh handshake. */
 const connectSeconds = 10;
 
-/** Options for every ssh that we start: never prompt, and never trust an unknown host key. */
+/** The options for every ssh process that we start. They disable prompts and reject unknown host keys. */
 export function sshOptions(login: SshLogin): string[] {
   const { identity, knownHosts } = login;
   return [
     "-oBatchMode=yes",
     "-oStrictHostKeyChecking=yes",
     `-oConnectTimeout=${connectSeconds}`,
-    // Detects a dead host within half a minute.
+    // Send keepalives, so that a dead host is detected within half a minute.
     "-oServerAliveInterval=10",
     "-oServerAliveCountMax=3",
     ...(identity === undefined ? [] : ["-oIdentitiesOnly=yes", ...identityOption(identity)]),
@@ -27,8 +27,8 @@ export function sshOptions(login: SshLogin): string[] {
 }
 
 /**
- * An option whose value is a path. ssh splits values at spaces and expands `%`. Ordinary paths stay unquoted, because these
- * options are stored in stacks.
+ * Formats an ssh option whose value is a path. ssh splits values at spaces and expands `%`, so both are escaped.
+ * Ordinary paths stay unquoted, because existing stacks have stored them in that form.
  */
 export function pathOption(name: string, file: string): string {
   const escaped = file.replaceAll("%", "%%");

@@ -1,6 +1,6 @@
 import { runProgram } from "../program";
 
-/** The output of one of OpenSSH's tools; empty if it fails. */
+/** Runs an OpenSSH tool and returns its output, or an empty string if the tool fails. */
 export async function output(program: string, args: readonly string[], input = ""): Promise<string> {
   return (await runProgram(program, args, { timeout: 20, input })).stdout;
 }
@@ -10,7 +10,7 @@ export async function needsNoPassphrase(file: string): Promise<boolean> {
   return (await output("ssh-keygen", ["-y", "-P", "", "-f", file])) !== "";
 }
 
-/** A key's fingerprint, which is readable even if the key is encrypted. Empty on failure. */
+/** Returns a key's fingerprint, or an empty string on failure. This works even if the key is encrypted. */
 export async function fingerprint(file: string): Promise<string> {
   return (await output("ssh-keygen", ["-l", "-f", file])).split(" ")[1] ?? "";
 }

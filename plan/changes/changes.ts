@@ -87,7 +87,7 @@ function onMarathon({ role, living, replaced, deleted }: Owner, owners: readonly
   return stays && isElection ? [{ about: "frameworks", text: marathonFailover }] : [];
 }
 
-/** If the masters and all agent groups have the same change, reports it only once, under the `mesos` or `flags` key. */
+/** Merges a change that the masters and all agent groups share, and reports it under the `mesos` or `flags` key. */
 function shared(owners: readonly Owner[], changes: readonly Change[]): Change[] {
   const everyone = owners.filter(({ role }) => role === "master" || role === "agent").map(({ name }) => name);
   const all = changes.filter(({ subject }) => everyone.includes(subject));

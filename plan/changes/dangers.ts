@@ -2,12 +2,12 @@ import type { Review } from "../../config/compatibility/review";
 import { type Danger, dangers } from "../../mesos/dangers";
 import type { Change } from "./types";
 
-/** The rule that fires when the masters are older than Marathon's own minimum. */
+/** The compatibility rule that applies if the masters are older than the minimum version that Marathon requires. */
 const marathonRule = "marathon-master-too-old";
 
 /**
- * Lists the risks of these changes that need the user's confirmation, including those already confirmed. The order is
- * that of mesos/dangers.ts.
+ * Lists the risks of these changes that need the user's confirmation, including risks that are already confirmed. They
+ * are in the same order as in mesos/dangers.ts.
  * @param review the compatibility findings for the cluster after the changes
  */
 export function dangersOf(changes: readonly Change[], { refused, warnings }: Review): Danger[] {

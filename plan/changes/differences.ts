@@ -24,10 +24,7 @@ export interface Difference {
 /** Settings that the Docker provider changes without replacing the container. */
 const inPlace: ReadonlySet<string> = new Set(["restart", "stopGraceSeconds"]);
 
-/**
- * The container plan fields that the generic comparison skips, because their changes are reported in a more specific
- * way.
- */
+/** The fields of a container plan that the generic comparison skips, because their changes are reported separately. */
 const coveredElsewhere: ReadonlySet<string> = new Set([
   "key",
   "name",
@@ -113,7 +110,10 @@ function splitArgv(argv: readonly string[]): {
   return { flags, rest };
 }
 
-/** Each file's content, or its source for secrets and user files, whose content is not in the plan. */
+/**
+ * Maps each uploaded file to its content. The plan does not contain secrets or user files, so these map to their source
+ * instead.
+ */
 function filesOf(uploads: readonly UploadPlan[]): Texts {
   return Object.fromEntries(
     uploads.map((upload) => {

@@ -22,7 +22,7 @@ export function operationsBetween(before: ClusterPlan, after: ClusterPlan): Reso
   );
   const replacedVolumes = new Set(volumes.flatMap(([key, op]) => (op === "replace" ? [key] : [])));
   const changeOf = (old: ContainerPlan, now: ContainerPlan): Operation | undefined =>
-    // A container is replaced along with its network, host or volume.
+    // A container must be replaced if its network, host or volume is replaced.
     network !== undefined ||
     renewed.has(now.host) ||
     now.mounts.some((mount) => replacedVolumes.has(volumeName(after, mount.volume)))
@@ -94,8 +94,8 @@ function networkOperation(before: ClusterPlan, after: ClusterPlan): Operation | 
 }
 
 /**
- * Predicts the operations on each host's command that stops surplus containers. The command reruns when the set of
- * containers planned for that host changes.
+ * Predicts the operations on the commands that stop surplus containers. Each host has one such command, which reruns
+ * when the set of containers planned for that host changes.
  */
 function retirements(
   before: ClusterPlan,
@@ -138,7 +138,8 @@ function taskRemovals(
 }
 
 /**
- * Readiness is checked again when a container is created, replaced or deleted, or the expected state changes.
+ * Predicts the operation on the readiness check. The check reruns if a container is created, replaced or deleted, or if
+ * the expected state changes.
  */
 function readinessOperation(
   before: ClusterPlan,

@@ -4,7 +4,7 @@ import type { ClusterPlan, ContainerPlan, Role } from "../types";
 import { volumeName } from "./operations";
 import type { Operation, ResourceOperation } from "./types";
 
-/** The containers that one config section (such as `masters`) has in the old and new plans, and how each changes. */
+/** The containers of one config section, such as `masters`, in the old and new plans, and how each one changes. */
 export interface Owner {
   /** The section's key in the config file, such as `masters` or `agents[0]`. */
   readonly name: string;
@@ -19,13 +19,13 @@ export interface Owner {
   readonly living: readonly string[];
   /** Agents and masters that get a new volume, and so start without state. */
   readonly emptied: readonly string[];
-  /** The requested version before and after, if any. */
+  /** The requested version before and after the change, if any. */
   readonly versions: { readonly before: string | undefined; readonly after: string | undefined };
 }
 
 /**
- * The name under which changes to each role are reported, which is usually its config key. Agents are omitted, because
- * each agent group has its own.
+ * The name under which each role's changes are reported, usually the role's config key. Agents are omitted, because
+ * each agent group has a separate name.
  */
 const places: Readonly<Record<Exclude<Role, "agent">, string>> = {
   zookeeper: "zookeeper",

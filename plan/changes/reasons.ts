@@ -5,10 +5,7 @@ import { differences, type Difference } from "./differences";
 import type { Owner } from "./owners";
 import type { Reason } from "./types";
 
-/**
- * Longer values, such as address lists or file contents, are truncated so that they do not drown out the
- * rest.
- */
+/** Values longer than this, such as address lists or file contents, are truncated to keep the output readable. */
 const maxValueLength = 80;
 
 const product: Readonly<Record<Role, string>> = {
@@ -39,7 +36,7 @@ export function reasonsOf(owner: Owner): Reason[] {
       : [
           {
             what: `count ${before.length} -> ${after.length}`,
-            // Docker proxies have no count of their own in the config. Their number follows from the agents.
+            // The config has no count for Docker proxies, because their number depends on the agents.
             key: owner.role === "docker-proxy" ? "agents" : `${owner.name}.count`,
           },
         ];
@@ -91,8 +88,8 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
       return [{ what: `label ${name} ${change(from, to)}`, key: labelKeys[name] ?? own }];
     case "setting":
       if (name === "publish") return [{ what: `${name} ${change(from, to)}`, key: "--fixed-ports" }];
-      // If the capabilities changed too, the mounts changed because Docker tasks were turned on or off, so do not
-      // attribute the change to the user's `mounts` key.
+      // Do not attribute a change of mounts to the user's `mounts` key if the capabilities changed too. In that case,
+      // the cause is that Docker tasks were turned on or off.
       return name === "hostMounts" && !all.some((other) => other.name === "capabilities")
         ? [{ what: `mounts ${change(from, to)}`, key: `${owner.name}.mounts` }]
         : [{ what: `${name} ${change(from, to)}`, key: own }];

@@ -5,7 +5,7 @@ export function same(one: unknown, other: unknown): boolean {
   return isDeepStrictEqual(normalized(one), normalized(other));
 }
 
-/** Round-trips through JSON, as Pulumi's state does. */
+/** Converts a value to JSON and back, as happens when Pulumi stores it in the state. */
 function normalized(value: unknown): unknown {
   return value === undefined ? undefined : JSON.parse(JSON.stringify(value));
 }

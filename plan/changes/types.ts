@@ -1,10 +1,10 @@
 import type { DangerId } from "../../mesos/dangers";
 
-/** The difference between two cluster plans, in Mesos terms. Deterministic, plain data. */
+/** The difference between two cluster plans, described in Mesos terms. It is plain data and is deterministic. */
 export interface PlanChanges {
   /** The changes, in plan order with dependencies first. */
   readonly changes: readonly Change[];
-  /** The steps of applying the change, one sentence each. */
+  /** The steps needed to apply the change, each described in one sentence. */
   readonly steps: readonly string[];
   /** The expected Pulumi operation for each changed resource. */
   readonly operations: readonly ResourceOperation[];
@@ -47,8 +47,8 @@ export interface Effect {
 export type Operation = "create" | "replace" | "update" | "delete";
 
 /**
- * `retirement` stops containers that are no longer planned, `readiness` waits for the cluster, and `tasks` removes an
- * agent's tasks when the agent is removed.
+ * The kinds of resource in a plan. `retirement` stops containers that are no longer planned, `readiness` waits for the
+ * cluster, and `tasks` removes an agent's tasks when the agent is removed.
  */
 export type ResourceKind = "container" | "volume" | "network" | "retirement" | "readiness" | "tasks" | "app";
 

@@ -1,8 +1,8 @@
 /** Joins names for a message: `agent-1`, `agent-1 and agent-2`, `agent-1, agent-2 and 7 more`. */
-export function list(names: readonly string[], most = 6): string {
+export function list(names: readonly string[], limit = 6): string {
   if (names.length <= 1) return names[0] ?? "";
-  if (names.length <= most) return `${names.slice(0, -1).join(", ")} and ${names.at(-1) ?? ""}`;
-  return `${names.slice(0, most - 1).join(", ")} and ${names.length - most + 1} more`;
+  if (names.length <= limit) return `${names.slice(0, -1).join(", ")} and ${names.at(-1) ?? ""}`;
+  return `${names.slice(0, limit - 1).join(", ")} and ${names.length - limit + 1} more`;
 }
 
 /** Formats a count with its noun: `1 agent`, `3 agents`. */

@@ -21,8 +21,8 @@ export interface AgentAccess {
 const earlierRights: readonly Right[] = ["engine", "cgroups", "namespaces", "inspect"];
 
 /**
- * Returns the `cgroups_root` of the agent whose work_dir is this volume. The cgroup root and the volume are created and
- * removed together.
+ * Returns an agent's `cgroups_root`, given its work_dir volume. The cgroup root and the volume are created and removed
+ * together.
  */
 export function cgroupRootOf(volume: string): string {
   return `mesos-matrix-${volume}`;
@@ -35,7 +35,10 @@ export function neededRights(spec: ClusterSpec, group: AgentGroupSpec): Map<Righ
   return group.image.kind === "simulator" ? asEarlier(needed) : needed;
 }
 
-/** @param place the agent's key, such as `agent-1`, and the name of its work_dir volume */
+/**
+ * Plans the extra privileges, mounts and flags for one agent.
+ * @param place the agent's key, such as `agent-1`, and the name of its work_dir volume
+ */
 export function agentAccess(
   spec: ClusterSpec,
   group: AgentGroupSpec,
@@ -53,8 +56,8 @@ export function agentAccess(
   return {
     settings: {
       capabilities: rows.flatMap(({ capability }) => capability ?? []),
-      // Docker adds label=disable to a container in the host's PID namespace. Declare it too, or Pulumi would see a
-      // diff.
+      // Docker adds label=disable to any container in the host's PID namespace. Declare that option here too, or Pulumi
+      // would report a difference.
       ...(options.length === 0 ? {} : { securityOptions: [...options, "label=disable"] }),
       hostProcesses: granted.includes("engine"),
       ...(granted.includes("shared-mounts") ? { sharesMounts: true } : {}),

@@ -25,8 +25,8 @@ export function appPlans(
 }
 
 /**
- * Computes the values of the `${MESOS_MATRIX_...}` placeholders in app definitions. Addresses are the ones that are
- * valid inside the cluster's network.
+ * Computes the values of the `${MESOS_MATRIX_...}` placeholders in app definitions. All addresses are as seen from
+ * inside the cluster's network.
  */
 export function appTokens(
   plan: Pick<ClusterPlan, "cluster" | "containers">,

@@ -19,7 +19,8 @@ export function needsCgroupView(spec: ClusterSpec, group: AgentGroupSpec): boole
 }
 
 /**
- * Adds the cgroup-view library to an agent's container, ahead of anything that the user or the image has in LD_PRELOAD.
+ * Adds the cgroup-view library to an agent's container. It comes first in LD_PRELOAD, before any libraries that the
+ * user or the image preloads.
  */
 export function withCgroupView(
   { env, uploads }: ContainerEnvironment,

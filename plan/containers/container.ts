@@ -71,7 +71,7 @@ export function common(
       // time.
       ...(network === "host" ? { [LABEL.ports]: portsText({ listen: ports, tasks }) } : {}),
     },
-    // A leading master exits when it loses its ZooKeeper session, and must be restarted
+    // Restart on failure, because a leading master exits when it loses its ZooKeeper session
     // (docs/high-availability.md).
     restart: "on-failure",
     stopGraceSeconds: 2,
@@ -83,8 +83,8 @@ export function volumePlan(key: string, name: string, role: Role, { host }: Plac
 }
 
 /**
- * Lists the ports to publish. With host networking there are none: the port is already on the host, and stays closed to
- * outsiders.
+ * Lists the ports to publish. Nothing is published with host networking, because the container already listens on the
+ * host, where its port stays closed to outsiders.
  */
 export function published({ network, ports }: Place): PortPlan[] {
   return network === "cluster" ? [{ port: ports[0], protocol: "tcp" }] : [];

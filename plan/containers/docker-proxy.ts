@@ -22,7 +22,7 @@ export function planDockerProxy(
   const key = nodeKey.dockerProxy(agent);
   const volume = volumePlan(key, `${spec.name}-${key}`, "docker-proxy", place);
   const engine = engineSocketMount(key, inputs);
-  // Read by `images/docker-tasks/docker-proxy/settings.ts`.
+  // The proxy reads these settings in `images/docker-tasks/docker-proxy/settings.ts`.
   const settings = {
     agent: `${spec.name}-${agent}`,
     proxy: `${spec.name}-${key}`,

@@ -23,9 +23,9 @@ export interface DockerTasks extends Pick<ContainerPlan, "uploads"> {
   readonly cgroupView: CgroupViewInputs | undefined;
 }
 
-/** Where Mesos and the docker client look for the socket by default. */
+/** The path where Mesos and the docker client look for the Docker socket by default. */
 export const engineSocket = "/var/run/docker.sock";
-/** Where an agent finds the socket of its Docker proxy. */
+/** The folder in which an agent finds its Docker proxy's socket. */
 export const proxyFolder = "/run/mesos-matrix";
 const proxySocket = `${proxyFolder}/docker.sock`;
 const client = "/usr/bin/docker";
@@ -41,13 +41,15 @@ export function engineSocketMount(key: string, { docker, keepVarRun = [] }: Plan
 }
 
 /**
- * Whether a group's agents reach the engine through Docker proxies, which make an agent's container act as the host for
- * its tasks. No proxy is needed with host networking, and none is used if the user sets the Docker socket explicitly.
+ * Whether a group's agents reach the engine through Docker proxies. A proxy makes an agent's container act as the host
+ * for the agent's tasks. Proxies are not used with host networking, or if the user sets the Docker socket explicitly.
  */
 export function wantsDockerProxy(spec: ClusterSpec, group: AgentGroupSpec): boolean {
-  const said = passesDockerSocket(group.version) ? "docker_socket" : "docker";
+  const socketFlag = passesDockerSocket(group.version) ? "docker_socket" : "docker";
   return (
-    spec.target.kind === "local" && usesDocker(spec, group) && agentSetting(spec, group, said) === undefined
+    spec.target.kind === "local" &&
+    usesDocker(spec, group) &&
+    agentSetting(spec, group, socketFlag) === undefined
   );
 }
 
@@ -101,7 +103,8 @@ export function dockerTasks(
     uploads: wrapped ? [{ path: wrapper, content: wrapperText(old, socket), executable: true }] : [],
     flags: [
       // With docker_kill_orphans, a restarted agent also kills tasks whose containerized executors survived the
-      // restart. Seen with 1.11.0.
+      // Disable docker_kill_orphans. Otherwise a restarted agent kills tasks even if their containerized executors
+      // survived the restart (observed in Mesos 1.11.0).
       ["docker_kill_orphans", "false"],
       ...(wantsCniFolders(group.version)
         ? ([
@@ -117,9 +120,9 @@ export function dockerTasks(
 }
 
 /**
- * Wraps the docker client for agents before 0.25, which have no flag for the socket. If `old` is set, the wrapper also
- * answers `docker version` like a client before 1.8, as the oldest agents require. Source: apache/mesos
- * src/docker/docker.cpp at 0.22.1.
+ * Generates a docker client wrapper for agents before 0.25, which have no flag for the Docker socket. If `old` is set,
+ * the wrapper also imitates the `docker version` output of clients before 1.8, which the oldest agents require. Source:
+ * apache/mesos src/docker/docker.cpp at 0.22.1.
  */
 function wrapperText(old: boolean, socket: string | undefined): string {
   const version = `if [ "$1" = version ]; then

@@ -8,8 +8,8 @@ export interface ContainerEnvironment {
 }
 
 /**
- * Keeps secret values out of the environment, where `docker inspect` would show them. Each goes into a file
- * and the variable is set to `file://...`, which Mesos reads itself (stout fetch.hpp, any flag from 0.22).
+ * Keeps secret values out of the environment, where `docker inspect` would show them. Each secret is written to a file
+ * and its variable is set to `file://...`. Mesos accepts such a value for any flag from 0.22 on (stout fetch.hpp).
  * @param owner a unique prefix for the names of the secrets, such as `masters`
  */
 export function containerEnvironment(
@@ -30,7 +30,7 @@ export function containerEnvironment(
   return { env, uploads };
 }
 
-/** The plan's name for the secret at `<owner>.env.<name>` in the spec. */
+/** Returns the name by which the plan refers to the secret at `<owner>.env.<name>` in the spec. */
 export function secretName(owner: string, name: string): string {
   return `${owner}.env.${name}`;
 }

@@ -30,9 +30,9 @@ const fastAgent: readonly Flag[] = [
 ];
 
 /**
- * After an in-place upgrade, an agent drops executors that do not reregister within this time. The default of
- * 2 seconds is too short on a busy machine and would lose tasks. With fast timings, the master would drop the
- * agent first.
+ * After an in-place upgrade, an agent drops executors that do not reregister within this time. The default of 2 seconds
+ * is too short on a busy machine and would lose tasks. This is not used with `timings: fast`, because the master would
+ * then drop the agent before the timeout expired.
  */
 const patientAgent: readonly Flag[] = [["executor_reregistration_timeout", "5secs"]];
 
@@ -40,8 +40,8 @@ const patientAgent: readonly Flag[] = [["executor_reregistration_timeout", "5sec
 export const fastFlags: readonly Flag[] = [...fastMaster, ...fastAgent];
 
 /**
- * Builds a master's arguments. They include only flags that its version accepts, each once, and the user's flags
- * override our defaults.
+ * Builds a master's arguments. Only flags that the Mesos version accepts are included, and none is repeated. The user's
+ * flags override our defaults.
  */
 export function masterArgv(
   spec: ClusterSpec,
@@ -65,7 +65,7 @@ export function masterArgv(
 }
 
 /**
- * Defaults for agents in containers: isolation that needs no host privileges, and tasks that run as the
+ * The default flags for agents in containers. They select isolation that needs no host privileges, and run tasks as the
  * agent's user, because the framework's user does not exist in the image.
  */
 export const agentDefaults: readonly (readonly [flag: string, value: string])[] = [
@@ -87,8 +87,8 @@ interface AgentOptions {
 }
 
 /**
- * Builds an agent's arguments. They include only flags that its version accepts, each once, and the user's flags
- * override our defaults.
+ * Builds an agent's arguments. Only flags that the Mesos version accepts are included, and none is repeated. The user's
+ * flags override our defaults.
  */
 export function agentArgv(
   spec: ClusterSpec,
@@ -124,8 +124,9 @@ export function agentProgram(version: string): string {
 }
 
 /**
- * A flag that the user sets, in argv or the environment, replaces ours. Mesos up to 1.0.1 exits if a flag is
- * set both ways, and every version exits if it is set under two names (stout flags.hpp).
+ * Merges our default flags with the user's. A default is dropped if the user sets that flag, either as an argument or
+ * in the environment. Mesos up to 1.0.1 exits if a flag is set both ways, and every version exits if a flag is set
+ * under two names (stout flags.hpp).
  */
 function argv(role: MesosRole, version: string, user: UserSettings, flags: readonly Flag[]): string[] {
   const variables = Object.keys(user.env).flatMap((name) =>

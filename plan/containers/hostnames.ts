@@ -2,10 +2,9 @@ import type { PlanInputs } from "../inputs";
 import type { ContainerPlan } from "../types";
 
 /**
- * Makes a container's own hostname resolve under host networking, where Docker does not add an /etc/hosts entry for it.
- * Marathon up to 0.10 aborts without it, and Java's getLocalHost fails. Docker stops copying the host's /etc/hosts as
- * soon as a container has an entry of its own, so the host's entries are added too. Source: moby/moby
- * libnetwork/sandbox_dns_unix.go.
+ * Adds a container's hostname to its /etc/hosts, which Docker does not do with host networking. Without the entry,
+ * Marathon up to 0.10 aborts and Java's getLocalHost fails. The host's own entries are added too, because Docker stops
+ * copying them once a container has an extra entry. Source: moby/moby libnetwork/sandbox_dns_unix.go.
  */
 export function withOwnHostname(container: ContainerPlan, { remote }: PlanInputs): ContainerPlan {
   const { network, networkOf, host, key, hostname = key, address } = container;

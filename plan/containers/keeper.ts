@@ -1,8 +1,8 @@
 /**
- * The keeper, a small supervisor that is the entrypoint of a Mesos container. It lets Mesos be restarted or upgraded
+ * A small supervisor that serves as the entrypoint of a Mesos container. It allows Mesos to be restarted or upgraded
  * without replacing the container.
  */
 export const keeperProgram = "mesos-keeper";
 
-/** The idle command that the keeper (the container's supervisor) runs until Mesos is started in the container. */
+/** The placeholder command that the container's supervisor runs until Mesos is started. */
 export const waiting = { program: "sleep", argv: ["infinity"] } as const;

@@ -4,7 +4,9 @@ import { fixedPorts, nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, type ServiceContext } from "./container";
 import type { ContainerPlan } from "../types";
 
-/** Seconds between full syncs of our HAProxy configurator with Marathon. A Marathon event also triggers a sync. */
+/**
+ * How often our HAProxy configurator does a full sync with Marathon, in seconds. Marathon events also trigger a sync.
+ */
 const resync = { default: 10, fast: 2 };
 
 const settingsFile = "/etc/mesos-matrix/bridge.json";
@@ -76,8 +78,8 @@ function marathonLb(
       mode === "events" ? "sse" : "poll",
       "--health-check",
       ...groups.flatMap((group) => ["--group", group]),
-      // Pass all URLs to a single `--marathon`, since only the last occurrence counts. It goes last, because it
-      // consumes all arguments up to the next option.
+      // Pass all URLs to a single `--marathon` option, because only its last occurrence counts. Put it at the end,
+      // because it consumes all arguments up to the next option.
       "--marathon",
       ...marathons,
     ],

@@ -19,7 +19,7 @@ export interface MarathonFile {
   readonly secret: boolean;
 }
 
-/** Marathon's flags for `timings: fast`: fail over within seconds, and revive declined offers promptly. */
+/** Marathon's flags for `timings: fast`. They make it fail over within seconds and revive declined offers promptly. */
 const fast: readonly (readonly [string, string])[] = [
   ["zk_session_timeout", "2000"],
   ["min_revive_offers_interval", "500"],
@@ -41,7 +41,8 @@ export function planMarathons(
       version: marathon.version,
       container: {
         ...common(spec, nodeKey.marathon(i + 1), "marathon", image, place, labels),
-        // A real image's entrypoint starts Java with JAVA_OPTS, and its path differs between releases.
+        // Keep a real image's own entrypoint, because it starts Java with JAVA_OPTS and its path differs between
+        // releases.
         entrypoint: marathon.image.kind === "simulator" ? ["marathon"] : [],
         argv: marathonArgv(spec, marathon, place, zk),
         env: { ...image.env, ...marathonEnvironment(place), ...env },
@@ -72,8 +73,8 @@ function marathonArgv(
     ["http_port", String(ports[0])],
     // With host networking, listen on this address only instead of on all of the host's addresses.
     ...(network === "host" ? ([["http_address", address]] as const) : []),
-    // Tasks run as Marathon's own user by default, which is root in images before 1.7 and nobody in later
-    // ones.
+    // Always run tasks as root. The default is Marathon's own user, which is `root` in images before 1.7 and `nobody`
+    // in later images.
     ["mesos_user", "root"],
     ...(spec.timings === "fast" ? fast : []),
   ];

@@ -4,7 +4,7 @@ import { imageOf, type ResolvedImage } from "../inputs";
 import { nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
 
-/** Mesos-DNS images look for their configuration in their working directory. */
+/** The config file's path. Mesos-DNS images look for the file in their working directory. */
 const configFile = "/config.json";
 /** The path of the Mesos-DNS binary in the image that images/mesos-dns/Dockerfile builds. */
 const builtProgram = "/mesos-dns";
@@ -32,8 +32,9 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
       env: image.env,
       publish: [
         ...published(place),
-        // UDP only. With two protocols on one port, the Docker provider reads them back in random order and
-        // would recreate the container. Besides, a client that falls back to TCP uses the UDP port's number.
+        // Publish only the UDP port. If one port has two protocols, the Docker provider reads them back in random order
+        // and recreates the container. A separate TCP port would not help, because a client that falls back to TCP uses
+        // the same port number.
         ...(place.network === "host" ? [] : [{ port, protocol: "udp" as const }]),
       ],
       mounts: [],
@@ -43,9 +44,9 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
 }
 
 /**
- * Builds the Mesos-DNS configuration from the keys that its version reads; it would ignore any others. A task's name
- * resolves to its agent's address, where the task's ports are published, because a Docker task's NetworkInfo has an
- * address that nothing else can reach (mesosphere/mesos-dns docs, IPSources). Other domains are forwarded only to
+ * Builds the Mesos-DNS configuration, using only the keys that this version supports. A task's name resolves to its
+ * agent's address, where the task's ports are published. The address in a Docker task's NetworkInfo is not used,
+ * because it is unreachable (mesosphere/mesos-dns docs, IPSources). Queries for other domains are forwarded only to
  * servers that the user lists.
  */
 function mesosDnsConfig(
@@ -75,7 +76,7 @@ function mesosDnsConfig(
   return { ...Object.fromEntries(ours), ...dns.config };
 }
 
-/** The program's path in the image. Empty for a custom image, which has its own entrypoint. */
+/** Returns the Mesos-DNS entrypoint. It is empty for a custom image, which defines its own entrypoint. */
 function mesosDnsEntrypoint(wanted: MesosDnsSpec["image"], { source }: ResolvedImage): string[] {
   if (wanted !== undefined && wanted.kind !== "go" && wanted.kind !== "mesosphere") return [];
   return [source === "build" ? builtProgram : mesosDnsImages.program];

@@ -57,7 +57,7 @@ export function userFlags(owner: FlagOwner): UserFlags {
     const { name, secret } = flagFile(owner, flag, value);
     const path = flagFilePath(flag);
     uploads.push(secret ? { path, secret: name } : { path, file: name });
-    // A path flag would treat `file://` as part of the path, while a JSON flag deprecates the bare path.
+    // Flags that take a path would treat `file://` as part of it. For flags that take JSON, a bare path is deprecated.
     return [flag, flagFileForm(owner.role, owner.version, flag) === "path" ? path : `file://${path}`];
   });
   return { values: Object.fromEntries(values), uploads };
@@ -73,8 +73,8 @@ export function flagFiles(spec: ClusterSpec): FlagFile[] {
 }
 
 /**
- * Returns a note for each cluster-wide flag that is omitted because a node's Mesos version lacks it, although other
- * versions have it for that role.
+ * Returns a note for each cluster-wide flag that is omitted because a node's Mesos version does not support it. Only
+ * flags that other versions support for the same role are noted.
  */
 export function flagNotes(spec: ClusterSpec): string[] {
   const notes = flagOwners(spec).flatMap(({ role, version }) =>

@@ -4,20 +4,20 @@ import type { Place } from "../addresses-and-ports";
 import type { UploadPlan } from "../types";
 import { firstMembers, membersProgram, membersScript } from "./zookeeper-members";
 
-/** ZooKeeper's tick in milliseconds. The shortest session is two ticks. */
+/** ZooKeeper's tickTime in milliseconds. The minimum session timeout is two ticks. */
 const tick = { default: 2000, fast: 500 };
 
 /**
- * All servers start at once from one static list. Short election timeouts keep an early server from waiting
- * longer than the others take to start (zookeeperAdmin: cnxTimeout, maxNotificationInterval).
+ * ZooKeeper's JVM flags. All servers start at the same time from one static member list. The election timeouts are
+ * short, so that the first server does not keep waiting after the others have started (zookeeperAdmin: cnxTimeout,
+ * maxNotificationInterval).
  */
 export const zookeeperJvmFlags =
   "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 " +
   "-Dzookeeper.cnxTimeout=1000 -Dzookeeper.fastleader.maxNotificationInterval=1000";
 
 /**
- * Whether servers can join and leave a running ensemble. This needs 3.5 or later, and the default image rather than a
- * custom one.
+ * Whether servers can join and leave a running ensemble. This requires ZooKeeper 3.5 or later and the default image.
  */
 export function canChangeMembers({ zookeeper: { version = defaultZookeeper, image } }: ClusterSpec): boolean {
   return image === undefined && zookeeperTraits(version)?.dynamicConfig !== false;
@@ -45,7 +45,7 @@ export function zookeeperFiles(
     "initLimit=10",
     "syncLimit=5",
     "dataDir=/data",
-    // All schedulers and tests on this machine share one address, and the default limit is 60 connections per
+    // Lift the default limit of 60 connections per address, because all schedulers and tests on this machine share one
     // address.
     "maxClientCnxns=0",
     "admin.enableServer=false",

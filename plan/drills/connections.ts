@@ -20,8 +20,8 @@ export function connectionsOf({ port }: Pick<ReadinessNode, "port">, listing: st
 }
 
 /**
- * Picks the leading master's connections to frameworks, including Marathon, by excluding those to the cluster's other
- * nodes. With host networking, a framework may have the same address as a node, so ports are compared too.
+ * Selects the leading master's connections to frameworks, including Marathon, by excluding its connections to the other
+ * cluster nodes. With host networking, a framework may have the same address as a node, so ports are compared too.
  * @param others the connections of the other masters and the agents, by key; only needed with host networking
  */
 export function frameworkConnections(

@@ -3,10 +3,10 @@ import { agentTimeout } from "../../mesos/agent-timeout";
 import { durationSeconds } from "../../mesos/flags/flag-values";
 import type { ClusterPlan } from "../types";
 
-/** The default of `--zk_session_timeout` in all releases. */
+/** The default of `--zk_session_timeout` in all Mesos releases, in seconds. */
 const usualSession = 10;
 
-/** Reads the properties that determine which drills can run from the plan of a running cluster. */
+/** Extracts from a running cluster's plan the properties that determine which drills can run. */
 export function factsOfPlan(plan: ClusterPlan): DrillFacts {
   const { nodes } = plan.readiness;
   return {

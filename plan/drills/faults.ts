@@ -15,7 +15,7 @@ export type NodeFault = { readonly node: ReadinessNode } & (
   | { readonly kind: "erase"; readonly volume: string }
   /** Drops packets with rules in the container's own network namespace. */
   | { readonly kind: "drop-packets"; readonly flows: readonly Flow[] }
-  /** Makes the node's sockets drop packets from these peers. Used if the node has no network namespace of its own. */
+  /** Makes the node's sockets drop packets from these peers. Used if the node shares the host's network namespace. */
   | { readonly kind: "deafen-sockets"; readonly flows: readonly Connection[] }
 );
 
@@ -59,9 +59,8 @@ export function faultsOf(
     case "agent-lost":
       return [{ kind: "erase", node: agent, volume: workVolume(plan, agent) }];
     case "agent-partitioned": {
-      // An agent that does not run under our supervisor is PID 1 of its container, so freeze the whole container. Only
-      // `docker kill` could suspend PID 1, and that would cancel the container's restart policy (moby/moby
-      // daemon/kill.go).
+      // Freeze the whole container if the agent does not run under our supervisor. The agent is then PID 1, which only
+      // `docker kill` can suspend, and that would cancel the container's restart policy (moby/moby daemon/kill.go).
       if (!ownNetwork)
         return [{ kind: agent.program === undefined ? "freeze" : "suspend-process", node: agent }];
       const others = nodes.filter(({ role }) => role === "master" || role === "zookeeper");

@@ -1,6 +1,6 @@
 import type { DrillName } from "../../config/drills/drill-spec";
 
-/** A fault that was caused and undone. */
+/** A record of a fault that a drill injected and then undid. */
 export interface PerformedDrill {
   readonly name: DrillName;
   /** The keys of the nodes that the fault affected. For `connection-cut`, this is the leading master. */

@@ -31,13 +31,13 @@ export function chainOf(cluster: string): string {
 }
 
 /**
- * Input for `iptables-restore --noflush`, or for ip6tables, in which case no peers are allowed in. `@SSH_PORT@` is a
- * placeholder for sshd's port.
+ * Builds the input for `iptables-restore --noflush` or its IPv6 equivalent. No peers are allowed in over IPv6.
+ * `@SSH_PORT@` is a placeholder for sshd's port.
  *
- * The rules apply before NAT, so they cover ports that Docker publishes as well as those on the host's network. They
- * only drop packets or pass them on, so the host's own firewall still applies. Clusters that share a host are
- * independent: each cluster's allow chain (`-let`) precedes all drop chains (`-bar`), so one cluster cannot close the
- * `anyPorts` range that another opens to its peers.
+ * The rules apply before NAT, so they cover both the ports that Docker publishes and ports on the host's network. They
+ * only drop packets or pass them on, so the host's own firewall still applies. Every cluster's allow chain (`-let`)
+ * precedes all drop chains (`-bar`). A cluster therefore cannot close the `anyPorts` range that another cluster on the
+ * same host has opened to its peers.
  */
 export function firewallRules({ chain, peers, ports }: FirewallPlan, family: 4 | 6): string {
   const [updateSshRule, bar] = [`${chain}-let`, `${chain}-bar`];

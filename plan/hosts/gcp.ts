@@ -6,8 +6,8 @@ import type { Ownership } from "../inputs";
 import { prepareVariables } from "./preparation";
 
 /**
- * Everything decided about a set of Google Cloud machines before any of them is created. Resource names start with the
- * value of `network`, to which a new stack adds a random suffix (see `nameOn`).
+ * The plan for a set of Google Cloud machines, made before any of them is created. Resource names start with the value
+ * of `network`, plus a random suffix in a new stack (see `nameOn`).
  */
 export interface GcpPlan {
   readonly project: string | undefined;
@@ -54,9 +54,7 @@ export interface GcpMachinePlan {
 /** The login user on the machines. */
 export const gcpUser = "mesos";
 
-/**
- * The machines as `ssh` target hosts, before they exist. Their SSH addresses and host keys are not known yet.
- */
+/** Describes the planned machines as hosts of an `ssh` target. Their SSH addresses and host keys are not known yet. */
 export function gcpHosts({ count }: GcpTargetSpec): SshHostSpec[] {
   const login = { address: "", port: 22, user: gcpUser, identity: undefined };
   return numbers(count).map((n) => ({
@@ -67,7 +65,7 @@ export function gcpHosts({ count }: GcpTargetSpec): SshHostSpec[] {
   }));
 }
 
-/** @param n the machine's number, starting at 1 */
+/** Returns the private IP address of the nth machine, counting from 1. */
 function machineAddress(n: number): string {
   return ipText(ipNumber(range.split("/")[0] ?? "") + firstAddress + n - 1);
 }
@@ -139,7 +137,7 @@ export function planGcp(
   };
 }
 
-/** Google's names must start with a letter, but cluster names need not. */
+/** Names get a prefix, because Google's resource names must start with a letter but cluster names need not. */
 const namePrefix = "mesos-";
 
 /**
@@ -158,7 +156,7 @@ export function nameOn(network: string, plan: GcpPlan, planned: string): string 
   return planned.startsWith(plan.network) ? `${network}${planned.slice(plan.network.length)}` : planned;
 }
 
-/** What Google charges for, as one line for previews. */
+/** Summarises what Google will charge for, in one line for previews. */
 export function billingNote({ count, machineType, spot, disk, ttl }: GcpTargetSpec): string {
   const hours = (seconds: number): number => Math.round(seconds / 360) / 10;
   const machines = `${count} ${machineType}${spot ? " spot" : ""} ${count === 1 ? "machine" : "machines"}`;
@@ -167,7 +165,7 @@ export function billingNote({ count, machineType, spot, disk, ttl }: GcpTargetSp
   return `Google bills ${machines}${count === 1 ? "" : ", each"} with ${parts}, ${time}`;
 }
 
-/** Describes a machine's immutable settings. @param n starts at 1 */
+/** Describes the immutable settings of the nth machine, counting from 1. */
 export function machineDescription(target: GcpTargetSpec, n: number): string {
   const { project, region, machineType, image, disk, spot, ttl } = target;
   const place = [zoneOf(target, n), region, ...(project === undefined ? [] : [project])];
@@ -181,8 +179,8 @@ function zoneOf({ zones }: GcpTargetSpec, n: number): string {
 
 /** The variables for the scripts that prepare a machine at boot (components/hosts/scripts). */
 export function startupVariables(plan: GcpPlan, machine: GcpMachinePlan): Record<string, string> {
-  // Debian 12's Docker 20.10 runs both old and new image formats. With a different machine image, each cluster checks
-  // the Docker version itself.
+  // Require no particular Docker version, because Debian 12's Docker 20.10 runs both old and new image formats. If
+  // another machine image is used, each cluster checks the Docker version itself.
   const needs = { cgroupV1: plan.cgroupV1 ?? true, engineBelow: undefined };
   return prepareVariables({ name: machine.name, user: gcpUser, needs }, plan.tag);
 }

@@ -3,13 +3,13 @@ import { hostNeeds } from "./preparation";
 
 /** Google Cloud machines that cells of a matrix share. */
 export interface MachinePool {
-  /** The pool's settings. Its machine count is that of the largest cell. */
+  /** The pool's settings. The pool has as many machines as its largest cell needs. */
   readonly target: GcpTargetSpec;
   /** Whether any of the cells needs cgroup v1. */
   readonly cgroupV1: boolean;
 }
 
-/** One pool for all cells whose targets differ only in their number of machines. */
+/** Groups cells into pools. Cells share a pool if their targets differ only in the number of machines. */
 export function machinePools(cells: readonly Pick<CellSpec, "cluster">[]): MachinePool[] {
   const pools = new Map<string, MachinePool>();
   for (const { cluster } of cells) {

@@ -11,8 +11,8 @@ export interface HostNeeds {
 }
 
 /**
- * The limit on sessions per connection, and on concurrent connections, for a prepared sshd. The default is 10
- * (sshd_config(5)). It is the same for all clusters, because sshd uses the first value it finds.
+ * The limit that we configure in sshd for both sessions per connection and concurrent connections. The default is 10
+ * (sshd_config(5)). All clusters use the same limit, because sshd uses the first value it finds.
  */
 export const sshSessions = 100;
 
@@ -23,8 +23,8 @@ const diskMegabytes = 1024;
 const engineSteps = [26, 28];
 
 /**
- * Determines which cgroup and Docker versions a cluster needs on its hosts, by running the compatibility rules against
- * each alternative.
+ * Determines which cgroup and Docker versions a cluster needs on its hosts, by checking each possible version against
+ * the compatibility rules.
  */
 export function hostNeeds(spec: ClusterSpec): HostNeeds {
   const settled = { cgroup: "v1", engine: "20.10.24" } as const;
@@ -41,7 +41,7 @@ function refusedRules(spec: ClusterSpec, host: HostFacts): string[] {
   return reviewCluster(spec, host).refused.map(({ rule }) => rule);
 }
 
-/** A host as the scripts in components/hosts/scripts see it. `name` identifies it in messages. */
+/** The details of a host that the scripts in components/hosts/scripts need. `name` identifies the host in messages. */
 export interface ScriptHost {
   readonly name: string;
   readonly user: string;

@@ -8,7 +8,7 @@ export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : shellQuoted(text);
 }
 
-/** Lines that set variables for the script that follows them. */
+/** Generates shell variable assignments to prepend to a script. */
 export function shellVariables(values: Readonly<Record<string, string>>): string {
   return Object.entries(values)
     .map(([name, value]) => `${name}=${shellWord(value)}\n`)

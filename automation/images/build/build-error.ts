@@ -6,7 +6,7 @@ const longestLine = 400;
 /** Thrown if an image cannot be built. The message shows the failing step and the end of its output. */
 export class BuildError extends PreconditionError {
   readonly failure: BuildFailure;
-  /** The message without its headline, for callers that supply their own. It starts with a line break. */
+  /** The error message without its headline, for callers that write their own headline. Starts with a line break. */
   readonly details: string;
 
   constructor(headline: string, failure: BuildFailure, remedy?: string) {

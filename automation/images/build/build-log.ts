@@ -14,13 +14,13 @@ export interface BuildStep {
 export type BuildEvent = { readonly started: BuildStep } | { readonly output: string };
 
 export interface BuildFailure {
-  /** Undefined if no step is at fault, as with a syntax error. */
+  /** The step that failed. Undefined if the failure is not in any step, such as a syntax error in the Dockerfile. */
   readonly step: BuildStep | undefined;
   /** The exit code of the step's command. */
   readonly exitCode: number | undefined;
   /**
-   * The last lines of the step's output, followed by the builder's error unless that only repeats the exit
-   * code.
+   * The last lines of the step's output, followed by the builder's error message. That message is omitted if it only
+   * repeats the exit code.
    */
   readonly output: readonly string[];
 }
@@ -39,7 +39,7 @@ const commandFailed = /(?:returned a non-zero code|exit code): (\d+)$/;
 
 /** Parses the output of `docker build`, from either the legacy builder or BuildKit's plain progress mode. */
 export class BuildLog {
-  /** The steps by BuildKit vertex number, because BuildKit interleaves the output of parallel stages. */
+  /** The build steps, keyed by BuildKit's vertex number, because BuildKit interleaves the output of parallel stages. */
   readonly #vertices = new Map<string, Section>();
   #legacyStep: Section | undefined;
   #failedVertex: { readonly section: Section; readonly error: string } | undefined;

@@ -3,7 +3,7 @@ import { chmod, copyFile, mkdir, open, readdir, rm } from "node:fs/promises";
 import * as path from "node:path";
 import { tempFolder } from "../../system/temp-folders";
 
-/** Runs `work` with an empty folder for a build context, and removes it afterwards. */
+/** Creates an empty folder for a build context, runs `work`, and then removes the folder. */
 export async function withContextFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
   const parent = tempFolder("build");
   try {
@@ -34,7 +34,7 @@ export async function copyIntoContext(
   await openFolders(folder);
 }
 
-/** Sets a folder and all folders under it to 755. Links are not followed. */
+/** Sets the mode of a folder and all its subfolders to 755. Symbolic links are not followed. */
 export async function openFolders(folder: string): Promise<void> {
   await chmod(folder, 0o755);
   for (const entry of await readdir(folder, { withFileTypes: true })) {

@@ -7,13 +7,13 @@ import { proxyRemedy, type ProxySettings } from "../proxy/settings";
 import { BuildError, shortened } from "./build-error";
 import { BuildLog, type BuildStep } from "./build-log";
 
-/** The prefix of all locally built images. */
+/** The name prefix of all locally built images. */
 export const buildPrefix = "mesos-matrix/";
 /** The build timeout in seconds. */
 const buildTimeout = 1800;
-/** Seconds without progress after which the current step is reported again. */
+/** If a build shows no progress for this many seconds, the current step is reported again. */
 const quietLimit = 30;
-/** The prefix with which our build scripts mark a progress line. */
+/** Our build scripts start each progress line with this prefix. */
 const progressMark = "--- ";
 
 export interface DockerBuild {
@@ -23,7 +23,7 @@ export interface DockerBuild {
   /** The first line of the error if the build fails. */
   readonly headline: string;
   readonly context: string;
-  /** Defaults to `Dockerfile` in the context. */
+  /** The Dockerfile's path. Defaults to `Dockerfile` in the build context. */
   readonly dockerfile?: string;
   /** The id or name of the image that our Dockerfiles take as `BASE`. */
   readonly base?: string | undefined;
@@ -48,8 +48,8 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
     ...(build.dockerfile === undefined ? [] : ["--file", build.dockerfile]),
     ...(base?.platform === undefined ? [] : ["--platform", base.platform]),
     ...(build.network === "host" || proxy.loopback ? ["--network", "host"] : []),
-    // Pass only the variable names. The client reads the values from its environment, and Docker leaves them
-    // out of the image's history.
+    // Pass only the names of the proxy variables. The docker client reads the values from its environment, and Docker
+    // leaves them out of the image's history.
     ...Object.keys(proxy.env).flatMap((name) => ["--build-arg", name]),
     ...Object.entries(buildArgs).flatMap(([name, value]) => ["--build-arg", `${name}=${value}`]),
     ...["--", build.context],
@@ -59,8 +59,8 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
     BUILDKIT_PROGRESS: "plain",
     // Disable provenance. It includes a timestamp, which gives even a fully cached build a new image id.
     BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
-    // Use the engine's own builder. Other builders cannot see the engine's images, and do not store their
-    // result in it.
+    // Use the engine's own builder, because other builders can neither see the engine's images nor store new ones
+    // there.
     BUILDX_BUILDER: await enginesBuilder(),
   };
   try {
@@ -96,7 +96,7 @@ async function run(
     if (event === undefined) return;
     if ("started" in event) {
       step = event.started;
-      // Report only the steps that can be slow. FROM is slow only if it has to pull.
+      // Report only the steps that can be slow. A FROM step is slow only if the base image has to be pulled.
       const slow = build.base === undefined ? /^(?:RUN|ADD|FROM) /i : /^RUN /;
       if (slow.test(step.instruction)) progress(`step ${step.position}: ${step.instruction}`);
     } else if (event.output.startsWith(progressMark)) progress(event.output.slice(progressMark.length));
@@ -104,7 +104,7 @@ async function run(
   try {
     await dockerStream(args, { timeout: buildTimeout, signal, env, both: true, onLine });
   } catch (error) {
-    // Once the build has started, ignore a "no engine" error, because a step's output can look like one.
+    // A step's output can resemble a "no engine" error, so do not treat it as one once the build has started.
     if (!(error instanceof DockerError) || (error instanceof NoEngineError && !log.started)) throw error;
     const failure = log.failure();
     const unexplained = failure.exitCode === undefined && failure.output.length === 0;
@@ -128,7 +128,7 @@ function remedy(output: string, step: BuildStep | undefined, proxy: ProxySetting
   return /^RUN /i.test(step?.instruction ?? "") ? proxyRemedy(output, proxy) : undefined;
 }
 
-/** Detects a missing buildx plugin. From version 23 on, the client refuses DOCKER_BUILDKIT=1 without it. */
+/** Detects a missing buildx plugin. Docker clients from version 23 on refuse DOCKER_BUILDKIT=1 without that plugin. */
 function lacksBuildx(error: unknown): boolean {
   return error instanceof BuildError && error.details.includes("the buildx component is missing or broken");
 }
@@ -142,9 +142,9 @@ async function enginesBuilder(): Promise<string> {
 }
 
 /**
- * Finds a name for the base image. BuildKit resolves a local image only by name and only for the platform
- * being built, and otherwise asks Docker Hub. Our own names are preferred, because a pull cannot change what
- * they point to.
+ * Finds a name for the base image. BuildKit uses a local image only if it is referred to by name and matches the target
+ * platform; otherwise BuildKit queries Docker Hub. Names with our own prefix are preferred, because a pull cannot
+ * change what they point to.
  */
 async function namedBase(base: string): Promise<{ name: string; platform: string | undefined }> {
   const [image] = await inspectImages([base]);

@@ -5,7 +5,7 @@ import { bindMountArgs, isMissingBindSource } from "../../../engine/bind-mount";
 import { docker, DockerError, NoEngineError } from "../../../engine/docker";
 import { runProgram } from "../../../engine/program";
 
-/** The timeout in seconds. Loading takes less than a second, but an emulated engine is slow. */
+/** The timeout for loading libmesos, in seconds. It normally takes less than a second, but emulation is slow. */
 const timeout = 120;
 
 /** The mount that makes the extracted libmesos folder available in a test's container. */
@@ -64,7 +64,7 @@ export function complaint(output: string): string {
   if (version !== undefined) return `its system libraries lack ${version}`;
   const library = /([\w.+-]+): cannot open shared object file/.exec(output)?.[1];
   if (library !== undefined) return `it has no ${library}`;
-  // The program exists, so "no such file" refers to its ELF interpreter.
+  // The program itself exists, so a "no such file" error means that its ELF interpreter is missing.
   if (/ENOENT|no such file or directory|exec format error|ld-linux/i.test(output))
     return "it has no glibc for x86-64";
   return /(.+)$/.exec(output.trim())?.[1]?.slice(0, 140) ?? "the check crashed";

@@ -68,7 +68,7 @@ async function removeUnused(): Promise<void> {
   const oldest = Date.now() - unusedDays * 86_400_000;
   for (const name of await readdir(portableCopies())) {
     const folder = path.join(portableCopies(), name);
-    // The folder may be another process's temporary copy, which can be renamed at any moment.
+    // Tolerate a missing folder: it may be a temporary copy that another process has just renamed.
     const used = await stat(folder).then(({ ctimeMs }) => ctimeMs, Date.now);
     if (used < oldest) await rm(folder, { recursive: true, force: true });
   }

@@ -6,7 +6,7 @@ import { tempFolder } from "../../system/temp-folders";
 import { clientConfig } from "../client-config";
 import { proxySettings, type ProxySettings } from "./settings";
 
-/** The proxy for downloads in the containers that build images. */
+/** Returns the proxy settings that containers use for downloads while building an image. */
 export async function containerProxy(): Promise<ProxySettings> {
   const { proxies } = await clientConfig();
   const client = proxies?.[process.env.DOCKER_HOST ?? "default"] ?? proxies?.default;
@@ -26,7 +26,7 @@ export async function withoutClientProxies<T>(work: (config: string | undefined)
   const folder = tempFolder("client");
   try {
     await writeFile(path.join(folder, "config.json"), JSON.stringify({ currentContext, HttpHeaders }));
-    // Contexts and TLS certificates are next to config.json.
+    // Docker contexts and TLS certificates are stored next to config.json, and the client still needs them.
     for (const name of await readdir(clientConfigFolder())) {
       if (name === "contexts" || name.endsWith(".pem"))
         await symlink(path.join(clientConfigFolder(), name), path.join(folder, name));
@@ -37,7 +37,7 @@ export async function withoutClientProxies<T>(work: (config: string | undefined)
   }
 }
 
-/** If the engine runs in a virtual machine, its host network does not reach our loopback address. */
+/** Whether the engine runs in a virtual machine, where host networking cannot reach this machine's loopback address. */
 async function engineIsInVm(): Promise<boolean> {
   if (process.platform !== "linux") return true;
   return (await engineInfo()).OperatingSystem?.includes("Docker Desktop") === true;

@@ -54,7 +54,7 @@ async function request(
         .request(url, { method, agent, headers, signal }, resolve)
         .on("error", reject)
         .end(JSON.stringify(json));
-      // The request does not notice the signal while the proxy has not answered its CONNECT.
+      // Handle the abort here, because the request ignores the signal while it waits for the proxy to answer CONNECT.
       signal.addEventListener("abort", () => reject(new Error("timed out")), { once: true });
     });
     return { status: response.statusCode ?? 0, headers: response.headers, body: await text(response) };

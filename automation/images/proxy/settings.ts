@@ -11,14 +11,14 @@ export interface ClientProxies {
   readonly noProxy?: string;
 }
 
-/** How programs reach the internet. */
+/** The proxy settings that programs use to reach the internet. */
 export interface ProxySettings {
   /**
    * The proxy variables in both lower and upper case, because programs differ in which they read. Empty if
    * there is no proxy.
    */
   readonly env: Readonly<Record<string, string>>;
-  /** Whether a proxy is on loopback, which a container reaches only on the host's network. */
+  /** Whether a proxy has a loopback address. A container can reach such a proxy only with host networking. */
   readonly loopback: boolean;
   /** Removes the proxy passwords from text. */
   readonly redact: (text: string) => string;
@@ -51,7 +51,7 @@ export function proxySettings(env: Variables, client?: ClientProxies, hostName?:
     [source[name], source[name.toUpperCase()]].map((value) => value?.trim()).find(Boolean);
   const address = (name: string): string | undefined => reachable(variable(name), hostName);
   const all = address("all_proxy");
-  // apt does not read all_proxy.
+  // Use all_proxy as a fallback for the other proxy variables, because apt does not read it.
   const fallback = all?.startsWith("http") === true ? all : undefined;
   const proxies = Object.entries({
     http_proxy: address("http_proxy") ?? fallback,
@@ -79,7 +79,7 @@ function reachable(address: string | undefined, hostName: string | undefined): s
   return hostName !== undefined && loopbackHost.test(host) ? `${scheme}${login}${hostName}${rest}` : complete;
 }
 
-/** Hides the passwords of these addresses: as written, decoded, and as an HTTP header carries them. */
+/** Returns a function that redacts the passwords in these URLs, whether literal, URL-decoded or in an HTTP header. */
 export function passwordRedaction(addresses: readonly string[]): (text: string) => string {
   const logins = addresses.flatMap((address) => /^(?:\w+:\/\/)?([^:]*:.+)@/.exec(address)?.[1] ?? []);
   const secrets = logins.flatMap((login) => {

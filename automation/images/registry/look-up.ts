@@ -11,7 +11,7 @@ import { placeOf, repositoryOf } from "./tags";
 
 /** Options for finding an image that may come from a registry. */
 export interface ImageOptions extends PullOptions {
-  /** Whether to pull images that the engine already has. */
+  /** Whether to pull an image even if the engine already has it. */
   readonly refresh: boolean;
 }
 
@@ -33,22 +33,21 @@ export type Answer = Omit<ResolvedImage, "asked">;
 export type Found = Omit<Answer, "env">;
 
 /**
- * Finds the first available of several references, trying the engine and then its registry. Returns all
- * failures if none is available.
+ * Finds the first available image among several references, checking the engine first and then the registry. Returns
+ * the list of failures if none is available.
  */
 export async function lookUp(
   references: readonly string[],
   options: ImageOptions,
 ): Promise<Found | readonly PullFailure[]> {
-  const there = options.refresh ? undefined : await onEngine(references);
-  if (there !== undefined) return there;
+  const local = options.refresh ? undefined : await onEngine(references);
+  if (local !== undefined) return local;
   const failures: PullFailure[] = [];
   for (const reference of references) {
     const failure = await pullOrConvert(reference, options);
     const present = await findImage(reference);
     if (failure === undefined && present !== undefined) return found(reference, present, "registry");
-    // Keep using an image that may have been built locally, since the registry has no newer version of it to
-    // pull.
+    // Keep using an image that may have been built locally, because the registry has no newer version of it.
     if (failure !== undefined && failure.why !== "unreachable" && present !== undefined && mayBeOwn(present))
       return found(reference, present, "engine");
     if (failure === undefined) continue;
@@ -58,7 +57,7 @@ export async function lookUp(
   return failures;
 }
 
-/** Gets an image onto the user's engine. @returns why that failed; undefined on success */
+/** Pulls an image, converting it from schema 1 if necessary. @returns the failure, or undefined on success */
 export async function pullOrConvert(
   reference: string,
   options: ImageOptions,
@@ -81,16 +80,16 @@ export function isFailed(answer: Found | readonly PullFailure[]): answer is read
 }
 
 /**
- * Whether the image may have been built here. With containerd's image store, a local build has a digest too,
- * equal to its id. Source: moby/moby daemon/containerd/image_inspect.go.
+ * Whether the image may have been built locally. In containerd's image store, even a local build has a digest, which
+ * equals its id. Source: moby/moby daemon/containerd/image_inspect.go.
  */
 function mayBeOwn(image: EngineImage): boolean {
   return !isConverted(image) && image.digests.every((digest) => digest.endsWith(`@${image.id}`));
 }
 
 /**
- * Describes a local image under the reference that found it. Includes the digest only if a registry may know
- * it.
+ * Describes a local image, using the reference by which it was found. The digest is included only if the image may have
+ * come from a registry.
  */
 export function found(reference: string, image: EngineImage, source: Found["source"]): Found {
   const place = (name: string): string => Object.values(placeOf(name)).join("/");
@@ -111,8 +110,8 @@ export interface Fallback {
 }
 
 /**
- * Uses the published image if the engine or a registry has it, and otherwise builds one. An existing image
- * stays in use, so that a registry going down or coming back does not replace containers.
+ * Uses the published image if the engine or a registry has it, and otherwise builds one. An existing image is reused,
+ * so that containers are not replaced whenever a registry goes down or comes back.
  */
 export async function publishedOrBuilt(
   references: readonly string[],

@@ -1,6 +1,6 @@
 import { editDistance } from "../../../config/problems/nearest";
 
-const most = 5;
+const maxSuggestions = 5;
 
 /** Finds the repository's tags that are closest to a missing one, longest common prefix first. */
 export function nearTags(wanted: string, tags: readonly string[]): string[] {
@@ -8,7 +8,7 @@ export function nearTags(wanted: string, tags: readonly string[]): string[] {
     .filter((tag) => tag.length <= 128)
     .map((tag) => ({ tag, common: commonBeginning(wanted, tag), distance: editDistance(wanted, tag) }))
     .sort((a, b) => b.common - a.common || a.distance - b.distance || byNumbers(b.tag, a.tag));
-  return ranked.slice(0, most).map(({ tag }) => tag);
+  return ranked.slice(0, maxSuggestions).map(({ tag }) => tag);
 }
 
 /** Compares tags numerically, so that 1.10 comes after 1.9. */

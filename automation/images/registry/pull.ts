@@ -38,7 +38,7 @@ const texts: readonly (readonly [RegExp, Refusal])[] = [
   [/manifest unknown|name unknown|not found|does not exist/i, "absent"],
 ];
 
-/** Whether the image probably exists, so that trying other tags or sources would only hide the problem. */
+/** Whether the image probably exists but failed to download. Trying other tags or sources would hide that problem. */
 export function isFailedDownload({ why }: PullFailure): boolean {
   return why === "damaged" || why === "limited" || why === "schema-1";
 }
@@ -82,7 +82,7 @@ export async function pull(
   }
 }
 
-/** The client writes `f8243ef75d69: Pull complete` for each layer. */
+/** Reports a pull's progress by parsing the client's line for each layer, such as `f8243ef75d69: Pull complete`. */
 function layerProgress(reference: string, say: (line: string) => void): (line: string) => void {
   const layers = new Set<string>();
   const done = new Set<string>();

@@ -15,7 +15,7 @@ const mostPages = 20;
 const hubServer = "registry-1.docker.io";
 
 /**
- * Asks a registry for the tags of a repository, with the login if it is this registry's.
+ * Lists a repository's tags. The configured login is used only if it belongs to the repository's registry.
  * Source: https://distribution.github.io/distribution/spec/api/#listing-image-tags and .../spec/auth/token/
  */
 export async function listTags(repository: string, registry: Registry | undefined): Promise<TagList> {
@@ -23,7 +23,7 @@ export async function listTags(repository: string, registry: Registry | undefine
   const login =
     registry !== undefined && registryHost(registry.address) === host ? registry.login : undefined;
   let why = "";
-  // Like Docker engines, allow plain HTTP for a registry on loopback.
+  // Allow plain HTTP for a registry on a loopback address, as Docker does.
   for (const scheme of isLoopback(host) ? ["https", "http"] : ["https"]) {
     try {
       return await pages(`${scheme}://${host === hub ? hubServer : host}`, name, login);
@@ -35,8 +35,8 @@ export async function listTags(repository: string, registry: Registry | undefine
 }
 
 /**
- * Splits a repository into its registry's host and its name there. Docker Hub's official images are under
- * `library/`.
+ * Splits a repository into the registry's host and the name within that registry. Docker Hub's official images are
+ * under `library/`.
  */
 export function placeOf(repository: string): { host: string; name: string } {
   if (!isHosted(repository))
@@ -46,7 +46,7 @@ export function placeOf(repository: string): { host: string; name: string } {
   return { host, name: host === hub && !name.includes("/") ? `library/${name}` : name };
 }
 
-/** A reference without its tag or digest. */
+/** Strips the tag or digest from an image reference. */
 export function repositoryOf(reference: string): string {
   return reference.replace(/@.*|:[^:/]+$/, "");
 }
@@ -74,8 +74,8 @@ async function pages(base: string, name: string, login: Registry["login"]): Prom
 }
 
 /**
- * Fetches the token for a `Bearer realm="...",service="...",scope="..."` challenge. The login is only sent to
- * the registry's own realm.
+ * Fetches the token for a `Bearer realm="...",service="...",scope="..."` challenge. The login is sent only to the realm
+ * URL that the registry named.
  */
 async function token(challenge: string, base: string, login: Registry["login"]): Promise<string | undefined> {
   const field = (name: string): string | undefined => new RegExp(`${name}="([^"]*)"`).exec(challenge)?.[1];

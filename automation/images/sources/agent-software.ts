@@ -10,7 +10,8 @@ import { found, type Answer, type ImageOptions } from "../registry/look-up";
 const dockerfile = path.join(packageRoot, "images", "agent-software", "Dockerfile");
 
 /**
- * Runs the `install:` script on top of an image. The result is cached on the engine by base image and script.
+ * Builds an image by running the `install:` script on a base image. The result is reused for as long as the base image
+ * and the script are unchanged.
  */
 export async function withSoftware(
   image: Answer,

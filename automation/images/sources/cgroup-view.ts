@@ -7,7 +7,7 @@ import type { ImageOptions } from "../registry/look-up";
 
 const folder = path.join(packageRoot, "images", "cgroup-view");
 
-/** Cached by image id, because all cells of a matrix need the same library. */
+/** Caches the compiled library by image id, because all cells of a matrix need the same library. */
 const libraries = new Map<string, string>();
 
 /**

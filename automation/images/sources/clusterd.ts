@@ -11,12 +11,12 @@ import { buildOnce } from "../engine-images";
 import { unavailable } from "../registry/failures";
 import { found, isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
 
-/** The prefix with which install.sh marks the reason for a failure. */
+/** When install.sh fails, it prints the reason on a line that starts with this prefix. */
 const reasonMark = "!!! ";
 
 /**
- * Builds the image of a Clusterd release from the publisher's packages or a mirror, unless the engine has it.
- * @throws PreconditionError if it is unavailable
+ * Builds the image of a Clusterd release from the publisher's packages or a mirror, unless the engine already has it.
+ * @throws PreconditionError if the image is unavailable
  */
 export async function clusterdImage(
   source: ClusterdSource,

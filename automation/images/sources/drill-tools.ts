@@ -6,7 +6,7 @@ import type { ImageOptions } from "../registry/look-up";
 
 const folder = path.join(packageRoot, "images", "drill");
 
-/** The image with the tools for a drill's network faults. */
+/** Returns the image with the tools that drills use to inject network faults. */
 export async function drillToolsImage(options: ImageOptions): Promise<BuiltImage> {
   const files = Object.fromEntries(
     ["Dockerfile", "deafen.pl"].map((name) => [name, path.join(folder, name)]),

@@ -7,7 +7,7 @@ import { programsImage } from "./apache/apache";
 
 const folder = path.join(packageRoot, "images", "java");
 
-/** Adds a Java runtime to an agent's image. All releases of `image: apache` share one installation. */
+/** Adds a Java runtime to an agent's image. For `image: apache`, all Mesos releases share one Java installation. */
 export async function withJava(image: Answer, options: ImageOptions): Promise<Answer> {
   if (image.keeper === undefined) {
     const built = await installJava(image.id, options);

@@ -13,8 +13,8 @@ import { isOwn, ownImage } from "./user-image";
 const packaged = "2.6";
 
 /**
- * Finds the load balancer's image: a locally built HAProxy with our script that configures it from Marathon,
- * marathon-lb, or a custom image.
+ * Finds the load balancer's image. This is marathon-lb, a custom image, or a locally built image in which our own
+ * script configures HAProxy from Marathon.
  */
 export async function loadBalancerImage(
   { version, image }: Pick<LoadBalancerSpec, "version" | "image">,

@@ -11,7 +11,7 @@ import { simulatedImage } from "./simulator";
  */
 const vendor = "mesosphere/marathon";
 
-/** Finds Marathon's image: on the engine, then in its registry. */
+/** Finds Marathon's image, checking the engine first and then the registry. */
 export async function marathonImage(
   { image, version }: Pick<MarathonSpec, "image" | "version">,
   options: ImageOptions,

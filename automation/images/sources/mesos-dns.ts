@@ -14,8 +14,8 @@ import { isOwn, ownImage } from "./user-image";
 const another = 'image: { custom: { repository: my/mesos-dns, tag: "{version}" } }';
 
 /**
- * Finds the Mesos-DNS image. Unless a source is requested, it prefers the published image, from the engine or
- * a registry, and falls back to building one from the Go module.
+ * Finds the Mesos-DNS image. By default this uses the published image if the engine or a registry has it, and otherwise
+ * builds an image from the Go module.
  */
 export async function mesosDnsImage(
   { version, image }: Pick<MesosDnsSpec, "version" | "image">,
@@ -66,7 +66,7 @@ async function builtBefore(): Promise<Found | undefined> {
   return image === undefined ? undefined : found(reference, image, "build");
 }
 
-/** The path of the link to the Mesos-DNS binary that this project's installation step built. */
+/** Returns the path of a link to the Mesos-DNS binary, which is built when this project is installed. */
 function program(): string {
   return path.join(packageRoot, "dist", "mesos-dns");
 }

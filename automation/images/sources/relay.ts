@@ -9,9 +9,7 @@ export async function provideRelayImage(options: Omit<ImageOptions, "refresh">):
   return (await findRelayImage()) ?? (await relayImage({ ...options, refresh: false })).id;
 }
 
-/**
- * Builds the relay image. The relay gives access to clusters if this process is not on the engine's network.
- */
+/** Builds the relay image. The relay lets this process reach a cluster from outside the engine's network. */
 export function relayImage(options: ImageOptions): Promise<Found> {
   const folder = path.join(packageRoot, "images", "relay");
   return buildOnNode(

@@ -3,7 +3,7 @@ import { packageRoot } from "../../system/paths";
 import type { Answer, Found, ImageOptions } from "../registry/look-up";
 import { buildOnNode } from "../node-base";
 
-/** One image serves every version, so one lookup per process is enough. */
+/** Caches the simulator's image for this process, because the same image serves every Mesos version. */
 let built: Promise<Found> | undefined;
 
 /** The simulator's image, configured to act as Mesos `version`. */
@@ -11,7 +11,7 @@ export function simulatorImage(version: string, options: ImageOptions): Promise<
   return simulatedImage({ SIMULATED_MESOS: version }, options);
 }
 
-/** The simulator's image. `env` tells it what to simulate. */
+/** Returns the simulator's image together with `env`, the variables that select what is simulated. */
 export async function simulatedImage(env: Answer["env"], options: ImageOptions): Promise<Answer> {
   built ??= build(options).catch((error: unknown) => {
     built = undefined;

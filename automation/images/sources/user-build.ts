@@ -6,7 +6,7 @@ import { contentHash, filesBelow } from "../content-hash";
 import { build, findImage } from "../engine-images";
 import { found, type Found, type ImageOptions } from "../registry/look-up";
 
-/** Builds the user's Dockerfile. The result is cached on the engine by the content of the context. */
+/** Builds the user's Dockerfile. The image is reused for as long as the build context's content is unchanged. */
 export async function userBuild(
   { context, dockerfile = "Dockerfile", args }: Extract<OwnImage, { kind: "build" }>,
   options: ImageOptions,

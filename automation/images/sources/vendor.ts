@@ -59,8 +59,8 @@ export async function vendorsImage(
 }
 
 /**
- * Builds the error for a version without an image, which is the case for most release candidates.
- * @param vendor undefined if the user did not choose one
+ * Builds the error for a Mesos version that has no image. Most release candidates have none.
+ * @param vendor undefined if the user did not choose a vendor
  */
 export function noImage(
   version: string,
@@ -85,14 +85,14 @@ function withTwin(image: Found, vendor: ImageVendor, version: string): Found {
   return twin === undefined || isTagOf(vendor, tag, version) ? image : { ...image, sameCommitAs: twin };
 }
 
-/** Whether this version can be built here. The Apache Mesos project publishes its library for x86-64 only. */
+/** Whether this Mesos version can be built locally. Apache publishes the Mesos library for x86-64 only. */
 async function canBeBuilt(version: string): Promise<boolean> {
   return apacheLibrary(version) !== undefined && (await engineArchitecture()) === "amd64";
 }
 
 /**
- * Lists the registry's tags for this version, followed by its tags for any other version name of the same
- * commit. Newer builds come first.
+ * Lists the registry's tags for this version, followed by the tags for other versions that point to the same commit.
+ * Newer builds come first.
  */
 async function listedTags(
   vendor: ImageVendor,

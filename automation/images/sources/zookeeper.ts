@@ -13,8 +13,8 @@ import { ownImage } from "./user-image";
 const packaged = "3.8.0";
 
 /**
- * Finds the ZooKeeper image. Prefers the user's own, then the official image from the engine or a registry,
- * then one built from Debian's package.
+ * Finds the ZooKeeper image. The order of preference is the user's own image, the official image from the engine or a
+ * registry, and an image built from Debian's package.
  */
 export async function zookeeperImage(
   { version, image }: Pick<ZookeeperSpec, "version" | "image">,

@@ -5,7 +5,7 @@ import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { list } from "../wording";
 
-/** The effect of agent changes on tasks and agent ids. */
+/** Describes how changes to the agents affect tasks and agent ids. */
 export function effectOnAgents(owner: Owner): Effect {
   const { replaced, emptied, deleted, created, living } = owner;
   const returning = replaced.filter((key) => !emptied.includes(key));

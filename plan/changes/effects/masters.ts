@@ -7,7 +7,7 @@ import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { count, list } from "../wording";
 
-/** The effect of master changes on leadership, the registry and clients. */
+/** Describes how changes to the masters affect leadership, the registry and clients. */
 export function effectOnMasters(owner: Owner): Effect {
   if (owner.before.length === 0) return { consequences: [], dangers: [] };
   const effects = [leadership(owner), registry(owner), version(owner)];
@@ -77,8 +77,8 @@ function registry({ before, after, emptied, deleted, replaced, living }: Owner):
   if (kept > 0 && before.length === 1 && after.length > 1) {
     return danger(`${fromOneMaster.fact} (${fromOneMaster.source})`);
   }
-  // The registry is safe only if the remaining masters include a member of every old majority, and form a quorum by
-  // themselves.
+  // The registry is safe only if the remaining masters form a quorum by themselves and overlap with every possible
+  // majority of the old masters.
   if (!safe || kept < is) {
     return danger(`only ${count(kept, "master")} of ${before.length} keep their replica of the registry`);
   }

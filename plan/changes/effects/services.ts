@@ -18,7 +18,7 @@ const whileAway: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
   ],
 };
 
-/** The effect of service changes on applications and their DNS names. */
+/** Describes how changes to a service affect applications and their DNS names. */
 export function effectOnService({ role, before, replaced, deleted, after }: Owner): Effect {
   if (before.length === 0) return { consequences: [], dangers: [] };
   if (after.length === 0) {

@@ -5,7 +5,7 @@ import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { count, list } from "../wording";
 
-/** The effect of ZooKeeper server changes on quorum and data. */
+/** Describes how changes to the ZooKeeper servers affect the quorum and the stored data. */
 export function effectOnZookeeper(owner: Owner): Effect {
   const { before, after, replaced, created, deleted } = owner;
   if (before.length === 0) return { consequences: [], dangers: [] };
@@ -66,8 +66,8 @@ function joinAndLeave({ before, after, created, deleted }: Owner): Consequence[]
 }
 
 /**
- * Adds a statement on whether ZooKeeper's data survives the change. The data survives if the new, empty servers cannot
- * form a quorum on their own, and the remaining servers include a member of every old majority.
+ * Reports whether ZooKeeper's data survives the change. It survives if the new, empty servers cannot form a quorum on
+ * their own, and the remaining servers overlap with every possible majority of the old servers.
  */
 function finish(
   { before, after }: Owner,

@@ -20,7 +20,7 @@ import { mirrorsOf, proxyFor, registriesConf, type EngineRoutes } from "./skopeo
 const convertTimeout = 1800;
 const folder = path.join(packageRoot, "images", "skopeo");
 
-/** The image with skopeo. It is built the first time that an engine refuses a manifest. */
+/** Returns the image that contains skopeo. It is built the first time an engine rejects a manifest. */
 export async function skopeoImage(options: PullOptions): Promise<BuiltImage> {
   const files = Object.fromEntries(
     ["Dockerfile", "convert.sh"].map((name) => [name, path.join(folder, name)]),
@@ -29,10 +29,10 @@ export async function skopeoImage(options: PullOptions): Promise<BuiltImage> {
 }
 
 /**
- * Converts an image with a schema 1 manifest and loads it under its own name. skopeo runs in a container on the engine's
- * network, so it reaches what the engine reaches. The engine gets nothing until every layer is verified.
- * @param reference with a tag or a digest
- * @returns why it failed; undefined on success
+ * Converts an image with a schema 1 manifest and loads it under its original name. skopeo runs in a container on the
+ * engine's network, so it can reach the same registries as the engine. Nothing is loaded until every layer is verified.
+ * @param reference an image reference with a tag or a digest
+ * @returns the failure, or undefined on success
  */
 export async function convert(
   reference: string,
@@ -101,7 +101,7 @@ async function runSkopeo(
     if (/^\d+ MB$/.test(line)) options.say(`converting ${reference}: ${line} unpacked`);
     if (line !== "ready") return;
     loading = load(container, reference, options).finally(() => stdin.end());
-    // This promise is only awaited after the container exits, so an earlier rejection would be unhandled.
+    // Suppress an unhandled rejection: this promise may reject early, but is awaited only after the container exits.
     loading.catch(() => undefined);
   };
   const flags = [
@@ -134,7 +134,7 @@ async function load(container: string, reference: string, { say, signal }: WorkO
     const stdin = archive.output.pipe(measured(`loading ${reference}`, undefined, say));
     const output = await dockerStream(["load"], { timeout: convertTimeout, signal, stdin });
     const [name] = loadedImages(output);
-    // With containerd's image store, `docker load` succeeds even if it cannot unpack a layer.
+    // Check the output, because with containerd's image store `docker load` succeeds even if unpacking a layer fails.
     const unpackError = /^Error unpacking.*$/m.exec(output)?.[0];
     if (name !== undefined && unpackError === undefined) return name;
     if (name !== undefined) await docker(["image", "rm", name]);

@@ -2,14 +2,13 @@ import { createHash } from "node:crypto";
 import type { EngineImage } from "../../engine-images";
 import { placeOf } from "../tags";
 
-// An engine records no registry digest for an image that it loads. So a converted image gets a second name, whose tag is
-// the digest of the original manifest.
+// Docker records no registry digest for a loaded image. To preserve the original manifest's digest, we give a converted
+// image a second name with that digest as its tag.
 
 const prefix = "mesos-matrix/converted-";
 
 /**
- * Returns the repository name under which images converted from `repository` are tagged with their original
- * digest.
+ * Returns the repository name for images converted from `repository`. Each image's tag there is its original digest.
  */
 export function convertedRepository(repository: string): string {
   const { host, name } = placeOf(repository);

@@ -50,7 +50,10 @@ export async function certificateFiles(hosts: readonly string[]): Promise<Record
   return files;
 }
 
-/** Like the client, this goes on without a login if the credential helper has none or fails. */
+/**
+ * Reads the login saved by `docker login`. Like the docker client, this continues without a login if the credential
+ * helper has none or fails.
+ */
 async function savedLogin(host: string, signal: AbortSignal | undefined): Promise<Login | undefined> {
   const { auths = {}, credHelpers = {}, credsStore = "" } = await clientConfig();
   const key = loginKey(host);

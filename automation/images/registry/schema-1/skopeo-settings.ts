@@ -19,12 +19,12 @@ export function proxyFor(
   return proxySettings({ http_proxy: HttpProxy, https_proxy: HttpsProxy, no_proxy: NoProxy });
 }
 
-/** The engine's mirrors of a registry. Only Docker Hub can have any. */
+/** Returns the mirrors that the engine uses for a registry. Docker supports mirrors only for Docker Hub. */
 export function mirrorsOf(host: string, { RegistryConfig }: EngineRoutes): URL[] {
   return host === hub ? (RegistryConfig?.Mirrors ?? []).map((mirror) => new URL(mirror)) : [];
 }
 
-/** Builds a registries.conf with the engine's mirrors. It allows plain HTTP only where the engine does. */
+/** Builds a registries.conf with the engine's mirrors. Plain HTTP is allowed only if the engine allows it too. */
 export function registriesConf(host: string, engine: EngineRoutes): string {
   const table = (name: string, location: string, insecure: boolean): string =>
     `[[${name}]]\nlocation = ${JSON.stringify(location)}\ninsecure = ${insecure}\n`;

@@ -32,7 +32,7 @@ const folder = path.join(packageRoot, "images", "mesos");
  * Matches the files that are excluded from the image: documentation, tests, and linter and type checker
  * settings.
  */
-const aside = /(?:^|\/)(?:tests|__pycache__|\.[^/]+|[^/]+\.(?:md|toml|txt)|tsconfig\.json)$/;
+const excluded = /(?:^|\/)(?:tests|__pycache__|\.[^/]+|[^/]+\.(?:md|toml|txt)|tsconfig\.json)$/;
 
 /**
  * Builds the image of a release from the library that the Apache Mesos project publishes. The result is
@@ -54,7 +54,7 @@ export async function apacheImage(version: string, options: ImageOptions): Promi
   return { ...found(reference, image, "build"), keeper: true, ...twin };
 }
 
-/** The name of a release's image on this engine, whether or not it is built yet. */
+/** Returns the name of a Mesos release's image on this engine, even if the image has not been built yet. */
 export async function apacheReference(version: string, options: ImageOptions): Promise<string> {
   const [, hash = ""] = buildReference(await programsContext(options)).split(":");
   return `mesos-matrix/apache:${apacheLibrary(version)?.version ?? version}-${hash}`;
@@ -66,7 +66,7 @@ export async function apacheReference(version: string, options: ImageOptions): P
  */
 async function programsContext(options: ImageOptions): Promise<BuildContext> {
   const base = await baseImage(options);
-  const names = await filesBelow(folder, (relative) => !aside.test(relative));
+  const names = await filesBelow(folder, (relative) => !excluded.test(relative));
   return {
     name: "apache-programs",
     files: Object.fromEntries(names.map((name) => [name, path.join(folder, name)])),
@@ -97,7 +97,7 @@ export function libraryOrder(
   };
 }
 
-/** The image that all releases share. */
+/** Returns the base image that all Mesos releases share, building it if necessary. */
 export async function programsImage(options: ImageOptions): Promise<BuiltImage> {
   return buildOnce(await programsContext(options), options);
 }
@@ -119,8 +119,8 @@ export async function releaseImage(
   const container = `mesos-matrix-build-${randomUUID()}`;
   const stdin = new PassThrough();
   stdin.write(`${input}\n`);
-  let kept: Promise<unknown> | undefined;
-  const keep = async (): Promise<void> => {
+  let committed: Promise<unknown> | undefined;
+  const commitAndFinish = async (): Promise<void> => {
     try {
       await commit(container, reference);
     } finally {
@@ -140,10 +140,10 @@ export async function releaseImage(
           ...{ timeout: buildTimeout, signal, stdin, config, both: true },
           onLine: (line) => {
             if (line === "ready") {
-              kept = keep();
+              committed = commitAndFinish();
               // Suppress an unhandled rejection: this promise is awaited only after the container has exited,
               // but may reject earlier.
-              kept.catch(() => undefined);
+              committed.catch(() => undefined);
             }
             if (/^\d+ MB$/.test(line))
               options.say(`building Mesos ${version}: ${line} of its library downloaded`);
@@ -151,7 +151,7 @@ export async function releaseImage(
         },
       ),
     );
-    await kept;
+    await committed;
   } catch (error) {
     if (!(error instanceof DockerError) || error instanceof NoEngineError) throw error;
     const why = pipFailure(redact(error.message));
@@ -161,15 +161,15 @@ export async function releaseImage(
 }
 
 /**
- * Commits the container without pausing it. It is idle, and pausing needs a cgroup freezer, which not every
- * engine has.
+ * Commits the container without pausing it. The container is idle anyway, and pausing needs the cgroup freezer, which
+ * some engines lack.
  */
 async function commit(container: string, reference: string): Promise<void> {
   const args = ["--change", `CMD ${JSON.stringify(defaultCommand)}`, container, reference];
   try {
     await docker(["commit", "--no-pause", ...args], { timeout: 300 });
   } catch (error) {
-    // Fall back to the old flag. Clients before 29 know only that one, and 29 deprecates it.
+    // Fall back to `--pause=false`. Docker 29 deprecates that flag, but older clients do not know `--no-pause`.
     if (!(error instanceof DockerError) || !error.message.includes("unknown flag")) throw error;
     await docker(["commit", "--pause=false", ...args], { timeout: 300 });
   }

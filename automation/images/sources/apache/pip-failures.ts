@@ -22,6 +22,8 @@ const known: readonly (readonly [RegExp, string])[] = [
 /**
  * Explains why the library could not be fetched. For an unknown failure, returns the last lines of output.
  */
-export function pipFailure(said: string): string {
-  return known.find(([words]) => words.test(said))?.[1] ?? said.trim().split("\n").slice(-3).join("\n");
+export function pipFailure(output: string): string {
+  return (
+    known.find(([pattern]) => pattern.test(output))?.[1] ?? output.trim().split("\n").slice(-3).join("\n")
+  );
 }

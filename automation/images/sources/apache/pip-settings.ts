@@ -1,10 +1,10 @@
 import * as path from "node:path";
 
-/** The parts of a machine that determine how pip reaches packages. */
+/** The properties of a machine that determine how pip downloads packages. */
 export interface PipMachine {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly home: string;
-  /** Returns undefined if the file is missing or unreadable. */
+  /** Reads a file. Returns undefined if the file is missing or unreadable. */
   readonly read: (file: string) => Buffer | undefined;
 }
 
@@ -88,7 +88,7 @@ function variable(option: string): string {
   return option.toUpperCase().replaceAll("-", "_");
 }
 
-/** Later files override earlier ones: https://pip.pypa.io/en/stable/topics/configuration/. */
+/** Lists pip's config files. Later files override earlier ones: https://pip.pypa.io/en/stable/topics/configuration/. */
 function configFiles({ env, home }: PipMachine): string[] {
   const config = env.XDG_CONFIG_HOME ?? path.join(home, ".config");
   const { VIRTUAL_ENV, PIP_CONFIG_FILE } = env;
@@ -104,7 +104,7 @@ function configFiles({ env, home }: PipMachine): string[] {
   ];
 }
 
-/** The options in `[global]`, followed by those in `[download]`, which override them. */
+/** Parses a pip config file. Options from `[download]` come last, because they override those from `[global]`. */
 function configValues(text: string): (readonly [string, string])[] {
   const sections: Record<string, [string, string][]> = { global: [], download: [] };
   let section: [string, string][] | undefined;

@@ -23,7 +23,7 @@ export async function machineOf(file: string): Promise<string | undefined> {
   try {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(20), 0, 20, 0);
     if (bytesRead < 20 || buffer.toString("latin1", 0, 4) !== "\x7fELF") return undefined;
-    // Object files (ET_REL) and core dumps are not needed at runtime.
+    // Accept only executables and shared libraries. Object files (ET_REL) and core dumps are not needed at runtime.
     const little = buffer[5] === 1;
     const type = little ? buffer.readUInt16LE(16) : buffer.readUInt16BE(16);
     if (type !== 2 && type !== 3) return undefined;

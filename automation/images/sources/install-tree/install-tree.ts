@@ -50,7 +50,7 @@ export async function installTreeImage(
 
 /**
  * Finds the libraries that the install tree needs from this machine.
- * @throws PreconditionError listing all that are missing
+ * @throws PreconditionError listing all missing libraries
  */
 async function librariesOf(tree: InstallTree, options: ImageOptions): Promise<Packed[]> {
   const files = tree.binaries.map(({ file }) => file);

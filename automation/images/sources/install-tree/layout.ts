@@ -17,19 +17,19 @@ export interface InstallTree {
   readonly files: readonly string[];
   /** The executables and shared libraries among the files, with their architecture. */
   readonly binaries: readonly { readonly file: string; readonly machine: string }[];
-  /** The program and library folders, relative to the folder. */
+  /** The folders that contain programs and libraries, relative to `folder`. */
   readonly programs: readonly string[];
   readonly libraries: readonly string[];
 }
 
-/** Headers and static libraries are not needed at runtime. */
+/** Whether a file belongs in the image. Headers and static libraries are not needed at runtime. */
 function isUsed(relative: string): boolean {
   return !/(?:^|\/)include$|\.(?:a|la|h|hpp)$/.test(relative);
 }
 
 /**
- * Reads the output of `make install`. The folder is either a DESTDIR or the prefix itself, in which case the
- * programs expect their files at that exact path.
+ * Reads the output of `make install`. The folder is either a DESTDIR or the install prefix itself. If it is the prefix,
+ * the programs expect to find their files at that exact path.
  * @param wanted the names of programs, at least one of which must exist
  */
 export async function readTree(folder: string, wanted: readonly string[]): Promise<InstallTree> {

@@ -16,16 +16,16 @@ export interface Needs {
 const lddTimeout = 20;
 
 /**
- * Matches the parts of glibc. They must match the dynamic loader, so they have to come from the base image.
+ * Matches glibc's libraries. They must be compatible with the dynamic loader, so they have to come from the base image.
  * Source: `dpkg -L libc6`.
  */
 const ofLoader =
   /^(?:linux-vdso|linux-gate|ld-linux[\w.-]*|ld64|libc|libm|libmvec|libdl|libpthread|librt|libresolv|libutil|libanl|libthread_db|libnss_\w+)\.so/;
 
 /**
- * Resolves the shared libraries of some files with this machine's dynamic linker.
- * @param files relative to the folder
- * @param libraries the tree's own library folders, relative to it, which are searched first
+ * Resolves the shared libraries that the given files need, using this machine's dynamic linker.
+ * @param files paths relative to `folder`
+ * @param libraries the tree's own library folders, relative to `folder`; these are searched first
  */
 export async function sharedLibraries(
   folder: string,

@@ -42,8 +42,7 @@ export async function pack(
       return build({ reference, name: "install-tree", headline, context, base, args }, options);
     });
   } catch (error) {
-    // If a build step failed, it was the check for missing shared libraries, because the Dockerfile runs no
-    // other command.
+    // The Dockerfile's only command is the check for missing shared libraries, so a failed step must be that check.
     if (!(error instanceof BuildError) || error.failure.exitCode === undefined) throw error;
     throw new BuildError(
       `installTree: ${tree.folder} does not run in its base image:`,
@@ -53,7 +52,7 @@ export async function pack(
   }
 }
 
-/** Writes the image's files, readable by every user. */
+/** Writes the image's files and makes them readable by every user. */
 async function writeRoot(
   root: string,
   tree: InstallTree,
@@ -105,14 +104,14 @@ async function realFolders(
   return new Map(folders.map((folder, i) => [folder, resolved[i]]));
 }
 
-/** The path in the image, without the leading slash. */
+/** Returns a file's path in the image, without the leading slash. */
 export function inImage({ place }: InstallTree, file: string): string {
   return path.join(place, file).replace(/^\//, "");
 }
 
 /**
- * Whether an existing image can be reused. Earlier releases built these images with the user's umask under the same
- * image name. A running cluster may use such an image, so it is rebuilt only on request.
+ * Whether an existing image can be reused. Earlier releases built an image of the same name with the user's umask, so
+ * its files may be readable only by root. A running cluster may still use it, so it is rebuilt only on request.
  */
 export async function isReusable(reference: string, { refresh, say }: ImageOptions): Promise<boolean> {
   const mode = await runIn(reference, "stat", ["-c", "%a", `/${linkerConfig}`]);
