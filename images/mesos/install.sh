@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs what all releases share. It is one build step, because files deleted in a later layer still take
-# up space.
+# Installs the files that all releases share. This is a single build step, because files deleted in a later layer still
+# take up space.
 # Usage: ./install.sh RELEASE...
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -8,8 +8,8 @@ export DEBIAN_FRONTEND=noninteractive
 # An interrupted build is discarded anyway, so dpkg need not sync to disk.
 install=(apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io)
 
-# Only parts of these packages are needed: the client for --containerizers=docker,mesos, pip for release/library.py, and
-# jni.h. Android's copy of that header is a download of 44 KB; the JDK's is one of 70 MB.
+# Extract only the parts we need from these packages: the Docker client for --containerizers=docker,mesos, pip for
+# release/library.py, and jni.h. Android's copy of jni.h is a 44 KB download, whereas the JDK's is 70 MB.
 parts() {
   mkdir /tmp/parts
   cd /tmp/parts
@@ -39,7 +39,7 @@ pip &
 wait $!
 wait $jni
 "$here/jni/install.sh" /tmp/libmesos.so "$@"
-# The keeper repoints "release" to switch to another release's library.
+# mesos-keeper changes the "release" symlink to switch to another release's library.
 ln -s original /usr/lib/mesos/release
 ln -s release/libmesos.so release/VERSION /usr/lib/mesos/
 cp -L /usr/bin/strip /opt/mesos-matrix/

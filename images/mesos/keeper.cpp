@@ -43,7 +43,7 @@ static string read(const fs::path& path) {
   return text.str();
 }
 
-// Writes atomically: readers see the old text or the new one, never a part.
+// Writes atomically, so that readers never see a partly written file.
 static void write(const fs::path& path, const string& text) {
   fs::create_directories(path.parent_path());
   fs::path draft = path.string() + ".new";
@@ -84,7 +84,7 @@ static pid_t start(string choice) {
   _exit(127);
 }
 
-// Waits for the program, reaping the container's orphans meanwhile.
+// Waits for the program to exit, and reaps orphaned processes in the meantime.
 static int waited() {
   for (;;) {
     int status;
@@ -97,22 +97,22 @@ static int waited() {
 static int keep(char** words) {
   const string first = string(1, '\0') + joined(words);
   for (int signal : {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2}) ::signal(signal, pass);
-  // A pid from before a restart may now belong to another process.
+  // Remove the old pid file, because after a restart its pid may belong to another process.
   fs::remove(PROCESS);
   auto chosen = [&] { return fs::exists(CHOSEN) ? read(CHOSEN) : first; };
   for (;;) {
     string now = chosen();
     program = start(now);
     write(PROCESS, std::to_string(program));
-    // The choice may have changed before this pid was recorded.
+    // Check again, because --use may have selected another program before the pid was recorded.
     if (chosen() != now) kill(program, SIGKILL);
     int code = waited();
     program = 0;
     if (ending) return code;
     if (chosen() != now) continue;
-    // A program that fails after a switch must not stop the container: it holds the agent's tasks,
-    // and a rollback needs it. Otherwise exit as usual, so that the engine restarts the container
-    // and counts the restart.
+    // If the program fails after a switch, keep the container running: it holds the agent's tasks
+    // and is needed for a rollback. If there was no switch, exit as usual, so that the engine
+    // restarts the container and counts the restart.
     if (!fs::exists(CHOSEN)) return code;
     std::cerr << "mesos-keeper: " << &now[strlen(now.c_str()) + 1] << " ended with exit code " << code
               << "; it starts again" << std::endl;
@@ -122,7 +122,7 @@ static int keep(char** words) {
 
 static int use(char** words) {
   write(CHOSEN, joined(words));
-  // SIGKILL leaves the tasks running. On SIGUSR1, an agent would kill them first.
+  // Use SIGKILL, which leaves the tasks running. SIGUSR1 would make an agent kill its tasks first.
   pid_t running = atoi(read(PROCESS).c_str());
   if (running > 1) kill(running, SIGKILL);
   // Wait for the old process to exit, because the caller may want to read its files.

@@ -1,8 +1,8 @@
-// Waits until a ZooKeeper server is serving.
+// Waits until a ZooKeeper server is ready to serve requests.
 //
-// A cluster's containers start together. The ZooKeeper client in Mesos' library tries each server
-// once, then waits for a third of its session timeout (3.3 seconds), although the servers are up
-// after one second.
+// This speeds up start-up, because a cluster's containers all start at once. Mesos' ZooKeeper
+// client tries each server once, then waits for a third of its session timeout (3.3 seconds),
+// although the servers are up after one second.
 
 #pragma once
 
@@ -31,7 +31,7 @@ static bool ready(int socket, short what) {
   return poll(&wanted, 1, ANSWER_MS) == 1;
 }
 
-// A server without a quorum accepts connections only to close them, so ask whether it is serving.
+// A server without a quorum accepts connections and then closes them, so query its status.
 static bool serves(int socket) {
   int error = 0;
   socklen_t size = sizeof error;
@@ -43,7 +43,7 @@ static bool serves(int socket) {
   return length > 0 && string(answer, length).find("not currently serving") == string::npos;
 }
 
-// server: HOST:PORT
+// `server` has the form HOST:PORT.
 static bool serves(const string& server) {
   size_t colon = server.rfind(':');
   if (colon == string::npos) return false;

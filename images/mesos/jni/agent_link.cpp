@@ -13,7 +13,7 @@
 
 namespace {
 
-// Not a std::string, which exit() would destroy under our threads.
+// Avoid std::string here, because exit() would destroy it while our threads are still using it.
 constexpr std::string_view PACKAGE = "mesos.internal.";
 
 sockaddr_in socketAddress(const std::string& ip, const std::string& port) {
@@ -37,7 +37,7 @@ sockaddr_in localAddress(int socket) {
   return result;
 }
 
-// Child processes must not inherit it, or the agent would not notice the executor's exit.
+// Child processes must not inherit the socket, or the agent would not notice when the executor exits.
 int newSocket() { return socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0); }
 
 }  // namespace
@@ -54,7 +54,7 @@ void AgentLink::connect(const std::string& agent) {
   connection = newSocket();
   int yes = 1;
   setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
-  // Bounds connect() and send(), which run on the framework's threads.
+  // Set a timeout for connect() and send(), because they block the framework's threads.
   timeval patience{.tv_sec = 60, .tv_usec = 0};
   setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
   // If this fails, watch() reports the agent as lost.
@@ -64,7 +64,7 @@ void AgentLink::connect(const std::string& agent) {
   if (reached && address.empty()) listen(ipOf(localAddress(connection)));
 }
 
-// Without LIBPROCESS_IP, listens on the address from which we reached the agent.
+// If LIBPROCESS_IP is not set, listens on the local address of our connection to the agent.
 void AgentLink::listen(std::string ip) {
   if (environment("LIBPROCESS_IP", "0.0.0.0") != "0.0.0.0") ip = environment("LIBPROCESS_IP");
   sockaddr_in own = socketAddress(ip, environment("LIBPROCESS_PORT", "0"));
@@ -120,7 +120,8 @@ void AgentLink::send(const std::string& name, const std::string& body) {
   for (size_t done = 0; done < request.size();) {
     ssize_t sent = TEMP_FAILURE_RETRY(::send(connection, request.data() + done, request.size() - done, MSG_NOSIGNAL));
     if (sent < 0) {
-      // Half a request would corrupt the next one. Status updates are sent again when the agent reconnects.
+      // Disconnect, because a partly sent request would corrupt the next one. Status updates are resent
+      // when the agent reconnects.
       shutdown(connection, SHUT_RDWR);
       return;
     }

@@ -1,4 +1,5 @@
-// The connection between an executor and its agent. Each message is an HTTP request without a response, so both listen.
+// The connection between an executor and its agent. Each message is an HTTP request that gets no response, so both
+// sides must listen for connections.
 #pragma once
 
 #include <functional>
@@ -8,7 +9,7 @@
 
 class AgentLink : public std::enable_shared_from_this<AgentLink> {
  public:
-  // Both are called on the link's threads, which live as long as the process.
+  // Both callbacks run on the link's threads, which last until the process exits.
   struct Events {
     std::function<void(const std::string& name, const std::string& sender, const std::string& body)> message;
     std::function<void()> lost;
@@ -20,7 +21,7 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   void connect(const std::string& agent);
   void send(const std::string& name, const std::string& body);
 
-  // Our own address in the same form. Known after the first connect().
+  // Returns the executor's libprocess address (name@ip:port). Available after the first connect().
   std::string self();
 
  private:

@@ -4,9 +4,10 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 
-# One translation unit without optimization compiles several times faster, and the code only copies messages.
-# Hidden symbols cannot replace those of the release. With nodelete, our threads survive the JVM's unloading the library.
-# An old-style rpath takes precedence over LD_LIBRARY_PATH, which may hold other libraries with the stand-ins' names.
+# Compile a single translation unit without optimisation: it builds several times faster, and the code only copies
+# messages. Symbols are hidden so that they cannot override those in the Mesos library. The nodelete flag keeps our
+# threads safe if the JVM unloads this library. An old-style rpath is used because it takes precedence over
+# LD_LIBRARY_PATH, which may contain libraries with the same names as our stubs.
 printf '#include "%s"\n' "$here"/*.cpp |
   g++ -std=c++20 -O0 -Wall -Wextra -Werror -shared -fPIC -fvisibility=hidden -fvisibility-inlines-hidden -pthread -s \
     -isystem "$1" -isystem "$1/linux" -x c++ - -o "$2" -ldl \

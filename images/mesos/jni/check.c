@@ -1,4 +1,4 @@
-// Loads the library as a JVM would, and prints why if this system cannot.
+// Loads the library as a JVM would, and prints the error if that fails.
 // Usage: check /path/to/libmesos.so
 
 #include <dlfcn.h>
@@ -11,6 +11,6 @@ int main(int argc, char** argv) {
   const char* (*loadError)(void) = binding ? dlsym(binding, "mesos_matrix_load_error") : NULL;
   const char* error = loadError ? loadError() : dlerror();
   if (error) fprintf(stderr, "%s\n", error);
-  // Skips the static destructors of Mesos.
+  // Use _exit() to skip Mesos' static destructors.
   _exit(error ? 1 : 0);
 }

@@ -28,7 +28,8 @@ inline Seconds environmentDuration(const char* name, const std::string& otherwis
   size_t digits = std::min(text.find_first_not_of("0123456789."), text.size());
   auto unit = units.find(text.substr(digits));
   if (digits == 0 || unit == units.end()) throw JavaError(std::string(name) + " is not a duration: " + text);
-  // strtod() would follow the JVM's locale, which may use a decimal comma.
+  // Avoid strtod(), because it follows the JVM's locale, which may use a
+  // decimal comma.
   double count = 0;
   std::istringstream(text.substr(0, digits)) >> count;
   return Seconds(count * unit->second);

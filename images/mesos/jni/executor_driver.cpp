@@ -60,7 +60,7 @@ Status ExecutorDriver::sendStatusUpdate(const std::string& taskStatus) {
   if (status != Status::running) return status;
   const uint64_t TASK_STAGING = 6;
   if (wire::Reader(taskStatus).integer(2) == TASK_STAGING) {
-    // Mesos' own driver aborts and calls error() too.
+    // Like Mesos' own driver, abort and then call error().
     worker.post([this] {
       abort();
       notify("error", {Argument::text("Attempted to send TASK_STAGING status update")});
@@ -141,8 +141,8 @@ void ExecutorDriver::onAgentLost() {
       recoveryTime);
 }
 
-// Like Mesos' own driver, kills the executor and its children after the grace period. The agent has given it a process
-// group of its own.
+// Kills the executor and its children after the grace period, as Mesos' own driver does. The agent starts each
+// executor in a separate process group.
 void ExecutorDriver::shutDown() {
   shuttingDown = true;
   inBackground([time = gracePeriod] {

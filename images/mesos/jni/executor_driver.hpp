@@ -1,5 +1,5 @@
-// Our own executor driver, because the published library has none. It exchanges the same messages with the real agent,
-// and follows the contracts of the jar's Executor and ExecutorDriver interfaces.
+// Implements the executor driver, which the published library lacks. It exchanges the same messages with the agent as
+// Mesos' driver does, and follows the contracts of the jar's Executor and ExecutorDriver interfaces.
 #pragma once
 
 #include <list>
@@ -22,7 +22,7 @@ class ExecutorDriver : public std::enable_shared_from_this<ExecutorDriver> {
   Status sendFrameworkMessage(const std::string& data);
 
  private:
-  // These run on the worker, one at a time.
+  // These methods run on the worker thread, one at a time.
   void handle(const std::string& name, const std::string& sender, const wire::Reader& message);
   void reregister(const std::string& agent);
   void onAgentLost();
@@ -36,14 +36,14 @@ class ExecutorDriver : public std::enable_shared_from_this<ExecutorDriver> {
   bool checkpointing = false;
   Seconds recoveryTime{}, gracePeriod{};
 
-  // Used only by the worker.
+  // Only the worker thread uses these fields.
   bool connected = false, shuttingDown = false;
   int registrations = 0;
 
   std::mutex mutex;
   std::condition_variable ended;
   Status status = Status::notStarted;
-  // Not yet acknowledged by the agent, oldest first: tasks by their id, updates by their UUID.
+  // The tasks (by id) and updates (by UUID) that the agent has not yet acknowledged, oldest first.
   std::list<std::pair<std::string, std::string>> tasks, updates;
 
   Worker worker;

@@ -17,7 +17,7 @@ std::string readLine(FILE* stream) {
   return line;
 }
 
-// Reads in pieces, so that a wrong length cannot allocate more memory than the bytes that arrive.
+// Reads in chunks, so that an incorrect length cannot cause a huge allocation.
 bool readBytes(FILE* stream, size_t count, std::string& into) {
   char piece[8192];
   while (count > 0) {
@@ -43,7 +43,7 @@ std::map<std::string, std::string> readHeaders(FILE* stream) {
   for (std::string line; !(line = readLine(stream)).empty();) {
     size_t colon = line.find(": ");
     if (colon == std::string::npos) continue;
-    // tolower() would follow the JVM's locale: in Turkish, I does not become i.
+    // Avoid tolower(), because it follows the JVM's locale: in Turkish, I does not become i.
     std::transform(line.begin(), line.begin() + colon, line.begin(),
                    [](char c) { return c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c; });
     headers[line.substr(0, colon)] = line.substr(colon + 2);
@@ -53,7 +53,7 @@ std::map<std::string, std::string> readHeaders(FILE* stream) {
 
 }  // namespace
 
-// This User-Agent tells the receiver not to answer.
+// The libprocess User-Agent tells the receiver not to send a response.
 std::string HttpRequest::text() const {
   return "POST " + path + " HTTP/1.1\r\nHost: \r\nUser-Agent: libprocess/" + sender + "\r\nLibprocess-From: " + sender +
          "\r\nConnection: Keep-Alive\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;

@@ -1,4 +1,5 @@
-// A libprocess message on the wire.
+// The HTTP request that carries a libprocess
+// message.
 #pragma once
 
 #include <cstdio>
@@ -10,6 +11,7 @@ struct HttpRequest {
 
   std::string text() const;
 
-  // Returns nothing if the stream ends first.
+  // Returns nullopt if the stream ends
+  // mid-request.
   static std::optional<HttpRequest> read(FILE* stream);
 };

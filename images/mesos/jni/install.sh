@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the JNI library for executors, and prepares the portable copy that tests get. Runs after ../build.sh.
+# Installs the JNI library for executors, and prepares a portable copy for tests to use. Run it after ../build.sh.
 # Usage: ./install.sh COMPILED_LIBRARY RELEASE...
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
@@ -7,10 +7,11 @@ library=$1
 shift
 
 install -m 644 "$library" /usr/lib/libmesos.so
-# An agent sets MESOS_NATIVE_JAVA_LIBRARY for executors if it finds the name with its own release, which an upgrade changes.
+# An agent sets MESOS_NATIVE_JAVA_LIBRARY for executors only if it finds a library named after its release. Create a
+# link for every release, because the agent may be upgraded.
 for release; do ln -s libmesos.so "/usr/lib/libmesos-$release.so"; done
 
-# With the files of a release added to mesos/, this folder needs only glibc and libstdc++ from the system.
+# Once a release's files are added to mesos/, this folder needs only glibc and libstdc++ from the system.
 portable=/opt/mesos-matrix/libmesos
 system=/usr/lib/x86_64-linux-gnu
 mkdir -p "$portable/mesos/sasl2"
@@ -24,7 +25,8 @@ for old in 2.0.so.5 2.1.so.6; do
   for name in libevent libevent_pthreads; do ln -s "$name-2.1.so.7" "$name-$old"; done
 done
 ln -s libsasl2.so.2 libsasl2.so.3
-# Only the replicated log's diffs use Subversion and APR, whose dependencies would replace libraries of the JVM's process.
+# Use empty stubs for Subversion and APR, because their dependencies would override libraries in the JVM's process.
+# Mesos needs them only for diffs in the replicated log.
 for name in libapr-1.so.0 libsvn_{delta,subr}-1.so.{0,1}; do
   gcc -shared -nostdlib -Wl,-soname,"$name" -o "$name" -x c /dev/null
 done

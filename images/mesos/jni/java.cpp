@@ -31,7 +31,8 @@ jobject call(jobject object, const char* name, const std::string& signature) {
   return checked(env()->CallObjectMethod(object, method(object, name, signature)));
 }
 
-// Frees the local references of one iteration: a list may hold thousands of messages.
+// Frees JNI local references after each loop iteration, because a list may hold thousands of
+// messages.
 struct LocalFrame {
   LocalFrame() { checked(env()->PushLocalFrame(16)); }
   ~LocalFrame() { env()->PopLocalFrame(nullptr); }

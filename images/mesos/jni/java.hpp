@@ -1,5 +1,5 @@
-// Converts values to and from Java. No protobuf class is named here, so the jar may relocate them, as its classifier
-// "shaded-protobuf" does.
+// Converts values to and from Java. This code never refers to protobuf classes by name, so it also works with jars
+// that relocate them, such as the "shaded-protobuf" variant.
 #pragma once
 
 #include <jni.h>
@@ -14,14 +14,15 @@
 
 namespace java {
 
-// Unwinds to guarded() while a Java exception is pending.
+// Thrown to unwind the stack to guarded() when a Java exception is pending.
 struct PendingException {};
 
 extern JavaVM* machine;
 JNIEnv* env();
 void check();
 
-// `name` is relative to org/apache/mesos/. Unlike FindClass, this uses the jar's class loader on Mesos' threads too.
+// Finds a class by its name relative to org/apache/mesos/. Unlike FindClass, it uses the jar's class loader even on
+// Mesos' native threads.
 jclass mesosClass(const std::string& name);
 std::string mesosSignature(const std::string& name);
 jmethodID method(jobject object, const char* name, const std::string& signature);
@@ -37,7 +38,8 @@ jobject newMessage(const std::string& className, const std::string& content);
 jobject newList(const std::vector<std::string>& items, const std::string& className = "");
 jobject newStatus(Status status);
 
-// The private fields of an object from the jar. Fields that older jars lack read as null, or as `otherwise`.
+// Accesses the private fields of a Java object from the jar. If an older jar lacks a field, reading it returns null
+// or the `otherwise` argument.
 class Fields {
  public:
   Fields(jobject object, const std::string& className) : self(object), type(mesosClass(className)) {}
@@ -45,7 +47,7 @@ class Fields {
   jobject object(const char* name, const std::string& signature) const;
   bool flag(const char* name, bool otherwise) const;
 
-  // The jar reserves a long field for a native pointer.
+  // Stores a native pointer in the `long` field that the jar reserves for it.
   void keep(const char* name, void* pointer) const;
 
   template <class T>
@@ -69,7 +71,7 @@ class Fields {
   jclass type;
 };
 
-// Wraps every native method: a C++ exception that reached the JVM would end the process.
+// Wraps every native method, because a C++ exception that reached the JVM would crash the process.
 template <class Body>
 auto guarded(Body body) -> decltype(body()) {
   try {

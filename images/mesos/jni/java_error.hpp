@@ -3,7 +3,8 @@
 #include <stdexcept>
 #include <string>
 
-// Reaches the framework as a Java exception of the named class.
+// An error that is rethrown to the framework as a Java
+// exception of class `javaClass`.
 struct JavaError : std::runtime_error {
   const char* javaClass;
 

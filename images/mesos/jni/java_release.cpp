@@ -1,4 +1,5 @@
-// The release's version, and the classes of the jar that this library does not implement.
+// Reports the Mesos version, and stubs out the jar's classes that this library does not
+// implement.
 
 #include <cstdio>
 
@@ -14,7 +15,8 @@ NATIVE(jobject, MesosNativeLibrary__1version)(JNIEnv* env, jclass) {
   });
 }
 
-// The constructor throws. The JVM still finalizes the object, so that method must exist too.
+// Makes an unsupported class's constructor throw. The JVM still finalises the object, so
+// finalize() must exist too.
 #define MISSING(name, why)                                                                \
   NATIVE(void, name##_initialize)(JNIEnv*, jobject) {                                     \
     java::guarded([] { throw Unsupported("The libmesos of mesos-matrix has no " why); }); \

@@ -18,7 +18,7 @@ class JavaScheduler : SchedulerCallbacks {
   JavaScheduler(jobject scheduler, jobject self, const SchedulerDriver::Settings& settings)
       : listener(scheduler, self, "SchedulerDriver"), driver(*this, settings) {}
 
-  // In this order, because the driver's constructor may already report an error.
+  // Declare the listener first, because the driver's constructor may report an error through it.
   java::Listener listener;
   SchedulerDriver driver;
 
@@ -87,8 +87,8 @@ NATIVE(void, MesosSchedulerDriver_finalize)(JNIEnv*, jobject self) {
   java::guarded([&] { java::Fields(self, CLASS).drop<JavaScheduler>("__driver"); });
 }
 
-// Defines the native method `name` as this `call` of the driver. The names of overloaded methods end in their
-// argument types, in JNI's encoding.
+// Defines a native method `name` that forwards to `call` on the driver. For overloaded methods, JNI requires
+// the name to end with the encoded argument types.
 #define METHOD(name, call, ...)                                                                    \
   NATIVE(jobject, MesosSchedulerDriver_##name)(JNIEnv*, jobject self, ##__VA_ARGS__) {             \
     return drive(self, [&](SchedulerDriver& driver) { return driver.call; });                      \

@@ -44,7 +44,7 @@ jobject newIterator(const std::vector<std::string>& names) {
   return java::env()->CallObjectMethod(list, java::method(list, "iterator", "()Ljava/util/Iterator;"));
 }
 
-// At most 24 days, which fit in an int.
+// Converts a duration to milliseconds, capped at about 24 days so that it fits in an int.
 int milliseconds(jlong count, jobject unit) {
   jlong result = java::env()->CallLongMethod(unit, java::method(unit, "toMillis", "(J)J"), count);
   java::check();
@@ -135,7 +135,8 @@ NATIVE(jlong, state_AbstractState__1_1names)(JNIEnv*, jobject self) {
   return java::guarded([&] { return begin(self, [](auto& store) { return std::bind(newIterator, store.names()); }); });
 }
 
-// The jar has one future class for each request, all with the same methods. None can be cancelled.
+// The jar has a future class for each request type, all with the same methods. These futures
+// cannot be cancelled.
 #define FUTURE(kind)                                                                                       \
   NATIVE(jboolean, state_AbstractState_00024##kind##_cancel)(JNIEnv*, jobject, jboolean) { return false; } \
   NATIVE(jboolean, state_AbstractState_00024##kind##_isCancelled)(JNIEnv*, jobject) { return false; }      \

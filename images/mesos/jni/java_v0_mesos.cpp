@@ -1,5 +1,5 @@
 // The native methods of org.apache.mesos.v1.scheduler.V0Mesos: the v1 API on top of the release's scheduler driver.
-// v0 and v1 messages have the same encoding, so only the envelopes of calls and events are ours.
+// v0 and v1 messages have the same encoding, so this code only has to unwrap calls and wrap events.
 // Field numbers are from include/mesos/v1/scheduler/scheduler.proto in Apache Mesos.
 
 #include <utility>
@@ -68,7 +68,7 @@ class V0Mesos : SchedulerCallbacks {
         break;
       case MESSAGE: driver.sendFrameworkMessage(part(10)[2], part(10)[1], part(10)[3]); break;
       case REQUEST: driver.requestResources(part(11).all(1)); break;
-      // Mesos' own V0Mesos drops the other calls too, so frameworks do not expect an exception.
+      // Ignore all other calls, as Mesos' own V0Mesos does. Frameworks do not expect an exception here.
       default:
         note("V0Mesos ignores a call of type " + std::to_string(call.integer(2)) + ", which the driver cannot send");
     }
@@ -113,14 +113,14 @@ class V0Mesos : SchedulerCallbacks {
     enqueue(event(FAILURE, ids + wire::integer(3, status)));
   }
   void error(void*, const std::string& message) override {
-    // A rejected framework has not subscribed, and would otherwise never receive the error.
+    // A rejected framework has not subscribed yet. Call connected() so that it subscribes and receives the error.
     worker.post([this] {
       if (!subscribed) notify("connected");
     });
     enqueue(event(ERROR, field(1, message)));
   }
 
-  // The driver registers by itself, but the framework expects events only after its SUBSCRIBE.
+  // Queues events until the framework sends SUBSCRIBE, because the driver may register before then.
   void enqueue(const Bytes& event) {
     worker.post([this, event] {
       waiting.push_back(event);
@@ -134,7 +134,7 @@ class V0Mesos : SchedulerCallbacks {
       notify("received", {java::Argument::message("v1/scheduler/Protos$Event", event)});
   }
 
-  // Masters send no heartbeats to a driver, and v1 frameworks treat silence as a lost master.
+  // Generates heartbeats, because masters send none to a driver and v1 frameworks would assume the master is lost.
   void scheduleHeartbeat() {
     worker.post(
         [this] {
@@ -171,7 +171,7 @@ NATIVE(void, v1_scheduler_V0Mesos_initialize)(JNIEnv*, jobject self) {
     }
     auto* mesos =
         new V0Mesos(fields.object("scheduler", java::mesosSignature("v1/scheduler/Scheduler")), self, settings);
-    // Stored before the start, because the framework answers connected() with a call.
+    // Store the pointer before starting, because the framework sends a call as soon as it receives connected().
     fields.keep("__mesos", mesos);
     mesos->start();
   });

@@ -34,14 +34,14 @@ JavaError notLoadable(const std::string& why) {
 fs::path folder() {
   Dl_info self{};
   dladdr(reinterpret_cast<void*>(&folder), &self);
-  // Canonical, because agents name this file by a link: libmesos-1.11.0.so.
+  // Resolve symlinks, because agents refer to this file through a link such as libmesos-1.11.0.so.
   return fs::canonical(self.dli_fname).parent_path() / "mesos";
 }
 
-// Our rpath does not apply to the dependencies of a library that we dlopen(). Opening them first makes the loader
-// remember their names. Failures are ignored here: they are reported later if this release needs the library.
+// Preloads the dependencies, because our rpath does not apply to those of a library opened with dlopen(). Failures are
+// ignored here; they are reported later if this release needs the dependency.
 void openDependencies(bool libevent) {
-  // Sorted, so that libevent_core is open before libevent_pthreads needs it.
+  // Sort the names, so that libevent_core is loaded before libevent_pthreads needs it.
   std::set<std::string> names;
   for (const auto& file : fs::directory_iterator(folder())) names.insert(file.path().filename());
   for (const std::string& name : names) {
@@ -50,13 +50,14 @@ void openDependencies(bool libevent) {
   }
 }
 
-// Binds lazily: the library refers to functions of Python and OpenSSL that are missing and never called.
+// Uses lazy binding, because the library refers to Python and OpenSSL functions that are missing but never called.
 void* openFile() {
   fs::path file = folder() / "libmesos.so";
   openDependencies(false);
   if (void* handle = dlopen(file.c_str(), RTLD_LAZY)) return handle;
-  // Releases before 1.8 need libevent; later ones define the same symbols and crash if they see it. It must be global,
-  // or libevent_pthreads installs its locks in libevent_core, a copy that Mesos does not use, and the driver stalls.
+  // Releases before 1.8 need libevent; later ones define the same symbols and crash if it is loaded. Load it with
+  // RTLD_GLOBAL. Otherwise libevent_pthreads installs its locks in libevent_core, which Mesos does not use, and the
+  // driver stalls.
   std::string reason = dlerror();
   if (reason.find("libevent") == std::string::npos) throw notLoadable(reason);
   if (!dlopen("libevent-2.0.so.5", RTLD_LAZY | RTLD_GLOBAL)) throw notLoadable(dlerror());
@@ -65,7 +66,7 @@ void* openFile() {
   throw notLoadable(dlerror());
 }
 
-// Outside our images the system may lack the CRAM-MD5 plugin that credentials need, so a copy comes with the library.
+// Uses the bundled SASL plugins, because the host may lack the CRAM-MD5 plugin that authentication needs.
 void useOwnSaslPlugins(void* handle) {
   const int SASL_PATH_TYPE_PLUGIN = 0;
   fs::path plugins = folder() / "sasl2";
@@ -73,7 +74,7 @@ void useOwnSaslPlugins(void* handle) {
   if (setPath && fs::exists(plugins)) call<int>(setPath, SASL_PATH_TYPE_PLUGIN, plugins.c_str());
 }
 
-// ELF does not record the length of the dynamic symbol table, but the last chain of its GNU hash table ends with it.
+// ELF does not record the number of dynamic symbols, so find the end of the last chain in the GNU hash table.
 size_t countSymbols(const uint32_t* hash) {
   uint32_t bucketCount = hash[0], firstHashed = hash[1], bloomWords = hash[2];
   const uint32_t* buckets = hash + 4 + bloomWords * 2;
@@ -131,7 +132,8 @@ std::string version() {
 }
 
 void* lookup(const std::string& start, const std::string& end) {
-  // A search reads up to 166,000 names. The cache is never freed, because Mesos' threads outlive main().
+  // Cache the results, because a search scans up to 166,000 names. The cache is never freed, because Mesos' threads
+  // outlive main().
   static auto& known = *new std::map<std::pair<std::string, std::string>, void*>;
   static std::mutex mutex;
   std::lock_guard lock(mutex);
@@ -148,7 +150,7 @@ void* named(const std::string& name) { return present(dlsym(opened().handle, nam
 
 }  // namespace library
 
-// Called by check.c. Returns why this system cannot load the release, or null.
+// Returns the error from loading the Mesos library, or null on success. Called by check.c.
 extern "C" __attribute__((visibility("default"))) const char* mesos_matrix_load_error() {
   try {
     library::opened();

@@ -18,7 +18,7 @@ void* find(const std::string& start, const std::string& end = "");
 // The symbol with exactly this name. Throws if it is missing.
 void* named(const std::string& name);
 
-// Pass the object of a method as the first argument, and references as pointers.
+// Calls a library function. For a method, pass the object as the first argument. Pass references as pointers.
 template <class Result = void, class... Arguments>
 Result call(void* function, Arguments... arguments) {
   return reinterpret_cast<Result (*)(Arguments...)>(function)(arguments...);

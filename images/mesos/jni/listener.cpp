@@ -3,8 +3,8 @@
 namespace java {
 namespace {
 
-// Attaches a thread for one callback only, or the JVM would wait for it on exit. Attaching it as a daemon would make
-// daemons of the threads that the framework starts in a callback.
+// Attaches a thread to the JVM for a single callback, because the JVM waits for attached threads on exit. The thread
+// is not attached as a daemon, because threads that the framework starts in a callback would inherit that status.
 class AttachedThread {
  public:
   AttachedThread() : foreign(!env()) {
@@ -19,7 +19,7 @@ class AttachedThread {
   }
 
  private:
-  // The first parameter is void** in the JDK's jni.h and JNIEnv** in Android's, which the image is built with.
+  // The first parameter is void** in the JDK's jni.h, but JNIEnv** in Android's. The image build uses Android's.
   template <class Environment>
   static void attach(jint (JavaVM::*method)(Environment*, void*)) {
     Environment unused = nullptr;

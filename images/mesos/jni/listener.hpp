@@ -7,7 +7,7 @@
 
 namespace java {
 
-// Creates its Java value lazily, after the thread has been attached to the JVM.
+// A callback argument. Its Java value is created lazily, once the thread is attached to the JVM.
 struct Argument {
   std::string signature;
   std::function<jvalue()> make;
@@ -21,16 +21,16 @@ struct Argument {
 
 class Listener {
  public:
-  // `driver` is the first argument of every callback, as a `driverInterface`.
+  // `driver` is passed as the first argument of every callback; `driverInterface` names its Java type.
   Listener(jobject target, jobject driver, const std::string& driverInterface);
   Listener(const Listener&) = delete;
   ~Listener();
 
-  // Returns false if the framework threw. The exception is printed.
+  // Calls the framework. If the callback throws, prints the exception and returns false.
   bool notify(const char* callback, const std::vector<Argument>& arguments = {}) const;
 
  private:
-  // Weak, or the driver would never be collected. The driver refers to the target, so both live equally long.
+  // These references are weak so that the driver can be garbage-collected. The driver keeps the target alive.
   jweak target, driver;
   std::string driverSignature;
 };

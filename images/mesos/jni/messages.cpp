@@ -16,8 +16,8 @@ void* special(const std::string& type, const char* which) {
   return library::named(name + which + "Ev");
 }
 
-// The size of a class differs between releases, and no symbol records it. But a message's constructor sets every
-// member, so we run it on memory filled with a pattern and find the last word that changed.
+// Measures a message class, whose size varies between releases and is not recorded in any symbol. The constructor
+// sets every member, so we run it on memory filled with a pattern and find the last word that changed.
 size_t sizeOf(const std::string& type) {
   const uint64_t paint = 0xa5a5a5a5a5a5a5a5;
   std::vector<uint64_t> words(256, paint);
@@ -32,7 +32,7 @@ size_t sizeOf(const std::string& type) {
 
 Messages::Messages(const std::string& type, const std::vector<Bytes>& contents)
     : destructor(special(type, "D1")), size(sizeOf(type)), memory(size * contents.size()) {
-  // Not the partial parser: the driver aborts the process when it serializes a message that lacks a required field.
+  // Use the parser that checks required fields, because the driver aborts when it serialises an incomplete message.
   static void* const parse = library::named("_ZN6google8protobuf11MessageLite14ParseFromArrayEPKvi");
   void* constructor = special(type, "C1");
   vector = {memory.data(), memory.data(), memory.data() + memory.size()};

@@ -1,5 +1,5 @@
-// Protobuf messages as objects of the release's own classes. They are passed as bytes, so we need
-// not know their fields, and the jar of one release works with the library of another.
+// Converts serialised protobuf messages to and from the release's C++ classes. We never need to
+// know their fields, so one release's jar works with another release's library.
 #pragma once
 
 #include <string>

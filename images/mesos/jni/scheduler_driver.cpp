@@ -7,7 +7,8 @@ namespace {
 
 const char DRIVER[] = "_ZN5mesos20MesosSchedulerDriver";
 
-// `arguments` is the start of the mangled argument list, to choose between overloads.
+// Finds a driver method. `arguments` is a prefix of the mangled argument list, and
+// selects an overload.
 void* method(const std::string& name, const std::string& arguments = "") {
   return library::find(DRIVER + std::to_string(name.size()) + name + "E" + arguments);
 }
@@ -27,7 +28,7 @@ Status SchedulerDriver::call(void* function, Arguments... arguments) {
 
 SchedulerDriver::SchedulerDriver(SchedulerCallbacks& callbacks, const Settings& settings) {
   Message framework("FrameworkInfo", settings.framework);
-  // The constructors without a credential ignore the last argument.
+  // Constructor overloads that take no credential ignore the last argument.
   Messages credential("Credential", settings.credential ? List{*settings.credential} : List{});
   const std::string start = "C1EPNS_9SchedulerERKNS_13FrameworkInfoE";
   const std::string end = settings.credential ? "bRKNS_10CredentialE" : "b";
@@ -97,7 +98,8 @@ Status SchedulerDriver::updateFramework(const Bytes& framework, const Roles& sup
                                         const std::optional<Bytes>& constraints) {
   const std::string name = "15updateFrameworkE", last = "OfferConstraintsE";
   Message info("FrameworkInfo", framework);
-  // 1.11.0 has only the form with constraints; empty ones constrain nothing.
+  // 1.11.0 only has the overload that takes constraints. Passing empty constraints
+  // has no effect.
   if (!constraints && !library::lookup(DRIVER + name, last)) {
     return call(since("1.9.0", "updateFramework", name), info.first(), &suppressedRoles);
   }

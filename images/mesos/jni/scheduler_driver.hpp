@@ -1,4 +1,4 @@
-// The release's own MesosSchedulerDriver, with messages as bytes.
+// Wraps the release's MesosSchedulerDriver. Messages are passed in serialised form.
 #pragma once
 
 #include <optional>
@@ -6,8 +6,8 @@
 #include "messages.hpp"
 #include "status.hpp"
 
-// Has the same vtable as mesos::Scheduler, so the order of the methods must not change. The first argument is the
-// driver; the other untyped ones are messages, to be read with serialized().
+// Mirrors the vtable of mesos::Scheduler, so do not reorder the methods. Each method's first argument is the
+// driver. The other void pointers are messages; read them with serialized().
 struct SchedulerCallbacks {
   virtual ~SchedulerCallbacks() = default;
   virtual void registered(void*, const void* frameworkId, const void* masterInfo) = 0;
@@ -61,6 +61,6 @@ class SchedulerDriver {
   template <class... Arguments>
   Status call(void* function, Arguments... arguments);
 
-  // Far larger than the driver of any release.
+  // Storage for the driver object. It is far larger than any release needs.
   alignas(16) char object[8192] = {};
 };

@@ -51,7 +51,8 @@ std::string uuid() {
   std::random_device random;
   std::string bytes;
   while (bytes.size() < 16) bytes += static_cast<char>(random());
-  // Mesos refuses a UUID without a version.
+  // Set the version bits, because Mesos
+  // rejects a UUID without them.
   bytes[6] = (bytes[6] & 0x0f) | 0x40;
   bytes[8] = (bytes[8] & 0x3f) | 0x80;
   return bytes;

@@ -1,4 +1,5 @@
-// Enough of protobuf's wire format to wrap and unwrap messages whose contents only Java and Mesos read.
+// A minimal protobuf encoder and decoder for wrapping and unwrapping messages. Only Java and Mesos read the
+// payloads.
 #pragma once
 
 #include <cstdint>
@@ -8,12 +9,13 @@
 
 namespace wire {
 
-// Each encodes one field; a message is its fields joined with +. If a field occurs twice, the last value wins.
+// Each function encodes one field. Concatenate fields to build a message. If a field occurs twice, the last
+// value wins.
 std::string field(int number, const std::string& content);
 std::string integer(int number, int64_t value);
 std::string real(int number, double value);
 
-// A message such as TaskID, whose only field is a string.
+// Encodes a message that has a single string field, such as TaskID.
 inline std::string id(const std::string& value) { return field(1, value); }
 
 // The 16 bytes of a random UUID.

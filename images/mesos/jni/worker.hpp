@@ -15,7 +15,7 @@ using Seconds = std::chrono::duration<double>;
 
 inline void note(const std::string& line) { fprintf(stderr, "libmesos: %s\n", line.c_str()); }
 
-// An exception that escaped a thread would end the JVM.
+// Runs a job and logs any exception, because an uncaught exception on a thread would terminate the JVM.
 inline void logErrors(const std::function<void()>& job) {
   try {
     job();
@@ -38,7 +38,7 @@ class Worker {
     changed.notify_one();
   }
 
-  // Waits for the running job and drops the others.
+  // Waits for the running job to finish and discards the queued jobs.
   void finish() {
     {
       std::lock_guard lock(mutex);

@@ -9,7 +9,7 @@
 
 namespace {
 
-// From the interface of ZooKeeper's C client.
+// These codes are defined by ZooKeeper's C client API.
 enum Code {
   OK = 0,
   CONNECTION_LOSS = -4,

@@ -1,5 +1,5 @@
-// Named values in ZooKeeper, one node each. The published library lacks Mesos' class for this, so the logic is ours.
-// The ZooKeeper client is the library's, and each node holds a mesos.internal.state.Entry, as in Mesos.
+// Stores named values in ZooKeeper, one per node. This reimplements a Mesos class that the published library lacks,
+// using the library's ZooKeeper client. As in Mesos, each node holds a mesos.internal.state.Entry.
 #pragma once
 
 #include <atomic>

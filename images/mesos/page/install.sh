@@ -12,5 +12,5 @@ mkdir -p "$folder/master/static"
   echo '</script>'
   sed '1,/<script src="page.js">/d' "$here/index.html"
 } >"$folder/index.html"
-# Releases before 1.6 look here.
+# Releases before 1.6 expect the page at this path.
 ln -sf ../../index.html "$folder/master/static/index.html"

@@ -1,6 +1,6 @@
 // @ts-check
-// The page of a master: what the cluster has and what runs on it. It asks the master and its agents, nobody else.
-// build.sh puts this file into index.html, because a master serves one file.
+// The master's web page, which shows the cluster's resources and tasks. It contacts only the master and its agents.
+// install.sh inlines this file into index.html, because a master serves only one file.
 "use strict";
 
 /**
@@ -25,9 +25,9 @@
  */
 
 const REFRESH_MS = 5_000;
-const PATIENCE_MS = 6_000;
-const MOST_ROWS = 200;
-const MOST_TEXT = 100_000;
+const TIMEOUT_MS = 6_000;
+const MAX_ROWS = 200;
+const MAX_TEXT = 100_000;
 
 // --- Pure helpers -------------------------------------------------------------
 
@@ -36,7 +36,7 @@ function addressOf(pid) {
   return pid.slice(pid.lastIndexOf("@") + 1);
 }
 
-/** Mesos counts memory and disk in MB. @param {string} name @param {number} amount */
+/** Formats an amount. Mesos reports memory and disk in MB. @param {string} name @param {number} amount */
 function inUnits(name, amount) {
   if (name === "mem" || name === "disk") {
     return amount >= 1024 ? `${round(amount / 1024)} GB` : `${round(amount)} MB`;
@@ -49,7 +49,7 @@ function round(amount) {
   return Math.round(amount * 100) / 100;
 }
 
-/** `0.5 cpus, 64 MB mem`. @param {Resources} resources */
+/** Formats resources, such as `0.5 cpus, 64 MB mem`. @param {Resources} resources */
 function inWords(resources) {
   const { cpus = 0, mem = 0, disk = 0, ...rest } = resources;
   const amounts = Object.entries({ cpus, mem, disk, ...rest }).filter(([, amount]) => Number(amount) > 0);
@@ -89,7 +89,7 @@ function tasksOf({ frameworks, completed_frameworks: completed }) {
   };
 }
 
-/** The location of a task's files, for building a link. A command task is its own executor. @param {Task} task */
+/** Builds the link to a task's files. A command task's executor has the task's id. @param {Task} task */
 function placeOf(task) {
   const ids = (task.statuses ?? []).flatMap(({ container_status: status }) => status?.container_id ?? []);
   return `#${new URLSearchParams({
@@ -138,28 +138,28 @@ function safeLink(url) {
 /** A failed request, with a message for the user. */
 class Problem extends Error {}
 
-let questions = 0;
+let requestCount = 0;
 
 /**
  * Queries a master or an agent on another origin. Mesos allows cross-origin reads only through JSONP, that is, as
  * scripts that call a function.
  * @param {string} url @returns {Promise<any>}
  */
-function askElsewhere(url) {
+function fetchJsonp(url) {
   return new Promise((resolve, reject) => {
-    const name = `answer${++questions}`;
+    const name = `answer${++requestCount}`;
     const script = document.createElement("script");
     const end = () => {
       clearTimeout(timer);
       script.remove();
-      // A late response still calls its callback.
+      // Leave a no-op in place, because a late response will still invoke the callback.
       /** @type {any} */ (window)[name] = () => undefined;
     };
     const fail = () => {
       end();
       reject(new Problem("no answer"));
     };
-    const timer = setTimeout(fail, PATIENCE_MS);
+    const timer = setTimeout(fail, TIMEOUT_MS);
     /** @type {any} */ (window)[name] = (/** @type {unknown} */ answer) => {
       end();
       resolve(answer);
@@ -174,25 +174,25 @@ function askElsewhere(url) {
 let login = /** @type {"not needed" | "needed" | "done" | "refused"} */ ("not needed");
 
 /** @returns {Promise<{state: State, standby: boolean}>} */
-async function askMaster() {
+async function fetchState() {
   // Omit any credentials in the page's own URL, because scripts may not fetch such URLs.
   const url = `${location.origin}/state`;
   const answer = await fetch(url, {
     redirect: "manual",
     credentials: login === "not needed" ? "omit" : "same-origin",
-    // Give the user time to type the login.
-    signal: AbortSignal.timeout(login === "needed" ? 600_000 : PATIENCE_MS),
+    // Give the user time to type a name and password.
+    signal: AbortSignal.timeout(login === "needed" ? 600_000 : TIMEOUT_MS),
   }).catch(() => undefined);
   if (answer === undefined) {
     throw new Problem("This master does not answer. It may have ended, or be starting again.");
   }
   if (answer.status === 401 && login === "not needed") {
     login = "needed";
-    return askMaster();
+    return fetchState();
   }
   if (login === "needed") login = answer.status === 401 ? "refused" : "done";
   if (answer.type === "opaqueredirect") {
-    const state = await askElsewhere(url).catch(() => undefined);
+    const state = await fetchJsonp(url).catch(() => undefined);
     if (state !== undefined) return { state, standby: true };
     throw new Problem(
       "This master does not lead, and this browser gets no answer from the one that does: it cannot reach that address, " +
@@ -224,17 +224,17 @@ function agentUrl({ id, pid }) {
  * @typedef {{text: string, from: number, folder: string}} Text
  * @param {Agent} agent @param {Place} place @returns {Promise<Folder | Text>}
  */
-async function askForFiles(agent, place) {
+async function fetchFiles(agent, place) {
   const url = agentUrl(agent);
-  const folder = sandboxOf(await askElsewhere(`${url}/state`), place);
+  const folder = sandboxOf(await fetchJsonp(`${url}/state`), place);
   if (folder === undefined) throw new Problem("The agent has no files of this task any more.");
   const path = `path=${encodeURIComponent(folder + place.path)}`;
   if (place.path === "" || place.path.endsWith("/")) {
-    return { files: await askElsewhere(`${url}/files/browse?${path}`), folder };
+    return { files: await fetchJsonp(`${url}/files/browse?${path}`), folder };
   }
-  const { offset: size } = await askElsewhere(`${url}/files/read?${path}&offset=-1`);
-  const from = Math.max(0, size - MOST_TEXT);
-  const { data } = await askElsewhere(`${url}/files/read?${path}&offset=${from}&length=${MOST_TEXT}`);
+  const { offset: size } = await fetchJsonp(`${url}/files/read?${path}&offset=-1`);
+  const from = Math.max(0, size - MAX_TEXT);
+  const { data } = await fetchJsonp(`${url}/files/read?${path}&offset=${from}&length=${MAX_TEXT}`);
   return { text: data, from, folder };
 }
 
@@ -254,7 +254,7 @@ function el(tag, attributes = {}, ...children) {
 }
 
 /**
- * Patches only what differs, to preserve focus, selection and scrolling.
+ * Updates only the DOM nodes that differ, to preserve focus, selection and scroll position.
  * @param {Element} old
  * @param {Element} wanted
  */
@@ -266,16 +266,16 @@ function update(old, wanted) {
   const children = [...wanted.childNodes];
   while (old.childNodes.length > children.length) old.lastChild?.remove();
   children.forEach((child, i) => {
-    const there = old.childNodes[i];
-    if (there === undefined) old.append(child);
-    else if (there instanceof Element && child instanceof Element && there.tagName === child.tagName) {
-      update(there, child);
-    } else if (!there.isEqualNode(child)) there.replaceWith(child);
+    const current = old.childNodes[i];
+    if (current === undefined) old.append(child);
+    else if (current instanceof Element && child instanceof Element && current.tagName === child.tagName) {
+      update(current, child);
+    } else if (!current.isEqualNode(child)) current.replaceWith(child);
   });
 }
 
 /**
- * ARIA roles are explicit, because the mobile styles remove the implicit ones.
+ * Builds a table with explicit ARIA roles, because the mobile styles remove the implicit ones.
  * @param {string[]} head
  * @param {(Node | string)[][]} rows
  */
@@ -291,7 +291,7 @@ function table(head, rows) {
     el(
       "tbody",
       { role: "rowgroup" },
-      ...rows.slice(0, MOST_ROWS).map((row) => el("tr", { role: "row" }, ...cells(row))),
+      ...rows.slice(0, MAX_ROWS).map((row) => el("tr", { role: "row" }, ...cells(row))),
     ),
   );
 }
@@ -299,7 +299,7 @@ function table(head, rows) {
 /** @param {string} title @param {string[]} head @param {(Node | string)[][]} rows */
 function section(title, head, rows) {
   const more =
-    rows.length > MOST_ROWS ? [el("p", { class: "faint" }, `The newest ${MOST_ROWS} are shown.`)] : [];
+    rows.length > MAX_ROWS ? [el("p", { class: "faint" }, `The newest ${MAX_ROWS} are shown.`)] : [];
   return el("section", {}, el("h2", {}, `${title} (${rows.length})`), table(head, rows), ...more);
 }
 
@@ -454,7 +454,7 @@ function textView(agent, place, { text, from, folder }) {
     "div",
     {},
     el("p", {}, el("a", { href: download }, "Download the whole file")),
-    ...(from > 0 ? [el("p", { class: "faint" }, `The last ${fileSize(MOST_TEXT)} are shown.`)] : []),
+    ...(from > 0 ? [el("p", { class: "faint" }, `The last ${fileSize(MAX_TEXT)} are shown.`)] : []),
     text === "" ? el("p", { class: "faint" }, "The file is empty.") : el("pre", { tabindex: "0" }, text),
   );
 }
@@ -512,14 +512,14 @@ function problemView(text) {
 
 /** Builds the view for the current URL. */
 async function view() {
-  const { state, standby } = await askMaster();
+  const { state, standby } = await fetchState();
   document.title = `Mesos ${state.version}${state.cluster ? `, ${state.cluster}` : ""}`;
   const place = placeFrom(location.hash);
   if (place === undefined) return overview(state, standby, Date.now());
   const agent = state.slaves.find(({ id }) => id === place.agent);
   if (agent === undefined) throw new Problem("The agent of this task is gone, and its files with it.");
   try {
-    return filesView(agent, place, await askForFiles(agent, place));
+    return filesView(agent, place, await fetchFiles(agent, place));
   } catch (error) {
     if (!(error instanceof Problem) || error.message !== "no answer") throw error;
     return unreachableView(agent, place);

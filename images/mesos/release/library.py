@@ -28,7 +28,7 @@ def say(line: str) -> None:
 
 
 def megabytes_in(work: Path) -> int:
-    """How much pip has downloaded; 0 if it removed a folder while we counted."""
+    """Returns how much pip has downloaded, or 0 if pip removed a folder during the count."""
     try:
         return sum(file.stat().st_size for file in work.rglob("*.tar.gz")) // 1_000_000
     except FileNotFoundError:
@@ -73,7 +73,7 @@ def main() -> None:
             (work / file["name"]).write_bytes(base64.b64decode(file["base64"]))
         settings = {name: value.replace("{files}", folder) for name, value in order["settings"].items()}
         library = fetch(work, order["version"], order["sha256"], settings)
-        # Debug symbols are a third of the library's size, and hosts receive it over ssh.
+        # Strip the debug symbols: they make up a third of the library, which is sent to hosts over ssh.
         subprocess.run([f"{PROGRAMS}/strip", "--strip-unneeded", library], check=True)
         RELEASE.mkdir()
         shutil.move(library, RELEASE / "libmesos.so")

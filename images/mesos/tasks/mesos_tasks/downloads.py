@@ -1,4 +1,4 @@
-"""Copies what a URI names to a file, with the tool that Mesos uses for its scheme: cp, curl or Hadoop's client."""
+"""Downloads a URI to a file, using the same tool as Mesos for each scheme: cp, curl or the Hadoop client."""
 
 from __future__ import annotations
 
@@ -7,23 +7,23 @@ import os
 import subprocess
 from pathlib import Path
 
-# The only response code with which a transfer counts as complete.
+# The response code that indicates a successful transfer, for each scheme.
 SUCCESS = {"http": "200", "https": "200", "ftp": "226", "ftps": "226"}
 
 
 class FetchError(Exception):
-    """A file cannot be fetched."""
+    """Raised when a file cannot be fetched."""
 
 
 def download(uri: str, target: Path, frameworks_home: str | None, stall_seconds: float | None) -> None:
-    """Raises FetchError, OSError or CalledProcessError."""
+    """Downloads `uri` to `target`. Raises FetchError, OSError or CalledProcessError on failure."""
     scheme, has_scheme, rest = uri.partition("://")
     if not has_scheme:
         if not uri.startswith("/") and not frameworks_home:
             raise FetchError("a relative path needs the agent's --frameworks_home")
         copy(Path(frameworks_home or "/") / uri, target)
     elif scheme == "file":
-        # Mesos does not decode %20 and the like.
+        # Use the path as is, because Mesos does not decode escapes such as %20.
         path = Path(rest.removeprefix("localhost"))
         if not path.is_absolute():
             raise FetchError("a file URI needs an absolute path")
@@ -39,14 +39,14 @@ def copy(source: Path, target: Path) -> None:
 
 
 def _curl(url: str, target: Path, success: str, stall_seconds: float | None) -> None:
-    # Mesos calls libcurl, which reads no .curlrc, expands no braces and sends no User-Agent.
+    # Make curl behave like libcurl in Mesos: no .curlrc, no brace expansion and no User-Agent.
     command = ["curl", "--disable", "--globoff", "--user-agent", "", "--location", "--silent", "--show-error"]
     command += ["--write-out", "%{stderr}%{response_code}", "--config", "-"]
     if stall_seconds is not None:
         command += ["--speed-limit", "1", "--speed-time", str(int(stall_seconds))]
-    # The URL may hold a password, so it stays out of the arguments.
+    # Keep the URL off the command line, because it may contain a password.
     config = f"url = {json.dumps(url, ensure_ascii=False)}\n"
-    # Like Mesos, this does not truncate a file that an earlier URI left under the same name.
+    # As in Mesos, do not truncate the file if an earlier URI was saved under the same name.
     with os.fdopen(os.open(target, os.O_CREAT | os.O_WRONLY, 0o644), "wb") as file:
         curl = subprocess.run(command, input=config.encode(), stdout=file, stderr=subprocess.PIPE, check=False)
     complaint, _, code = curl.stderr.decode(errors="replace").rpartition("\n")

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-# Each row: the release that made the change, the behaviour since then, and its source in Apache Mesos.
+# Each row lists the release that made the change, the new behaviour, and the source in Apache Mesos.
 CHANGES: dict[str, tuple[str, str, str]] = {
     "starting": ("1.5.0", "executors report TASK_STARTING", "src/launcher/executor.cpp, docs/upgrades.md"),
     "docker_addresses": (
@@ -51,12 +51,12 @@ class Release:
 
     @staticmethod
     def of(settings: Mapping[str, str]) -> Release:
-        """settings are an executor's flags."""
+        """Determines the release from an executor's flags."""
         return Release.in_folder(Path(settings["launcher_dir"]))
 
     @staticmethod
     def in_folder(launcher_dir: Path) -> Release:
-        """The release of the programs in PREFIX/libexec/mesos, from the file next to the agent's library."""
+        """Reads the release from PREFIX/lib/mesos/VERSION, given the launcher directory PREFIX/libexec/mesos."""
         return Release((launcher_dir.parent.parent / "lib/mesos/VERSION").read_text())
 
     def has(self, change: str) -> bool:

@@ -12,12 +12,12 @@ from .processes import signal_children
 from .reports import Reporter
 from .subscription import Subscription
 
-# The exception may have broken the connection on which acknowledgements arrive.
+# How long to wait for acknowledgements after a crash. The wait is limited because the connection may be broken.
 EXIT_SECONDS = 5.0
 
 
 def supervise(loop: Loop, subscription: Subscription) -> int:
-    """Returns the executor's exit status. The agent destroys nested and Docker containers once it has exited."""
+    """Runs the executor and returns its exit status. The agent cleans up nested and Docker containers afterwards."""
 
     def fail_tasks(error: Exception) -> None:
         traceback.print_exception(error)

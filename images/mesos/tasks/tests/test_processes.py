@@ -1,4 +1,4 @@
-"""Signals to a task's processes."""
+"""Tests sending signals to a task's processes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from mesos_tasks.processes import Process, signal_tree
 
 class SignalTreeTest(unittest.TestCase):
     def test_signals_the_root_before_its_children(self) -> None:
-        # A set of 7 and 8 yields 8 first.
+        # Use pids 7 and 8, because iterating over the set {7, 8} would yield the child (8) first.
         processes = [Process(os.getpid(), 1, 1, 1), Process(7, os.getpid(), 7, 7), Process(8, 7, 7, 7)]
         with patch("mesos_tasks.processes._processes", return_value=processes), patch("os.kill") as kill:
             signal_tree(7, signal.SIGKILL)

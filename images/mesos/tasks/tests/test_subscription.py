@@ -34,5 +34,5 @@ class SubscriptionTest(unittest.TestCase):
         with mock.patch.object(subscription, "_send", side_effect=[False, True]) as send:
             for _ in range(3):
                 subscription.start()
-        # The first attempt found no agent.
+        # Expect two registrations, because the first attempt did not reach the agent.
         self.assertEqual([call.args[0] for call in send.call_args_list], ["RegisterExecutorMessage"] * 2)
