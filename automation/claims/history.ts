@@ -59,7 +59,7 @@ export interface TaskHistory {
   readonly framework: string;
   readonly agent: string;
   readonly changes: readonly TaskChange[];
-  /** The status update that the agent is waiting to have acknowledged. */
+  /** The status update for which the agent is still awaiting an acknowledgement. */
   readonly pending: { readonly state: string; readonly since: number } | undefined;
 }
 
@@ -81,8 +81,8 @@ export function withSighting(history: History, sighting: Sighting): History {
   const { at, master, term, state } = sighting;
   const last = history.leaders.at(-1);
   if (last?.term !== term && history.leaders.some((earlier) => earlier.term === term)) return history;
-  // After a failover, date the end of the frameworks' subscriptions to when the old leader stopped
-  // responding. The end is only recorded now, because only the new leader can confirm it.
+  // After a failover, record the frameworks' subscriptions as having ended when the old leader stopped
+  // responding. This could not be recorded earlier, because only the new leader can confirm that they ended.
   const since = last !== undefined && last.term !== term && last.master === undefined ? last.at : at;
   const agents = (state.get_agents?.agents ?? []).map(
     ({ agent_info, pid = "" }) => [agent_info.id?.value ?? "", pid.replace(/^.*@/, "")] as const,
@@ -153,7 +153,8 @@ function frameworksAfter(
     const settings = settingsOf(framework);
     const changes = next.get(settings.id)?.changes;
     if (changes === undefined) continue;
-    // The framework may have subscribed and torn itself down between two polls.
+    // Record any subscription that polling missed, because a framework may subscribe and tear itself down
+    // between two polls.
     const final = subscribed(framework);
     const missed = !changes.some(({ subscription }) => subscription === final.subscription);
     if (missed && (framework.registered_time?.nanoseconds ?? 0) > 0) record(settings, final);
@@ -208,9 +209,9 @@ function withChange(changes: readonly TaskChange[], change: TaskChange): readonl
 }
 
 /**
- * Returns the state in the task's unacknowledged status update, if it has such an update. The master lists a
- * task as completed once its final update is acknowledged, and an agent holds back later updates until the
- * current update is acknowledged. Source: Master::acknowledge in apache/mesos src/master/master.cpp.
+ * Returns the state in the task's unacknowledged status update, if there is one. An agent holds back later
+ * updates until the current one is acknowledged. The master lists a task as completed only after its final
+ * update is acknowledged. Source: Master::acknowledge in apache/mesos src/master/master.cpp.
  */
 function unacknowledged({ state, status_update_state: sent }: OperatorTask): string | undefined {
   return sent !== state || !isActive(state) ? sent : undefined;

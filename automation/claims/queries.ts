@@ -34,8 +34,8 @@ export function stateOf(asked: Asked, signal?: AbortSignal): Promise<OperatorSta
 }
 
 /**
- * Returns the ids of the frameworks that use the scheduler driver. They are recognized by their libprocess
- * pid, which `/master/frameworks` reports and the v1 API does not.
+ * Returns the ids of the frameworks that use the scheduler driver. Such a framework has a libprocess pid,
+ * which `/master/frameworks` reports but the v1 API does not.
  */
 export async function driverFrameworks(leader: Asked): Promise<Set<string>> {
   const { status, body } = await getAsUser(leader, "/master/frameworks");

@@ -4,7 +4,7 @@ import { isActive } from "./history";
 import { judgeClaims } from "./judge";
 
 /** Limits that keep a report small and its timeline readable. */
-const most = { frameworks: 6, tasks: 12, changes: 40 };
+const limits = { frameworks: 6, tasks: 12, changes: 40 };
 
 /** Converts the data collected during a drill to the result that is stored in the report. */
 export function drillResult(facts: Facts): DrillResult {
@@ -22,7 +22,7 @@ export function drillResult(facts: Facts): DrillResult {
       rank: task.changes.some(({ lost }) => lost) ? Infinity : task.changes.length,
     }))
     .sort((a, b) => (a.rank === b.rank ? 0 : b.rank - a.rank));
-  const kept = tasks.slice(0, most.tasks).sort((a, b) => a.index - b.index);
+  const kept = tasks.slice(0, limits.tasks).sort((a, b) => a.index - b.index);
   return {
     name: drill.name,
     targets: drill.targets,
@@ -32,12 +32,12 @@ export function drillResult(facts: Facts): DrillResult {
     claims: judgeClaims(facts),
     lanes: [
       ...(leaders.length === 0 ? [] : [lane("leader", "leading master", leaders)]),
-      ...frameworks.slice(0, most.frameworks),
+      ...frameworks.slice(0, limits.frameworks),
       ...kept.map(({ task }) =>
         lane("task", `${shown(task.id)} on ${agentOf(task, facts) ?? "an agent"}`, task.changes),
       ),
     ],
-    omittedLanes: Math.max(0, frameworks.length - most.frameworks) + tasks.length - kept.length,
+    omittedLanes: Math.max(0, frameworks.length - limits.frameworks) + tasks.length - kept.length,
   };
 }
 
@@ -47,8 +47,8 @@ function lane(
   changes: readonly { readonly at: number; readonly state: string }[],
 ): Lane {
   const kept =
-    changes.length > most.changes
-      ? changes.toSpliced(most.changes / 2, changes.length - most.changes)
+    changes.length > limits.changes
+      ? changes.toSpliced(limits.changes / 2, changes.length - limits.changes)
       : changes;
   return { kind, name, changes: kept.map(({ at, state }) => ({ at: new Date(at).toISOString(), state })) };
 }

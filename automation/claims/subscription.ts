@@ -104,8 +104,8 @@ function changesSince({ id, changes }: FrameworkHistory, before: History): Frame
 }
 
 /**
- * Whether the framework came back under a new id. The name is the only link between the old id and the new
- * one.
+ * Whether the framework came back under a new id. Frameworks are matched by name, because nothing else links
+ * the old id to the new one.
  */
 function hasSuccessor({ name }: FrameworkHistory, before: History, history: History): boolean {
   return [...history.frameworks.values()].some(

@@ -54,8 +54,8 @@ export function updatesClaim({ history, after }: Facts): Finding {
 }
 
 /**
- * Returns the reason why losing this task is expected in this drill, if it is. Source: apache/mesos
- * docs/agent-recovery.md.
+ * Explains why this task's loss is expected in this drill, or returns undefined if the loss is unexpected.
+ * Source: apache/mesos docs/agent-recovery.md.
  */
 function excuseFor(task: TaskHistory, framework: FrameworkHistory, facts: Facts): string | undefined {
   const { name, targets } = facts.drill;
@@ -68,7 +68,7 @@ function excuseFor(task: TaskHistory, framework: FrameworkHistory, facts: Facts)
   return undefined;
 }
 
-/** Describes how the task was lost, if it was. */
+/** Describes how the task was lost, or returns undefined if it was not lost. */
 function lossOf(
   key: string,
   task: TaskHistory,
@@ -81,7 +81,7 @@ function lossOf(
     return `Mesos killed ${subject} when it removed ${shown(framework.name)}; set a failover_timeout longer than ${framework.failoverSeconds} s`;
   const agent = agentOf(task, facts) ?? "its agent";
   const remedy = `the framework could not prevent that, so see the log of ${agent}`;
-  // An unreachable task is not lost if it comes back.
+  // Do not count an unreachable task as lost if it later came back.
   const loss = task.changes.find(
     (change) => change.lost && (change === last || change.state !== "TASK_UNREACHABLE"),
   );

@@ -42,7 +42,7 @@ const baselineSeconds = 30;
  * The recovery checks must keep passing for this long, so that unacknowledged updates and late task losses
  * have time to appear.
  */
-const calmMilliseconds = acknowledgeMilliseconds + 1000;
+const stableMilliseconds = acknowledgeMilliseconds + 1000;
 
 /** Starts watching, and resolves once the state before the fault is known. */
 export async function watchCluster(
@@ -71,11 +71,11 @@ export async function watchCluster(
           history = withSighting(history, { at: Date.now(), master: node.key, term, state });
         }
       } catch {
-        // Requests are expected to fail during a drill.
+        // Ignore the error, because requests are expected to fail during a drill.
         master = term = undefined;
       }
       if (term === undefined) history = withSilence(history, node.key, began);
-      // Poll less often if the state is slow to produce, to avoid overloading the master.
+      // Poll less often if the master is slow to return its state, to avoid overloading it.
       const wait = Math.max(pollMilliseconds, term === undefined ? 0 : Math.min(Date.now() - began, 1000));
       await pause(wait, undefined, { signal: stopped }).catch(() => undefined);
     }
@@ -105,11 +105,11 @@ export async function watchCluster(
       return frameworks.every((one) => hasReacted(one, before, history));
     },
     judge: (drill, options) => {
-      const look = async (): Promise<Facts> => {
+      const collectFacts = async (): Promise<Facts> => {
         const after = await observeAftermath(plan, links);
         return { drill, nodes: plan.nodes, before, history, drivers: drivers ?? new Set(), after };
       };
-      return settle(look, options, signal);
+      return settle(collectFacts, options, signal);
     },
     [Symbol.asyncDispose]: async () => {
       stop.abort();
@@ -119,15 +119,15 @@ export async function watchCluster(
 }
 
 async function settle(
-  look: () => Promise<Facts>,
+  collectFacts: () => Promise<Facts>,
   { within, testEnded, onProgress }: JudgeOptions,
   signal: AbortSignal,
 ): Promise<DrillResult> {
-  let calmSince: number | undefined;
+  let stableSince: number | undefined;
   let reported: string | undefined;
   const { value } = await waitFor(
     async () => {
-      const facts = await look();
+      const facts = await collectFacts();
       // Find a failed check that may still pass. The check for lost tasks is excluded, because waiting cannot
       // bring a lost task back.
       const open = judgeClaims(facts).find(
@@ -138,9 +138,9 @@ async function settle(
       );
       if (open !== undefined && open.title !== reported) onProgress?.(`waiting until ${open.title}`);
       reported = open?.title;
-      calmSince = open === undefined ? (calmSince ?? facts.after.at) : undefined;
-      const calm = calmSince !== undefined && facts.after.at - calmSince >= calmMilliseconds;
-      return { state: calm ? "ready" : "waiting", value: facts };
+      stableSince = open === undefined ? (stableSince ?? facts.after.at) : undefined;
+      const stable = stableSince !== undefined && facts.after.at - stableSince >= stableMilliseconds;
+      return { state: stable ? "ready" : "waiting", value: facts };
     },
     { timeoutSeconds: within, pauseMilliseconds: 500, signal },
   );

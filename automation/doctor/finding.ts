@@ -1,4 +1,7 @@
-/** `block`: no cluster can start; `warn`: some clusters fail or work poorly; `ok`: the check passed. */
+/**
+ * The severity of a finding. `block` means that no cluster can start, `warn` that some clusters will fail or
+ * work poorly, and `ok` that the check passed.
+ */
 export type Level = "ok" | "warn" | "block";
 
 export interface Finding {

@@ -11,7 +11,7 @@ const wantedPlugins: Readonly<Record<string, string>> = { docker: "5.2.0", comma
 const cloudPlugins: Readonly<Record<string, string>> = { gcp: "9.37.0", tls: "5.6.1" };
 const setUp = "node packages/toolchain/setup.js";
 
-/** Checks a machine. The findings are in the order in which a user would run into them. */
+/** Checks a machine for problems. The findings are listed in the order in which a user would run into them. */
 export function judgeMachine(machine: Machine): Finding[] {
   return [
     node(machine),
@@ -172,29 +172,29 @@ function cgroup(version: Engine["cgroup"], { bootOptions }: Machine): Finding {
 
 function disk({ what, folder, free }: Machine["disks"][number]): Finding {
   const check = `disk-${what.split(" ").at(-1) ?? ""}`;
-  const said = `${(free / GIB).toFixed(1)} GiB are free for ${what} (${folder})`;
+  const summary = `${(free / GIB).toFixed(1)} GiB are free for ${what} (${folder})`;
   const mend =
     what === "Docker's data" ? "docker system prune" : `du -xh --max-depth=2 ${folder} | sort -h | tail`;
   if (free < 0.5 * GIB)
-    return block(check, said, "that is not enough for one cluster's images and logs", mend);
+    return block(check, summary, "that is not enough for one cluster's images and logs", mend);
   return free < 4 * GIB
     ? warn(
         check,
-        said,
+        summary,
         "several clusters of different versions need about 4 GiB: an image for each version",
         mend,
       )
-    : good(check, said);
+    : good(check, summary);
 }
 
 function memory({ memory: bytes }: Machine): Finding {
-  const said = `${(bytes / GIB).toFixed(1)} GiB of memory are free`;
+  const summary = `${(bytes / GIB).toFixed(1)} GiB of memory are free`;
   const why =
     "the smallest cluster takes 1.1 GiB while it is being created, and so does each one that is created in parallel";
-  if (bytes < 0.7 * GIB) return block("memory", said, why, "docker ps   # stop what is not needed");
+  if (bytes < 0.7 * GIB) return block("memory", summary, why, "docker ps   # stop what is not needed");
   return bytes < 2 * GIB
-    ? warn("memory", said, why, "docker ps   # stop what is not needed")
-    : good("memory", said);
+    ? warn("memory", summary, why, "docker ps   # stop what is not needed")
+    : good("memory", summary);
 }
 
 /** The recommended minimum for each kernel limit. These values are enough for about ten clusters at once. */

@@ -30,7 +30,7 @@ export interface Machine {
   readonly bootOptions: "grubby" | "update-grub" | undefined;
   /** Free memory in bytes. */
   readonly memory: number;
-  /** Free bytes in each folder that we write to. */
+  /** The free space, in bytes, for each folder that mesos-matrix writes to. */
   readonly disks: readonly { readonly what: string; readonly folder: string; readonly free: number }[];
   /** Linux kernel limits, by sysctl name. */
   readonly limits: Readonly<Record<string, number>>;
@@ -100,7 +100,7 @@ export async function inspectMachine(): Promise<Machine> {
   };
 }
 
-/** Describes the engine, or returns the Docker client's error if none responds. */
+/** Describes the Docker engine, or returns the client's error message if no engine responds. */
 async function engine(): Promise<Engine | string> {
   try {
     const version = await engineVersion({ timeout: firstAnswerSeconds });
@@ -165,11 +165,11 @@ function parsedList(text: string): Readonly<Record<string, unknown>>[] {
     const value: unknown = JSON.parse(text);
     return Array.isArray(value) ? (value as Readonly<Record<string, unknown>>[]) : [];
   } catch {
-    return []; // unexpected output: treat it as no plugins
+    return []; // Treat unexpected output as an empty list of plugins.
   }
 }
 
-/** Free space in the folder, or in its nearest existing ancestor. */
+/** Returns the free space in the folder, or in its nearest existing ancestor if the folder is missing. */
 function freeBytes(folder: string): number | undefined {
   for (let at = folder; ; at = path.dirname(at)) {
     try {

@@ -6,7 +6,10 @@ import { PreconditionError } from "../../engine/precondition";
 import { Addresses } from "../../plan/subnet";
 import { errorText, openStack } from "../pulumi/stack";
 
-/** The doctor's test deployment: one network and one container, set up like a cluster's. */
+/**
+ * The plan for the test deployment that `doctor` runs: one network and one container, set up as in a real
+ * cluster.
+ */
 export interface TrialPlan {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;

@@ -43,8 +43,8 @@ class StepFailure extends Error {
 }
 
 /**
- * A miniature `up`: builds an image, starts it with Pulumi and sends it a request. Stops at the first step
- * that fails, and removes what it created.
+ * Runs a small test deployment: builds an image, starts a container with Pulumi and sends it a request. Stops
+ * at the first step that fails, and removes everything that it created.
  */
 export async function tryMachine(work: Work): Promise<Finding[]> {
   const token = newRunId();
@@ -92,13 +92,13 @@ async function start(spec: ClusterSpec, run: string, image: string, work: Work):
   const labels = { [LABEL.cluster]: name, [LABEL.run]: run, [LABEL.owner]: ownProcess() };
   await prepareAccess(spec, work);
   const plan = { name, labels, image, port, subnet: await chooseSubnet(spec) };
-  // Pulumi's SDK is slow to load, and is not needed if an earlier check fails.
+  // Import Pulumi's SDK lazily, because it is slow to load and is not needed if an earlier check fails.
   const { startTrial } = await import("./trial-stack.js");
   await startTrial(plan, work.signal);
   return plan;
 }
 
-/** Queries the container the way readiness checks query a master. */
+/** Sends a request to the test container in the same way that readiness checks query a master. */
 async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Promise<Finding> {
   const addresses = new Addresses(subnet);
   const address = addresses.master(1);
@@ -132,8 +132,8 @@ async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Pr
 }
 
 /**
- * Builds the default images, which is the only way to prove that Debian and Python packages can be
- * downloaded. The first `up` would build them anyway.
+ * Builds the default images to verify that Debian and Python packages can be downloaded, since there is no
+ * other reliable check. The first `up` would have to build these images anyway.
  */
 async function defaultImages(spec: ClusterSpec, work: Work): Promise<Finding> {
   const images = `the images of a default cluster (Mesos ${spec.masters.version})`;

@@ -44,8 +44,8 @@ export async function undo(fault: NodeFault, site: FaultSite): Promise<unknown> 
     return status === "exited" ? docker(["start", node.container], { engine }) : undefined;
   if (fault.kind === "freeze")
     return status === "paused" ? docker(["unpause", node.container], { engine }) : undefined;
-  // If the container has stopped, the remaining kinds of fault have already ended with its processes and
-  // network.
+  // If the container has stopped, there is nothing to undo. The faults below affect only its processes and
+  // its network, which no longer exist.
   if (status !== "running") return undefined;
   switch (fault.kind) {
     case "stop-process":

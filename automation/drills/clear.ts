@@ -7,10 +7,16 @@ import { undo } from "./actions";
 import { abandonedEntries, type JournalEntry } from "./journal";
 import type { FaultSite } from "./network-tools";
 
-/** Ctrl-C also reaches the docker client, and may interrupt an undo that is in progress. */
+/**
+ * How many times to try undoing a fault. Retries are needed because Ctrl-C also reaches the docker client,
+ * and may interrupt an undo that is in progress.
+ */
 const attempts = 3;
 
-/** Undoes the faults that killed processes left in a cluster. @returns one message for each fault */
+/**
+ * Undoes any faults that are still active in a cluster because the process that injected them was killed.
+ * @returns one message for each fault
+ */
 export async function clearDrills(cluster: string): Promise<string[]> {
   const lines: string[] = [];
   for (const [file, entry] of abandonedEntries(cluster)) {

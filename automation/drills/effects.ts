@@ -35,15 +35,15 @@ interface Scene {
 const marginSeconds = 50;
 
 /**
- * How many seconds to wait for a framework to notice a silent connection. It may miss five heartbeats, 15
- * seconds apart, before it reconnects (apache/mesos docs/scheduler-http-api.md). With host networking, one
- * more heartbeat may get through.
+ * How many seconds to wait for a framework to notice that its connection has gone silent. A framework may
+ * miss five heartbeats, 15 seconds apart, before it reconnects (apache/mesos docs/scheduler-http-api.md).
+ * With host networking, one more heartbeat may get through.
  */
 const silenceSeconds = 100;
 
 /**
- * The minimum duration of a connection cut. A libmesos driver never notices the cut, so it sees an outage of
- * this length.
+ * The minimum time for which a framework's connection is cut. A libmesos driver never notices the cut, so its
+ * outage lasts this long.
  */
 const shortestCutSeconds = 10;
 

@@ -46,7 +46,7 @@ export function writeEntry(entry: Omit<JournalEntry, "process">): string {
   return file;
 }
 
-/** Returns undefined if another process has removed the entry. */
+/** Reads a journal entry. Returns undefined if another process has removed it. */
 export function readEntry(file: string): JournalEntry | undefined {
   try {
     return JSON.parse(readFileSync(file, "utf8")) as JournalEntry;
@@ -55,7 +55,10 @@ export function readEntry(file: string): JournalEntry | undefined {
   }
 }
 
-/** Lists the cluster's journal entries whose process has died or ran before a reboot, keyed by file. */
+/**
+ * Lists the cluster's abandoned journal entries, keyed by file. An entry is abandoned if the process that
+ * wrote it has died, or the machine has rebooted since.
+ */
 export function abandonedEntries(cluster: string): Map<string, JournalEntry> {
   const folder = journalFolder(cluster);
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".json")) : [];

@@ -7,8 +7,8 @@ import type { LeaderView } from "./leader-view";
 export type Earlier = ReadonlySet<string>;
 
 /**
- * For each trigger of a drill, the phrases that complete "waiting until ..." and "the drill never began,
- * because ...".
+ * Message fragments for each drill trigger. They complete the sentences "waiting until ..." and "the drill
+ * never began, because ...".
  */
 export const momentTexts: Readonly<
   Record<DrillMoment, { readonly awaited: string; readonly missed: string }>
@@ -29,8 +29,8 @@ export function hasCome(when: DrillMoment, view: LeaderView, earlier: Earlier): 
 }
 
 /**
- * Picks the agent that runs most of the test's tasks, or else the most tasks overall. Ties go to the first
- * agent in the plan.
+ * Picks the agent that runs the largest number of the test's tasks, falling back to the agent with the most
+ * tasks overall. Ties go to the first agent in the plan.
  */
 export function busiestAgent(
   { agents, tasks }: LeaderView,

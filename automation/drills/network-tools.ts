@@ -5,7 +5,7 @@ import type { Connection } from "../../plan/drills/faults";
 import { LABEL } from "../../plan/labels";
 import type { ClusterPlan, ReadinessNode } from "../../plan/types";
 
-/** The access to a cluster's containers that is needed to inject or undo a fault. */
+/** Everything needed to reach a cluster's containers in order to inject or undo a fault. */
 export interface FaultSite {
   readonly cluster: string;
   readonly links: HostLinks;
@@ -67,8 +67,8 @@ export function runBeside(node: ReadinessNode, args: readonly string[], site: Fa
 }
 
 /**
- * The docker options for seeing a node's processes. AppArmor is disabled, because its profile would hide the
- * sockets of an unconfined agent.
+ * Returns the docker options that let a helper container see a node's processes. For an agent, AppArmor is
+ * disabled, because the default profile would hide the sockets of an unconfined agent.
  */
 function processesOf({ container, role }: ReadinessNode): string[] {
   const profile = role === "agent" ? ["--security-opt", "apparmor=unconfined"] : [];

@@ -15,7 +15,7 @@ import { withFaults } from "./with-faults";
 export interface PerformOptions {
   /** Aborting this signal undoes the fault, and makes the drill reject. */
   readonly signal: AbortSignal;
-  /** Aborts when the test exits. The fault is then undone early, but the recovery is still checked. */
+  /** A signal that aborts when the test exits. The fault is then undone early, but recovery is still checked. */
   readonly testEnded: AbortSignal;
   readonly earlier: Earlier;
   /** Whether the drill is only meaningful while a framework is subscribed. */
@@ -76,8 +76,8 @@ export async function performDrill(
   signal.throwIfAborted();
 
   const result = await watch.judge(performed, { within: drill.recovery, testEnded, onProgress: onWaiting });
-  // Mark the drill as cut short if the test has already exited, because checks on a framework that is gone
-  // prove nothing.
+  // Mark the drill as cut short if the test has already exited, because the recovery checks are meaningless
+  // once the framework is gone.
   return { name, result, cutShort: testEnded.aborted, ...(ineffective === undefined ? {} : { ineffective }) };
 }
 

@@ -1,6 +1,6 @@
 import { waitFor } from "../../readiness/wait";
 
-/** Polls until `look` finds something. Returns undefined after `seconds`, or once the signal aborts. */
+/** Calls `look` repeatedly until it returns a value. Returns undefined on timeout or if the signal aborts. */
 export async function poll<T>(
   look: () => Promise<T | undefined>,
   seconds: number,

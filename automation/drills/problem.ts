@@ -10,8 +10,8 @@ export interface DrillProblem {
 }
 
 /**
- * Finds why a drill did not pass. A cluster that failed to recover takes precedence, because the framework is
- * not to blame for the consequences.
+ * Determines why a drill did not pass. If the cluster itself failed to recover, that is reported first,
+ * because the framework is not to blame for the consequences.
  */
 export function drillProblem({
   name,

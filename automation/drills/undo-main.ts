@@ -4,7 +4,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import { clearEntry } from "./clear";
 import { readEntry } from "./journal";
 
-/** Wait this long first, because a docker client that outlived the drill may still be injecting the fault. */
+/**
+ * How long to wait before undoing the faults, because a docker client that outlived the drill may still be
+ * injecting one.
+ */
 const graceMilliseconds = 2000;
 
 async function main(file: string): Promise<void> {

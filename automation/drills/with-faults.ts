@@ -14,7 +14,7 @@ import type { FaultSite } from "./network-tools";
 /**
  * Injects faults, keeps them in place during `hold`, and always undoes them afterwards. If this process is
  * killed, a watchdog undoes them. If the watchdog is killed too, `gc` undoes them from the journal.
- * @throws PreconditionError if they cannot be undone
+ * @throws PreconditionError if the faults cannot be undone
  */
 export async function withFaults<T>(
   faults: readonly NodeFault[],
@@ -40,8 +40,8 @@ export async function withFaults<T>(
 }
 
 /**
- * Starts the watchdog: a shell that waits for one line on its standard input. If the input closes without a
- * line, this process has died.
+ * Starts the watchdog, a shell that waits for one line on its standard input. If the input closes before a
+ * line arrives, the watchdog concludes that this process has died.
  */
 function startWatchdog(file: string): () => void {
   const undo = [process.execPath, path.join(__dirname, "undo-main.js"), file];

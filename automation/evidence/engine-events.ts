@@ -40,7 +40,8 @@ export function listenToEngine(label: string, folder: string, subfolder?: string
     "--format",
     "{{json .}}",
   ];
-  // Without a client or an engine there are no events; the cells report that problem themselves.
+  // If the docker client or the engine is unavailable, no events are recorded. The cells report that problem
+  // themselves.
   const { child } = startProgram("docker", args, { env: apiVariable() });
   const { stdout } = child as ChildProcessWithoutNullStreams;
   const written = new Map<string, number>();
@@ -54,13 +55,13 @@ export function listenToEngine(label: string, folder: string, subfolder?: string
       mkdirSync(path.join(folder, subfolder ?? cluster), { recursive: true });
       appendFileSync(path.join(folder, subfolder ?? cluster, engineEventsFile), `${line}\n`);
     } catch {
-      // A full disk must not end the run. Diagnosis can still use the logs.
+      // Ignore write errors, so that a full disk does not end the run. The logs can still be used for diagnosis.
     }
   });
   return { stop: () => void child.kill() };
 }
 
-/** Reads a cluster's recorded events, skipping truncated lines. Empty if the file is missing. */
+/** Reads a cluster's recorded events, skipping truncated lines. Returns an empty list if the file is missing. */
 export function readEngineEvents(file: string): EngineEvent[] {
   let text: string;
   try {
@@ -72,13 +73,14 @@ export function readEngineEvents(file: string): EngineEvent[] {
 }
 
 /**
- * Fetches the events that a remote engine still has for a cluster. Remote engines are not recorded during the
- * run.
+ * Fetches a cluster's recent events from a remote Docker engine. This is needed because events from remote
+ * engines are not recorded during the run.
  * @param engine the engine's address
  */
 export async function rememberedEvents(cluster: string, engine: string): Promise<EngineEvent[]> {
   const filter = ["--filter", "type=container", "--filter", `label=${LABEL.cluster}=${cluster}`];
-  // The client rounds a duration such as `0s` down to whole seconds, which would drop the latest events.
+  // Pass an exact timestamp. The docker client rounds a relative time such as `0s` down to a whole second,
+  // which would drop the latest events.
   const now = new Date().toISOString();
   const words = ["events", "--since", "24h", "--until", now, ...filter, "--format", "{{json .}}"];
   return eventsIn(await docker(words, { engine }));

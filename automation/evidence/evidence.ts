@@ -10,7 +10,7 @@ export interface LogLine {
 
 /** A container's state after a failure. */
 export interface ContainerFate {
-  /** `running`, `exited`, `created`, ... */
+  /** The container's status in Docker, such as `running`, `exited` or `created`. */
   readonly status: string;
   readonly exitCode: number;
   readonly restarts: number;
@@ -38,7 +38,7 @@ export interface FrameworkState {
   readonly hostname?: string;
   readonly tasks?: readonly unknown[];
   readonly completed_tasks?: readonly unknown[];
-  /** Only in an agent's `/state`. */
+  /** The framework's executors. Only an agent's `/state` includes them. */
   readonly executors?: readonly ExecutorState[];
   readonly completed_executors?: readonly ExecutorState[];
 }
@@ -78,14 +78,14 @@ export interface NodeEvidence {
   readonly plan: ContainerPlan;
   /** The requested Mesos tag. */
   readonly version: string | undefined;
-  /** Undefined if the container does not exist. */
+  /** The container's final state, or undefined if the container does not exist. */
   readonly fate: ContainerFate | undefined;
   /** The container's actual arguments. */
   readonly argv: readonly string[];
   /** The container's actual environment, as `NAME=value`. */
   readonly env: readonly string[];
   readonly log: readonly LogLine[];
-  /** `/state`, if the node is a master or agent that responded. */
+  /** The node's `/state` response, if it is a master or agent and it responded. */
   readonly state: MesosState | undefined;
   readonly metrics: Readonly<Record<string, number>>;
 }
@@ -93,9 +93,9 @@ export interface NodeEvidence {
 /** A Docker event for a container. */
 export interface EngineEvent {
   readonly at: string;
-  /** Key of the node, or the container's name. */
+  /** The node's key, or else the container's name. */
   readonly node: string;
-  /** `start`, `die`, `oom`, `kill`, ... */
+  /** The type of event, such as `start`, `die`, `oom` or `kill`. */
   readonly action: string;
   /** The exit code, for `die` events. */
   readonly exitCode: number | undefined;
@@ -130,8 +130,8 @@ export interface TestEvidence {
 }
 
 /**
- * Everything known about a failed cell. Plain data, so that causes and timelines can be derived without
- * Docker.
+ * Everything known about a failed cell. It is plain data, so that the likely cause and the timeline can be
+ * derived without Docker.
  */
 export interface Evidence {
   readonly plan: ClusterPlan;

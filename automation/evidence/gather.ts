@@ -70,7 +70,7 @@ export async function gather(
             found.remembered.push(...(await rememberedOn(plan.cluster, link.engine, found.warnings)));
           }
           return Promise.all(
-            own.map((container) => look(plan, container, link, described.get(container.name), found)),
+            own.map((container) => inspectNode(plan, container, link, described.get(container.name), found)),
           );
         }),
       ),
@@ -91,7 +91,7 @@ export async function gather(
   };
 }
 
-async function look(
+async function inspectNode(
   plan: ClusterPlan,
   container: ContainerPlan,
   link: HostLink,

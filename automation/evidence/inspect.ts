@@ -25,7 +25,10 @@ function livedSeconds({ StartedAt, FinishedAt }: DockerContainer["State"]): numb
 /** Variable names that suggest a secret. */
 const secretName = /secret|passw|token|credential|private|api_?key|access_?key/i;
 
-/** Hides the values of variables that look like secrets. We never put secrets there, but an image may. */
+/**
+ * Redacts the values of variables whose names suggest a secret. mesos-matrix never puts secrets in a
+ * container's environment, but an image might.
+ */
 export function withoutSecretValues(container: DockerContainer): DockerContainer {
   const hidden = (container.Config.Env ?? []).map((variable) => {
     const name = variable.split("=", 1)[0] ?? "";

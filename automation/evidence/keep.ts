@@ -67,7 +67,7 @@ function filesOf(
     ["containers.json", `${JSON.stringify(inspected.map(withoutSecretValues), null, 2)}\n`],
     ["exit-codes.txt", exitCodes(evidence)],
     ["zookeeper.txt", `${zookeeper.join("\n")}\n`],
-    ["story.txt", told(evidence, cause, story)],
+    ["story.txt", storyText(evidence, cause, story)],
     ...answers,
   ]);
 }
@@ -84,7 +84,7 @@ function exitCodes({ nodes }: Evidence): string {
     .join("");
 }
 
-function told({ plan }: Evidence, cause: LikelyCause, story: readonly CellEvent[]): string {
+function storyText({ plan }: Evidence, cause: LikelyCause, story: readonly CellEvent[]): string {
   const width = Math.max(0, ...story.map(({ source }) => source.length));
   const lines = story.map(({ at, source, text }) => `${at}  ${source.padEnd(width)}  ${text}`);
   return [

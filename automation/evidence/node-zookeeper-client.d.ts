@@ -2,7 +2,7 @@
 declare module "node-zookeeper-client" {
   type Failure = Error | null | undefined;
   export interface Client {
-    /** Undocumented, but needed to disconnect from a server that never responded. */
+    /** This property is undocumented, but it is needed to disconnect from a server that never responded. */
     readonly connectionManager: {
       readonly socket?: { destroy(): void };
       readonly connectTimeoutHandler?: NodeJS.Timeout | null;

@@ -22,7 +22,7 @@ const rows: readonly Row[] = [
   {
     roles: mesos,
     topic: "trouble",
-    // "Failed to shutdown socket" only means that a client disconnected.
+    // Exclude "Failed to shutdown socket", which only means that a client disconnected.
     pattern:
       /^(?:Failed to(?! shutdown socket)|EXIT |Recovery failed|Incompatible|No space left)|committing suicide|ENOSPC|EADDRINUSE/,
   },
@@ -70,7 +70,10 @@ const rows: readonly Row[] = [
 ];
 
 const longestText = 300;
-/** Docker events that belong in the timeline. Creation and set-up events only repeat the plan. */
+/**
+ * The Docker events that belong in the timeline. Creation and set-up events are left out, because they add
+ * nothing to what the plan already shows.
+ */
 const notableActions: ReadonlySet<string> = new Set([
   "start",
   "die",
@@ -88,7 +91,7 @@ const notableActions: ReadonlySet<string> = new Set([
  */
 export function storyOf(evidence: Evidence, secrets: readonly string[] = []): CellEvent[] {
   const clean = redaction(secrets);
-  const told = [
+  const allEvents = [
     ...evidence.nodes.flatMap((node) => fromLog(node, clean)),
     ...evidence.engine
       .filter(({ action }) => notableActions.has(action))
@@ -99,7 +102,7 @@ export function storyOf(evidence: Evidence, secrets: readonly string[] = []): Ce
       })),
     ...fromTest(evidence),
   ];
-  return merged(told.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)));
+  return merged(allEvents.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)));
 }
 
 /** Merges two event lists by time. */
@@ -107,11 +110,11 @@ export function inOrder(one: readonly CellEvent[], other: readonly CellEvent[]):
   return [...one, ...other].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
 }
 
-/** Truncates to `most` events by replacing the middle with a marker. */
-export function shortened(events: readonly CellEvent[], most: number): CellEvent[] {
-  if (events.length <= most) return [...events];
-  const head = events.slice(0, Math.floor(most / 2));
-  const tail = events.slice(events.length - (most - head.length - 1));
+/** Truncates the list to `limit` events by replacing the middle with a marker. */
+export function shortened(events: readonly CellEvent[], limit: number): CellEvent[] {
+  if (events.length <= limit) return [...events];
+  const head = events.slice(0, Math.floor(limit / 2));
+  const tail = events.slice(events.length - (limit - head.length - 1));
   const gap = events[head.length];
   const left = events.length - head.length - tail.length;
   return [
@@ -167,7 +170,7 @@ function endOf(outcome: NonNullable<Evidence["test"]>["outcome"]): string {
   return `the test exits with code ${outcome.code ?? "?"}`;
 }
 
-/** Collapses consecutive similar events from one node into one with a count. */
+/** Merges consecutive similar events from the same node into a single event with a count. */
 function merged(events: readonly CellEvent[]): CellEvent[] {
   const kept: { event: CellEvent; like: string; count: number }[] = [];
   for (const event of events) {

@@ -1,11 +1,11 @@
 import type { MesosState, TaskOutput } from "./evidence";
 
-/** Output is kept for this many tasks per agent, failed ones first. */
+/** The maximum number of tasks per agent whose output is saved. Failed tasks take priority. */
 const maxTasks = 10;
 /** How many bytes to keep from the end of each file. */
 const maxBytes = 64 * 1024;
 
-/** Fetches a path from an agent; undefined if it is not found. */
+/** Fetches a path from an agent. Returns undefined if the path is not found. */
 type Ask = (path: string) => Promise<string | undefined>;
 
 /** Reads the output of an agent's tasks from the sandboxes that still exist. */
@@ -21,7 +21,7 @@ export async function taskOutputs(agent: string, state: MesosState, ask: Ask): P
   const chosen = tasks.toSorted((a, b) => rank(a.state) - rank(b.state)).slice(0, maxTasks);
   return Promise.all(
     chosen.map(async ({ id, state: end, directory }) => {
-      // A task in a group has its own folder under the executor's sandbox.
+      // Try the task's own folder first, because each task in a task group has one inside the executor's sandbox.
       const output = async (file: string): Promise<string> =>
         (await endOf(`${directory}/tasks/${id}/${file}`, ask)) ??
         (await endOf(`${directory}/${file}`, ask)) ??

@@ -5,8 +5,8 @@ const maxNodes = 2000;
 const maxBytes = 2000;
 
 /**
- * Dumps the whole tree, one znode per line with its data. Rejects if no server responds in time, which is the
- * case without a quorum.
+ * Dumps the whole ZooKeeper tree, with one znode and its data per line. Rejects if no server responds in
+ * time, which happens when ZooKeeper has no quorum.
  * @param servers `host:port,host:port`
  */
 export async function zookeeperTree(servers: string, seconds: number): Promise<string[]> {
@@ -41,7 +41,7 @@ async function walk(client: Client): Promise<string[]> {
   while (open.length > 0 && lines.length < maxNodes) {
     const path = open.shift() ?? "/";
     const children = (await childrenOf(client, path)).sort();
-    // Depth first, so that the lines read like a tree.
+    // Traverse depth first, so that each znode is listed directly before its children.
     open.unshift(...children.map((child) => (path === "/" ? `/${child}` : `${path}/${child}`)));
     const data = await dataOf(client, path);
     lines.push(data === "" ? path : `${path}  ${data}`);
@@ -49,7 +49,7 @@ async function walk(client: Client): Promise<string[]> {
   return lines;
 }
 
-/** A znode that is deleted during the walk is treated as empty. */
+/** Lists a znode's children. A znode that is deleted during the traversal is treated as having none. */
 function childrenOf(client: Client, path: string): Promise<string[]> {
   return new Promise((resolve) => {
     client.getChildren(path, (_, children) => {

@@ -58,7 +58,7 @@ export const fieldSubject: Subject = {
       title: "a field or a value in messages of the v1 API",
       facts: [
         ...rows.map(({ of, ranges, source }) => ({ label: of, text: rangeText(ranges), source })),
-        // A field may be defined before Mesos starts to send it.
+        // Also show when Mesos started to send the field, which may be later than the release that defined it.
         ...wireChanges()
           .filter(({ fact }) => first.name.includes("_") && fact.split(/\W+/).includes(first.name))
           .map(({ since, fact, source }) => ({ label: `since ${since}`, text: fact, source })),

@@ -120,8 +120,8 @@ function roleFacts(role: MesosRole, name: string, row: FlagRow): Fact[] {
 }
 
 function reservedFact(role: MesosRole, name: string): Fact[] {
-  const cure = Object.hasOwn(RESERVED[role], name) ? RESERVED[role][name] : undefined;
-  return cure === undefined ? [] : [{ label: `${role}s`, text: `mesos-matrix sets it itself: ${cure}` }];
+  const remedy = Object.hasOwn(RESERVED[role], name) ? RESERVED[role][name] : undefined;
+  return remedy === undefined ? [] : [{ label: `${role}s`, text: `mesos-matrix sets it itself: ${remedy}` }];
 }
 
 function howToWrite(name: string): Fact[] {

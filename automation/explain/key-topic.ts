@@ -61,7 +61,7 @@ function allKeys(): readonly Topic[] {
     });
     return [...own, ...parts];
   };
-  // In a cluster file, the cluster's keys are at the top level.
+  // Strip the `cluster.` prefix, because a cluster file has these keys at the top level.
   return [...new Map(below(schema, "").map((topic) => [topic.name, topic])).values()].map((topic) => ({
     ...topic,
     name: topic.name.replace(/^cluster\./, ""),

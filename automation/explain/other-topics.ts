@@ -15,7 +15,7 @@ import { allVersions, findVersion, inRange } from "../../mesos/versions";
 import { rangeText } from "./ranges";
 import type { Subject } from "./topic";
 
-const says = {
+const verdictTexts = {
   refuse: "refused: it is known not to work",
   warn: "warning: it works poorly, or not as written",
   unknown: "unknown: it is not known to work",
@@ -33,7 +33,7 @@ export const ruleSubject: Subject = {
       name: id,
       title,
       facts: [
-        { label: "verdict", text: retired ? "none: the rule no longer applies" : says[verdict] },
+        { label: "verdict", text: retired ? "none: the rule no longer applies" : verdictTexts[verdict] },
         { label: "fact", text: fact, source },
         {
           label: "overrule",

@@ -37,7 +37,7 @@ export interface Topic {
 /** Provides the topics of one kind. */
 export interface Subject {
   readonly kind: TopicKind;
-  /** Looks up a search term; undefined if it matches no topic of this kind. */
+  /** Looks up a search term. Returns undefined if it matches no topic of this kind. */
   readonly find: (word: string) => Topic | undefined;
   /** All topic names of this kind, used for suggestions. */
   readonly names: () => readonly string[];

@@ -69,7 +69,7 @@ function newestOf(line: string): MesosVersion | undefined {
   return allVersions().findLast(({ tag, kind }) => tag.startsWith(`${line}.`) && kind === "release");
 }
 
-/** Finds the tag of a commit. If a release and its last candidate share the commit, returns the release. */
+/** Finds the tag for a commit. If a release and its last release candidate share the commit, returns the release. */
 function ofCommit(hash: string): MesosVersion | undefined {
   if (!/^[0-9a-f]{7,40}$/.test(hash)) return undefined;
   return allVersions().findLast(({ commit }) => hash.startsWith(commit) || commit.startsWith(hash));
@@ -151,7 +151,7 @@ function imageFacts(tag: string): Fact[] {
     : [{ label: "image", text: "no real one is known; an image of your own, or the simulator" }];
 }
 
-/** Additions and removals since an older version. */
+/** Lists what has been added and removed since an older version. */
 function changesSince(before: string, tag: string): Fact[] {
   const source = "apache/mesos src/master/flags.cpp, src/slave/flags.cpp";
   const flags = (["master", "agent"] as const).flatMap((role) => {

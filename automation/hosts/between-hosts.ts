@@ -10,7 +10,8 @@ interface Neighbour {
 }
 
 /**
- * Tests the required traffic between hosts, and returns an error for each pair where some of it is blocked.
+ * Tests that the hosts can reach each other on the required ports. Returns an error for each pair of hosts
+ * with blocked traffic.
  */
 export async function closedBetween(
   hosts: readonly Neighbour[],

@@ -4,11 +4,11 @@ import { checkVariables, hostNeeds } from "../../plan/hosts/preparation";
 import { HostError, type SshLink } from "../../engine/ssh/link";
 import { where } from "../../engine/ssh/login";
 
-/** The result of checking a host against a cluster's needs. */
+/** The result of checking whether a host meets a cluster's requirements. */
 export interface HostCheck {
   /** The problems found, each with its remedy. Empty if the host is usable. */
   readonly problems: readonly HostError[];
-  /** The steps that preparing the host will take, one sentence each. */
+  /** The steps needed to prepare the host, each described in one sentence. */
   readonly plans: readonly string[];
 }
 
@@ -22,15 +22,17 @@ export async function checkHost(link: SshLink, spec: ClusterSpec): Promise<HostC
     { prepare, firewall, now: Math.round(Date.now() / 1000) },
   );
   const { code, stdout, stderr } = await link.try("sh", "-c", script(["check"], variables));
-  // Move the remedy to its own line here. The script cannot be changed to do that, because it is stored in
-  // Pulumi's state.
-  const problems = own(stderr, name).map((line) => new HostError(line.replace(/; (?![^(]*\))/, "\n  ")));
+  // Put the suggested fix on its own line. This is done here rather than in the script, because the script is
+  // stored in Pulumi's state and must not change.
+  const problems = scriptLines(stderr, name).map(
+    (line) => new HostError(line.replace(/; (?![^(]*\))/, "\n  ")),
+  );
   if (code !== 0 && problems.length === 0)
     throw new HostError(`${name}: the check exited with code ${code}: ${stderr.trim()}`);
-  return { problems, plans: own(stdout, name) };
+  return { problems, plans: scriptLines(stdout, name) };
 }
 
 /** Keeps only the script's own output lines, dropping any login banner. */
-function own(text: string, name: string): string[] {
+function scriptLines(text: string, name: string): string[] {
   return text.split("\n").filter((line) => line.startsWith(`${name}: `));
 }

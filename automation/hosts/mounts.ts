@@ -7,7 +7,7 @@ import { where } from "../../engine/ssh/login";
  * A shell script that prints the file type and resolved path of each argument. The path is empty if the
  * argument does not exist.
  */
-const look = `for path; do
+const inspectScript = `for path; do
   real=$(readlink -f "$path") && [ -e "$real" ] || real=
   kind=other
   if [ -d "$real" ]; then kind=folder; elif [ -f "$real" ]; then kind=file; fi
@@ -23,7 +23,7 @@ export async function mountProblems(
   const parts = [...(roles.includes("master") ? [masters] : []), ...(roles.includes("agent") ? agents : [])];
   const sources = [...new Set(parts.flatMap(({ mounts = [] }) => mounts.map(({ source }) => source)))];
   if (sources.length === 0) return [];
-  const answers = (await link.run("sh", "-c", look, "sh", ...sources)).split("\0");
+  const answers = (await link.run("sh", "-c", inspectScript, "sh", ...sources)).split("\0");
   return sources.flatMap((source, i) => {
     const finding = mountFinding(source, readAnswer(answers[i] ?? ""));
     return finding === undefined

@@ -51,7 +51,7 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
       const tries = await Promise.allSettled(
         hosts.flatMap((host, i) => {
           const link = links[i];
-          return link === undefined ? [] : [look(link, spec, host)];
+          return link === undefined ? [] : [inspectHost(link, spec, host)];
         }),
       );
       const seen = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
@@ -66,9 +66,11 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
       const inputs = placed(spec, seen);
       // Do not test traffic to hosts that already run the cluster, because their firewall rules do not admit
       // new hosts yet.
-      const had = seen.filter(({ containers }) => containers.some(({ cluster }) => cluster === spec.name));
+      const alreadyRunning = seen.filter(({ containers }) =>
+        containers.some(({ cluster }) => cluster === spec.name),
+      );
       const traffic = trafficOf(wantedPorts(spec, inputs), inputs.ports).filter(({ to }) =>
-        had.every(({ link }) => link.host.key !== to),
+        alreadyRunning.every(({ link }) => link.host.key !== to),
       );
       throwTogether(
         await closedBetween(
@@ -82,7 +84,7 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
   );
 }
 
-/** Chooses ports and reserves them, so that clusters being created at the same time choose others. */
+/** Chooses ports and reserves them, so that clusters created at the same time do not pick the same ports. */
 function placed(spec: ClusterSpec, seen: readonly Seen[]): RemoteInputs {
   const machines = {
     hosts: seen.map(({ host }) => host),
@@ -134,7 +136,7 @@ function portTaken({ container, port }: PortTaken, { link }: Seen): HostError {
   );
 }
 
-async function look(
+async function inspectHost(
   link: SshLink,
   spec: ClusterSpec,
   { name, roles, privateAddress }: SshHostSpec,
@@ -143,15 +145,15 @@ async function look(
     survey(link),
     checkHost(link, spec),
     mountProblems(link, spec, { roles }),
-    // Check Pulumi's login too. It has its own SSH client, which may not support everything that ssh just
-    // used.
+    // Check that Pulumi can log in too. Pulumi has its own SSH client, which may not support all the features
+    // that the ssh command used.
     remoteShell(link.host),
   ]);
   const check = { ...lacks, problems: [...lacks.problems, ...unmounted] };
   // Ignore a Docker error if the host failed its check or needs preparing, because Docker may be missing.
-  const whole = check.problems.length + check.plans.length === 0;
+  const hostIsReady = check.problems.length + check.plans.length === 0;
   const containers = await existing(link.engine).catch((error: unknown) => {
-    if (whole) throw error;
+    if (hostIsReady) throw error;
     return [];
   });
   const ip = privateAddress ?? (await addressOf(link));
@@ -168,10 +170,10 @@ async function addressOf({ host }: SshLink): Promise<string> {
   try {
     return (await lookup(address, { family: 4 })).address;
   } catch (error) {
-    // ssh was able to connect although the name does not resolve here, so it used a jump host or a config
-    // alias.
-    const cure = "set privateAddress: to the IPv4 address that the other hosts use to reach it";
-    throw new HostError(`${where(host)}: ${address} does not resolve to an IPv4 address\n  ${cure}`, {
+    // The name does not resolve on this machine, yet ssh connected, so ssh must have used a jump host or a
+    // config alias.
+    const remedy = "set privateAddress: to the IPv4 address that the other hosts use to reach it";
+    throw new HostError(`${where(host)}: ${address} does not resolve to an IPv4 address\n  ${remedy}`, {
       cause: error,
     });
   }

@@ -42,8 +42,8 @@ export function sshConnection(login: SshLogin, cluster: string): HostConnection 
 }
 
 /**
- * Opens the shared ssh connection in advance. The provider would open many at once, which sshd's default
- * MaxStartups rejects. A failure is ignored here, because the provider reports it.
+ * Opens the shared ssh connection in advance. Otherwise the provider would open many connections at once and
+ * exceed sshd's default MaxStartups limit. A failure is ignored here, because the provider reports it.
  */
 function openMaster(login: SshLogin, cluster: string): Promise<void> {
   return ssh([...providerOptions(login, cluster), ...sshDestination(login), "true"]);
@@ -59,7 +59,7 @@ function leaveMaster(login: SshLogin, cluster: string): Promise<void> {
 }
 
 async function ssh(args: readonly string[]): Promise<void> {
-  // Use no pipes, because ssh's background control master would keep them open.
+  // Do not use pipes, because ssh's background control master would keep them open.
   await startProgram("ssh", args, { stdio: "ignore", timeout: 30 }).ended;
 }
 

@@ -23,8 +23,8 @@ export async function remoteShell(host: Reachable): Promise<RemoteShell> {
 }
 
 /**
- * Returns a private key that needs no passphrase, or undefined to use the agent's keys. @throws HostError if
- * there is neither
+ * Returns a private key that needs no passphrase, or undefined if the ssh agent's keys should be used.
+ * @throws HostError if neither is available
  */
 async function privateKey(host: Reachable): Promise<string | undefined> {
   const { identity } = host.login;

@@ -35,7 +35,7 @@ export async function survey(link: SshLink): Promise<Survey> {
 }
 
 /** The maximum number of /etc/hosts entries to keep, because every container's plan holds a copy. */
-const mostHostsEntries = 1000;
+const maxHostsEntries = 1000;
 
 /**
  * Parses /etc/hosts, keeping the first address of each name. Skips `localhost` (Docker adds it), 0.0.0.0
@@ -50,7 +50,7 @@ export function hostsEntries(text: string): Record<string, string> {
       if (name !== "localhost" && /^[\w.-]+$/.test(name) && !entries.has(name)) entries.set(name, address);
     }
   }
-  return Object.fromEntries([...entries].slice(0, mostHostsEntries));
+  return Object.fromEntries([...entries].slice(0, maxHostsEntries));
 }
 
 /**

@@ -10,15 +10,15 @@ export interface Engine {
   readonly host: SshHostPlan | undefined;
 }
 
-/** The results from the engines that responded, and why the others did not. */
+/** The results from the Docker engines that responded, and the errors from those that did not. */
 export interface Everywhere<T> {
   readonly found: readonly T[];
   readonly unreachable: readonly { readonly host: SshHostPlan; readonly why: string }[];
 }
 
 /**
- * Queries the local engine and that of every host of the cluster. An unreachable host does not affect the
- * others.
+ * Queries the local Docker engine and the engine on each of the cluster's hosts. An unreachable host does not
+ * affect the other queries.
  */
 export function onEngines<T>(cluster: string, ask: (engine: Engine) => Promise<T>): Promise<Everywhere<T>> {
   return onHosts(recordedHosts(cluster), ask, true);

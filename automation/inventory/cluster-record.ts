@@ -24,9 +24,9 @@ export interface ClusterRecord {
   readonly folder?: string | undefined;
   /** Whether a run deliberately left the cluster running. */
   readonly kept: boolean;
-  /** For a kept cell, the `test.env` of its matrix file, without secrets. */
+  /** The `test.env` from the matrix file, without secrets. Set only for a cell whose cluster was left running. */
   readonly testEnv?: Readonly<Record<string, string>> | undefined;
-  /** The ISO time until which the user has extended the cluster's life. */
+  /** The new expiry as an ISO time, if the user has extended the cluster's lifetime. */
   readonly extended: string | undefined;
   /**
    * The stack that owns the machines that the cluster runs on. Undefined if the cluster runs on the user's
@@ -113,7 +113,7 @@ export function changeRecord(
   if (before !== undefined) write({ ...before, ...change });
 }
 
-/** Returns undefined if the record is missing or unreadable. */
+/** Reads a cluster's record. Returns undefined if the record is missing or unreadable. */
 export function readRecord(name: string): ClusterRecord | undefined {
   return read(name);
 }

@@ -1,5 +1,5 @@
-// The only module that reads what is deployed. There are two sources: the stack's state has the last plan
-// that Pulumi finished applying, and the local record has the last plan that the CLI tried to apply. The
+// This is the only module that reads what is deployed. It uses two sources. The stack's state has the last
+// plan that Pulumi finished applying, and the local record has the last plan that the CLI tried to apply. The
 // state takes precedence, unless the record shows that its plan was never applied.
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../engine/precondition";
@@ -27,7 +27,10 @@ export type Source = "cli" | "program" | Stack;
 /** The plan schema version that this release can read. */
 const knownSchema = 1;
 
-/** Reads what is deployed for the cluster. Returns undefined if neither the state nor a record knows it. */
+/**
+ * Reads what is deployed for the cluster. Returns undefined if the cluster is in neither the stack's state
+ * nor a local record.
+ */
 export async function readDeployed(name: string, source: Source = "cli"): Promise<Deployed | undefined> {
   const stored = await readStores(name, source);
   const { plan, doubts } = stored;
@@ -75,7 +78,7 @@ export async function deployedPlan(name: string): Promise<ClusterPlan> {
   );
 }
 
-/** The resources in a stack's state, for callers that need no plan. */
+/** Returns the resources in a stack's state, for callers that do not need the plan. */
 export async function resourcesOf(stack: Stack): Promise<readonly StateResource[]> {
   return (await exported(stack)).resources ?? [];
 }
@@ -87,7 +90,7 @@ export function reconcile(state: StackState | undefined, record: RecordedPlan | 
   const found = planIn(state?.resources ?? []);
   const checked = checkState(state ?? {}, found);
   const inState = typeof found === "object" ? found : undefined;
-  // Earlier releases did not record whether an update finished.
+  // Fall back to comparing the plans, because earlier releases did not record whether an update finished.
   const reachedState = record !== undefined && (record.applied ?? same(record.plan, inState));
   const attempted = reachedState ? undefined : record?.plan;
   const isAhead = attempted !== undefined && inState !== undefined && checked.doubts.length === 0;

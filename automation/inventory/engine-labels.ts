@@ -56,7 +56,7 @@ async function ownThings(cluster: string, engine: string | undefined): Promise<O
 }
 
 /** The time limit for removing one object, in seconds. */
-const removalPatience = 30;
+const removalTimeoutSeconds = 30;
 
 /** The docker options that force the removal of each kind of object. */
 const forced: Readonly<Record<Leftover["kind"], readonly string[]>> = {
@@ -101,8 +101,8 @@ export async function removeLeftovers(
   for (const { kind, name } of await leftoversOf(cluster, engine)) {
     if (kind === "network" && keepNetwork) continue;
     await removeOne(kind, name, engine).catch(async (error: unknown) => {
-      const said = error instanceof Error ? error.message : String(error);
-      const why = kind === "network" ? await networkRemovalFailure(name, said, engine) : said;
+      const errorText = error instanceof Error ? error.message : String(error);
+      const why = kind === "network" ? await networkRemovalFailure(name, errorText, engine) : errorText;
       failures.push(`${kind} ${name} (${why})`);
     });
   }
@@ -110,8 +110,8 @@ export async function removeLeftovers(
 }
 
 /**
- * Removes one object. If the engine is already removing it, waits for that: the engine finishes a request
- * even after its client has exited.
+ * Removes one Docker object. If a removal is already in progress, waits for it to finish. This can happen
+ * because the engine completes a request even after the client has exited.
  */
 async function removeOne(kind: Leftover["kind"], name: string, engine: string | undefined): Promise<void> {
   const started = performance.now();
@@ -121,7 +121,7 @@ async function removeOne(kind: Leftover["kind"], name: string, engine: string | 
       return;
     } catch (error) {
       const removing = String(error).includes("already in progress");
-      if (!removing || performance.now() - started > removalPatience * 1000) throw error;
+      if (!removing || performance.now() - started > removalTimeoutSeconds * 1000) throw error;
     }
     await setTimeout(200);
   }
@@ -147,10 +147,10 @@ async function removeByKind(
       for (const group of oneByOne ? things.map((thing) => [thing]) : [things])
         await docker([kind, "rm", ...forced[kind], ...group], {
           engine,
-          timeout: removalPatience + group.length,
+          timeout: removalTimeoutSeconds + group.length,
         });
     } catch {
-      // Ignore the error. The caller retries whatever remains, and reports why that fails.
+      // Ignore the error. The caller retries each remaining object, and reports any that still cannot be removed.
     }
   };
   await remove("container", own.container, own.network.length > 0 && (await canLoseCount(engine)));

@@ -13,8 +13,8 @@ export function clusterExpiry({ ttl }: Pick<ClusterSpec, "ttl">, now: Date): str
 }
 
 /**
- * Returns the new expiry for a cluster that must live at least until `wished`. A cluster that never expires
- * stays that way.
+ * Returns the new expiry for a cluster that must live at least until `wished`. A cluster that has no expiry
+ * is not given one.
  */
 export function extendedExpiry(expires: string | undefined, wished: string): string | undefined {
   return expires === undefined || expires > wished ? expires : wished;

@@ -9,10 +9,10 @@ import { onEngines } from "./all-engines";
 import { clusterExpiry } from "./expiry";
 
 /**
- * Finds the cluster's owner from the labels on the local engine and on its hosts. Returns undefined if no
- * engine has any of its objects. If a host is unreachable, the local record is used instead.
- * @param deployed the deployed plan, which names the owner if a colleague created the cluster on hosts that
- * this machine does not know
+ * Finds the cluster's owner from the Docker labels on the local engine and on the cluster's hosts. Returns
+ * undefined if no engine has any of its objects. If a host is unreachable, the local record is used instead.
+ * @param deployed the deployed plan. It identifies the owner if a colleague created the cluster on hosts that
+ * are not recorded on this machine.
  */
 export async function findOwnership(name: string, deployed?: ClusterPlan): Promise<Ownership | undefined> {
   const { found, unreachable } = await onEngines(name, ({ engine }) => labelledClusters(engine));

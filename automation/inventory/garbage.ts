@@ -10,9 +10,10 @@ export interface Decision {
 }
 
 /**
- * Decides whether `gc` removes a cluster. It does so only if the cluster was provably created by
- * mesos-matrix, and has either expired or outlived the process that owns it. A cluster stays if it is in use,
- * or if a user created it without a `ttl`. Kept and extended clusters stay until they expire.
+ * Decides whether `gc` should remove a cluster. The cluster must definitely have been created by
+ * mesos-matrix, and must have expired or lost its owning process. A cluster is not removed if it is in use,
+ * or if a user created it without a `ttl`. A cluster that was deliberately left running or extended is
+ * removed only when it expires.
  * @param life checks whether a process is alive; tests replace it
  */
 export function judgeGarbage(

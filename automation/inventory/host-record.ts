@@ -43,7 +43,7 @@ function keep(cluster: string, hosts: readonly RecordedHost[]): void {
   replaceFile(fileOf(cluster), JSON.stringify([...hosts, ...earlier]));
 }
 
-/** The hosts of a cluster. Empty for a local one. */
+/** Returns the recorded hosts of a cluster, or an empty list for a local cluster. */
 export function recordedHosts(cluster: string): RecordedHost[] {
   try {
     return JSON.parse(readFileSync(fileOf(cluster), "utf8")) as RecordedHost[];
@@ -52,7 +52,7 @@ export function recordedHosts(cluster: string): RecordedHost[] {
   }
 }
 
-/** Forgets the given hosts of a cluster, or all of them. */
+/** Removes the given hosts from a cluster's record, or all hosts if none are given. */
 export function forgetHosts(cluster: string, keys?: readonly string[]): void {
   const left = keys === undefined ? [] : recordedHosts(cluster).filter((host) => !keys.includes(host.key));
   if (left.length === 0) rmSync(fileOf(cluster), { force: true });

@@ -7,9 +7,7 @@ import { isPool, readRecord, type ClusterRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 import { warmStatus, type WarmStatus } from "./warm-record";
 
-/**
- * Everything known about a cluster without asking Pulumi: what is on the engine, and what is recorded here.
- */
+/** Everything that is known about a cluster from the Docker engine and the local records, without querying Pulumi. */
 export interface KnownCluster {
   readonly name: string;
   readonly target: ClusterRecord["target"];
@@ -79,7 +77,7 @@ function known(
       ...(idleUntil === undefined ? [seen?.expires, record?.ownership.expires] : [idleUntil]),
       record?.extended,
     ]),
-    // Remote hosts are not queried, because this must be fast.
+    // Use the planned container count for a remote cluster, because querying its hosts would be too slow.
     containers: elsewhere ? containers : (seen?.containers ?? 0),
     running: seen?.running ?? 0,
     here: seen !== undefined,

@@ -9,9 +9,9 @@ import { changeRecord, isPool, readRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 
 /**
- * Records a new expiry as a lease: an empty volume with the cluster's labels. Container labels are immutable,
- * and a new timestamp does not justify replacing a container. The volume is visible to every machine that
- * uses the engine, and is removed with the cluster.
+ * Records a new expiry as a lease, which is an empty volume with the cluster's labels. A volume is used
+ * because changing a container's labels would mean replacing the container. The volume is visible to every
+ * machine that uses the engine, and is removed with the cluster.
  */
 async function addLease(
   name: string,
@@ -31,8 +31,8 @@ async function addLease(
 }
 
 /**
- * Marks a cluster that a run deliberately leaves running, which hands it over to the user.
- * @param testEnv the test's variables from the matrix file, for a user who continues by hand
+ * Marks a cluster as deliberately left running by a run. The user is then responsible for removing it.
+ * @param testEnv the test's variables from the matrix file, so that the user can continue testing by hand
  */
 export async function keepCluster(name: string, testEnv: Readonly<Record<string, string>>): Promise<void> {
   changeRecord(name, { kept: true, testEnv });

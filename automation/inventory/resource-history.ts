@@ -11,8 +11,8 @@ export async function resourceHistory(
 }
 
 /**
- * Whether this cluster may adopt the unprefixed resources that release 0.1 left in the stack. Only one
- * cluster can adopt them, and it must not be one that this update adds.
+ * Whether this cluster may adopt the resources without a name prefix that release 0.1 left in the stack. Only
+ * one cluster can adopt them, and a cluster that is new in this update cannot.
  */
 export function adoptsUnprefixed(state: readonly OwnResource[], cluster: string): boolean {
   const owners = state

@@ -35,7 +35,8 @@ export function checkState(state: StackState, plan: ClusterPlan | "unreadable" |
     ...plan.volumes.map((volume) => id("volume", volume)),
   ]);
   const inputsOf = (of: string): Readonly<Record<string, unknown>> => known.get(of)?.inputs ?? {};
-  // A remote engine may know an image by a different id, which the delivery command printed.
+  // Collect the image ids that the delivery commands printed, because an image may have a different id on a
+  // remote engine.
   const delivered = resources.map(({ outputs }) => outputs?.stdout);
   const differing = [
     // Compare the state with each container's original settings, because an in-place upgrade does not update

@@ -5,8 +5,8 @@ import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
 
 /**
- * The lifecycle state of a warm cluster: `in-use` by a test, then `used`, `resetting` and `ready`. A process
- * must hold the cluster's exclusive lock (its claim) to change the state.
+ * The lifecycle state of a warm (reusable) cluster. It is `in-use` during a test, and then moves through
+ * `used` and `resetting` to `ready`. A process must hold the cluster's exclusive lock to change the state.
  */
 export type WarmState = "in-use" | "used" | "resetting" | "ready";
 
@@ -45,7 +45,7 @@ export interface WarmStatus {
   readonly claim: LockHolder | undefined;
 }
 
-/** Returns undefined if the cluster is not warm, or its record is unreadable. */
+/** Reads a warm cluster's record. Returns undefined if the cluster is not warm or the record is unreadable. */
 export function readWarm(name: string): WarmRecord | undefined {
   try {
     const record = JSON.parse(readFileSync(fileOf(name), "utf8")) as WarmRecord;

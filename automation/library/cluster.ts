@@ -33,7 +33,7 @@ export interface RunningCluster {
 }
 
 export interface WithClusterOptions {
-  /** On abort, the cluster is removed and the promise rejects. `fn` must watch the signal itself. */
+  /** If this signal aborts, the cluster is removed and the promise rejects. `fn` must check the signal itself. */
   readonly signal?: AbortSignal;
   /** Receives progress lines during creation and removal. */
   readonly onProgress?: (text: string) => void;
@@ -53,9 +53,11 @@ export class ClusterError extends Error {
 }
 
 /**
- * Brings a cluster up, passes it to `fn` once it is ready, and then removes it, even if `fn` throws. Its name
- * is made unique, so several can run at once.
- * @returns the result of `fn` @throws ClusterError; PreconditionError if this machine lacks something
+ * Starts a cluster, passes it to `fn` once it is ready, and then removes it, even if `fn` throws. The cluster
+ * gets a unique name, so several clusters can run at once.
+ * @returns the result of `fn`
+ * @throws ClusterError if the cluster does not start or cannot be removed
+ * @throws PreconditionError if a prerequisite is missing on this machine
  */
 export async function withCluster<Result>(
   spec: ClusterSpec,
@@ -81,7 +83,7 @@ export async function withCluster<Result>(
   });
   const signals = { signal, giveUp: new AbortController().signal };
   const job = { kind: "up" as const, change, keepFailed: false };
-  const up = await underSignals(startWorker(job, undefined, tell(onProgress)), signals);
+  const up = await underSignals(startWorker(job, undefined, reportTo(onProgress)), signals);
   if ("died" in up) throw new ClusterError("error", `the worker process ended unexpectedly (${up.died})`);
   signal.throwIfAborted();
   if (up.answer.kind !== "ready") throw new ClusterError(up.answer.kind, up.answer.message);
@@ -125,12 +127,12 @@ function running(
 }
 
 async function remove(name: string, onProgress: (text: string) => void): Promise<void> {
-  const end = await startWorker({ kind: "down", forget: [], name }, undefined, tell(onProgress)).ended;
+  const end = await startWorker({ kind: "down", forget: [], name }, undefined, reportTo(onProgress)).ended;
   const left = "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
   if (left.length > 0) throw new ClusterError("not-removed", `could not be removed: ${left.join(", ")}`);
 }
 
-function tell(onProgress: (text: string) => void): (news: { readonly text: string }) => void {
+function reportTo(onProgress: (text: string) => void): (news: { readonly text: string }) => void {
   return ({ text }) => {
     if (text !== "") onProgress(text);
   };

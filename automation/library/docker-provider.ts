@@ -8,11 +8,14 @@ import type { MesosClusterArgs } from "./prepare-cluster";
 /** A cluster's arguments, updated with the Docker provider from its resource options. */
 export interface WithProvider {
   readonly args: MesosClusterArgs;
-  /** Rejects if the provider talks to the wrong engine; nothing may be created before it resolves. */
+  /** Rejects if the provider connects to the wrong engine. No resource may be created until this promise resolves. */
   readonly checked: Promise<void>;
 }
 
-/** Uses the Docker provider that a cluster was given or has inherited. If it cannot be used, logs a warning with the reason. */
+/**
+ * Uses the Docker provider that a cluster was given or has inherited. If the provider cannot be used, logs a
+ * warning with the reason.
+ */
 export function withDockerProvider(args: MesosClusterArgs, cluster: pulumi.Resource): WithProvider {
   const provider = cluster.getProvider("docker:index/container:Container") as docker.Provider | undefined;
   const unchanged = { args, checked: Promise.resolve() };
@@ -36,8 +39,8 @@ export function withDockerProvider(args: MesosClusterArgs, cluster: pulumi.Resou
 
 /**
  * Checks that the provider uses the same engine as the docker client, which builds the images and probes
- * readiness. Addresses cannot prove that, so this compares the random id of the engine's built-in network
- * `none`.
+ * readiness. Comparing addresses is unreliable, so this compares the random id of each engine's built-in
+ * `none` network.
  */
 async function requireSameEngine(provider: docker.Provider): Promise<void> {
   const [[ours], theirs] = await Promise.all([

@@ -11,7 +11,7 @@ import { registryOf } from "../images/registry/look-up";
 import { located } from "../inventory/host-addresses";
 import type { DrillResult } from "../report/run-report";
 
-/** A drill as it is written under `test.drill`. Times have units: `"20s"`. */
+/** A drill in the same format as `test.drill` in a matrix file. Durations include a unit, such as `"20s"`. */
 export type DrillConfig =
   | DrillName
   | {
@@ -28,7 +28,7 @@ export class DrillError extends Error {
 
   constructor(
     message: string,
-    /** Undefined if the drill never began. */
+    /** The drill's result, or undefined if the drill never began. */
     readonly result: DrillResult | undefined,
   ) {
     super(message);

@@ -11,7 +11,8 @@ import type { GcpHostsSettings } from "./settings";
 import { physicalName } from "./settings-spec";
 
 /**
- * Google Cloud machines with Docker, on a network of their own that only ssh can enter. Several clusters can share them.
+ * Google Cloud machines with Docker installed, on a dedicated network that admits only ssh connections.
+ * Several clusters can share the machines.
  * @example
  * const hosts = new GcpHosts("pool", { region: "europe-west1", count: 3 });
  * new MesosCluster("ci", { mesos: "1.11.0", target: { kind: "ssh", hosts } });

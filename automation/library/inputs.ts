@@ -33,7 +33,7 @@ export async function resolveInputs(input: unknown): Promise<Resolved> {
   return { value: await resolve(input, [], false), secrets };
 }
 
-/** Resolves when the callbacks behind an output have run, or a preview has skipped them because a value is unknown. */
+/** Resolves once an output's callbacks have run, or once a preview has skipped them because a value is unknown. */
 export async function settled(output: pulumi.Output<unknown>): Promise<void> {
   await pulumi.isSecret(output);
 }

@@ -49,8 +49,8 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
   /** The cluster's name in Docker and in `mesos-matrix ls`. */
   declare readonly clusterName: Known<Keys, string>;
   /**
-   * The masters' HTTP addresses by key (`master-1`). They are on this machine's loopback address, or on the
-   * masters' hosts.
+   * The masters' HTTP addresses, by key (`master-1`). Each one points to this machine's loopback address or
+   * to the master's host.
    */
   declare readonly masterUrls: Urls<Keys>;
   /** The agents' HTTP addresses by key (`agent-1`). */
@@ -63,7 +63,7 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
   declare readonly loadBalancer: OptionalUrl<Keys>;
   /** The masters' ZooKeeper URL: `zk://host:port,.../mesos`. */
   declare readonly zookeeper: Known<Keys, string>;
-  /** The key of the master that led when the cluster became ready. */
+  /** The key of the master that was the leader when the cluster became ready. */
   declare readonly leader: pulumi.Output<string>;
   /** Every container by key: `zookeeper-1`, `master-1`, `agent-1`, ... */
   declare readonly containers: Known<Keys, Readonly<Record<string, docker.Container>>>;

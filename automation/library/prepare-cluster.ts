@@ -41,8 +41,8 @@ export function prepareCluster(
 }
 
 /**
- * Prepares the cluster of a `MesosCluster` that was given settings. That component becomes the parent of any
- * machines that `target: gcp` creates.
+ * Prepares the cluster for a `MesosCluster` that was created from settings rather than a plan. The component
+ * becomes the parent of any machines that `target: gcp` creates.
  */
 export async function prepareInside(spec: ClusterSpec, cluster: pulumi.Resource): Promise<MesosClusterArgs> {
   claimName(spec.name);

@@ -19,14 +19,17 @@ export function physicalName(resource: string): string {
   return `${nearestName(nearestName(resource).slice(0, 32))}-${hash.digest("hex").slice(0, 7)}`;
 }
 
-/** Checks the settings of the `MesosCluster` called `resource`, once their inputs are known. @throws ConfigError */
+/**
+ * Validates the settings of the `MesosCluster` named `resource`, once its inputs are known.
+ * @throws ConfigError
+ */
 export async function specOf(resource: string, settings: unknown): Promise<ClusterSpec> {
   const { value, secrets } = await resolveInputs(settings);
   const defaultName = physicalName(resource);
   return loadSettings({
     value: withKeyFiles(value, defaultName),
-    // A single private key makes Pulumi mark the whole list of hosts as secret, but their addresses and
-    // public keys are not secrets.
+    // Do not treat the hosts as secret. Pulumi marks the whole list as secret if it contains a private key,
+    // but the hosts' addresses and public keys are not sensitive.
     secrets: secrets.filter((path) => !startsWith(path, ["target", "hosts"])),
     shown: `MesosCluster ${JSON.stringify(resource)}`,
     defaultName,

@@ -23,7 +23,8 @@ type Target = Exclude<Key<"target">, string>;
  */
 export interface MesosClusterSettings {
   /**
-   * The release of masters and agents, optionally with the source of its image. Required unless each of them has a `version`.
+   * The Mesos version for masters and agents, optionally with an image source. Required unless the masters
+   * and every agent group set their own `version`.
    * @example "1.11.0"
    * @example { version: "1.8.1", image: "apache" }
    */
@@ -49,28 +50,32 @@ export interface MesosClusterSettings {
    * @default one server
    */
   readonly zookeeper?: DeepInput<Key<"zookeeper">>;
-  /** The native library that `mesos-matrix env` gives a JVM framework: `true` for the masters' release, or another release. */
+  /**
+   * The version of the native library that `mesos-matrix env` provides to a JVM framework. Use `true` to
+   * match the masters' version.
+   */
   readonly libmesos?: pulumi.Input<boolean | string>;
-  /** A version of Marathon, or `{ version, count, image, flags, env }`. Without it the cluster has no Marathon. */
+  /** A Marathon version, or `{ version, count, image, flags, env }`. If omitted, the cluster has no Marathon. */
   readonly marathon?: DeepInput<Key<"marathon">>;
-  /** Marathon apps and groups in the format of its API, or `{ file }` with the path of such a definition. */
+  /** Apps and groups in the format of Marathon's API, or `{ file }` with the path of a file that defines them. */
   readonly apps?: DeepInput<Key<"apps">>;
   /**
    * How long the apps may take to become healthy.
    * @default "5m"
    */
   readonly appsTimeout?: pulumi.Input<string>;
-  /** A version of Mesos-DNS, or `{ version, image, domain, config }`. Without it the cluster has no Mesos-DNS. */
+  /** A Mesos-DNS version, or `{ version, image, domain, config }`. If omitted, the cluster has no Mesos-DNS. */
   readonly mesosDns?: DeepInput<Key<"mesosDns">>;
   /** A load balancer for Marathon's apps: `{ image, version, groups, mode }`. */
   readonly loadBalancer?: DeepInput<Key<"loadBalancer">>;
   /**
-   * Mesos flags, without `--`, for every master and agent whose version has them.
+   * Mesos flags, without the leading `--`. Each flag is passed to every master and agent whose version
+   * supports it.
    * @example { zk_session_timeout: "2secs" }
    */
   readonly flags?: DeepInput<Key<"flags">>;
   /**
-   * `fast` shortens sessions and pings, so that a failover takes seconds.
+   * `fast` shortens the session and ping timeouts, so that a failover takes only seconds.
    * @default "default"
    */
   readonly timings?: pulumi.Input<"default" | "fast">;
@@ -115,7 +120,7 @@ export interface MasterSettings {
   readonly version?: pulumi.Input<string>;
   /** Overrides the image in `mesos` (docs/images.md). */
   readonly image?: DeepInput<NonNullable<Group["image"]>>;
-  /** Mesos flags that override the cluster's. */
+  /** Mesos flags that override the cluster-wide flags. */
   readonly flags?: DeepInput<NonNullable<Group["flags"]>>;
   /** Environment variables of the Mesos process. */
   readonly env?: DeepInput<NonNullable<Group["env"]>>;
@@ -144,7 +149,10 @@ export interface AgentGroupSettings extends MasterSettings {
 
 export interface LocalTargetSettings {
   readonly kind: "local";
-  /** An IPv4 range of /20 or larger from which the cluster's network is taken. By default any free private range. */
+  /**
+   * The IPv4 range (/20 or larger) from which the cluster's network is allocated. Defaults to any free
+   * private range.
+   */
   readonly subnet?: pulumi.Input<string>;
 }
 
@@ -156,7 +164,7 @@ export interface RegistrySettings {
   readonly password: pulumi.Output<string>;
 }
 
-/** SSH login settings. On the target they apply to all hosts, and on a host to that host only. */
+/** SSH login settings. They apply to all hosts if set on the target, or to a single host if set on that host. */
 export interface SshLoginSettings {
   /** @default "root" */
   readonly user?: pulumi.Input<string>;
@@ -175,12 +183,12 @@ export interface SshTargetSettings extends SshLoginSettings {
   /** An alternative to `hosts`: the name of a mesos-matrix stack whose `hosts` output lists the hosts. */
   readonly hostsFrom?: pulumi.Input<string>;
   /**
-   * Whether to install what a host lacks, such as Docker.
+   * Whether to install missing software, such as Docker, on the hosts.
    * @default false
    */
   readonly prepare?: pulumi.Input<boolean>;
   /**
-   * `managed` closes the cluster's ports to everything but its own hosts.
+   * `managed` blocks access to the cluster's ports from anywhere except the cluster's own hosts.
    * @default "managed"
    */
   readonly firewall?: pulumi.Input<"managed" | "unmanaged">;
@@ -213,8 +221,8 @@ export interface GcpHostsSettings {
   /** @default the region's first three zones */
   readonly zones?: readonly string[];
   /**
-   * The number of machines. The default is one for a pool, and as many as the cluster needs for a cluster's
-   * target.
+   * The number of machines. A pool defaults to one machine, and a cluster's target defaults to as many as the
+   * cluster needs.
    */
   readonly count?: number;
   /** @default "e2-standard-2" */
@@ -228,7 +236,7 @@ export interface GcpHostsSettings {
   /** Labels of the machines and their disks. */
   readonly labels?: Readonly<Record<string, string>>;
   /**
-   * IPv4 ranges that may reach ssh.
+   * The IPv4 ranges that may connect over ssh.
    * @default this machine's public address
    */
   readonly sshFrom?: readonly string[];

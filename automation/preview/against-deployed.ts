@@ -77,10 +77,7 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
   };
 }
 
-/**
- * Returns the ownership labels for the cluster of a `pulumi up` stack, determined in the same way as in
- * index.ts.
- */
+/** Returns the ownership labels for a cluster that is deployed with `pulumi up`, using the same logic as index.ts. */
 async function ownershipInProject(
   { name, ttl }: ClusterSpec,
   stack: Stack | undefined,
@@ -114,7 +111,7 @@ async function explainRest(
   return more;
 }
 
-/** Returns Docker's state of every existing container, keyed by node. */
+/** Returns the Docker state of every existing container, keyed by node. */
 async function statesOf(
   hosts: readonly HostPlan[],
   containers: readonly ContainerPlan[],

@@ -32,7 +32,7 @@ export function compare(
   const ours = new Map(explained.map((found) => [`${found.kind} ${found.key}`, found]));
   const more: Change[] = [];
   const disagreements: string[] = [];
-  // Recreating a container also reruns the readiness check, even if the plan is unchanged.
+  // Track whether a container is recreated, because that reruns the readiness check even if the plan is unchanged.
   let touched = false;
   for (const [id, found] of theirs) {
     const our = ours.get(id);
@@ -57,8 +57,8 @@ export function compare(
 }
 
 /**
- * Whether an update only changes the path of one of our helper programs, which depends on the release, the
- * clone and the Node binary. Such an update reruns the program, but does not change the cluster.
+ * Whether an update changes only the path of a helper program. That path varies with the release, the
+ * checkout and the Node binary. Such an update reruns the program, but does not change the cluster.
  */
 function onlyMoved({ operation, properties }: PulumiOperation): boolean {
   return operation === "update" && properties.length === 1 && properties[0] === "interpreter";

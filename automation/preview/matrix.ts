@@ -32,7 +32,10 @@ function added(cell: CellSpec): CellChange {
   };
 }
 
-/** Compares two versions of a cell. @param test the changes to the test, which all cells share */
+/**
+ * Compares two versions of a cell.
+ * @param test the changes to the test, which all cells share
+ */
 function changed(old: CellSpec, now: CellSpec, test: readonly string[]): CellChange[] {
   const cell = now.displayName;
   const [was, is] = [old.refused.map(noteLine), now.refused.map(noteLine)];

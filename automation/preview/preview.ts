@@ -35,9 +35,10 @@ export interface PreviewRequest {
 const deployed = "deployed";
 
 /**
- * Reports what a config would change compared with what is deployed, a revision or another file. Changes
- * nothing. Problems in the config are part of the report.
- * @throws PreconditionError if something is missing; Error if Pulumi's own preview disagrees
+ * Reports what a config would change, compared with the deployed cluster, a git revision or another file.
+ * Nothing is modified. Problems in the config are included in the report.
+ * @throws PreconditionError if a prerequisite is missing
+ * @throws Error if Pulumi's own preview disagrees
  */
 export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;

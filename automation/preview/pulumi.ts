@@ -5,13 +5,13 @@ import { idOf, isComponent } from "../inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */
 export interface PulumiOperation {
-  /** Undefined for resources that are not part of the plan, such as an engine connection. */
+  /** The kind of resource. Undefined if the resource is not part of the plan, such as an engine connection. */
   readonly kind: ResourceKind | undefined;
   /** The resource's type token, such as `docker:index/container:Container`. */
   readonly type: string;
   readonly name: string;
   readonly operation: Operation;
-  /** Arguments that differ, as Pulumi names them. */
+  /** The Pulumi names of the properties that differ. */
   readonly properties: readonly string[];
 }
 

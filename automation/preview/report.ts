@@ -49,7 +49,7 @@ export interface MatrixPreview {
   readonly cells: readonly CellChange[];
 }
 
-/** A cell that is added, removed, changed, or judged differently by the rules. */
+/** A cell that was added, removed or changed, or for which the compatibility rules now give a different result. */
 export interface CellChange {
   readonly cell: string;
   readonly change: "added" | "removed" | "refused" | "no longer refused" | "changed";

@@ -7,7 +7,7 @@ const gitTimeout = 30;
 
 /** A file at an earlier revision. */
 export interface Revised {
-  /** Undefined if the file does not exist at that revision. */
+  /** The file's contents, or undefined if the file does not exist at that revision. */
   readonly text: string | undefined;
   /** The revision's name and commit, such as `main (1a2b3c4)`. */
   readonly name: string;
@@ -35,7 +35,7 @@ export async function fileAt(revision: string, file: string): Promise<Revised> {
   return { text, name: `${revision} (${commit.slice(0, 7)})` };
 }
 
-/** The output of a git command; undefined if it fails. */
+/** Runs a git command and returns its output, or undefined if it fails. */
 async function git(folder: string, args: readonly string[]): Promise<string | undefined> {
   const result = await runProgram("git", ["-C", folder, ...args], { timeout: gitTimeout });
   if (result.startError?.code === "ENOENT")

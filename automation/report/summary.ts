@@ -36,8 +36,8 @@ export function verdictCounts(cells: readonly CellResult[]): { verdict: Verdict;
 }
 
 /**
- * Notes that accompany a run's verdicts: whether its Mesos was real, cells in other shards, overridden rules,
- * and warnings.
+ * Builds the notes shown with a run's verdicts. They cover simulated Mesos, cells in other shards, overridden
+ * rules and warnings.
  * @param ofKept formats the note about a cluster that is still running
  */
 export function remarks(
@@ -71,7 +71,7 @@ export function remarks(
   ];
 }
 
-/** Builds a note for each version that used the image of another tag of the same commit. */
+/** Builds a note for each Mesos version that used another tag's image because both tags point to the same commit. */
 export function sameCommits(cells: readonly CellResult[]): string[] {
   const pairs = cells.flatMap(({ images }) => images.flatMap(({ sameCommit }) => sameCommit ?? []));
   return [
@@ -155,7 +155,7 @@ export function keptLines(name: string): string[] {
   ];
 }
 
-/** Whether the verdict calls for an explanation. */
+/** Whether the cell's verdict needs an explanation. */
 export function needsReason({ verdict }: CellResult): boolean {
   return verdict !== "passed";
 }

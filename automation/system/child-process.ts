@@ -6,8 +6,8 @@ import { OutputFile } from "./output-file";
 import { Redactor } from "../../engine/redact";
 
 /**
- * The name of the variable that lists the variables we set for Pulumi, so that they can be removed from a
- * test's environment.
+ * The name of an environment variable that lists the variables that mesos-matrix sets for Pulumi. The list is
+ * used to remove them from a test's environment.
  */
 export const ownVariables = "MESOS_MATRIX_OWN_ENV";
 
@@ -28,7 +28,7 @@ export interface ChildEnd {
   readonly code: number | undefined;
   readonly signal: string | undefined;
   readonly timedOut: boolean;
-  /** Why the log file is incomplete, if it is. */
+  /** The reason why the log file is incomplete, or undefined if it is complete. */
   readonly incomplete: string | undefined;
 }
 
@@ -76,11 +76,11 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
     for (const stream of [child.stdout, child.stderr]) {
       if (stream === null) continue;
       const redactor = new Redactor(options.secrets ?? []);
-      // A multi-byte character may span two chunks.
+      // Use a streaming decoder, because a multi-byte character may span two chunks.
       const decoder = new StringDecoder("utf8");
       const keep = (text: Buffer): void => {
         lines.add(decoder.write(text));
-        // Apply backpressure, so that a test that outpaces the disk does not fill our memory.
+        // Apply backpressure, so that memory does not fill up if a test prints faster than the disk can write.
         if (log?.write(text, () => stream.resume()) === false) stream.pause();
       };
       stream.on("data", (chunk: Buffer) => {
@@ -100,7 +100,8 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
         child.once("error", (error: NodeJS.ErrnoException) => {
           reject(error.code === "ENOENT" ? new PreconditionError(`there is no program ${program}`) : error);
         });
-        // "exit", not "close": a daemon started by the command may hold its output open forever.
+        // Wait for "exit" rather than "close", because a daemon started by the command may hold its output
+        // open forever.
         child.once("exit", (code, signal) => resolve({ code, signal }));
       },
     );
@@ -123,7 +124,7 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
   }
 }
 
-/** Unsets the variables that the launcher set for our own Pulumi. */
+/** Unsets the environment variables that the launcher set for mesos-matrix's own use of Pulumi. */
 function withoutOwnVariables(): Record<string, undefined> {
   const names = [ownVariables, ...(process.env[ownVariables] ?? "").split(",")];
   return Object.fromEntries(names.map((name) => [name, undefined]));

@@ -48,7 +48,10 @@ function processes(): number[] {
   }
 }
 
-/** Reads a NUL-separated list. Empty if the process has exited or belongs to another user. */
+/**
+ * Reads a NUL-separated list from /proc. Returns an empty list if the process has exited or belongs to
+ * another user.
+ */
 function read(file: string): string[] {
   try {
     return readFileSync(file, "utf8").split("\0");

@@ -68,9 +68,9 @@ function livingHolder(text: string): LockHolder | undefined {
 }
 
 /**
- * Whether the lock's holder has exited, or this machine has rebooted since the lock was taken. Several
- * machines or containers may share a host name and this folder. So a lock with a different boot id that is
- * newer than our last boot belongs to another machine, and is not stale.
+ * Whether the lock's holder has exited, or this machine has rebooted since the lock was taken. A different
+ * boot id does not always mean a reboot, because several machines or containers may share a host name and this
+ * folder. If such a lock was taken after this machine last booted, it belongs to another machine and is not stale.
  */
 function isDead({ process: name, host, since }: LockHolder): boolean {
   const booted = Date.now() - os.uptime() * 1000;
@@ -93,6 +93,6 @@ function parseHolder(text: string): LockHolder | undefined {
 export function holderText({ process: name, pid, host, since, work }: LockHolder, file: string): string {
   const here = lifeOf(name) === "lives";
   const who = here ? `process ${pid}` : `process ${pid} on ${host}, which cannot be seen from here,`;
-  const cure = here ? "" : `\nif that process is gone, remove ${file}`;
-  return `${who} has held the lock since ${since} (${work})${cure}`;
+  const remedy = here ? "" : `\nif that process is gone, remove ${file}`;
+  return `${who} has held the lock since ${since} (${work})${remedy}`;
 }

@@ -17,14 +17,20 @@ export class OutputFile {
     });
   }
 
-  /** Appends a chunk. @returns false if the caller should pause until `onRoom` is called */
+  /**
+   * Appends a chunk.
+   * @returns false if the caller should pause until `onRoom` is called
+   */
   write(chunk: Buffer, onRoom: () => void): boolean {
     if (this.#failure !== undefined || this.#stream.write(chunk)) return true;
     this.#stream.once("drain", onRoom).once("close", onRoom);
     return false;
   }
 
-  /** Closes the file. @returns why it is incomplete, or undefined if it is complete */
+  /**
+   * Closes the file.
+   * @returns the reason why the file is incomplete, or undefined if it is complete
+   */
   async close(): Promise<string | undefined> {
     if (this.#failure === undefined) this.#stream.end();
     await this.#closed;

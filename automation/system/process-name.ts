@@ -25,7 +25,7 @@ export function lifeOf(name: string): Life {
   return processExists(Number(pid)) && startOf(Number(pid)) === start ? "lives" : "dead";
 }
 
-/** Whether the process belongs to a different boot of this or another machine. */
+/** Whether the process was started on another machine, or on this machine before its last reboot. */
 export function ofAnotherBoot(name: string): boolean {
   return bootIn(name.replace(/^.*@/, "")) !== bootIn(place());
 }
@@ -48,10 +48,11 @@ function place(): string {
   }
 }
 
-/** The process's start time in clock ticks since boot. 0 if there is no /proc or no such process. */
+/** Returns the process's start time in clock ticks since boot, or 0 if /proc or the process does not exist. */
 function startOf(pid: number): string {
   try {
-    // The parenthesised command name may contain anything. The start time is field 22.
+    // The start time is field 22. Count from the last parenthesis, because the command name in parentheses
+    // may contain any character.
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19] ?? "0";
   } catch {

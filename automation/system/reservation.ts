@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import * as path from "node:path";
 import { stateDir } from "./paths";
 
-/** How long a reservation lasts. By then, the reserved resource is visible on the Docker engine. */
+/** How long a reservation lasts. This is long enough for the reserved resource to appear on the Docker engine. */
 const reservationSeconds = 300;
 
 /**

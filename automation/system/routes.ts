@@ -23,14 +23,14 @@ function routingTables(): string {
   try {
     return readFileSync("/proc/net/fib_trie", "utf8");
   } catch {
-    // This is not Linux, so the engine runs in a virtual machine with its own routes.
+    // The file is missing on systems other than Linux, where Docker runs in a virtual machine with its own routes.
     return "";
   }
 }
 
 /**
- * Parses /proc/net/fib_trie. It has a heading per routing table, then each address followed by one line per
- * prefix length.
+ * Parses /proc/net/fib_trie. The file has a heading for each routing table. Under the heading, each address
+ * is followed by one line per prefix length.
  */
 export function routesOf(trie: string): UsedRange[] {
   const routes = new Map<string, UsedRange>();
@@ -40,7 +40,7 @@ export function routesOf(trie: string): UsedRange[] {
     if (/^\S/.test(line)) table = /^Id (\d+):/.exec(line)?.[1];
     address = /\|-- ([\d.]+)/.exec(line)?.[1] ?? address;
     const [, bits, type] = /^\s+\/(\d+) \S+ (\w+)/.exec(line) ?? [];
-    // A `throw` route only defers to another table.
+    // Skip `throw` routes, because they only pass the lookup on to another routing table.
     if (bits === undefined || type === "THROW" || type === "BROADCAST") continue;
     const cidr = `${address}/${bits}`;
     const name =

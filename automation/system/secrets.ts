@@ -43,7 +43,7 @@ function textOf(content: Content): string {
   if (content.kind === "variable") return secretValue(content.source, content.name);
   if (content.kind === "mesos-flag") return mesosText(content);
   const text = sourceText(content.source, content.name);
-  // Marathon reads the file verbatim, so a trailing newline would become part of the secret.
+  // Strip a secret's trailing newline, because Marathon reads the file verbatim.
   return content.secret ? text.replace(/\r?\n$/, "") : text;
 }
 
@@ -63,9 +63,9 @@ function mesosText({ name, flag, version, source }: FlagFile): string {
     return credentialsFor(version, count, text);
   } catch (error) {
     if (!(error instanceof CredentialsError)) throw error;
-    const cure =
+    const remedy =
       'write {"credentials": [{"principal": ..., "secret": ...}]}, or lines of a principal and a secret';
-    throw new PreconditionError(`${name}: ${error.message}\n  ${cure}`, { cause: error });
+    throw new PreconditionError(`${name}: ${error.message}\n  ${remedy}`, { cause: error });
   }
 }
 

@@ -4,17 +4,20 @@ import * as path from "node:path";
 import { lifeOf, ownProcess } from "./process-name";
 
 const prefix = "mesos-matrix-";
-/** The file that marks a temporary folder as ours, and identifies the process that created it. */
+/**
+ * The file that marks a temporary folder as belonging to mesos-matrix, and identifies the process that
+ * created it.
+ */
 const marker = ".mesos-matrix-owner";
 
-/** Creates a temporary folder. The caller removes it; `gc` does so after a crash. */
+/** Creates a temporary folder. The caller must remove it. If the caller crashes, `gc` removes it. */
 export function tempFolder(kind: string): string {
   const folder = mkdtempSync(path.join(os.tmpdir(), `${prefix}${kind}-`));
   writeFileSync(path.join(folder, marker), ownProcess());
   return folder;
 }
 
-/** Our temporary folders whose owner has exited. */
+/** Lists the temporary folders that were created by a mesos-matrix process that has since exited. */
 export function abandonedTempFolders(): string[] {
   const all = readdirSync(os.tmpdir(), { withFileTypes: true });
   return all

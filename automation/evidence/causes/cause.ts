@@ -14,7 +14,7 @@ export interface Cause {
   readonly find: (evidence: Evidence) => string | undefined;
 }
 
-/** Finds the first log line of any node that matches, and returns it with its node. */
+/** Searches the nodes' logs for the first matching line, and returns the line and its node. */
 export function firstLine(
   nodes: readonly NodeEvidence[],
   pattern: RegExp,

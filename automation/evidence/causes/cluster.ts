@@ -4,7 +4,7 @@ import { admitsAgent } from "../../../mesos/changes/wire";
 import { isDown, type NodeEvidence } from "../evidence";
 import { firstLine, ofRole, type Cause } from "./cause";
 
-/** Causes that prevent running processes from forming a cluster. */
+/** Detectors for failures in which the processes are running but cannot form a cluster. */
 export const clusterCauses: readonly Cause[] = [
   {
     id: "old-agent",
@@ -12,9 +12,9 @@ export const clusterCauses: readonly Cause[] = [
     source:
       "apache/mesos src/master/constants.hpp, src/master/master.cpp: MINIMUM_AGENT_VERSION 1.0.0 from 1.2.1 on",
     find: (evidence) => {
-      const said = firstLine(ofRole(evidence, "master"), /Ignoring .*registration/);
+      const logged = firstLine(ofRole(evidence, "master"), /Ignoring .*registration/);
       const refuses = ofRole(evidence, "master").find(({ version }) => isKnown(version));
-      const by = said?.node.version ?? refuses?.version;
+      const by = logged?.node.version ?? refuses?.version;
       const ignored = ofRole(evidence, "agent").find(
         ({ version, metrics }) =>
           isKnown(version) && isKnown(by) && !admitsAgent(by, version) && metrics["slave/registered"] !== 1,
@@ -65,14 +65,14 @@ export const clusterCauses: readonly Cause[] = [
     source: "apache/mesos src/zookeeper/group.cpp; timings: fast sets --zk_session_timeout=2secs",
     find: (evidence) => {
       if (evidence.up.kind !== "not-ready") return undefined;
-      const said = firstLine(
+      const logged = firstLine(
         ofRole(evidence, "master"),
         /Timed out waiting to connect to ZooKeeper|ZooKeeper session expired/,
       );
-      const short = said?.node.argv.some((word) => /^--zk_session_timeout=[1-4]secs$/.test(word));
-      return said === undefined || short !== true
+      const short = logged?.node.argv.some((word) => /^--zk_session_timeout=[1-4]secs$/.test(word));
+      return logged === undefined || short !== true
         ? undefined
-        : `${said.node.plan.key} repeatedly lost its ZooKeeper session: the sessions are too short for a busy machine\n  remove timings: fast, or run fewer cells at once`;
+        : `${logged.node.plan.key} repeatedly lost its ZooKeeper session: the sessions are too short for a busy machine\n  remove timings: fast, or run fewer cells at once`;
     },
   },
   {

@@ -3,13 +3,13 @@ import { complaintOf, type Cause } from "./cause";
 
 const bad = ["TASK_FAILED", "TASK_LOST", "TASK_GONE"];
 
-/** Lines that the executor (ours or Mesos' own) writes to the task's output. */
+/** Matches the lines that an executor (from mesos-matrix or from Mesos) adds to a task's output. */
 const executorLine =
   /^\[mesos-[\w-]+\] |^[IWEF]\d{4} \d\d:\d\d:\d\d|^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) /;
 
 /**
- * Matches test output that reports an unexpected task failure. Without such output, the task may have been
- * meant to fail.
+ * Matches test output that reports an unexpected task failure. If the test prints nothing like this, the task
+ * may have failed on purpose.
  */
 const unexpectedFailure = /\bTASK_(?:FAILED|LOST|GONE|ERROR)\b|\btask\b.*\b(?:failed|lost)\b/i;
 
@@ -57,14 +57,17 @@ function endOf({ stdout, stderr }: TaskOutput): string | undefined {
     .at(-1);
 }
 
-/** The last line written by the task rather than its executor. */
+/** Returns the last line of output that came from the task itself rather than from its executor. */
 function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
   const isOwn = (line: string): boolean =>
     !executorLine.test(line) && !/^Command (?:exited|terminated) with /.test(line);
   return linesOf(stderr).findLast(isOwn) ?? linesOf(stdout).findLast(isOwn);
 }
 
-/** Matches whole words only, since a task may be called `a`. */
+/**
+ * Whether the line contains the text as whole words. A substring match is not enough, because a task's id may
+ * be as short as `a`.
+ */
 function hasWords(line: string, text: string): boolean {
   const at = line.indexOf(text);
   const around = `${line[at - 1] ?? " "}${line[at + text.length] ?? " "}`;
@@ -74,6 +77,6 @@ function hasWords(line: string, text: string): boolean {
 /** The task's exit status and last line of output. */
 function describeEnd(task: TaskOutput): string {
   const last = lastOwnLine(task);
-  const said = last === undefined ? "it wrote nothing" : `its last line: ${last.trim()}`;
-  return [endOf(task), said].filter((part) => part !== undefined).join("; ");
+  const lastOutput = last === undefined ? "it wrote nothing" : `its last line: ${last.trim()}`;
+  return [endOf(task), lastOutput].filter((part) => part !== undefined).join("; ");
 }

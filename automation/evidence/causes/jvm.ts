@@ -4,7 +4,7 @@ import { firstMatch, ofRole, type Cause } from "./cause";
 const notLoaded =
   /Failed to load native Mesos library|no mesos in java\.library\.path|Could not initialize class org\.apache\.mesos\.Mesos\w+Driver/;
 
-/** Java 17 writes class files of version 61. */
+/** The difference between a class file version and its Java release. For example, Java 17 writes version 61. */
 const classFileOffset = 44;
 
 /**
@@ -74,7 +74,7 @@ export const unreachableScheduler: Cause = {
     const pids = lines.flatMap(
       (text) => /Received SUBSCRIBE call for framework .* at (\S+@\S+)$/.exec(text)?.[1] ?? [],
     );
-    // Tolerate a single retry, which a slow master can cause.
+    // Require at least three subscription attempts, because a slow master can cause a single retry.
     const pid = pids.find((one) => pids.filter((other) => other === one).length > 2);
     if (pid === undefined) return undefined;
     const address = pid.split("@")[1] ?? "";

@@ -26,8 +26,8 @@ export const marathonRestarted: Cause = {
 };
 
 /**
- * Wraps a failure detector (a `Cause`) so that it does not see the container exits from Marathon's normal
- * restarts after a failover.
+ * Wraps a failure detector so that it ignores the container exits caused by Marathon's normal restart after a
+ * failover.
  */
 export function despiteFailovers(cause: Cause): Cause {
   return { ...cause, find: (evidence) => cause.find(withoutFailovers(evidence)) };

@@ -47,12 +47,12 @@ export const startCauses: readonly Cause[] = [
     source: "libprocess process.cpp; docker: 'port is already allocated'",
     find: ({ nodes, up }) => {
       const found = firstLine(nodes.filter(hadTrouble), /address already in use|EADDRINUSE/i);
-      const said = up.kind === "ready" ? "" : up.message;
-      const port = /(?:bind for|listen tcp4?) [^\s]*?:(\d+)/i.exec(said)?.[1];
+      const upError = up.kind === "ready" ? "" : up.message;
+      const port = /(?:bind for|listen tcp4?) [^\s]*?:(\d+)/i.exec(upError)?.[1];
       if (found !== undefined) {
         return `${found.node.plan.key} cannot listen because another process is using its port${portOf(found.node)}\n  stop that process, or choose another port`;
       }
-      if (!/port is already allocated|address already in use/i.test(said)) return undefined;
+      if (!/port is already allocated|address already in use/i.test(upError)) return undefined;
       return `cannot publish a container's port${port === undefined ? "" : ` ${port}`}, because another process on this machine is using it\n  stop that process`;
     },
   },
@@ -173,12 +173,14 @@ export const endCauses: readonly Cause[] = [
     find: ({ nodes, engine }) => {
       const found = nodes.find(
         (node) =>
-          node.fate !== undefined && (isDown(node) || node.fate.restarts >= 2) && livedShortly(node, engine),
+          node.fate !== undefined &&
+          (isDown(node) || node.fate.restarts >= 2) &&
+          exitedImmediately(node, engine),
       );
       if (found?.fate === undefined) return undefined;
       const last = withoutLogNoise(found.log.map(({ text }) => text)).at(-1);
-      const said = last === undefined ? "It printed nothing" : `Its last line: ${last}`;
-      return `the container ${found.plan.name} exits as soon as it starts, with code ${lastExit(found.plan.key, engine) ?? found.fate.exitCode}. ${said}\n  see docker logs ${found.plan.name}, or run its image by hand`;
+      const lastOutput = last === undefined ? "It printed nothing" : `Its last line: ${last}`;
+      return `the container ${found.plan.name} exits as soon as it starts, with code ${lastExit(found.plan.key, engine) ?? found.fate.exitCode}. ${lastOutput}\n  see docker logs ${found.plan.name}, or run its image by hand`;
     },
   },
   {
@@ -193,7 +195,7 @@ export const endCauses: readonly Cause[] = [
           evidence.nodes.some(
             (one) => one.plan.key === node && !(exitCode === 137 && isBack(evidence, one)),
           ) &&
-          // It is normal for a master to restart while the cluster is starting.
+          // Ignore exits from before the test, because it is normal for a master to restart during start-up.
           (evidence.test === undefined || at >= evidence.test.started),
       );
       if (died === undefined) return undefined;
@@ -245,19 +247,20 @@ export const killedMeanwhile: Cause = {
   },
 };
 
-/** A container that runs for fewer seconds than this counts as exiting immediately. */
-const shortLife = 5;
+/** A container that runs for less than this many seconds is considered to have exited immediately. */
+const immediateExitSeconds = 5;
 
 /**
  * Whether a container exited right after it started. Prefers the duration from `docker inspect`, because
  * Docker's events may report the end of a very short run before its start. Events are used for earlier runs.
  */
-function livedShortly({ plan, fate }: NodeEvidence, engine: Evidence["engine"]): boolean {
-  return fate?.lived === undefined ? shortLives(plan.key, engine) : fate.lived < shortLife;
+function exitedImmediately({ plan, fate }: NodeEvidence, engine: Evidence["engine"]): boolean {
+  return fate?.lived === undefined ? shortLives(plan.key, engine) : fate.lived < immediateExitSeconds;
 }
 
 /**
- * The exit code in the last `die` event. `docker inspect` reports 0 for a container that has just restarted.
+ * Returns the exit code from the container's last `die` event. `docker inspect` is not used, because it
+ * reports 0 for a container that has just restarted.
  */
 function lastExit(key: string, engine: Evidence["engine"]): number | undefined {
   return engine.findLast(({ node, action }) => node === key && action === "die")?.exitCode;
@@ -270,7 +273,7 @@ function shortLives(key: string, engine: Evidence["engine"]): boolean {
     if (event.action !== "die" || started?.action !== "start") return [];
     return [(Date.parse(event.at) - Date.parse(started.at)) / 1000];
   });
-  return lives.length > 0 && lives.every((seconds) => seconds < shortLife);
+  return lives.length > 0 && lives.every((seconds) => seconds < immediateExitSeconds);
 }
 
 function during({ test, engine }: Evidence, key: string): string {
@@ -285,7 +288,7 @@ function hadTrouble(node: NodeEvidence): boolean {
 }
 
 function portOf({ plan, log }: NodeEvidence): string {
-  const said = firstMatch(log, /(?:EADDRINUSE|already in use)[^\n]*?:(\d+)\b/i)?.[1];
-  const port = said ?? plan.listen[0];
+  const loggedPort = firstMatch(log, /(?:EADDRINUSE|already in use)[^\n]*?:(\d+)\b/i)?.[1];
+  const port = loggedPort ?? plan.listen[0];
   return port === undefined ? "" : ` ${port}`;
 }

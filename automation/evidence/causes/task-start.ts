@@ -3,7 +3,10 @@ import { firstMatch, ofRole, type Cause } from "./cause";
 
 interface Refusal {
   readonly said: RegExp;
-  /** Builds the explanation for the user. @param what the first capture group of the error pattern */
+  /**
+   * Builds the explanation for the user.
+   * @param what the first capture group of the error pattern
+   */
   readonly told: (what: string) => string;
 }
 
@@ -30,8 +33,8 @@ const refusals: readonly Refusal[] = [
 ];
 
 /**
- * Detects a task that its agent could not start. This can look like the test's own failure, because the
- * agent's message may quote any error, such as a failed DNS lookup of a registry.
+ * Detects a task that an agent could not start. This is easily mistaken for a bug in the test, because the
+ * agent's message may quote any error, such as a failed DNS lookup for a registry.
  */
 export const taskStart: Cause = {
   id: "task-start",

@@ -11,7 +11,7 @@ import { unacknowledged } from "./unacknowledged";
 import { unknownField } from "./unknown-field";
 import { firstLine, firstMatch, ofRole, type Cause } from "./cause";
 
-/** Causes that make a framework fail or wait forever on a healthy cluster. */
+/** Detectors for problems that make a framework fail or hang even though the cluster is healthy. */
 export const testCauses: readonly Cause[] = [
   {
     id: "loopback",
@@ -117,7 +117,7 @@ export const testCauses: readonly Cause[] = [
         const [, total = refused[3] ?? "", available = refused[4] ?? ""] = refused;
         const held = available.replace(/['\s]+$/, "");
         const [wanted, offered] = [total, held].map((text) => /\ballocated: ([^)]+)\)/.exec(text)?.[1]);
-        const cure =
+        const remedy =
           wanted !== offered
             ? `the task's resources are allocated to the role ${wanted ?? "*"}, those of the offer to ${offered ?? "*"}: copy their allocation_info`
             : held.includes("reservations:") && cpusIn(total) <= cpusIn(held)
@@ -125,7 +125,7 @@ export const testCauses: readonly Cause[] = [
               : `ask for less, or give agents more (agents[].resources)${quotas(evidence)}`;
         return (
           misspeltResource(total, held) ??
-          `a task asks for more than its offers contain (asked: ${total} - offered: ${held})\n  ${cure}`
+          `a task asks for more than its offers contain (asked: ${total} - offered: ${held})\n  ${remedy}`
         );
       }
       const idle = frameworksOf(evidence).filter((framework) => !hasTasks(framework));
@@ -150,7 +150,7 @@ export const testCauses: readonly Cause[] = [
   },
 ];
 
-/** Detects a 404 for a path that other releases serve but this one does not. */
+/** Detects a 404 for an endpoint that exists in other Mesos releases but not in the release under test. */
 function missingEndpoint(evidence: Evidence): string | undefined {
   const version = ofRole(evidence, "master")[0]?.version;
   const requests = notFoundRequests(evidence.test);
@@ -165,13 +165,14 @@ function missingEndpoint(evidence: Evidence): string | undefined {
   const [first, last] = row.range;
   const since = atLeast(version, first) ? `${last} was the last release with it` : `it was added in ${first}`;
   const next = row.path.replace(/\.json$/, "");
-  const cure = next !== row.path && serves(next) ? `\n  use ${next} instead` : "";
-  return `the test asks for ${row.path}, which Mesos ${version} does not serve: ${since}${cure}`;
+  const remedy = next !== row.path && serves(next) ? `\n  use ${next} instead` : "";
+  return `the test asks for ${row.path}, which Mesos ${version} does not serve: ${since}${remedy}`;
 }
 
 /**
- * Finds the requests that got a 404. If the error does not include the path (curl), this uses the last URL
- * before it, which may be in the test's quoted source (pytest) or in its command.
+ * Finds the requests that received a 404. Some errors, such as curl's, do not include the path. In that case,
+ * this uses the last URL before the error, taken from the test's command or from source code that pytest
+ * quotes.
  */
 function notFoundRequests({ lines, command = [] }: Partial<TestEvidence> = {}): string[] {
   const texts = [command.join(" "), ...(lines ?? []).map(({ text }) => text)];
@@ -182,7 +183,7 @@ function notFoundRequests({ lines, command = [] }: Partial<TestEvidence> = {}): 
   });
 }
 
-/** Detects a request to a master or agent for a path that no release serves. */
+/** Detects a request to a master or agent for an endpoint that does not exist in any Mesos release. */
 function neverServed(evidence: Evidence, requests: readonly string[], version: string): string | undefined {
   const paths = everyEndpoint().map(({ path }) => path);
   const nodes = [...ofRole(evidence, "master"), ...ofRole(evidence, "agent")].map(({ plan }) => plan.address);
@@ -255,13 +256,13 @@ function otherRole(evidence: Evidence, framework: FrameworkState): string | unde
  * Matches the output of a test that gave up waiting for a task. Declined offers alone prove nothing, because
  * an idle framework declines offers too.
  */
-const waited = /time[d -]?out|deadline|\bwait(?:ed|ing)\b|\bin \d+ ?m?s\b|\boffers?\b|\bresources?\b/i;
+const gaveUpWaiting = /time[d -]?out|deadline|\bwait(?:ed|ing)\b|\bin \d+ ?m?s\b|\boffers?\b|\bresources?\b/i;
 
 /** Detects a framework that declined every offer and launched nothing. */
 function tooSmall(evidence: Evidence, idle: readonly FrameworkState[]): string | undefined {
-  const { outcome, lines: said = [] } = evidence.test ?? {};
-  if (outcome?.timedOut !== true && firstMatch(said, waited) === undefined) return undefined;
-  if (firstMatch(said, /\b400\b|\bBad Request\b/i) !== undefined) return undefined;
+  const { outcome, lines: testOutput = [] } = evidence.test ?? {};
+  if (outcome?.timedOut !== true && firstMatch(testOutput, gaveUpWaiting) === undefined) return undefined;
+  if (firstMatch(testOutput, /\b400\b|\bBad Request\b/i) !== undefined) return undefined;
   const lines = ofRole(evidence, "master").flatMap(({ log }) => log.map(({ text }) => text));
   if (lines.some((text) => text.includes("Processing ACCEPT call for offers"))) return undefined;
   const declines = lines.filter((text) => text.includes("Processing DECLINE call for offers"));
@@ -277,7 +278,7 @@ function tooSmall(evidence: Evidence, idle: readonly FrameworkState[]): string |
   return `the framework ${nameOf(framework)} declined ${declined === 1 ? "its only offer" : `all ${declined} offers`} and launched nothing\n  if it had a task to launch, the offers were too small (at most ${largest.join(";")} on an agent): give agents more (agents[].resources)${quotas(evidence)}`;
 }
 
-/** Detects a framework whose offers are withheld by a quota, or that never responds to its offers. */
+/** Detects a framework that receives no offers because of a quota, or that never responds to its offers. */
 function unanswered(evidence: Evidence, framework: FrameworkState): string | undefined {
   const lines = ofRole(evidence, "master").flatMap(({ log }) => log);
   const quota = quotas(evidence);
@@ -289,7 +290,10 @@ function unanswered(evidence: Evidence, framework: FrameworkState): string | und
     : `the framework ${nameOf(framework)} got offers but answered none\n  it must ACCEPT or DECLINE each`;
 }
 
-/** A hint that names the roles with a quota, which affects offers to all roles. Empty if there are none. */
+/**
+ * Returns a hint that lists the roles with a quota, because a quota affects the offers to every role. Returns
+ * an empty string if no role has a quota.
+ */
 function quotas(evidence: Evidence): string {
   const names = ofRole(evidence, "master").flatMap(({ metrics }) =>
     Object.keys(metrics).flatMap(

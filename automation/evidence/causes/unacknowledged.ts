@@ -1,7 +1,7 @@
 import type { Evidence, NodeEvidence } from "../evidence";
 import { firstLine, ofRole, type Cause } from "./cause";
 
-const cure = "send ACKNOWLEDGE for each update that has a uuid";
+const remedy = "send ACKNOWLEDGE for each update that has a uuid";
 
 /**
  * Detects missing acknowledgements. An agent sends a task's next status only after the framework has
@@ -12,19 +12,20 @@ export const unacknowledged: Cause = {
   title: "a framework that does not acknowledge status updates",
   source: "apache/mesos docs/scheduler-http-api.md, src/slave/task_status_update_manager.cpp",
   find: (evidence) => {
-    // While no master leads, acknowledgements cannot arrive.
+    // Do not blame the framework if a master died, because acknowledgements cannot be delivered without a leader.
     if (evidence.engine.some(({ node, action }) => action === "die" && node.startsWith("master")))
       return undefined;
     const agents = ofRole(evidence, "agent");
     const again = firstLine(agents, /Resending task status update (TASK_\w+) .*for task (\S+) of framework/);
     if (again === undefined) return neverAcknowledged(agents, evidence);
     const [, state = "", task = ""] = again.match;
-    return `the framework does not acknowledge status updates: ${again.node.plan.key} reported ${state} of the task ${task} repeatedly, and nothing after it\n  ${cure}`;
+    return `the framework does not acknowledge status updates: ${again.node.plan.key} reported ${state} of the task ${task} repeatedly, and nothing after it\n  ${remedy}`;
   },
 };
 
 /**
- * A framework that stays connected for this many seconds after an update had enough time to acknowledge it.
+ * If a framework stays connected for this many seconds after a status update, it has had enough time to
+ * acknowledge the update.
  */
 const enoughSeconds = 3;
 
@@ -46,7 +47,7 @@ function neverAcknowledged(agents: readonly NodeEvidence[], evidence: Evidence):
     );
     const seconds = Math.floor((Date.parse(left?.at ?? test.ended) - Date.parse(first.at)) / 1000);
     if (seconds >= enoughSeconds)
-      return `the framework does not acknowledge status updates: ${plan.key} reported ${state} of the task ${task}, and waited ${seconds} s for an answer\n  ${cure}`;
+      return `the framework does not acknowledge status updates: ${plan.key} reported ${state} of the task ${task}, and waited ${seconds} s for an answer\n  ${remedy}`;
   }
   return undefined;
 }

@@ -13,8 +13,8 @@ const frameworkMessages = [
 ];
 
 /**
- * Detects a test that uses a field that this release lacks. Mesos ignores unknown fields, so only the test's
- * failure message reveals it.
+ * Detects a test that uses a protobuf field that is missing from this Mesos release. Mesos silently ignores
+ * unknown fields, so the only evidence is the test's failure message.
  */
 export const unknownField: Cause = {
   id: "unknown-field",
@@ -29,7 +29,7 @@ export const unknownField: Cause = {
       );
       if (found !== undefined)
         return `the test names ${found.name}, which Mesos ${version} does not have: it was added in ${found.ranges.at(-1)?.[0] ?? ""}`;
-      // An enum value may be defined long before Mesos starts to send it.
+      // Also check for enum values that this release defines but does not send yet.
       const later = wireChanges().find(
         ({ since, fact }) => words.has(/ send (\w+)$/.exec(fact)?.[1] ?? "") && !atLeast(version, since),
       );

@@ -59,8 +59,8 @@ function loginOf(
       privateAddress,
       roles: [],
     });
-    // Record the machine's address for `logs`, `connect` and `ls`. The plan lacks it, because it was written
-    // before the machine existed.
+    // Record the machine's address for `logs`, `connect` and `ls`. The plan does not include the address,
+    // because the plan was written before the machine existed.
     recordMadeHost(cluster, { kind: "ssh", key: name, ip: privateAddress, login }, end);
     return login;
   });

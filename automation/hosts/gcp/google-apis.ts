@@ -1,7 +1,7 @@
 import { download } from "../../images/proxy/download";
 
 /**
- * Calls a Google API method under the project's path, with GET, or with POST if there is a body. Throws
+ * Calls a Google API method under the project's path. Uses POST if there is a body, and GET otherwise. Throws
  * Google's error message on failure.
  */
 type Call = <Answer>(path: string, body?: object) => Promise<Answer>;

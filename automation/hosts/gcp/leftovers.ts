@@ -7,7 +7,8 @@ import { refusalsIn } from "./refusals";
 export const machineUrns = "**:Instance::*";
 
 /**
- * Describes the resources that a failed removal left in Google Cloud, the reason, and how to remove them.
+ * Builds a message that lists the resources left in Google Cloud after a failed removal, and explains why
+ * they are left and how to remove them.
  * @param failure Pulumi's error message
  */
 export async function leftAtGoogle(name: string, stack: Stack, failure: string): Promise<string> {

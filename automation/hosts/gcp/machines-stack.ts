@@ -46,8 +46,9 @@ export async function makeHostsStack(
       return { up: { kind: "locked", message: `another process is creating ${job.name}` }, stack };
     const refusal = refusalOfUpdate(job.target, errors);
     if (refusal !== undefined) return { up: { kind: "precondition", message: refusal }, stack };
-    const said = error instanceof Error ? error.message : String(error);
-    const message = errors.length > 0 && !isPrecondition(error) ? [...new Set(errors)].join("\n") : said;
+    const thrownMessage = error instanceof Error ? error.message : String(error);
+    const message =
+      errors.length > 0 && !isPrecondition(error) ? [...new Set(errors)].join("\n") : thrownMessage;
     return { up: { kind: isPrecondition(error) ? "precondition" : "error", message }, stack };
   }
 }

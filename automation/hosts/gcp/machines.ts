@@ -14,7 +14,7 @@ export const makeHosts: MakeHosts = async (order) => ({
   hosts: (await declareMachines(order.name, order)).pool,
 });
 
-/** The options that place the machines in a user's Pulumi program. */
+/** Options for declaring the machines inside a user's Pulumi program. */
 export interface MachineOptions {
   readonly parent?: Resource | undefined;
   /** Whether to adopt resources that an earlier release created without a name prefix. */
@@ -36,8 +36,8 @@ export async function declareMachines(
   const { GcpHosts: Hosts } = await import("../../../components/hosts/gcp-hosts.js");
   const plan = planGcp(name, target, await sshRanges(target), ownership, cgroupV1);
   await checkProject(plan, target, parent);
-  // Add an alias for the machines' URN without a parent. `prepareCluster` declares them without a parent, so
-  // they would otherwise be replaced when a program switches from `prepareCluster` to passing settings.
+  // Alias the URN that the machines have when `prepareCluster` declares them without a parent. Otherwise they
+  // would be replaced when a program stops calling `prepareCluster` and passes settings directly.
   const options = parent === undefined ? {} : { parent, aliases: [{ parent: rootStackResource }] };
   return new Hosts(resource, { plan, adoptUnprefixed }, options);
 }

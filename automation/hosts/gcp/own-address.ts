@@ -2,7 +2,7 @@ import { Resolver } from "node:dns/promises";
 import { isIPv4 } from "node:net";
 import { PreconditionError } from "../../../engine/precondition";
 
-/** Google's name server (ns1.google.com), and the name whose TXT record is the caller's own address. */
+/** Google's name server (ns1.google.com), and a DNS name whose TXT record returns the caller's public address. */
 const server = "216.239.32.10";
 const question = "o-o.myaddr.l.google.com";
 
@@ -14,16 +14,16 @@ const question = "o-o.myaddr.l.google.com";
 export async function callerRange(servers: readonly string[] = [server]): Promise<string> {
   const resolver = new Resolver({ timeout: 3000, tries: 2 });
   resolver.setServers([...servers]);
-  let said: string;
+  let detail: string;
   try {
     const texts = (await resolver.resolveTxt(question)).map((parts) => parts.join(""));
     const address = texts.find(isIPv4);
     if (address !== undefined) return `${address}/32`;
-    said = texts.join(", ");
+    detail = texts.join(", ");
   } catch (error) {
-    said = error instanceof Error ? error.message : String(error);
+    detail = error instanceof Error ? error.message : String(error);
   }
   throw new PreconditionError(
-    `target gcp allows ssh only from this machine's address, but Google did not report that address (${said})\nwrite your public address under sshFrom:, such as [203.0.113.7/32]`,
+    `target gcp allows ssh only from this machine's address, but Google did not report that address (${detail})\nwrite your public address under sshFrom:, such as [203.0.113.7/32]`,
   );
 }

@@ -5,8 +5,8 @@ import { portsOnEmptyHosts } from "../../../plan/ports";
 import { callerRange } from "./own-address";
 
 /**
- * Chooses ports for machines that do not exist yet. All of their ports are free, and we assign their
- * addresses.
+ * Chooses ports for machines that do not exist yet. No inspection is needed, because every port on a new
+ * machine is free and mesos-matrix assigns the addresses.
  */
 export function gcpPorts(spec: ClusterSpec): RemoteInputs {
   const hosts = hostsOf(spec.target).map(({ name, roles, login, privateAddress = "" }) => ({

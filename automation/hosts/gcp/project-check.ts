@@ -16,8 +16,8 @@ import { constraints, forbiddenByPolicy, missingRole, overQuota, refusalsIn, rol
 export const checkVariable = "MESOS_MATRIX_GCP_CHECK";
 
 /**
- * Checks with Google whether the project will accept the machines that the program is about to add. Only a
- * definite refusal counts. If a check cannot be completed, the provider reports any problem later.
+ * Asks Google whether the project can accept the machines that the program is about to add. Only a definite
+ * refusal is treated as an error. If a check cannot be completed, the provider reports any problem later.
  * @param parent a resource whose provider has the credentials, or undefined for the default provider
  * @throws PreconditionError listing every refusal
  */

@@ -1,5 +1,5 @@
-// Messages for a Google Cloud project that refuses a request. Each is one sentence, followed by the command
-// that fixes it.
+// Error messages for requests that Google Cloud refuses. Each message is one sentence, followed by a command
+// that fixes the problem.
 import type { TargetSpec } from "../../../config/spec";
 
 const noCredentials =
@@ -98,7 +98,8 @@ export function refusalsIn(text: string, project: string): string[] {
     ...all(/Constraint constraints\/([\w.]+) violated/g).map(([, name = ""]) =>
       forbiddenByPolicy(project, name),
     ),
-    // This occurs if Pulumi was killed while Google was creating a machine, so the state does not list it.
+    // A machine can be left using the network if Pulumi was killed while Google was creating it. Such a
+    // machine is missing from Pulumi's state.
     ...all(/already being used by '[^']*?(projects\/[\w-]+\/zones\/[\w-]+\/instances\/([\w-]+))'/g).map(
       ([, link = "", machine = ""]) =>
         `The machine ${machine} still uses the cluster's network.\n  gcloud compute instances delete ${link}`,
@@ -111,8 +112,8 @@ export function refusalsIn(text: string, project: string): string[] {
 }
 
 /**
- * If Google refused an update, rewords the refusals among its errors and keeps the others. Otherwise returns
- * undefined.
+ * Rewrites the errors of an update that Google refused, leaving unrecognised errors unchanged. Returns
+ * undefined if the update did not fail because of a refusal.
  */
 export function refusalOfUpdate(target: TargetSpec, errors: readonly string[]): string | undefined {
   if (target.kind !== "gcp") return undefined;

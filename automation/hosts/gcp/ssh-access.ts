@@ -10,8 +10,9 @@ import { refusable } from "../../pulumi/program-refusal";
 export const sshRule = "**:Firewall::*firewall-ssh";
 
 /**
- * Updates the SSH firewall rule to this machine's current address, which may have changed since the machines
- * were created. Otherwise Pulumi could not even refresh them. No other resource is changed.
+ * Updates the SSH firewall rule to allow this machine's current address, which may have changed since the
+ * cloud machines were created. With an outdated rule, Pulumi could not even refresh the machines. No other
+ * resource is changed.
  * @param machines declares the machines in the same way as the stack's own program
  */
 export async function updateSshRule(

@@ -108,7 +108,7 @@ function word(text: string): string {
   return code(oneLine(joinRemedy(text), longestLine));
 }
 
-/** Formats our own text, escaping Markdown syntax only. */
+/** Formats trusted text, escaping only Markdown syntax. */
 function prose(text: string): string {
   return oneLine(text, longestLine).replace(/[\\`*_{}[\]<>|@#~]/g, (char) => `&#${char.charCodeAt(0)};`);
 }

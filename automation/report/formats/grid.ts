@@ -5,7 +5,7 @@ export interface Grid {
   readonly rowAxis: string;
   readonly columnAxis: string;
   readonly columns: readonly string[];
-  /** A cell is undefined if the matrix has no such combination. */
+  /** The grid's rows. A cell is undefined if the matrix does not include that combination. */
   readonly rows: readonly { readonly value: string; readonly cells: readonly (CellResult | undefined)[] }[];
 }
 
@@ -15,8 +15,8 @@ export function axesOf(cells: readonly CellResult[]): string[] {
 }
 
 /**
- * Arranges cells in grids, one for each combination of the third and later axes. Undefined if the cells do
- * not fit into grids.
+ * Arranges cells in two-dimensional grids, with one grid for each combination of values on the remaining
+ * axes. Returns undefined if the cells do not fit into grids.
  */
 export function gridsOf(cells: readonly CellResult[]): { title: string; grid: Grid }[] | undefined {
   const [row, column, ...others] = axesOf(cells);
@@ -35,7 +35,7 @@ export function gridsOf(cells: readonly CellResult[]): { title: string; grid: Gr
   return whole.length === grids.length && grids.length > 0 ? whole : undefined;
 }
 
-/** The grid for cells with exactly two axes, and undefined otherwise. */
+/** Returns the grid if the cells have exactly two axes, and undefined otherwise. */
 export function gridOf(cells: readonly CellResult[]): Grid | undefined {
   const [rowAxis, columnAxis, ...more] = axesOf(cells);
   if (rowAxis === undefined || columnAxis === undefined || more.length > 0) return undefined;

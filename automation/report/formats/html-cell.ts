@@ -10,9 +10,9 @@ import { clip, duration, oneLine, readable, readableLine } from "../text";
 const longestName = 200;
 const longestLine = 1000;
 const longestReason = 10_000;
-const mostTests = 200;
-/** If more cells than this did not pass, their details are collapsed by default. */
-const mostOpen = 5;
+const maxTests = 200;
+/** If the number of cells that did not pass exceeds this limit, their details are collapsed by default. */
+const maxExpanded = 5;
 
 /** Renders the cells' details in two sections: cells that did not pass, and cells that passed. */
 export function cellSections(report: RunReport): { readonly why: Markup; readonly passed: Markup } {
@@ -22,7 +22,7 @@ export function cellSections(report: RunReport): { readonly why: Markup; readonl
     cells.length === 0
       ? markup``
       : markup`<section aria-labelledby="${id}"><h2 id="${id}">${title}</h2>
-${cells.map((cell) => card(cell, report, needsReason(cell) && bad.length <= mostOpen))}</section>
+${cells.map((cell) => card(cell, report, needsReason(cell) && bad.length <= maxExpanded))}</section>
 `;
   return { why: section("why", "What did not pass", bad), passed: section("passed", "What passed", good) };
 }
@@ -41,7 +41,7 @@ function card(cell: CellResult, report: RunReport, open: boolean): Markup {
 <summary><h3><span class="word"><span aria-hidden="true">${marks[cell.verdict]}</span> ${cell.verdict}</span> ${oneLine(cell.displayName, longestName)}${time}</h3>${why}</summary>
 <div id="${anchor(cell)}" class="body">
 <div class="pair">
-<div>${said(cell)}</div>
+<div>${failureDetails(cell)}</div>
 <div>${logs(cell)}</div>
 </div>
 ${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p>
@@ -51,7 +51,7 @@ ${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p
 }
 
 /** Renders the explanation of a cell's failure. */
-function said(cell: CellResult): Markup {
+function failureDetails(cell: CellResult): Markup {
   const text = readable(clip(cell.reason, longestReason), longestLine);
   const reason =
     cell.reason === ""
@@ -63,12 +63,12 @@ function said(cell: CellResult): Markup {
   return markup`${reason}${cause(cell)}${claimList(cell)}${tests(cell)}${warnings}${attempts(cell)}`;
 }
 
-/** The likely cause or, if it is unknown, links to the most informative files. */
+/** Renders the likely cause of a failure. If the cause is unknown, renders links to the most useful files. */
 function cause(cell: CellResult): Markup {
   if (cell.cause === null) return markup``;
   if (cell.cause.id !== unknownCause)
     return markup`<p class="cause"><strong>Likely cause</strong> ${oneLine(joinRemedy(cell.cause.text), longestReason)}</p>\n`;
-  const links = Object.entries(mostTelling)
+  const links = Object.entries(usefulFiles)
     .filter(([name]) => cell.evidence.includes(`${cell.name}/${name}`))
     .map(
       ([name, what]) => markup`<li><a href="${address(`${cell.name}/${name}`)}">${name}</a>: ${what}</li>`,
@@ -76,7 +76,7 @@ function cause(cell: CellResult): Markup {
   return links.length === 0 ? markup`` : markup`<h4>More details</h4><ul class="files">${links}</ul>\n`;
 }
 
-const mostTelling = {
+const usefulFiles = {
   "test.log": "all that the test printed",
   "story.txt": "what the cluster and the test did, in time order",
 };
@@ -86,8 +86,8 @@ function tests(cell: CellResult): Markup {
   if (line === undefined) return markup``;
   const bad = badCases(cell.tests);
   const more =
-    bad.length > mostTests ? markup`<p class="remark">… and ${bad.length - mostTests} more</p>` : markup``;
-  return markup`<p class="about">${line}</p>\n${bad.slice(0, mostTests).map(testCase)}${more}`;
+    bad.length > maxTests ? markup`<p class="remark">… and ${bad.length - maxTests} more</p>` : markup``;
+  return markup`<p class="about">${line}</p>\n${bad.slice(0, maxTests).map(testCase)}${more}`;
 }
 
 function testCase({ suite, classname, name, outcome, message, detail }: TestCase): Markup {
@@ -141,7 +141,8 @@ function joined(lines: readonly string[]): string {
 }
 
 function block(text: string, title: string): Markup {
-  // Parsers drop a newline right after <pre>. Adding one lets the text itself start with a newline.
+  // Add a newline after <pre>. HTML parsers drop the first newline there, so one at the start of the text
+  // would otherwise be lost.
   return markup`<pre tabindex="0" role="group" aria-label="${title}">\n${text}</pre>\n`;
 }
 

@@ -8,8 +8,8 @@ import { markup, type Markup } from "./markup";
 
 const longestName = 120;
 const longestMessage = 500;
-/** If a run has more drills than this, the charts of those that passed are collapsed by default. */
-const mostOpen = 7;
+/** If a run has more drills than this limit, the charts of successful drills are collapsed by default. */
+const maxExpanded = 7;
 /** How much time the chart shows before the fault, as a fraction of the time after it. */
 const leadIn = 0.12;
 
@@ -34,7 +34,7 @@ export function claimList(cell: CellResult): Markup {
 export function drillCharts(cells: readonly CellResult[]): Markup[] {
   const drilled = cells.flatMap((cell) => (cell.drill === undefined ? [] : [{ cell, drill: cell.drill }]));
   return drilled.map(({ cell, drill }) => {
-    const open = needsReason(cell) || drilled.length <= mostOpen;
+    const open = needsReason(cell) || drilled.length <= maxExpanded;
     return markup`<details class="drill"${open ? markup` open` : markup``}>
 <summary><h3><span class="v-${cell.verdict} word" aria-hidden="true">${marks[cell.verdict]}</span> ${oneLine(cell.displayName, longestName)} <small>${claimCounts(drill)}</small></h3></summary>
 <div id="drill-${anchor(cell)}" class="body">${chart(drill)}</div></details>
@@ -73,8 +73,8 @@ ${bar(name, [block(fault, fault + drill.seconds * 1000, "fault", text, span)], s
 }
 
 /**
- * Renders one block of a chart. A nested svg element clips the label, which is omitted if little of it would
- * be visible.
+ * Renders one block of a chart. A nested svg element clips the label to the block. The label is omitted if
+ * too little of it would be visible.
  */
 function block(
   from: number,

@@ -10,8 +10,9 @@ type Cases = Pick<CellTests, "total" | "cases">;
 type Kind = "passed" | "failure" | "error" | "skipped";
 
 /**
- * Maps verdicts to JUnit outcomes. A failure is the framework's fault, and an error is the environment's. A
- * refused cell is skipped. A flaky cell passes, with a `flakyFailure` element for Jenkins.
+ * Maps verdicts to JUnit outcomes. A JUnit failure means that the framework is at fault, and an error means
+ * that the environment is. A refused cell is reported as skipped. A flaky cell passes, with a `flakyFailure`
+ * element for Jenkins.
  */
 const kinds: Readonly<Record<Verdict, Kind>> = {
   passed: "passed",

@@ -1,7 +1,7 @@
 /**
- * Formats a line as a code span, whose content CommonMark and GitHub do not interpret. A pipe would still end
- * a table cell, and escaping it (`\|`) fails after another backslash, so it is replaced by a broken bar
- * (`¦`).
+ * Formats a line as a code span, so that CommonMark and GitHub do not interpret its content. Pipes are
+ * replaced with a broken bar (`¦`). A pipe would still end a table cell, and escaping it does not work if it
+ * follows a backslash.
  */
 export function code(line: string): string {
   if (line === "") return "";

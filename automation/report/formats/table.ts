@@ -4,7 +4,7 @@ import type { CellResult, RunReport } from "../run-report";
 import { allSkipped, explanation, headline, keptLines, marks, remarks, reuseMark } from "../summary";
 
 /**
- * The verdict table: one line per cell, then why cells did not pass, then a summary.
+ * Renders the verdict table with one line per cell, followed by the reasons for any failures and a summary.
  * @param columns the maximum line width; the default fits any terminal
  */
 export function verdictTable(report: RunReport, columns = 80): string {
@@ -19,12 +19,12 @@ export function verdictTable(report: RunReport, columns = 80): string {
   };
   // Whether a cell needs no explanation below the table, because it passed or its row already shows the whole
   // reason.
-  const isTold = (cell: CellResult): boolean =>
+  const needsNoDetails = (cell: CellResult): boolean =>
     cell.verdict === "passed" ||
     ((cell.verdict === "interrupted" || cell.verdict === "skipped") &&
       rowOf(cell).includes(explanation(cell)));
   const reasons = cells
-    .filter((cell) => cell.reason !== "" && !isTold(cell))
+    .filter((cell) => cell.reason !== "" && !needsNoDetails(cell))
     .flatMap((cell) => [
       "",
       `${cell.displayName}: ${cell.verdict}`,
@@ -49,9 +49,7 @@ export function verdictTable(report: RunReport, columns = 80): string {
     .join("\n");
 }
 
-/**
- * Returns the note next to a verdict. A cell that passed although all its tests were skipped gets a note too.
- */
+/** Returns the note to show next to a verdict. A passing cell also gets a note if all its tests were skipped. */
 function noteOf({ verdict, reason, warnings, drill }: CellResult): string {
   if (reason === "" && warnings.includes(allSkipped)) return `but ${allSkipped}`;
   if (verdict === "passed" && drill !== undefined) return claimCounts(drill);
