@@ -113,13 +113,13 @@ describe("MesosCluster", () => {
     }
   });
 
-  it("checks readiness after creating all containers and after replacing any of them", () => {
-    const proof = of(commandType).find((r) => r.name === "ready");
+  it("checks readiness once all containers exist, and again if any of them is replaced", () => {
+    const readinessCheck = of(commandType).find((r) => r.name === "ready");
     assert.deepEqual(
-      [...(proof!.inputs.triggers as string[])].sort(),
+      [...(readinessCheck!.inputs.triggers as string[])].sort(),
       plan.containers.map((c) => `${c.key}-id`).sort(),
     );
-    assert.equal(proof?.inputs.stdin, JSON.stringify(plan.readiness));
+    assert.equal(readinessCheck?.inputs.stdin, JSON.stringify(plan.readiness));
   });
 
   it("passes a secret to a container only as an uploaded file that Pulumi treats as secret", () => {

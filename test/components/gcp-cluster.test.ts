@@ -65,7 +65,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     );
   });
 
-  it("connects to each Docker engine over SSH only after its machine is prepared and firewalled", async () => {
+  it("connects to Docker on a machine only after the machine and its firewall are set up", async () => {
     for (const n of [1, 2, 3]) {
       const provider = graph.find((r) => r.name === `engine@10.201.0.${10 + n}`);
       assert.equal(provider?.inputs.host, `ssh://mesos@198.51.100.${n}:22`);
@@ -89,17 +89,17 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
         assert.match(String(inputs.stdin), new RegExp(`-bar -s 10.201.0.1${n} -j RETURN`));
   });
 
-  it("marks the resources on each machine as deleted with that machine", async () => {
+  it("tells Pulumi that deleting a machine also deletes the resources on it", async () => {
     const types = [
       "docker:index/container:Container",
       "docker:index/volume:Volume",
       "command:remote:Command",
     ];
     const images = of("command:local:Command").filter(({ name }) => name.startsWith("image-"));
-    const there = [...types.flatMap(of), ...images];
+    const onMachines = [...types.flatMap(of), ...images];
     assert.ok(images.length >= 3);
-    assert.ok(there.length > 20 + images.length);
-    for (const resource of there) {
+    assert.ok(onMachines.length > 20 + images.length);
+    for (const resource of onMachines) {
       const { deletedWith, replaceWith = [] } = options(resource);
       assert.ok(deletedWith, resource.name);
       const [gone = "", machine = ""] = await named([deletedWith, ...replaceWith]);
@@ -136,7 +136,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
       assert.equal(JSON.stringify(clearText(inputs) ?? null).includes(plantedKey), false, name);
   });
 
-  it("updates the SSH firewall rule for a new client address without contacting the machines", async () => {
+  it("updates the SSH firewall rule without contacting the machines if the client's address changes", async () => {
     const moved = { ...spec, target: gcpTarget({ count: 3, sshFrom: ["198.51.100.77/32"] }) };
     const targets: string[] = [];
     const declared = await graphOf(() =>

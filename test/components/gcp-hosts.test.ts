@@ -79,7 +79,7 @@ describe("GcpHosts", () => {
     assert.deepEqual([network, ipCidrRange, region], ["network-id", "10.201.0.0/20", "europe-west1"]);
   });
 
-  it("gives each stack unique and stable cloud resource names, even if stack names collide", async () => {
+  it("gives each stack its own stable cloud resource names, even if two stacks have the same name", async () => {
     const names = (resources: Registered[]): unknown[] =>
       resources
         .filter(({ type }) => type.startsWith("gcp:"))
@@ -160,7 +160,7 @@ describe("GcpHosts", () => {
 
   it("authorises only the stack's SSH key and pins each host key before the first boot", () => {
     for (const { name, inputs } of of(instanceType)) {
-      // The mocks treat a mapping that contains a secret as one secret.
+      // The metadata contains a secret, so the mocks wrap the whole object as one secret. Unwrap it.
       const { value: metadata } = inputs.metadata as { value: Record<string, unknown> };
       assert.equal(metadata["ssh-keys"], "mesos:ssh-ed25519 AAAA-login-key mesos");
       assert.equal(metadata["block-project-ssh-keys"], "true");
@@ -172,7 +172,7 @@ describe("GcpHosts", () => {
     }
   });
 
-  it("waits for each machine over SSH with its pinned host key once the firewall rules exist", () => {
+  it("waits until each machine is reachable over SSH, once the firewall rules exist", () => {
     for (const { name, inputs, ...wait } of of(commandType)) {
       const key = name.replace("-prepared", "");
       const connection = (inputs.connection as { value: Record<string, unknown> }).value;
@@ -208,7 +208,7 @@ describe("GcpHosts", () => {
       assert.ok(custom(machine).additionalSecretOutputs?.includes("metadata"));
   });
 
-  it("returns its hosts in the format of the ssh target", async () => {
+  it("returns its hosts in the format that the ssh target accepts", async () => {
     const [first] = made.hosts;
     assert.ok(first);
     assert.equal(await promiseOf(first.address), "198.51.100.1");
@@ -217,7 +217,7 @@ describe("GcpHosts", () => {
     assert.deepEqual([name, port, user, privateAddress], ["h1", 22, "mesos", "10.201.0.11"]);
   });
 
-  it("exports its hosts for `hostsFrom` with the private key as a secret", async () => {
+  it("exports its hosts for use with `hostsFrom`, keeping the private key secret", async () => {
     const hosts = await promiseOf(made.pool);
     assert.deepEqual(hosts[0], {
       ...{ name: "h1", address: "198.51.100.1", port: 22, user: "mesos" },
@@ -233,7 +233,7 @@ describe("GcpHosts", () => {
     }
   });
 
-  it("configures spot machines not to migrate or restart", async () => {
+  it("configures spot machines so that they are neither migrated nor restarted", async () => {
     const spot = planGcp("nightly", gcpTarget({ count: 1, spot: true }), ["203.0.113.7/32"], ownership);
     const [machine] = (
       await graphOf(() => {

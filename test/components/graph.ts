@@ -104,7 +104,7 @@ function answers(type: string, name: string): Record<string, unknown> {
   }
 }
 
-/** Removes the secrets from resource inputs, leaving what is readable in the state without the passphrase. */
+/** Removes the secrets from resource inputs. What remains can be read from the state without the passphrase. */
 export function clearText(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   // Pulumi marks a serialised secret with this signature.

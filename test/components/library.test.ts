@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-// Use only the package's exports, so that each test is a program that a user could write.
+// Import only what the package exports, so that each test is a program that a user could write.
 import * as library from "../../automation/library/program";
 import { clearText, graphOf, plantedKey, promiseOf, type Registered } from "./graph";
 

@@ -40,7 +40,7 @@ async function steps(change: Partial<SshHostArgs> = {}): Promise<Registered[]> {
 const names = (all: readonly Registered[]): string[] => all.map(({ name }) => name);
 
 describe("SshHost", () => {
-  it("only checks and firewalls a host if `prepare` is off", async () => {
+  it("runs only the host check and the firewall setup if `prepare` is off", async () => {
     const [check, rules, ...others] = await steps();
     assert.ok(check && rules);
     assert.deepEqual([check.name, rules.name, others], ["h1-check", "h1-firewall", []]);
@@ -52,7 +52,7 @@ describe("SshHost", () => {
     assert.match(String(rules.inputs.stdin), /-A mesos-abc-bar -s 10\.0\.0\.2 -j RETURN/);
   });
 
-  it("prepares, checks and firewalls a host in that order, and undoes its changes on destroy", async () => {
+  it("prepares a host before checking it and setting up its firewall, and undoes this on destroy", async () => {
     const all = await steps({ prepare: true });
     assert.deepEqual(names(all), ["h1-prepare", "h1-check", "h1-firewall"]);
     assert.match(String(all[0]?.inputs.delete), /sh -s undo; fi$/);

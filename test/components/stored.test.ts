@@ -58,7 +58,7 @@ for (const { release, name, mesos, containers, failed } of releases) {
       assert.equal((await deployedPlan(name)).containers.length, containers);
     });
 
-    it("agrees with the Pulumi state, so that no unfinished update is reported", async () => {
+    it("matches the Pulumi state, so no unfinished update is reported", async () => {
       const stack = storedStacks.find((one) => one.release === release && one.file === "up-state.json");
       const { applied, attempted, doubts } = reconcile(
         stateOf(stack!).deployment as object,
@@ -70,7 +70,7 @@ for (const { release, name, mesos, containers, failed } of releases) {
   });
 
   describe(`a results folder written at commit ${release}`, () => {
-    it("loads completely and reproduces the same report", () => {
+    it("can still be loaded, and produces the same report", () => {
       const report = readResults(storedFile(release, "run"));
       assert.deepEqual(
         report.cells.map(({ displayName, verdict }) => [displayName, verdict]),

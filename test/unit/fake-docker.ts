@@ -23,8 +23,8 @@ export function askOnly(folder: string): () => void {
 }
 
 /**
- * Returns branches for a fake client's `case "$*"` statement. They answer `container inspect` and `network
- * inspect` as if every requested name existed.
+ * Returns branches for the `case "$*"` statement of a fake docker client. The branches respond to `container
+ * inspect` and `network inspect` as if every requested name existed.
  */
 export function inspected(labels: Readonly<Record<string, string>> = {}): string {
   const common = { Id: "%s", Created: "2026-01-31T12:00:00Z" };

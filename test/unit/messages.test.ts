@@ -7,7 +7,7 @@ import { longSentences } from "./sentences";
 
 const folders = ["config", "plan", "engine", "readiness", "components", "automation", "launch"];
 
-/** Files that the check skips: `explain` may print long background text, and the stylesheet is not prose. */
+/** The files that this test skips: `explain` may print long background text, and the stylesheet is not prose. */
 const exempt = /^automation\/(?:explain\/|report\/formats\/stylesheet)/;
 
 /** A placeholder for an interpolated value, such as a version or a node's name. */
@@ -27,8 +27,8 @@ function textOf(node: ts.Node): string | undefined {
 function stringsIn(file: string): { file: string; text: string }[] {
   const found: { file: string; text: string }[] = [];
   const visit = (node: ts.Node): void => {
-    // Skip tagged templates, which hold markup, and the `fact` text of compatibility rules, which only
-    // `explain` prints.
+    // Skip tagged templates, because they contain markup. Also skip the `fact` text of compatibility rules, because
+    // only `explain` prints it.
     if (ts.isPropertyAssignment(node) && ts.isIdentifier(node.name) && node.name.text === "fact") return;
     if (ts.isTaggedTemplateExpression(node)) return;
     const text = textOf(node);

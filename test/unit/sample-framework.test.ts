@@ -7,7 +7,7 @@ import * as path from "node:path";
 import { root, Scratch } from "../e2e/harness";
 
 describe("sample framework", () => {
-  // This test uses a mock master, because a real one recovers too quickly to catch it in that state.
+  // This test uses a mock master, because a real master finishes recovering too quickly to test this case.
   it("resubscribes if the leading master is still recovering", async () => {
     using scratch = new Scratch();
     let subscriptions = 0;

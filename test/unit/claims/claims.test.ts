@@ -30,7 +30,7 @@ describe("the cluster health check after a drill", () => {
     assert.equal(verdict("subscription", "leader-freezes", steps), "passed: web stayed subscribed");
   });
 
-  it("ignores stale state from a former leader that has been unfrozen", () => {
+  it("ignores stale state from a former leader that was paused and then resumed", () => {
     const steps = [...elected({ frameworks: [away] }), { ...baseline, second: 5 }];
     assert.match(verdict("subscription", "leader-freezes", steps), /^failed: web did not subscribe again/);
   });
@@ -101,7 +101,7 @@ describe("the framework subscription check after a drill", () => {
     );
   });
 
-  it("names the failover timeout if it expired", () => {
+  it("mentions the failover timeout if it has expired", () => {
     const steps = [
       baseline,
       { ...baseline, second: 1, frameworks: [{ ...web, connected: false }] },
@@ -125,7 +125,7 @@ describe("the framework subscription check after a drill", () => {
     assert.match(ending(60), /^failed: web tore itself down during the drill; keep it running/);
   });
 
-  it("reports a scheduler that exits as a disconnection, not as a failure to resubscribe", () => {
+  it("reports a disconnection rather than a failure to resubscribe if the scheduler exits", () => {
     const gone = { second: 6, frameworks: [{ ...web, connected: false }] };
     const steps = [...elected({ frameworks: [web] }), { ...gone, master: "master-2" }];
     assert.match(
@@ -138,7 +138,7 @@ describe("the framework subscription check after a drill", () => {
     );
   });
 
-  it("expects only HTTP frameworks to notice a dead connection, after five missed heartbeats", () => {
+  it("expects an HTTP framework, but not a driver, to notice a dead connection after five missed heartbeats", () => {
     assert.match(cut({}, 79), /^passed: web stayed subscribed; it need not notice a cut of 79 s/);
     assert.match(
       cut({}, 80),
@@ -210,7 +210,7 @@ describe("the lost task check after a drill", () => {
     assert.equal(verdict("tasks", "leader-dies", steps), "skipped: no task was running when the fault began");
   });
 
-  it("uses the agent's state for a task that the new leader does not know", () => {
+  it("falls back to the agent's task state if the new leader does not know about a task", () => {
     const steps = elected({ frameworks: [web], tasks: [] });
     assert.match(verdict("tasks", "leader-dies", steps), /^failed: task a\.1 vanished/);
     const agentTasks = new Map([["agent-1", [task("a.1", "FINISHED")]]]);
@@ -236,7 +236,7 @@ describe("the status update acknowledgement check after a drill", () => {
       ...[second, 9].map((s) => ({ ...baseline, second: s, tasks: [one] })),
     ]);
 
-  it("fails for an unacknowledged update that is terminal or blocks the next update", () => {
+  it("fails if an unacknowledged update is terminal or is blocking the next update", () => {
     assert.match(
       since(2, task("a.1", "FINISHED")),
       /^failed: web has not acknowledged TASK_FINISHED of task a\.1; send ACKNOWLEDGE/,
@@ -273,7 +273,7 @@ describe("the orphaned task check after a drill", () => {
     );
   });
 
-  it("expects the framework to kill a reappearing task from Mesos 1.5 on, and Mesos to do so before", () => {
+  it("expects a reappearing task to be killed by Mesos before 1.5, and by the framework from 1.5 on", () => {
     assert.match(partition(false, [task("a.1")], "1.5.0"), /^failed: .* the framework itself must kill/);
     assert.match(partition(false, [task("a.1")], "1.4.3"), /^failed: .* this Mesos should have killed it/);
   });

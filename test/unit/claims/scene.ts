@@ -60,9 +60,9 @@ interface Options {
 }
 
 /**
- * Simulates a drill from a list of observed master states, and returns the data that the drill's checks
- * evaluate. Steps with a negative time describe the cluster before the fault. The agents report the tasks of
- * the last step.
+ * Simulates a drill from a list of observed master states, and returns the input for the drill's checks. Steps with
+ * a negative time describe the cluster before the fault. Each agent reports the tasks that are listed in the last
+ * step.
  */
 export function scene(name: DrillName, steps: readonly Step[], options: Options = {}): Facts {
   const { version = "1.11.0", seconds = 5, drivers = [] } = options;

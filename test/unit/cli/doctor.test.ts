@@ -44,49 +44,49 @@ const machine: Machine = {
   openFiles: 1048576,
 };
 
-const told = (change: Partial<Machine>): Finding[] =>
+const findingsFor = (change: Partial<Machine>): Finding[] =>
   judgeMachine({ ...machine, ...change }).filter(({ level }) => level !== "ok");
-const ofEngine = (change: Partial<Engine>): Finding[] => told({ engine: { ...engine, ...change } });
+const ofEngine = (change: Partial<Engine>): Finding[] => findingsFor({ engine: { ...engine, ...change } });
 
 /**
- * The test cases for `doctor`. Each has the check's name, the expected severity, the findings on a machine
- * with the problem, the expected message, and the findings on a similar machine without the problem.
+ * The test cases for `doctor`. Each case lists the name of a check, the expected severity, the findings for a
+ * machine that has the problem, the expected message, and the findings for a similar machine that does not.
  */
 const scenes: readonly [check: string, level: Finding["level"], Finding[], RegExp, Finding[]][] = [
-  ["node", "block", told({ node: "20.20.2" }), /require/, told({ node: "22.12.0" })],
-  ["pulumi", "block", told({ pulumi: undefined }), /setup\.js/, told({ pulumi: "3.207.0" })],
-  ["pulumi", "block", told({ pulumi: "3.206.0" }), /3\.207\.0 or newer/, []],
+  ["node", "block", findingsFor({ node: "20.20.2" }), /require/, findingsFor({ node: "22.12.0" })],
+  ["pulumi", "block", findingsFor({ pulumi: undefined }), /setup\.js/, findingsFor({ pulumi: "3.207.0" })],
+  ["pulumi", "block", findingsFor({ pulumi: "3.206.0" }), /3\.207\.0 or newer/, []],
   [
     "plugin-command",
     "block",
-    told({ plugins: { docker: ["5.2.0"], command: ["4.23.0"] } }),
+    findingsFor({ plugins: { docker: ["5.2.0"], command: ["4.23.0"] } }),
     /4\.23\.0 only/,
     [],
   ],
   [
     "plugin-docker",
     "warn",
-    told({ plugins: { command: ["1.2.1"] }, fetchesPlugins: true }),
+    findingsFor({ plugins: { command: ["1.2.1"] }, fetchesPlugins: true }),
     /pulumi plugin install resource docker 5\.2\.0/,
     [],
   ],
   [
     "plugin-gcp",
     "warn",
-    told({ plugins: { docker: ["5.2.0"], command: ["1.2.1"] } }),
+    findingsFor({ plugins: { docker: ["5.2.0"], command: ["1.2.1"] } }),
     /target: gcp needs it.* resource gcp 9/,
-    told({ plugins: { docker: ["5.2.0"], command: ["1.2.1"] }, fetchesPlugins: true }),
+    findingsFor({ plugins: { docker: ["5.2.0"], command: ["1.2.1"] }, fetchesPlugins: true }),
   ],
-  ["docker-client", "block", told({ client: undefined, engine: undefined }), /no docker client/, []],
+  ["docker-client", "block", findingsFor({ client: undefined, engine: undefined }), /no docker client/, []],
   [
     "docker-engine",
     "block",
-    told({ engine: undefined, noEngine: "permission denied" }),
+    findingsFor({ engine: undefined, noEngine: "permission denied" }),
     /permission denied/,
     [],
   ],
   ["docker-engine", "block", ofEngine({ os: "windows" }), /docker context/, []],
-  // Engine 29.3 and newer trigger the warning. An engine that is configured to accept older APIs does not.
+  // Docker Engine 29.3 and newer trigger the warning, unless they are configured to accept older API versions.
   [
     "docker-api",
     "warn",
@@ -98,7 +98,7 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
   [
     "cgroup",
     "warn",
-    told({ engine: { ...engine, cgroup: "v2" }, bootOptions: "grubby" }),
+    findingsFor({ engine: { ...engine, cgroup: "v2" }, bootOptions: "grubby" }),
     /grubby --update.*FORCE=1/,
     [],
   ],
@@ -110,36 +110,36 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
     ofEngine({ architecture: "amd64" }),
   ],
   ["ip-forwarding", "warn", ofEngine({ forwarding: false }), /sysctl/, []],
-  ["ssh", "warn", told({ ssh: false }), /openssh-client/, []],
-  ["memory", "block", told({ memory: 2 ** 29 }), /1\.1 GiB/, told({ memory: 2 * 2 ** 30 })],
-  ["memory", "warn", told({ memory: 2 ** 30 }), /docker ps/, []],
+  ["ssh", "warn", findingsFor({ ssh: false }), /openssh-client/, []],
+  ["memory", "block", findingsFor({ memory: 2 ** 29 }), /1\.1 GiB/, findingsFor({ memory: 2 * 2 ** 30 })],
+  ["memory", "warn", findingsFor({ memory: 2 ** 30 }), /docker ps/, []],
   [
     "disk-data",
     "block",
-    told({ disks: [{ what: "Docker's data", folder: "/x", free: 2 ** 28 }] }),
+    findingsFor({ disks: [{ what: "Docker's data", folder: "/x", free: 2 ** 28 }] }),
     /docker system prune/,
-    told({ disks: [{ what: "Docker's data", folder: "/x", free: 4 * 2 ** 30 }] }),
+    findingsFor({ disks: [{ what: "Docker's data", folder: "/x", free: 4 * 2 ** 30 }] }),
   ],
   [
     "disk-files",
     "warn",
-    told({ disks: [{ what: "temporary files", folder: "/tmp", free: 2 ** 30 }] }),
+    findingsFor({ disks: [{ what: "temporary files", folder: "/tmp", free: 2 ** 30 }] }),
     /du -xh/,
     [],
   ],
   [
     "fs.inotify.max_user_instances",
     "warn",
-    told({ limits: { "fs.inotify.max_user_instances": 128 } }),
+    findingsFor({ limits: { "fs.inotify.max_user_instances": 128 } }),
     /sysctl -w fs\.inotify\.max_user_instances=256/,
-    told({ limits: { "fs.inotify.max_user_instances": 256 } }),
+    findingsFor({ limits: { "fs.inotify.max_user_instances": 256 } }),
   ],
-  ["open-files", "warn", told({ openFiles: 256 }), /ulimit/, told({ openFiles: 1024 })],
+  ["open-files", "warn", findingsFor({ openFiles: 256 }), /ulimit/, findingsFor({ openFiles: 1024 })],
 ];
 
 describe("mesos-matrix doctor", () => {
   it("finds no problem on a machine that meets all requirements", () => {
-    assert.deepEqual(told({}), []);
+    assert.deepEqual(findingsFor({}), []);
     assert.match(
       findingsText(judgeMachine(machine)),
       /clusters can start here; 0 of \d+ checks gave a warning\n$/,
@@ -163,7 +163,7 @@ describe("mesos-matrix doctor", () => {
     for (const mend of all) assert.doesNotMatch(mend, /> *\S*daemon\.json/);
   });
 
-  it("ends with a summary of the blocking problems", () => {
+  it("ends with a summary of the problems that must be fixed", () => {
     const text = findingsText(judgeMachine({ ...machine, pulumi: undefined }));
     assert.match(
       text,
@@ -172,7 +172,7 @@ describe("mesos-matrix doctor", () => {
     assert.match(text, /no cluster can start here: 1 of \d+ checks failed\n$/);
   });
 
-  it("prints the build error and notes that only custom images work if the default images fail to build", () => {
+  it("prints the build error if the default images fail to build, and notes that only custom images work", () => {
     const text = findingsText([
       warn(imagesCheck, "no images", "step 2 failed\n  \u001b[31mE: no network", ""),
     ]);

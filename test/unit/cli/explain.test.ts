@@ -31,7 +31,7 @@ describe("mesos-matrix explain", () => {
     }
   });
 
-  it("explains each kind of dangerous change by its id", () => {
+  it("explains each kind of dangerous change when given its id", () => {
     for (const { id, fact } of dangers()) assert.equal(one(id, "danger").facts[0]?.text, fact);
   });
 
@@ -105,7 +105,7 @@ describe("mesos-matrix explain", () => {
     assert.equal(one("libprocess_ip", "variable").name, "LIBPROCESS_IP");
   });
 
-  it("says what a version added, removed and requires", () => {
+  it("shows what a Mesos version added and removed, and what it requires", () => {
     const text = textOf("1.8.0", "version");
     assert.match(text, /gone paths +\/state\.json/);
     assert.match(text, /before +1\.7\.3; "new" and "gone" compare with it/);
@@ -174,7 +174,7 @@ describe("mesos-matrix explain", () => {
     assert.match(textOf("/health", "endpoint"), /nothing: anybody may ask/);
   });
 
-  it("lists every meaning of an ambiguous word, unless a prefix selects one", () => {
+  it("lists every meaning of an ambiguous term, unless a prefix specifies which one is meant", () => {
     assert.deepEqual(
       topicsOf("1.4.0").map(({ kind }) => kind),
       ["version", "marathon"],
@@ -191,7 +191,7 @@ describe("mesos-matrix explain", () => {
     assert.equal(topicsOf("version:1.4.0").length, 1);
   });
 
-  it("suggests the nearest names for an unknown word", () => {
+  it("suggests similar names for an unknown term", () => {
     assert.deepEqual(nearTopics("isolator")[0], { kind: "flag", name: "isolation" });
     assert.deepEqual(nearTopics("agent-ignore")[0], { kind: "rule", name: "agent-ignored" });
     assert.deepEqual(nearTopics("mesospere")[0], { kind: "image", name: "mesosphere" });

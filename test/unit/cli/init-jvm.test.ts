@@ -6,8 +6,8 @@ import { Scratch } from "../../e2e/harness";
 import { cluster, matrix } from "../config/problems";
 
 /**
- * Generates the matrix file and the cluster file that `init` would write in a project containing `files`, and
- * returns the clusters that they describe.
+ * Generates the matrix and cluster files that `init` would write for a project that contains `files`. Returns the
+ * clusters defined in the generated files.
  */
 function written(files: Readonly<Record<string, string>>): ClusterSpec[] {
   using project = new Scratch();
@@ -19,7 +19,7 @@ function written(files: Readonly<Record<string, string>>): ClusterSpec[] {
 
 describe("mesos-matrix init in a JVM project", () => {
   for (const file of ["pom.xml", "build.gradle", "build.gradle.kts", "build.sbt"]) {
-    it(`gives each cluster the libmesos of its own release if the project has a ${file}`, () => {
+    it(`gives each cluster the libmesos that matches its Mesos version if the project has a ${file}`, () => {
       assert.deepEqual(
         written({ [file]: "" }).map(({ libmesos, agents }) => [libmesos, agents[0]?.java]),
         ["1.4.3", "1.11.0", "1.11.0"].map((version) => [version, undefined]),
@@ -27,7 +27,7 @@ describe("mesos-matrix init in a JVM project", () => {
     });
   }
 
-  it("gives the agents Java if the project has an executor", () => {
+  it("installs Java on the agents if the project has an executor", () => {
     const clusters = written({ "pom.xml": "", "Main.scala": "new MesosExecutorDriver(this).run()" });
     for (const { agents } of clusters)
       assert.deepEqual([agents[0]?.java, agents[0]?.image.kind], [true, "apache"]);

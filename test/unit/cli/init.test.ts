@@ -9,7 +9,7 @@ import { clusterNotes, matrixNotes } from "../../../plan/notes";
 import { cluster, matrix } from "../config/problems";
 
 /** Uncomments every commented-out key and list entry. */
-const everything = (text: string): string =>
+const uncommentAll = (text: string): string =>
   text
     .split("\n")
     // If a key appears twice, once as a commented example, use the example.
@@ -43,7 +43,7 @@ describe("mesos-matrix init", () => {
   });
 
   it("writes files that stay valid when their examples are uncommented", () => {
-    const spec = cluster(everything(startingFile("cluster", "cluster.yaml", { command: [] })));
+    const spec = cluster(uncommentAll(startingFile("cluster", "cluster.yaml", { command: [] })));
     assert.equal(spec.name, "my-cluster");
     assert.equal(spec.agents[0]?.attributes.rack, "a");
     assert.equal(spec.masters.flags.max_completed_frameworks, "5");
@@ -51,7 +51,7 @@ describe("mesos-matrix init", () => {
     assert.equal(spec.mesosDns?.domain, "mesos");
     assert.equal(spec.apps.length, 1);
     const { cells } = matrix(
-      everything(startingFile("matrix", "matrix.yaml", { command: ["make", "test"] })),
+      uncommentAll(startingFile("matrix", "matrix.yaml", { command: ["make", "test"] })),
     );
     assert.deepEqual(
       cells.map(({ displayName }) => displayName),
@@ -172,7 +172,7 @@ describe("mesos-matrix init", () => {
     assert.deepEqual(compiled.build, ["go", "vet"]);
   });
 
-  it("writes a file that is rejected until the user fills in a missing test command", () => {
+  it("writes a file that fails validation until the user fills in the missing test command", () => {
     const text = startingFile("matrix", "matrix.yaml", { command: [] });
     assert.throws(() => matrix(text), /test\.command: the command is empty\n {2}write the program/);
   });

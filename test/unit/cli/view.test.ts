@@ -20,7 +20,7 @@ class Screen {
   ) {}
 
   write(text: string): void {
-    // An erase sequence starts with a carriage return, because the terminal may have echoed ^C on that line.
+    // Each erase sequence starts with a carriage return, because the terminal may have echoed ^C on the current line.
     const up = "\u001b[1A\u001b[2K";
     const erased = text.startsWith(`\r${up}`) ? text.split(up).length - 1 : 0;
     this.#lines = this.#lines.slice(0, this.#lines.length - erased);
@@ -51,7 +51,7 @@ describe("plainView", () => {
     assert.equal(text, "1 cell\nmesos=1.7.1: create\nmesos=1.7.1: test\n✓ mesos=1.7.1  41 s\n");
   });
 
-  it("prints a remedy on its own line, unlike the single-line status display", () => {
+  it("prints a remedy on a separate line, whereas the status line joins it to the message", () => {
     const message = "the image is too old\n  pull a newer one";
     let text = "";
     plainView((line) => (text += line)).show({ kind: "images", text: message });
@@ -63,7 +63,7 @@ describe("plainView", () => {
     status.rest();
   });
 
-  it("shows all progress and test output in verbose mode, and counts dropped lines", () => {
+  it("shows all progress and test output in verbose mode", () => {
     let text = "";
     const view = plainView((line) => (text += line), true);
     const phase = { kind: "phase" as const, cell: "mesos=1.7.1" };
@@ -197,7 +197,7 @@ describe("terminal line truncation", () => {
 });
 
 describe("statusLine", () => {
-  it("stays below other output, shows the elapsed time, and is erased at the end", () => {
+  it("stays below other output until it is erased at the end", () => {
     const screen = new Screen(80, 24);
     const line = statusLine(screen);
     line.write("before\n");

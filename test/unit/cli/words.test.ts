@@ -134,7 +134,7 @@ describe("shell completion", () => {
     assert.equal(completed("up", "--", "--"), "", "the user's own command");
   });
 
-  it("completes clusters and nodes, and prints nothing if no engine responds", () => {
+  it("completes cluster and node names, and prints nothing if Docker is unreachable", () => {
     assert.equal(completed("down", "t"), "try-1 try-2");
     assert.equal(completed("logs", "--tail", "5", "try-1", ""), "leader master-1");
     assert.equal(completed("kill", "try-1", ""), "leader master-1");

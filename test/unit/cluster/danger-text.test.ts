@@ -14,8 +14,8 @@ const of = (rack: string, more = ""): ClusterSpec =>
 const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
 
 /**
- * Builds the input for a dangerous-change warning. The change goes from a cluster with an agent in rack "a"
- * to the cluster in `spec`.
+ * Builds the input for the warning about a dangerous change. The old cluster has an agent in rack "a", and the new
+ * cluster is described by `spec`.
  */
 function changeTo(
   spec: ClusterSpec,
@@ -27,7 +27,7 @@ function changeTo(
 }
 
 describe("the warning about a dangerous change", () => {
-  it("warns about the change and its consequence, and says how to confirm it", () => {
+  it("describes the change and its consequences, and explains how to confirm it", () => {
     const text = dangerWarning(changeTo(of("b"))) ?? "";
     assert.match(
       text,

@@ -52,7 +52,7 @@ describe("reconciling the Pulumi state with the local cluster metadata", () => {
     assert.match(doubts.join(), /^the last `up` did not finish/);
   });
 
-  it("reports that the last attempted change is missing from the stack", () => {
+  it("reports if the last attempted change never reached the Pulumi state", () => {
     // Cluster metadata written by an earlier mesos-matrix release does not say whether the update finished.
     for (const record of [{ plan: upgraded, applied: false }, { plan: upgraded }]) {
       const { plan, applied, attempted, doubts } = reconcile(stateOf(old), record);
@@ -71,7 +71,7 @@ describe("reconciling the Pulumi state with the local cluster metadata", () => {
     assert.deepEqual(reconcile(undefined, { plan: old, applied: true }).plan, old);
   });
 
-  it("ignores a plan that is stored in the format of another mesos-matrix release", () => {
+  it("ignores a stored plan whose format belongs to a different mesos-matrix release", () => {
     const { plan, applied, doubts } = reconcile(stateOf(old, { ...old, schema: 2 }), undefined);
     assert.deepEqual([plan, applied], [undefined, undefined]);
     assert.deepEqual(doubts, ["the stack's plan was written by another release"]);

@@ -26,7 +26,7 @@ esac
 `;
 
 describe("mesos-matrix logs", () => {
-  it("merges the containers' logs by time and follows them until the containers are gone", async () => {
+  it("merges the containers' logs by timestamp and follows them until the containers are removed", async () => {
     using docker = new FakeDocker(client);
     const { stdout, stderr } = await docker.run("logs", "c", "--follow");
     const old = "master-1 | starts\nagent-1 | registers\nmaster-1 | elected\nagent-1 | old\nmaster-1 | old\n";
@@ -71,16 +71,16 @@ esac`;
   ] as const)
     it(`${asked ? "removes" : "detaches"} a user's container on the cluster's network`, async () => {
       using docker = new FakeDocker(client);
-      const said: string[] = [];
-      await docker.here(() => detachOthers("c", asked, (text) => said.push(text)));
-      assert.match(said.join("\n"), /^the container mine is not part of c.*(?:\nto remove it: .*)?$/);
+      const messages: string[] = [];
+      await docker.here(() => detachOthers("c", asked, (text) => messages.push(text)));
+      assert.match(messages.join("\n"), /^the container mine is not part of c.*(?:\nto remove it: .*)?$/);
       const done = readFileSync(path.join(docker.folder, "docker.words"), "utf8");
       assert.deepEqual(done.match(/^.*(?:disconnect|rm) .*$/gm), [words]);
     });
 });
 
 describe("removeLeftovers", () => {
-  /** A fake docker client whose container disappears after `last` attempts to remove it. */
+  /** A fake docker client whose container disappears only after the number of removal attempts given by `last`. */
   const client = (last: number): string => `
 tries="$(cat "$0.tries" 2>/dev/null)"
 case "$*" in

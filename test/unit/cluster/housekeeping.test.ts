@@ -40,7 +40,7 @@ function known(change: Partial<KnownCluster>): KnownCluster {
 }
 
 /** A lock holder on another machine. This machine cannot tell whether that process is alive. */
-const unseen = { process: "4711.1@another-boot", pid: 4711, host: "ci-7", since: past, work: "run" };
+const remoteHolder = { process: "4711.1@another-boot", pid: 4711, host: "ci-7", since: past, work: "run" };
 const unseenText = /process 4711 on ci-7, which cannot be seen.*\nif that process is gone, remove \S+\.lock$/;
 
 /** Returns the id of a process that has already exited. */
@@ -61,9 +61,9 @@ describe("garbage collection of clusters", () => {
     why: RegExp,
   ])[] = [
     ["a user's cluster without a ttl", {}, "lives", false, /it has no expiry date/],
-    ["a user's cluster before its expiry", { expires: future }, "lives", false, /it lives until/],
+    ["a user's cluster that has not expired yet", { expires: future }, "lives", false, /it lives until/],
     [
-      "a user's cluster after its expiry",
+      "a user's cluster that has expired",
       { expires: past },
       "lives",
       true,
@@ -93,14 +93,14 @@ describe("garbage collection of clusters", () => {
       /expired/,
     ],
     [
-      "a cell retained with --keep before its expiry",
+      "an unexpired cell that was retained with --keep",
       { owner: "1.1@x", kept: true, expires: future },
       "dead",
       false,
       /kept until/,
     ],
     [
-      "a cell retained with --keep after its expiry",
+      "an expired cell that was retained with --keep",
       { owner: "1.1@x", kept: true, expires: past },
       "dead",
       true,
@@ -129,7 +129,7 @@ describe("garbage collection of clusters", () => {
     ],
     [
       "an expired cluster that a process on another machine is using",
-      { expires: past, worker: unseen },
+      { expires: past, worker: remoteHolder },
       "elsewhere",
       false,
       unseenText,
@@ -157,7 +157,7 @@ describe("garbage collection of clusters", () => {
     });
   }
 
-  it("expires a cell's cluster after its ttl, which defaults to a day or twice the cell's timeouts", () => {
+  it("sets a cell's cluster to expire after its ttl, or by default after a day or twice its timeouts", () => {
     const cluster = { ttl: undefined, readyTimeout: 120 };
     assert.equal(cellExpiry(cluster, { timeout: 600 }, now), "2026-02-01T12:00:00.000Z");
     assert.equal(cellExpiry(cluster, { timeout: 24 * 3600 }, now), "2026-02-02T12:04:00.000Z");
@@ -168,7 +168,7 @@ describe("garbage collection of clusters", () => {
 });
 
 describe("extendedExpiry", () => {
-  it("returns the later of two expiry dates, and leaves a permanent cluster without one", () => {
+  it("returns the later of two expiry dates, but never gives a permanent cluster an expiry date", () => {
     assert.equal(extendedExpiry(past, future), future);
     assert.equal(extendedExpiry(future, past), future);
     assert.equal(extendedExpiry(undefined, future), undefined);
@@ -176,7 +176,7 @@ describe("extendedExpiry", () => {
 });
 
 describe("process liveness check", () => {
-  it("tells whether a process is alive, even if its pid has been reused", () => {
+  it("detects whether a process is alive, even if its pid has been reused", () => {
     const own = ownProcess();
     assert.equal(pidOf(own), process.pid);
     assert.equal(lifeOf(own), "lives");
@@ -192,7 +192,7 @@ describe("lock file", () => {
   const file = path.join(folder, "a.lock");
   after(() => rmSync(folder, { recursive: true }));
 
-  it("rejects a second holder, naming the first, until the lock is released", () => {
+  it("cannot be acquired again until it is released, and the error names the current holder", () => {
     const lock = takeLock(file, "run 1f2e of nightly");
     assert.equal(lockHolderOf(file)?.pid, process.pid);
     assert.throws(
@@ -218,14 +218,14 @@ describe("lock file", () => {
     }
   });
 
-  it("respects a lock that is held on another machine, and suggests a remedy", () => {
-    writeFileSync(file, JSON.stringify(unseen));
+  it("is respected if a process on another machine holds it", () => {
+    writeFileSync(file, JSON.stringify(remoteHolder));
     assert.throws(() => takeLock(file, "me"), unseenText);
     rmSync(file);
   });
 
-  it("treats a lock from before the last reboot as stale, unless another machine holds it", () => {
-    const own = { ...unseen, host: os.hostname(), since: new Date(0).toISOString() };
+  it("is treated as stale if it predates the last reboot, unless another machine holds it", () => {
+    const own = { ...remoteHolder, host: os.hostname(), since: new Date(0).toISOString() };
     writeFileSync(file, JSON.stringify(own));
     assert.equal(lockHolderOf(file), undefined);
     takeLock(file, "next").release();
@@ -246,7 +246,7 @@ describe("lock file", () => {
     const interruption = new Interruption();
     try {
       takeLock(stackLock("try"), "make the folder").release();
-      writeFileSync(stackLock("try"), JSON.stringify(unseen));
+      writeFileSync(stackLock("try"), JSON.stringify(remoteHolder));
       await assert.rejects(downCommand("try", {}, interruption), unseenText);
     } finally {
       interruption.close();
@@ -256,7 +256,7 @@ describe("lock file", () => {
     }
   });
 
-  it("admits one process at a time when several race for a stale lock", async () => {
+  it("is granted to one process at a time when several race to take over a stale lock", async () => {
     writeFileSync(file, JSON.stringify({ process: deadProcess() }));
     const script = `
       const { takeLock } = require(${JSON.stringify(require.resolve("../../../automation/system/lock-file"))});
@@ -291,7 +291,7 @@ describe("lock file", () => {
 });
 
 describe("abandonedTempFolders", () => {
-  it("lists only mesos-matrix's own folders whose process has exited", () => {
+  it("lists only the folders left behind by mesos-matrix processes that have exited", () => {
     const mine = tempFolder("build");
     const abandoned = tempFolder("build");
     writeFileSync(path.join(abandoned, ".mesos-matrix-owner"), deadProcess());
@@ -309,12 +309,12 @@ describe("abandonedTempFolders", () => {
 });
 
 describe("garbage collection of reusable clusters", () => {
-  it("removes a cluster that is dirty or idle for too long, unless a process is using it", () => {
-    const removes = (state: "ready" | "dirty", expires: string, claim?: typeof unseen): boolean =>
+  it("removes a cluster that is dirty or has been idle for too long, unless a process is using it", () => {
+    const removes = (state: "ready" | "dirty", expires: string, claim?: typeof remoteHolder): boolean =>
       judgeGarbage(known({ expires, warm: { state, idleUntil: expires, claim } }), now).remove;
     assert.equal(removes("ready", future), false);
     assert.equal(removes("ready", past), true);
     assert.equal(removes("dirty", future), true);
-    assert.equal(removes("ready", past, unseen), false);
+    assert.equal(removes("ready", past, remoteHolder), false);
   });
 });

@@ -7,11 +7,11 @@ const local = { libmesos: "1.8.1", target: { kind: "local" } } as const;
 
 describe("libmesos setup for a test", () => {
   it("keeps libmesos variables that the user has set, and reports which library is used", async () => {
-    const said: string[] = [];
+    const messages: string[] = [];
     const env = { MESOS_NATIVE_JAVA_LIBRARY: "/usr/lib/libmesos.so", LIBPROCESS_IP: "10.0.0.7" };
-    const work = { say: (line: string) => void said.push(line), signal: undefined };
+    const work = { say: (line: string) => void messages.push(line), signal: undefined };
     assert.deepEqual(await prepareLibmesos(local, { image: undefined, env }, work), { setsAddress: false });
-    assert.match(said.join("\n"), /already set, so the test uses that library and not libmesos 1\.8\.1/);
+    assert.match(messages.join("\n"), /already set, so the test uses that library and not libmesos 1\.8\.1/);
   });
 
   it('overrides variables that "mesos-matrix env" exported for another cluster', () => {

@@ -28,7 +28,7 @@ describe("concurrent change detection", () => {
       assert.equal(await isStillDeployed("raced", before), true);
 
       recordCluster(theirs);
-      // The signal is already aborted, so that no container is created even if the check under test breaks.
+      // Pass a signal that is already aborted, so that no container is created even if the check under test is broken.
       const options = { signal: AbortSignal.abort(), onProgress: () => undefined };
       const { up, stack } = await bringUp({ before, after: ours } as ClusterChange, options);
       assert.deepEqual([up.kind, stack], ["locked", undefined]);

@@ -69,7 +69,7 @@ describe("subnet selection for a new cluster", () => {
     assert.ok(overlaps(best([]).subnet, "10.192.0.0/10"));
   });
 
-  it("avoids address ranges that have a route while an unrouted range is available", () => {
+  it("prefers an address range that no existing route covers", () => {
     const { subnet, inside } = best(used("route", "10.0.0.0/8"));
     assert.ok(overlaps(subnet, "172.16.0.0/12"), subnet);
     assert.equal(inside, undefined);
@@ -81,7 +81,7 @@ describe("subnet selection for a new cluster", () => {
     assert.ok(overlaps(best(vpn).subnet, "10.224.0.0/11"));
   });
 
-  it("overlaps a route in the main table rather than a policy route if it must overlap one", () => {
+  it("overlaps a route in the main table rather than a policy route if an overlap is unavoidable", () => {
     const vpn = [...used("policy", "10.0.0.0/8", "172.16.0.0/12"), ...used("route", "192.168.0.0/16")];
     assert.equal(best(vpn).inside?.cidr, "192.168.0.0/16");
   });

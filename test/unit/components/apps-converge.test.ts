@@ -72,7 +72,7 @@ describe("removing apps and groups from the cluster file", () => {
     assert.deepEqual(marathon.running, ["/shop/back/sql/db"]);
   });
 
-  it("removes the groups that become empty, and no others", async () => {
+  it("removes only the groups that become empty", async () => {
     const marathon = await deployed(app("/shop/back/sql/db"));
     await applyApp(marathon, planOf(app("/shop/web")), silent);
     await deleteApp(marathon, planOf(app("/shop/back/sql/db")), silent);
@@ -81,7 +81,7 @@ describe("removing apps and groups from the cluster file", () => {
     assert.deepEqual(marathon.groups, []);
   });
 
-  it("keeps a separately defined app whose id is under a removed group", async () => {
+  it("keeps an app that is defined separately, even if its id is inside a removed group", async () => {
     const [group, below] = plansOf({ id: "/shop", apps: [app("web")] }, app("/shop/back/db"));
     const marathon = new SimulatedMarathon();
     for (const plan of [below!, group!]) await applyApp(marathon, plan, silent);
@@ -115,7 +115,7 @@ describe("app reconciliation (keepApp) with an unchanged app", () => {
     });
   }
 
-  it("does not resend apps and groups, given responses recorded from a real Marathon", async () => {
+  it("does not resend apps or groups when replaying responses from a real Marathon", async () => {
     const { web, oldNotation, group } = recorded;
     const [a, b, c] = group.shown as [JsonObject, JsonObject, JsonObject];
     const client = replaying({
@@ -150,22 +150,22 @@ describe("app reconciliation (keepApp) after a manual change", () => {
         const marathon = await deployed(definition);
         const before = (await marathon.app("/shop/web"))[key];
         await marathon.byHand("PUT", "/v2/apps/shop/web", addition);
-        const said: string[] = [];
-        await keepApp(marathon, planOf(definition), (line) => said.push(line));
+        const messages: string[] = [];
+        await keepApp(marathon, planOf(definition), (line) => messages.push(line));
         assert.deepEqual((await marathon.app("/shop/web"))[key], before);
-        assert.match(said[0] ?? "", new RegExp(`^/shop/web was changed in Marathon \\(${key}`));
+        assert.match(messages[0] ?? "", new RegExp(`^/shop/web was changed in Marathon \\(${key}`));
       }
     });
   }
 
-  it("removes a manually added label, given responses recorded from a real Marathon", async () => {
+  it("removes a manually added label when replaying responses from a real Marathon", async () => {
     const { sent, shown } = recorded.web;
     const client = replaying({ "/v2/apps/web": { app: { ...shown, labels: { tier: "front", a: "b" } } } });
     await keepApp(client, planOf(sent), silent);
     assert.deepEqual(client.changes, ["PUT /v2/apps/web"]);
   });
 
-  it("reverts changes on Marathon before 1.4, whose PUT cannot replace an app", async () => {
+  it("reverts changes on Marathon versions before 1.4, where PUT cannot replace an app", async () => {
     const marathon = await deployed(web, "0.8.2");
     await marathon.byHand("PUT", "/v2/apps/shop/web", { env: { DEBUG: "1" }, instances: 2 });
     await keepApp(marathon, planOf(web), silent);
@@ -184,7 +184,7 @@ describe("app reconciliation (keepApp) after a manual change", () => {
 });
 
 describe("app definition normalization", () => {
-  it("adds a port index to a health check that has no port, inside a group", async () => {
+  it("adds a port index to a grouped app's health check if the check has no port", async () => {
     const checked = app("db", { healthChecks: [{ protocol: "TCP" }, { port: 80 }] });
     const marathon = await deployed({ id: "/shop", groups: [{ id: "back", apps: [checked] }] });
     const shown = await marathon.app("/shop/back/db");
@@ -236,21 +236,21 @@ describe("stuck deployment diagnosis", () => {
     );
   };
 
-  it("reports that no agent has enough CPUs, given a real Marathon's responses", async () => {
+  it("reports that no agent has enough CPUs when replaying responses from a real Marathon", async () => {
     await assert.rejects(
       stuck(recorded.tooLarge),
       /0 of 1 instances run; Marathon declines offers: too few CPUs on 2 agents\n.*agents more/,
     );
   });
 
-  it("reports the backoff after a failed task, given a real Marathon's responses", async () => {
+  it("reports the backoff after a failed task when replaying responses from a real Marathon", async () => {
     await assert.rejects(stuck(recorded.failing), /status 3\n.*next launch by 68 s \(backoffSeconds\)/);
   });
 });
 
 describe("the simulated Marathon with the documented example apps", () => {
   for (const page of ["services.md", "marathon.md"]) {
-    it(`can redeploy the app from docs/${page} with the agent resources given there`, async () => {
+    it(`can redeploy the app in docs/${page} on agents of the size shown on that page`, async () => {
       const [, yaml = ""] = /```yaml\n(.*?)```/s.exec(read("docs", page)) ?? [];
       const { apps, agents } = parseCluster(yaml, page, { defaultName: "example" });
       assert.match(JSON.stringify(agents), /^\[\{"count":3,.*"cpus:1;mem:512;/);

@@ -39,7 +39,7 @@ const marathonOf = (
 };
 
 describe("app planning", () => {
-  it("makes ids absolute, expands variables and derives each resource key from the id", () => {
+  it("normalises each app's id and expands the variables in its definition", () => {
     const spec = clusterSpec({
       marathon: marathon(),
       apps: [
@@ -116,9 +116,9 @@ describe("app deployment", () => {
         },
       };
     });
-    const said: string[] = [];
-    await applyApp(client, web, (line) => said.push(line));
-    assert.deepEqual(said, ["/web: 1 of 2 instances are healthy", "/web is healthy"]);
+    const messages: string[] = [];
+    await applyApp(client, web, (line) => messages.push(line));
+    assert.deepEqual(messages, ["/web: 1 of 2 instances are healthy", "/web is healthy"]);
     assert.equal(client.asked.filter((one) => one.startsWith("PUT /v2/apps/web?force=true")).length, 2);
   });
 
@@ -163,7 +163,7 @@ describe("app deployment", () => {
 
   it('resends an app on the next "up" only if it is missing or has changed', async () => {
     const well = { tasksRunning: 2, tasksHealthy: 2, healthChecks: [{}], deployments: [] };
-    const kept = async (shown: (n: number) => object | undefined): Promise<string[]> => {
+    const putRequests = async (shown: (n: number) => object | undefined): Promise<string[]> => {
       const client = marathonOf((request, n) => {
         const app = request.startsWith("PUT") ? {} : shown(n);
         return { status: app === undefined ? 404 : 200, body: { app } };
@@ -174,9 +174,9 @@ describe("app deployment", () => {
     const put = ["PUT /v2/apps/web?force=true&partialUpdate=false"];
     const asGiven = { ...well, id: "/web", instances: 2, cpus: 1 };
     const checked = { ...web, definition: { ...web.definition, healthChecks: [{}] } };
-    assert.deepEqual(await kept(() => asGiven), []);
-    assert.deepEqual(await kept((n) => (n === 1 ? undefined : asGiven)), put);
-    assert.deepEqual(await kept((n) => (n === 1 ? { ...asGiven, instances: 1 } : asGiven)), put);
+    assert.deepEqual(await putRequests(() => asGiven), []);
+    assert.deepEqual(await putRequests((n) => (n === 1 ? undefined : asGiven)), put);
+    assert.deepEqual(await putRequests((n) => (n === 1 ? { ...asGiven, instances: 1 } : asGiven)), put);
     const sick = marathonOf(() => ({ status: 200, body: { app: { ...asGiven, tasksHealthy: 1 } } }));
     await assert.rejects(keepApp(sick, checked, silent), /\/web: 1 of 2 instances are healthy/);
   });
@@ -228,7 +228,7 @@ describe("app deployment", () => {
     assert.equal(steadiness.isSteady("/b", stateOf("/b", checked), 0), true);
   });
 
-  it("explains exit status 127 as a program that is missing on the agents", () => {
+  it("interprets exit status 127 as a program that is missing on the agents", () => {
     const lastTaskFailure = { state: "TASK_FAILED", message: "Command exited with status 127" };
     const { text } = stateOf("/a", { cmd: "exec java -jar a.jar", instances: 1, lastTaskFailure });
     assert.match(

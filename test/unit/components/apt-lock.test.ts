@@ -40,12 +40,12 @@ describe("Debian host preparation", () => {
       const input = `${script(["prepare"], prepareVariables(host, "demo"))}\nupdate_lists apt && echo updated`;
       const preparing = spawn("sh", ["-s", "nothing"], { env: settings("waiting", "") });
       preparing.stdin.end(input);
-      const said = text(preparing.stdout);
-      const [told] = (await once(preparing.stderr, "data")) as [Buffer];
-      assert.equal(told.toString(), "h1: waiting for another process that holds apt's lists\n");
+      const output = text(preparing.stdout);
+      const [notice] = (await once(preparing.stderr, "data")) as [Buffer];
+      assert.equal(notice.toString(), "h1: waiting for another process that holds apt's lists\n");
       server.on("request", (_, answer: ServerResponse) => answer.writeHead(404).end());
       asked.writeHead(404).end();
-      assert.equal(await said, "updated\n");
+      assert.equal(await output, "updated\n");
     } finally {
       holder.kill();
       server.closeAllConnections();

@@ -11,11 +11,11 @@ import { newMarathonState, Step, type Task } from "../../../packages/simulator/s
 const chance = { uuid: randomUUID };
 
 /**
- * Runs the simulated Marathon's state machine in this process, with three agents that have one CPU and 512 MB
- * each. Tasks start and stop immediately, and pass every health check that names a port.
+ * Runs the simulated Marathon's state machine in this process. It has three agents, each with one CPU and 512 MB of
+ * memory. Tasks start and stop immediately, and they pass any health check that specifies a port.
  */
 export class SimulatedMarathon {
-  /** Every request other than GET, in the form `PUT /v2/apps/web`. */
+  /** A log of all requests other than GET, each in the form `PUT /v2/apps/web`. */
   readonly changes: string[] = [];
   readonly #state;
   readonly #sizes = new Map<string, { cpus: number; mem: number }>();
@@ -47,7 +47,7 @@ export class SimulatedMarathon {
     return Promise.resolve({ status: reply.status, body: JSON.parse(String(reply.body)) as unknown });
   }
 
-  /** Sends a request as a user would by hand, then clears `changes`. */
+  /** Sends a request to simulate a manual change by a user, then clears the `changes` log. */
   async byHand(method: string, path: string, body?: unknown): Promise<void> {
     const { status } = await this.ask(method, `${path}?force=true`, body);
     assert.ok(status < 300, `${method} ${path}: ${status}`);

@@ -40,7 +40,7 @@ const cases: readonly Case[] = [
     { path: "masters.count", message: /"count" is written twice/, cure: /keep one/ },
   ],
   [
-    "a Mesos version that YAML reads as another number",
+    "an unquoted Mesos version such as 1.10, which YAML reads as 1.1",
     "mesos: «1.10",
     { path: "mesos", message: /1\.10 is a number, which YAML reads as 1\.1,/, cure: /write "1\.10\.0"/ },
   ],
@@ -334,12 +334,12 @@ const cases: readonly Case[] = [
     { path: "ttl", message: /"721h" is longer than thirty days/, cure: /write 720h or less/ },
   ],
   [
-    "a variable whose digits YAML would change",
+    "an unquoted variable value such as 022, which YAML reads as 22",
     `${MESOS}\nmasters: { env: { UMASK: «022 } }`,
     { path: "masters.env.UMASK", message: /reads as 22, but UMASK must be text/, cure: /UMASK: "022"/ },
   ],
   [
-    "a variable whose letter case YAML would change",
+    "an unquoted variable value such as True, which YAML reads as a boolean",
     `${MESOS}\nagents: [{ env: { MESOS_STRICT: «True } }]`,
     {
       path: "agents[0].env.MESOS_STRICT",
@@ -394,7 +394,7 @@ const cases: readonly Case[] = [
     },
   ],
   [
-    "an attribute whose digits YAML would change",
+    "an unquoted attribute value that YAML would read as a different number",
     `${MESOS}\nagents: [{ attributes: { rack: «01 } }]`,
     { path: "agents[0].attributes.rack", message: /reads as 1, but rack must be text/, cure: /rack: "01"/ },
   ],
@@ -422,7 +422,7 @@ const cases: readonly Case[] = [
     { path: "name", message: /^"\\u001b\]0;x\\u0007" is not a valid name/, cure: /write 0-x/ },
   ],
   [
-    "an invalid agent group once, even if a YAML alias repeats it",
+    "an invalid agent group with a single error, even if a YAML alias repeats the group",
     `${MESOS}\nagents:\n  - &group { count: «0 }\n  - *group`,
     { path: "agents[0].count", message: /a group of 0 agents/, cure: /write 1 or more/ },
   ],
@@ -474,8 +474,8 @@ for (const [name, prefix, wrap, read] of hosts) {
 }
 
 /**
- * Converts a config path that is relative to the cluster into one that is relative to the document's root.
- * The empty path, which means the whole document, is returned unchanged.
+ * Converts a config path relative to the cluster into a path relative to the document root. The empty path stands
+ * for the whole document and is returned unchanged.
  */
 function below(prefix: string, path: string): string {
   if (path === "" || path.startsWith("[")) return path === "" ? "" : prefix + path;

@@ -123,7 +123,7 @@ describe("cluster config", () => {
     assert.deepEqual(cluster(clusterFile(keys)), stack(stackFile(keys)));
   });
 
-  it("takes missing host settings from the target, or else from the defaults", () => {
+  it("fills in missing host settings from the target, then from the defaults", () => {
     const hosts = "[10.0.0.1, { address: b.example.org, port: 2222, roles: [agent] }]";
     const { target } = cluster(clusterFile(`${MESOS}\ntarget: { kind: ssh, user: jane, hosts: ${hosts} }`));
     assert.ok(target.kind === "ssh");
@@ -134,7 +134,7 @@ describe("cluster config", () => {
     assert.deepEqual([target.hosts[1].name, target.hosts[1].roles], ["h2", ["agent"]]);
   });
 
-  it("needs no common version if every role has its own", () => {
+  it("does not need a cluster-wide version if every role sets its own", () => {
     const spec = cluster(clusterFile("masters: { version: 1.11.0 }\nagents: [{ version: 1.10.0 }]"));
     assert.equal(spec.masters.version, "1.11.0");
     assert.equal(spec.agents[0]?.version, "1.10.0");

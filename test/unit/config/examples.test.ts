@@ -81,7 +81,7 @@ describe("the example configuration", () => {
     for (const token of APP_TOKENS) assert.ok(page.includes(`\${${token}}`), `it tells of ${token}`);
   });
 
-  it("accepts the cluster in docs/services.md and the fragments that extend it", () => {
+  it("accepts the cluster in docs/services.md, including the snippets that extend it", () => {
     const page = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
     const [whole = "", dns = "", balancer = "", docker = ""] = [
       ...page.matchAll(/^```yaml\n([^]*?)^```$/gm),

@@ -68,7 +68,7 @@ describe("validation of files passed to Mesos flags", () => {
     );
   });
 
-  it("reads exactly the files that the plan uploads, without changing them", () => {
+  it("reads only the files that the plan uploads, and leaves their contents unchanged", () => {
     const cluster = spec("1.11.0", {
       acls: { file: file("acls.json", '{"permissive": true}\n') },
       jwt_secret_key: { file: file("key", "k1\n") },

@@ -19,7 +19,7 @@ describe("Mesos flag parsing in a config file", () => {
     assert.equal(spec.flags.zk_session_timeout, "2secs");
   });
 
-  it("keeps each flag at its own config level and converts its value to a string", () => {
+  it("keeps each flag at the level where it was set, and converts its value to a string", () => {
     const spec = cluster(
       clusterFile(
         [
@@ -125,7 +125,7 @@ describe("Mesos flag parsing in a config file", () => {
     });
   });
 
-  it("reports a mistake once even if many cells share it", () => {
+  it("reports a mistake only once, even if it affects many cells", () => {
     const keys = "mesos: { image: simulator }\nagents: [{ flags: { «zk_session_timeout: 2secs } }]";
     const rest =
       'axes: { mesos: [1.2.0, 1.3.0, 1.4.0, 1.5.0], timings: [default, fast] }\ntest: { command: ["true"] }';

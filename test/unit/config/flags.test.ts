@@ -215,7 +215,7 @@ const values: readonly Case[] = [
     },
   ],
   [
-    "a number whose digits YAML would change",
+    "an unquoted value such as 1.10, which YAML reads as 1.1",
     `${mesos("1.11.0")}\nmasters: { flags: { weights: «1.10 } }`,
     {
       path: "masters.flags.weights",
@@ -423,7 +423,7 @@ const together: readonly Case[] = [
     },
   ],
   [
-    "a flag that a published image may have been built without",
+    "a flag that needs a build option that a published image may lack",
     `mesos: { version: 1.11.0, image: mesosphere }\nagents: [{ flags: { «jwt_secret_key: { file: key } } }]`,
     {
       path: "agents[0].flags.jwt_secret_key",

@@ -56,7 +56,7 @@ describe("Clusterd image source", () => {
   const from =
     '{ clusterd: { key: k.asc, packages: "http://127.0.0.1:80/U/noble noble main", base: "my:1" } }';
 
-  it("accepts a package mirror, and limits version ranges to Clusterd releases", () => {
+  it("accepts a package mirror, and restricts version ranges to Clusterd releases", () => {
     const { masters } = clusterText(`mesos: { version: "1.11.0-0.9.0", image: ${from} }`);
     const packages = "http://127.0.0.1:80/U/noble noble main";
     assert.deepEqual(masters.image, { kind: "clusterd", key: "k.asc", packages, base: "my:1" });
@@ -199,7 +199,7 @@ describe("custom image config", () => {
     it(`rejects an image ${title}`, () => assertRefused(cluster, clusterFile(keys), expected));
   }
 
-  it("requires {version} in the image if an axis has several Mesos versions", () => {
+  it("requires a {version} placeholder if an axis has several Mesos versions", () => {
     const cases: readonly (readonly [string, RegExp])[] = [
       ["«{ custom: { repository: my/mesos, tag: latest } }", /tag: "\{version\}"/],
       ["«{ archive: mesos.tar }", /archive: .*\{version\}/],
@@ -241,7 +241,7 @@ describe("custom image config", () => {
 describe('the "mesos.commit" key', () => {
   const image = 'image: { installTree: "builds/{version}" }';
 
-  it("substitutes the commit for {version} in the image, and otherwise uses the base version", () => {
+  it("uses the commit for {version} in the image name, and the base version everywhere else", () => {
     const { masters, agents } = clusterText(`mesos: { commit: "c1b42f79d157", base: master, ${image} }`);
     assert.equal(masters.version, "master");
     assert.equal(masters.commit, "c1b42f79d157");
@@ -259,7 +259,7 @@ describe('the "mesos.commit" key', () => {
     assert.equal(agents[0]?.version, "1.11.0");
   });
 
-  it("can be a matrix axis", () => {
+  it("can be used as a matrix axis", () => {
     const text = matrixText(
       '{ archive: "m-{version}.tar" }, base: master',
       'mesos.commit: ["abcdef1", "abcdef2"]',

@@ -28,9 +28,9 @@ describe("JSON Schema for config files", () => {
     });
   }
 
-  it("is referenced by every example, and accepts them all", () => {
+  it("is referenced by every example file, and every example is valid against it", () => {
     const examples = readdirSync(join(packageRoot, "examples"), { recursive: true, encoding: "utf8" }).filter(
-      // Pulumi.yaml follows Pulumi's schema, not ours.
+      // Skip Pulumi.yaml, because it follows Pulumi's schema rather than this project's.
       (name) => name.endsWith(".yaml") && !name.endsWith("/Pulumi.yaml"),
     );
     assert.ok(examples.length >= 3);
@@ -43,7 +43,7 @@ describe("JSON Schema for config files", () => {
     }
   });
 
-  it("accepts short and long forms", () => {
+  it("accepts both the short and the long form of a setting", () => {
     for (const keys of [
       'mesos: "1.8.0-rc3"',
       'mesos: { version: master, image: { custom: { repository: my/mesos, tag: "{version}" } } }',

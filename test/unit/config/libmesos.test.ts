@@ -14,7 +14,7 @@ const planOf = (keys: string): ClusterPlan => {
 };
 
 describe('the "libmesos" key', () => {
-  it("selects the libmesos of the masters' version if true, and none if false", () => {
+  it("selects the libmesos that matches the masters' version if true, and no libmesos if false", () => {
     assert.equal(cluster(file('mesos: "1.8.1", libmesos: true')).libmesos, "1.8.1");
     assert.equal(cluster(file('mesos: "1.8.0-rc3", libmesos: true')).libmesos, "1.8.0");
     assert.equal(cluster(file('mesos: "1.8.1", libmesos: "1.4.3"')).libmesos, "1.4.3");
@@ -43,7 +43,7 @@ describe('the "libmesos" key', () => {
     });
   });
 
-  it("limits a version range on an axis to releases that have a library", () => {
+  it("restricts a version range to the releases that have a published libmesos", () => {
     const { cells } = matrix(
       "apiVersion: mesos-matrix/v1\nkind: Matrix\ncluster: { libmesos: true }\ntest: { command: [a] }\n" +
         'axes: { mesos: ["1.11.0"], libmesos: ">=1.4 <1.6" }\n',
@@ -65,7 +65,7 @@ describe('the "java" key', () => {
     withLivingContainers(planOf(after), planOf(before)).containers.find(({ role }) => role === "agent")
       ?.madeWith !== undefined;
 
-  it("selects a different agent image only if it is true", () => {
+  it("changes the agent image only if it is set to true", () => {
     const asked = (keys: string): string | undefined => imageRequestKeys(cluster(file(keys)))["agents[0]"];
     assert.equal(asked(`${apache("1.8.1")}, agents: [{ java: false }]`), asked(apache("1.8.1")));
     assert.notEqual(asked(withJava("1.8.1")), asked(apache("1.8.1")));
@@ -76,7 +76,7 @@ describe('the "java" key', () => {
     assert.equal(agentStays(withJava("1.8.1"), withJava("1.9.0")), true);
   });
 
-  it("rejects a version number, and says which Java is available", () => {
+  it("rejects a version number, and reports which Java version is available", () => {
     assertRefused(cluster, file('mesos: "1.8.1", agents: [{ java: «21 }]'), {
       message: /17 for apache/,
       cure: /true/,

@@ -107,7 +107,7 @@ describe("matrix config", () => {
     assert.match(displayName, /^agents\[1\]\.version=1\.9\.0 .* masters\.count=3 /);
   });
 
-  it("lets an axis set a field of a section that is abbreviated or omitted in the file", () => {
+  it("lets an axis set a field even if the file omits its section or uses the short form", () => {
     const { cells } = matrix(
       matrixFile("mesos: 1.9.0", `axes: { mesos.image: [simulator], agents.*.version: [1.8.0] }\n${TEST}`),
     );
@@ -213,7 +213,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     { message: /does not exist \(the cluster has 1/, cure: /agents\[0\]/ },
   ],
   [
-    "an axis on a field that all cells share",
+    "an axis on a field that must be the same for all cells",
     `axes: { mesos: [1.9.0], «target: [local] }\n${TEST}`,
     { path: "axes.target", message: /same for all cells/, cure: /under cluster:/ },
   ],
@@ -370,7 +370,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     },
   ],
   [
-    "a variable without braces",
+    "a variable reference without braces",
     `${AXIS}\ntest: { command: [x], env: { A: «$MESOS_MATRIX_ZK } }`,
     { path: "test.env.A", message: /reaches the test unchanged/, cure: /write \$\{MESOS_MATRIX_ZK\}/ },
   ],
@@ -394,7 +394,7 @@ describe("matrix validation", () => {
     });
   }
 
-  it("rejects too many cells, and still checks every axis value", () => {
+  it("rejects a matrix with too many cells, but still validates every axis value", () => {
     const many = (field: string): string =>
       `  ${field}: [${Array.from({ length: 40 }, (_, i) => `v${i}`).join(", ")}]`;
     const axes = `axes:\n  mesos: [1.9.0, 1.99.0]\n${["A", "B", "C"].map((name) => many(`masters.env.${name}`)).join("\n")}`;

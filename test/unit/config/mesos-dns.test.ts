@@ -51,7 +51,7 @@ describe("Mesos-DNS config", () => {
     refused('«"0.1.1"', /8\.8\.8\.8/, /resolvers/);
   });
 
-  it("is checked for every release on an axis", () => {
+  it("is validated against every Mesos-DNS release on a matrix axis", () => {
     const keys = `${BASE}\nmesosDns: { version: "0.6.0", config: { enumerationOn: true } }`;
     const rest = 'axes: { mesosDns: ["0.6.0", "0.5.1"] }\ntest: { command: ["true"] }';
     assert.throws(() => matrix(matrixFile(keys, rest)), /Mesos-DNS 0\.5\.1 reads no key "enumerationOn"/);

@@ -53,7 +53,7 @@ describe("host mount config", () => {
     });
   });
 
-  it("rejects a missing folder, the root folder and Docker's socket in a single report", () => {
+  it("rejects a missing folder, the root folder and Docker's socket as mount sources", () => {
     const mounts = ["gone", "/", "everything", "/run", "some.sock"].map(
       (source, i) => `{ source: "${source}", target: /m${i} }`,
     );
@@ -72,7 +72,7 @@ describe("host mount config", () => {
     for (const [i, message] of wanted.entries()) assert.match(found[i]?.message ?? "", message);
   });
 
-  it("rejects a target that hides a Mesos path, a duplicate target and Docker's short syntax", () => {
+  it("rejects Docker's short syntax, duplicate targets and targets that hide a Mesos path", () => {
     const file = (mounts: string): string => clusterFile(`${mesos}\nmasters:\n  mounts: ${mounts}`);
     assertRefused(cluster, file("[{ source: a, target: «/var/lib }]"), {
       path: "cluster.masters.mounts[0].target",
@@ -93,7 +93,7 @@ describe("host mount config", () => {
     });
   });
 
-  it("validates mounts for remote hosts in the same way", async () => {
+  it("applies the same validation to mounts on remote hosts", async () => {
     const links = { host: { key: "h1", login: { address: "192.0.2.1" } } };
     const link = {
       ...links,
@@ -114,7 +114,7 @@ describe("host mount config", () => {
     assert.deepEqual(await mountProblems(link, spec, { roles: ["master"] }), []);
   });
 
-  it("requires test.image for test mounts, and mounts them in the test container", () => {
+  it("applies test mounts to the test container, and rejects them if test.image is not set", () => {
     const test = (image: string): string =>
       matrixFile(mesos, `axes: { masters.env.AXIS: [a] }\ntest: { command: [x], ${image}`);
     assertRefused(matrix, test("«mounts: [{ source: shared, target: /s }] }"), {

@@ -74,7 +74,7 @@ describe("lenient parsing of unambiguous values", () => {
     assert.ok(isValid(parse(text)));
   });
 
-  it("also converts values in matrix axes and in the test section", () => {
+  it("also applies to matrix axes and the test section", () => {
     const rest =
       'axes: { masters.count: ["1", "3"] }\ntest: { command: [sleep, 10], env: { CI: true }, framework: "no" }';
     const { cells, test } = matrix(matrixFile(MESOS, rest));

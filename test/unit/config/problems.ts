@@ -7,7 +7,7 @@ import type { Problem } from "../../../config/problems/problem";
 import type { ClusterSpec, MatrixSpec } from "../../../config/spec";
 import { parseStackConfig } from "../../../config/stack/stack";
 
-/** Marks the position of an expected problem in a test's YAML. Removed before parsing. */
+/** Marks the position of an expected error in a test's YAML. The marker is removed before parsing. */
 const MARK = "«";
 
 export const KEY = "mesos-matrix:cluster";
@@ -24,7 +24,7 @@ export function stack(text: string, decrypted?: unknown): ClusterSpec {
   return parseStackConfig(text, "Pulumi.dev.yaml", { key: KEY, decrypted, name: "dev" });
 }
 
-/** Calls `read` and returns the problems of the ConfigError that it throws. Fails if it does not throw. */
+/** Calls `read`, which must throw a ConfigError, and returns the problems listed in that error. */
 export function refusals(read: () => unknown): readonly Problem[] {
   try {
     read();
@@ -66,8 +66,8 @@ export function clusterFile(keys: string): string {
 }
 
 /**
- * Returns the text of a Matrix file that contains these cluster settings. The default axis has one value and
- * does not change the settings.
+ * Returns the text of a Matrix file that contains the given cluster settings. By default, the matrix has one axis
+ * with a single value that leaves those settings unchanged.
  */
 export function matrixFile(
   keys: string,

@@ -33,7 +33,7 @@ describe("service config", () => {
     });
   });
 
-  it("accepts flags, environment, counts and a custom image whose tag follows the version", () => {
+  it("accepts flags, environment variables, instance counts and a custom image", () => {
     const { marathon } = cluster(
       clusterFile(
         [

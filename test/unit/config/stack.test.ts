@@ -99,7 +99,7 @@ describe("Pulumi stack config", () => {
     });
   });
 
-  it("refuses a cluster that is encrypted as a whole", () => {
+  it("rejects a config in which the whole cluster is encrypted", () => {
     assertRefused(stack, stackFile("«secure: v1:x"), {
       path: KEY,
       message: /the whole cluster is encrypted/,
@@ -135,7 +135,7 @@ describe("Pulumi stack config", () => {
     });
   });
 
-  it("suggests the right key if the namespace is missing, and still checks the cluster", () => {
+  it("suggests the correct key if its namespace prefix is missing", () => {
     const problems = refusals(() => stack("config:\n  cluster:\n    mesos: 1.10\n"));
     assert.deepEqual(
       problems.map(({ place, path }) => `${place.line}:${place.column} ${path}`),

@@ -85,7 +85,7 @@ describe("spelling suggestions", () => {
     assert.equal(editDistance("", "abc"), 3);
   });
 
-  it("ignores case and hyphens, and suggests nothing if no word is close", () => {
+  it("ignores case and hyphens, and suggests nothing if there is no close match", () => {
     assert.equal(nearest("READY-TIMEOUT", ["timings", "readyTimeout"]), "readyTimeout");
     assert.equal(nearest("marathon", ["masters", "agents"]), undefined);
     assert.equal(nearest(`${"x".repeat(70)}y`, ["x".repeat(70)]), undefined, "too long to be a slip");

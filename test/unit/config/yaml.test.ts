@@ -159,7 +159,7 @@ describe("whitespace handling in config files", () => {
     for (const end of ["\r\n", "\r"]) assert.deepEqual(cluster(text.replaceAll("\n", end)), cluster(text));
   });
 
-  it("reports a tab once, without errors for the lines that follow", () => {
+  it("reports a tab only once, with no follow-on errors for later lines", () => {
     assertRefused(cluster, text.replace("  timings", "«\ttimings"), {
       path: "",
       message: /a tab is used instead of spaces/,
@@ -180,12 +180,12 @@ describe("YAML indentation error reporting", () => {
     lines.map((line, i) => (i === at ? " ".repeat(columnOf(line) + by) + line.trimStart() : line)).join("\n");
 
   it("points to the wrongly indented line and gives its correct indentation", () => {
-    let told = 0;
+    let checked = 0;
     for (const [at, line] of lines.entries()) {
       for (const by of [-1, 1].filter((one) => columnOf(line) + one >= 0)) {
         const text = shifted(at, by);
         if (parseDocument(text).errors.length === 0) continue;
-        told += 1;
+        checked += 1;
         const [problem, ...others] = refusals(() => matrix(text));
         assert.equal(others.length, 0, text);
         assert.equal(problem?.place.line, at + 1, text);
@@ -193,7 +193,7 @@ describe("YAML indentation error reporting", () => {
         assert.ok(problem.cure.startsWith(`indent it by ${spaces},`), `${text}\n${problem.cure}`);
       }
     }
-    assert.ok(told > 15, String(told));
+    assert.ok(checked > 15, String(checked));
   });
 
   it('points out a nested key, such as "masters", that was written at the top level', () => {

@@ -16,7 +16,7 @@ describe("the reference documentation", () => {
         .join(".")
         .replaceAll(".0", "[]")
         .replace(/^cluster\./, "")
-        // The docs list the keys of images, mounts and secrets only once, since they are the same everywhere.
+        // Strip the parent path, because the docs list the keys of images, mounts and secrets only once.
         .replace(/^.*\.(?=image\.|mounts\[\]\.)/, "")
         .replace(/\.secret\b.*/, ""),
     );

@@ -61,7 +61,7 @@ function completed(fragment: Record<string, unknown>): Record<string, unknown> {
     return { apiVersion, kind: "Matrix", ...required, ...fragment };
   }
   const marathon = "loadBalancer" in fragment || "apps" in fragment ? { marathon: "1.7.216" } : {};
-  // Mesos-DNS 0.6.0 needs Mesos 1.7 or older.
+  // Default to Mesos 1.7.3, because Mesos-DNS 0.6.0 needs Mesos 1.7 or older.
   return { apiVersion, kind: "Cluster", cluster: { mesos: "1.7.3", ...marathon, ...fragment } };
 }
 

@@ -67,7 +67,7 @@ describe("fault planning for drills", () => {
 });
 
 describe("connection selection for the connection-cut drill", () => {
-  it("selects only framework connections on a cluster's own network", () => {
+  it("selects only the framework's connections if the cluster has its own network", () => {
     const plan = planOf("");
     const [master, agent, server] = ["master-1", "agent-1", "zookeeper-1"].map(
       (key) => nodeOf(plan, key).address,
@@ -85,15 +85,15 @@ TIME-WAIT 0 0 ${master}:5050 10.192.0.1:46000`;
     ]);
   });
 
-  it("selects only framework connections if all nodes share one address", () => {
+  it("selects only the framework's connections if all nodes share one address", () => {
     const line = (state: string, port: number, peerPort: number, pid?: number): string =>
       `${state} 0 0 192.0.2.10:${port} 192.0.2.10:${peerPort}${pid === undefined ? "" : ` users:(("mesos",pid=${pid},fd=9))`}`;
     const ofMaster = [
       ...[line("LISTEN", 5050, 0, 7), line("ESTAB", 5050, 41_000, 7), line("ESTAB", 5050, 43_000, 7)],
       ...[line("ESTAB", 42_000, 2181, 7), line("ESTAB", 44_000, 5051, 7), line("ESTAB", 22, 47_000)],
     ];
-    // The agent runs in the host's PID namespace, so its socket list also includes the SSH tunnel that
-    // carries the framework's connection.
+    // The agent runs in the host's PID namespace, so its socket list also shows the SSH tunnel that the framework
+    // connects through.
     const ofAgent = [
       line("LISTEN", 5051, 0, 8),
       line("ESTAB", 41_000, 5050, 8),

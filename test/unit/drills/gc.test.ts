@@ -5,7 +5,7 @@ import { ownProcess } from "../../../automation/system/process-name";
 import { LABEL } from "../../../plan/labels";
 import { FakeDocker, inspected } from "../fake-docker";
 
-/** A fake docker client whose only container is paused. test/drills covers undoing real faults. */
+/** A fake docker client with a single paused container. Undoing real faults is tested in test/drills. */
 function client(unpause: string): string {
   const labels = { [LABEL.cluster]: "c", [LABEL.run]: "0a1b2c3d", [LABEL.role]: "master" };
   return `case "$*" in
@@ -15,7 +15,7 @@ function client(unpause: string): string {
 esac`;
 }
 
-/** Writes the undo journal entry of a drill that paused the master, and returns the entry's path. */
+/** Writes an undo journal entry as if a drill had paused the master, and returns the path of the entry. */
 function journal(docker: FakeDocker, process: string): string {
   docker.record("c");
   const folder = path.join(docker.folder, "mesos-matrix", "stacks", "c", "drills");
@@ -26,7 +26,7 @@ function journal(docker: FakeDocker, process: string): string {
   return path.join(folder, "entry.json");
 }
 
-/** The id of a dead process: it has this process's pid but a different start time. */
+/** The id of a process that counts as dead: it has the current pid but a different start time. */
 const dead = ownProcess().replace(/\.\d+@/, ".1@");
 
 describe("mesos-matrix gc after a drill", () => {

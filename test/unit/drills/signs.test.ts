@@ -6,7 +6,7 @@ import { until } from "../../integration/until";
 import { FakeDocker } from "../fake-docker";
 
 describe("forwardSigns", () => {
-  it("copies the file that marks the end of a drill to the same path in the test container", async () => {
+  it("copies the end-of-drill marker file to the same path in the test container", async () => {
     using docker = new FakeDocker(
       '[ "$1" != cp ] || { { echo "$*"; tar -t; } >"$0.new"; mv "$0.new" "$0.got"; }',
     );

@@ -14,7 +14,7 @@ function result(...failed: readonly Claim["id"][]): DrillResult {
   return { name: "leader-dies", targets: ["master-1"], ...times, claims, lanes: [], omittedLanes: 0 };
 }
 
-function judged(drill: Omit<DrillOutcome, "name">, code = 0): string {
+function verdictFor(drill: Omit<DrillOutcome, "name">, code = 0): string {
   const test = { code, timedOut: false, signal: undefined, message: "", tests: undefined, warnings: [] };
   const outcome = { ...untouched, up: { kind: "ready" as const }, test };
   const { verdict, exitCode, reason } = judgeCell(
@@ -26,47 +26,47 @@ function judged(drill: Omit<DrillOutcome, "name">, code = 0): string {
 
 describe("cell verdict with a drill", () => {
   it("passes if both the test and the drill's checks passed", () => {
-    assert.match(judged({ result: result() }), /^passed 0 /);
+    assert.match(verdictFor({ result: result() }), /^passed 0 /);
   });
 
   it("fails if the drill never began, even though the test passed", () => {
     assert.equal(
-      judged({ missed: "no task ran" }),
+      verdictFor({ missed: "no task ran" }),
       "failed 5 the drill leader-dies never began: no task ran",
     );
   });
 
   it("reports the test failure first if the test failed before the drill could start", () => {
     assert.match(
-      judged({ missed: "no task ran" }, 1),
+      verdictFor({ missed: "no task ran" }, 1),
       /^failed 5 the test .*code 1\nthe drill .* never began/,
     );
   });
 
   it("fails if the test ended before the drill's checks ran", () => {
     assert.match(
-      judged({ result: result(), cutShort: true }),
+      verdictFor({ result: result(), cutShort: true }),
       /^failed 5 the test ended before .*\n.*"drilled"/,
     );
   });
 
   it("reports a failed drill check first, whether or not the test passed", () => {
-    assert.equal(judged({ result: result("tasks") }), "failed 5 about tasks");
-    assert.match(judged({ result: result("tasks") }, 1), /^failed 5 about tasks\nthe test .*code 1/);
+    assert.equal(verdictFor({ result: result("tasks") }), "failed 5 about tasks");
+    assert.match(verdictFor({ result: result("tasks") }, 1), /^failed 5 about tasks\nthe test .*code 1/);
   });
 
   it("fails if the test failed although every drill check passed", () => {
-    assert.match(judged({ result: result() }, 1), /^failed 5 the test .*code 1/);
+    assert.match(verdictFor({ result: result() }, 1), /^failed 5 the test .*code 1/);
   });
 
   it("does not blame the framework if the cluster did not recover or the fault had no effect", () => {
-    assert.equal(judged({ result: result("leader", "subscription") }, 1), "not-ready 4 about leader");
+    assert.equal(verdictFor({ result: result("leader", "subscription") }, 1), "not-ready 4 about leader");
     assert.match(
-      judged({ result: result(), ineffective: "timed out" }),
+      verdictFor({ result: result(), ineffective: "timed out" }),
       /^not-ready 4 the drill .* timed out/,
     );
     assert.match(
-      judged({ error: "docker pause: no" }, 1),
+      verdictFor({ error: "docker pause: no" }, 1),
       /^error 3 .*could not be performed: docker pause: no/,
     );
   });

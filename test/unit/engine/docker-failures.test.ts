@@ -10,17 +10,17 @@ import { expectedFailure } from "../../../engine/failure";
 import type { ReadinessNode } from "../../../plan/types";
 import { FakeDocker } from "../fake-docker";
 
-const failing = (said: string, code = 1): FakeDocker =>
-  new FakeDocker(`cat >&2 <<'END'\n${said}\nEND\nexit ${code}`);
+const failing = (errorText: string, code = 1): FakeDocker =>
+  new FakeDocker(`cat >&2 <<'END'\n${errorText}\nEND\nexit ${code}`);
 
-/** A fake docker client 29.2.1 that fails to negotiate an API version with engine 20.10. */
+/** A fake docker client that behaves like version 29.2.1, which cannot negotiate an API version with engine 20.10. */
 const client29 = `
 [ "$DOCKER_API_VERSION" = 1.41 ] && exec echo "$3 worked"
 echo "Error response from daemon: client version 1.53 is too new. Maximum supported API version is 1.41" >&2
 [ "$3" = info ]`;
 
 describe("Docker API version fallback", () => {
-  it("retries a command with the engine's API version if the client's is too new", async () => {
+  it("retries a command with the engine's API version if the client's API version is too new", async () => {
     using fake = new FakeDocker(client29);
     await fake.here(async () => {
       assert.equal(await docker(["exec"], { engine: "unix:///old/1" }), "exec worked\n");
@@ -39,14 +39,14 @@ describe("Docker API version fallback", () => {
 });
 
 describe("docker command error handling", () => {
-  for (const said of [
+  for (const errorText of [
     "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?",
     "failed to connect to the docker API at unix:///x.sock; check if the path is correct and if the daemon is running",
     "permission denied while trying to connect to the docker API at unix:///var/run/docker.sock",
     'Failed to initialize: unable to resolve docker endpoint: context "gone": context not found',
   ]) {
-    it(`throws NoEngineError for "${said.slice(0, 40)}..."`, async () => {
-      using fake = failing(said);
+    it(`throws NoEngineError for "${errorText.slice(0, 40)}..."`, async () => {
+      using fake = failing(errorText);
       await fake.here(() => assert.rejects(docker(["ps"]), NoEngineError));
     });
   }

@@ -19,7 +19,7 @@ describe("runProgram and startProgram", () => {
   });
 
   it("kills a program on timeout, even if its child keeps the output open", async () => {
-    // The background loop exits at its first write after the pipe is closed.
+    // The background loop does not outlive the test: it exits on its first write after the pipe is closed.
     const { code, timedOut } = await sh("while echo; do sleep 0.1; done & wait", { timeout: 0.05 });
     assert.deepEqual([code, timedOut], [undefined, true]);
   });

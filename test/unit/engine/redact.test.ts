@@ -19,9 +19,9 @@ describe("secret redaction", () => {
   });
 
   it("hides the fragment that Mesos quotes from invalid JSON", () => {
-    const said = "Failed to load value: syntax error at line 1 near: planted-7f}";
+    const logLine = "Failed to load value: syntax error at line 1 near: planted-7f}";
     assert.equal(
-      redact(said, ['{"run_tasks": planted-7f}']),
+      redact(logLine, ['{"run_tasks": planted-7f}']),
       "Failed to load value: syntax error at line 1 near: [secret]",
     );
   });

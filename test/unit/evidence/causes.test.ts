@@ -10,7 +10,7 @@ const exited = { status: "exited", exitCode: 1, restarts: 5, outOfMemory: false,
 const test = evidence().test!;
 
 /**
- * Builds the diagnostic data of a failed cell whose agent log has a task's first status update, followed by
+ * Builds the diagnostic data for a failed cell. The agent's log contains a task's first status update, followed by
  * `lines`.
  */
 const afterUpdate = (...lines: string[]): Evidence =>
@@ -25,11 +25,8 @@ const afterUpdate = (...lines: string[]): Evidence =>
     },
   });
 
-/**
- * Builds the diagnostic data of a cell whose test failed with `message` against a master of the given
- * version.
- */
-const complaining = (version: string, message: string): Evidence =>
+/** Builds the diagnostic data for a test that failed with `message` on the given Mesos version. */
+const failedWith = (version: string, message: string): Evidence =>
   evidence({
     nodes: { "master-1": { version } },
     test: { ...test, outcome: { code: 1, signal: undefined, timedOut: false, message } },
@@ -37,10 +34,7 @@ const complaining = (version: string, message: string): Evidence =>
 
 const failedOnPurpose = { id: "bad", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" };
 
-/**
- * Output recorded from real programs. Each entry names the failure cause that `likelyCause` should diagnose
- * from it.
- */
+/** Output recorded from real programs. Each entry includes the id of the cause that `likelyCause` should report. */
 const recorded: readonly (readonly [id: string, what: string, Evidence, says: RegExp])[] = [
   [
     "loopback",
@@ -499,7 +493,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
     "failed-task",
     "an assertion that lists the actual states before the expected one",
     {
-      ...complaining("1.11.0", "expected [ 'TASK_FAILED', 'TASK_RUNNING' ] to include 'TASK_FINISHED'"),
+      ...failedWith("1.11.0", "expected [ 'TASK_FAILED', 'TASK_RUNNING' ] to include 'TASK_FINISHED'"),
       tasks: [failedOnPurpose],
     },
     /the task bad on agent-1 ended as TASK_FAILED/,
@@ -507,13 +501,13 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
   [
     "unknown-field",
     "a test that waits for a task state that was added in 1.5",
-    complaining("1.4.3", "assert 'TASK_RUNNING' == 'TASK_STARTING'"),
+    failedWith("1.4.3", "assert 'TASK_RUNNING' == 'TASK_STARTING'"),
     /^the built-in executors send TASK_STARTING only from 1\.5\.0-rc1 on, and this is Mesos 1\.4\.3$/,
   ],
   [
     "unknown-field",
     "a test that expects a status reason added in 1.6",
-    complaining("1.5.3", 'expected "REASON_MAX_COMPLETION_TIME_REACHED", got nil'),
+    failedWith("1.5.3", 'expected "REASON_MAX_COMPLETION_TIME_REACHED", got nil'),
     /names REASON_MAX_COMPLETION_TIME_REACHED, which Mesos 1\.5\.3 does not have: it was added in 1\.6\.0-rc1$/,
   ],
   [
@@ -662,12 +656,12 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
 ];
 
 /** Logs and cluster states that resemble a known failure, but for which `likelyCause` must report no cause. */
-const innocent: readonly (readonly [what: string, Evidence])[] = [
+const lookalikes: readonly (readonly [what: string, Evidence])[] = [
   ["a test that failed on a healthy cluster", evidence()],
   [
     "a test that expected a task to fail but saw it finish",
     {
-      ...complaining("1.11.0", 'expected: ["TASK_FAILED"] got: ["TASK_FINISHED"]'),
+      ...failedWith("1.11.0", 'expected: ["TASK_FAILED"] got: ["TASK_FINISHED"]'),
       tasks: [failedOnPurpose],
     },
   ],
@@ -681,7 +675,7 @@ const innocent: readonly (readonly [what: string, Evidence])[] = [
       tasks: [failedOnPurpose],
     }),
   ],
-  ["a variable named like an enum value", complaining("1.4.3", "KeyError: 'HOST_PATH'")],
+  ["a variable named like an enum value", failedWith("1.4.3", "KeyError: 'HOST_PATH'")],
   [
     "a framework that lost its connection right after a status update",
     {
@@ -693,13 +687,13 @@ const innocent: readonly (readonly [what: string, Evidence])[] = [
       ),
     },
   ],
-  ["a task state that the cluster's Mesos release supports", complaining("1.5.2", "no TASK_STARTING came")],
+  ["a task state that the cluster's Mesos release supports", failedWith("1.5.2", "no TASK_STARTING came")],
   [
     "a field that the cluster's Mesos release supports",
-    complaining("1.6.1", "max_completion_time had no effect"),
+    failedWith("1.6.1", "max_completion_time had no effect"),
   ],
-  ['a common identifier such as "status_code"', complaining("1.1.0", "where 500 = response.status_code")],
-  ["a task state in a release without the v1 API", complaining("0.22.1", "no TASK_FINISHED came")],
+  ['a common identifier such as "status_code"', failedWith("1.1.0", "where 500 = response.status_code")],
+  ["a task state in a release without the v1 API", failedWith("0.22.1", "no TASK_FINISHED came")],
   [
     "a status update that was acknowledged",
     afterUpdate("Received task status update acknowledgement (UUID: ca77cf7b) for task ok"),
@@ -827,7 +821,7 @@ describe("likelyCause", () => {
     });
   }
 
-  for (const [what, scene] of innocent) {
+  for (const [what, scene] of lookalikes) {
     it(`reports no cause for ${what}`, () => {
       assert.equal(likelyCause(scene).id, "unknown", likelyCause(scene).text);
     });
@@ -844,7 +838,7 @@ describe("likelyCause", () => {
     );
   });
 
-  it("gives each cause a unique id and a source, and prints remedies on separate lines", () => {
+  it("gives each cause a unique id and a source", () => {
     const ids = causes.map(({ id }) => id);
     assert.equal(new Set(ids).size, ids.length);
     assert.ok(causes.every(({ source, title }) => source !== "" && title !== ""));

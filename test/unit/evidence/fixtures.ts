@@ -7,14 +7,14 @@ export function at(seconds: number): string {
   return new Date(Date.UTC(2026, 0, 31, 12) + seconds * 1000).toISOString();
 }
 
-/** Turns texts into log lines with timestamps one second apart. */
+/** Converts strings to log lines with timestamps one second apart. */
 export function logLines(...texts: readonly string[]): LogLine[] {
   return texts.map((text, i) => ({ at: at(i), text }));
 }
 
 /**
- * Builds the logs and state collected after a test failed on a healthy cluster with one ZooKeeper server,
- * master and agent. Tests override the fields that they need.
+ * Builds the logs and state that would be collected after a test failure. The cluster is healthy and has one
+ * ZooKeeper server, one master and one agent. Tests override the fields that they need.
  */
 export function evidence(
   change: Partial<Omit<Evidence, "nodes">> & {

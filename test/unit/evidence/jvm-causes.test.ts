@@ -65,7 +65,7 @@ describe("likelyCause for JVM frameworks", () => {
     it(`suggests a remedy for ${what}`, () => assert.match(likelyCause(scene).text, says));
   }
 
-  const innocent: readonly (readonly [string, Evidence])[] = [
+  const lookalikes: readonly (readonly [string, Evidence])[] = [
     ["a task that finished without Java", withTask("sh: 1: java: not found", "TASK_FINISHED")],
     ["a scheduler that retried once", masterLog(...subscribes(2, here))],
     [
@@ -73,7 +73,7 @@ describe("likelyCause for JVM frameworks", () => {
       masterLog(...subscribes(3, here), "Processing DECLINE call for offers: [ o1 ] for framework f"),
     ],
   ];
-  for (const [what, scene] of innocent) {
+  for (const [what, scene] of lookalikes) {
     it(`reports no cause for ${what}`, () => assert.equal(likelyCause(scene).id, "unknown"));
   }
 });

@@ -51,7 +51,7 @@ describe("cell timeline", () => {
     );
   });
 
-  it("strips ZooKeeper's log prefixes, and does not mistake a setting's name for an event", () => {
+  it("strips ZooKeeper's log prefixes, and does not treat a logged setting as an event", () => {
     const log = logLines(
       "2026-01-31 12:00:00.309+0000 [main] INFO org.apache.zookeeper.server.NIOServerCnxnFactory - binding to port 0.0.0.0/0.0.0.0:2181",
       "2026-01-31 12:00:01.324+0000 [main] INFO org.apache.zookeeper.server.RequestThrottler - zookeeper.request_throttler.shutdownTimeout = 10000 ms",
@@ -84,7 +84,7 @@ describe("cell timeline", () => {
     );
   });
 
-  it("omits events from the middle of a long timeline and says how many", () => {
+  it("omits events from the middle of a long timeline and reports how many were omitted", () => {
     const events = Array.from({ length: 100 }, (_, i) => ({ at: at(i), source: "test", text: String(i) }));
     const short = shortened(events, 11);
     assert.equal(short.length, 11);
@@ -96,9 +96,9 @@ describe("cell timeline", () => {
 
 describe("evidence collection", () => {
   it("keeps the first and last lines of a long test log", () => {
-    const said = new TestLines();
-    for (let i = 0; i < 5000; i++) said.add(String(i));
-    const lines = said.lines().map(({ text }) => text);
+    const testOutput = new TestLines();
+    for (let i = 0; i < 5000; i++) testOutput.add(String(i));
+    const lines = testOutput.lines().map(({ text }) => text);
     assert.equal(lines.length, 250);
     assert.deepEqual([lines[0], lines[49], lines[50], lines.at(-1)], ["0", "49", "4800", "4999"]);
   });

@@ -25,14 +25,14 @@ describe("the host-to-host connectivity check", () => {
     );
   });
 
-  it("reports a blocked connection with both hosts and the port", async () => {
-    // Simulate a firewall with a suspended server. Once two connections fill its backlog, the kernel silently
-    // drops any further ones.
+  it("reports both hosts and the port if a connection is blocked", async () => {
+    // Use a suspended server to simulate a firewall. Once two connections have filled the server's backlog, the
+    // kernel silently drops new connections.
     const program =
       "require('net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 }, function () { console.log(this.address().port) })";
     const child = spawn(process.execPath, ["-e", program]);
-    const [said] = (await once(child.stdout, "data")) as [Buffer];
-    const dropping = Number(said.toString());
+    const [portText] = (await once(child.stdout, "data")) as [Buffer];
+    const dropping = Number(portText.toString());
     child.kill("SIGSTOP");
     const fill = [1, 2, 3].map(() => connect(dropping, "127.0.0.1").on("error", () => undefined));
     const open = createServer().listen(0, "127.0.0.1");

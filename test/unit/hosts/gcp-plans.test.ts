@@ -59,7 +59,7 @@ describe("cgroup v1 on Google Cloud machines", () => {
     assert.deepEqual(pools(isolating, plain), [[3, true]]);
   });
 
-  it("is set up on running machines once their cluster needs it", () => {
+  it("is enabled on machines that are already running if their cluster comes to need it", () => {
     const login = {
       address: "",
       port: 22,
@@ -97,14 +97,14 @@ describe("exceededQuotas", () => {
       Object.entries(limits).map(([metric, limit]) => ({ metric, limit, usage: 2 })),
     ).map(({ metric }) => metric);
 
-  it("reports a quota that would be exceeded, but not one that would be exactly used up", () => {
+  it("reports a quota that would be exceeded, but not one that would only be reached", () => {
     assert.deepEqual(exceeded({}, { CPUS: 8, IN_USE_ADDRESSES: 4, SSD_TOTAL_GB: 91, DISKS_TOTAL_GB: 2 }), [
       "IN_USE_ADDRESSES",
       "SSD_TOTAL_GB",
     ]);
   });
 
-  it("checks CPUs against the machine family's quota, or the spot quota if there is one", () => {
+  it("checks CPUs against the spot quota if there is one, or else the machine family's quota", () => {
     assert.deepEqual(exceeded({ machineType: "n2-standard-2" }, { CPUS: 2, N2_CPUS: 2 }), ["N2_CPUS"]);
     assert.deepEqual(exceeded({ spot: true }, { CPUS: 2, PREEMPTIBLE_CPUS: 0 }), ["CPUS"]);
     assert.deepEqual(exceeded({ spot: true }, { CPUS: 2, PREEMPTIBLE_CPUS: 8 }), []);

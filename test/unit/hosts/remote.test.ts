@@ -85,7 +85,7 @@ describe("port allocation on hosts", () => {
     }
   });
 
-  it("gives default ports to the first agent on a host, and shifted ports to the next", () => {
+  it("gives the default ports to the first agent on a host, and offsets the ports of the next agent", () => {
     const { ports, taken } = choosePorts([agent(1), agent(2), agent(3, "h2")], () => free, nothing);
     assert.deepEqual(ports["agent-1"], { listen: [5051], tasks: [31_000, 31_099] });
     assert.deepEqual(ports["agent-2"], { listen: [5151], tasks: [31_100, 31_199] });

@@ -84,7 +84,7 @@ describe("version range filtering by image source", () => {
     ]);
   });
 
-  it("keeps every release if the image source's versions are unknown", () => {
+  it("keeps every release if it is not known which versions the image source provides", () => {
     for (const source of [
       "mesos: { image: simulator }",
       'mesos: { image: { archive: "m-{version}.tar" } }',
@@ -145,7 +145,7 @@ describe("pipSettings", () => {
     assert.equal(settings.files["client-cert"]?.toString(), "ME");
   });
 
-  it("detects an index or proxy on loopback", () => {
+  it("detects a package index or proxy on a loopback address", () => {
     const at = (url: string): boolean => pipSettings(machine({}, { PIP_INDEX_URL: url })).loopback;
     assert.ok(at("http://127.0.0.1:3141/root/pypi"));
     assert.ok(at("https://user:word@localhost/simple"));

@@ -37,18 +37,18 @@ const task = ({
   state: "TASK_RUNNING",
   ...more,
 });
-const look = (apps: object[], tasks: object[], before: ReadonlySet<string> = new Set()): Services =>
+const discover = (apps: object[], tasks: object[], before: ReadonlySet<string> = new Set()): Services =>
   servicesOf(readState({ apps }, { tasks }), {
     groups: ["external"],
     reserved: [80, 9090, 9091],
     wasHealthy: before,
   });
 const text = (apps: object[], tasks: object[]): string =>
-  haproxyConfig(look(apps, tasks).services, settings).text;
+  haproxyConfig(discover(apps, tasks).services, settings).text;
 
 describe("HAProxy bridge service discovery", () => {
-  it("serves the running tasks of each app in the configured groups on its service port", () => {
-    const { services } = look(
+  it("routes each app's service port to its running tasks if the app is in a configured group", () => {
+    const { services } = discover(
       [
         app("/web", {}),
         app("/inside", { HAPROXY_GROUP: "internal" }, { ports: [10_001] }),
@@ -71,7 +71,7 @@ describe("HAProxy bridge service discovery", () => {
 
   it("finds service ports in the format of every Marathon release", () => {
     const bare = { portDefinitions: undefined };
-    const { services } = look(
+    const { services } = discover(
       [
         app("/ports", {}, { ...bare, ports: [10_001] }),
         app("/docker", {}, { ...bare, container: { docker: { portMappings: [{ servicePort: 10_002 }] } } }),
@@ -101,23 +101,23 @@ describe("HAProxy bridge service discovery", () => {
     );
   });
 
-  it("omits unhealthy tasks, but keeps serving while a new Marathon leader has no health results", () => {
+  it("omits unhealthy tasks, and uses the last known health while a new Marathon leader has no results", () => {
     const checked = app("/web", {}, { healthChecks: [{ protocol: "HTTP" }] });
     const alive = task({ app: "/web", healthCheckResults: [{ alive: true }] });
     const dead = task({ app: "/web", port: 31_001, healthCheckResults: [{ alive: false }] });
-    const first = look([checked], [alive, dead, task({ app: "/web", port: 31_002 })]);
+    const first = discover([checked], [alive, dead, task({ app: "/web", port: 31_002 })]);
     assert.deepEqual(
       first.services[0]?.servers.map(({ port }) => port),
       [31_000],
     );
     const silent = [31_000, 31_001].map((port) => task({ app: "/web", port }));
     assert.deepEqual(
-      look([checked], silent, first.healthy).services[0]?.servers.map(({ port }) => port),
+      discover([checked], silent, first.healthy).services[0]?.servers.map(({ port }) => port),
       [31_000],
     );
   });
 
-  it("skips an app with an invalid label, reports the reason, and serves the other apps", () => {
+  it("skips an app that has an invalid label and still serves the other apps", () => {
     const bad: readonly [string, string][] = [
       ["HAPROXY_0_VHOST", "web.example.org }\n  bind *:22"],
       ["HAPROXY_0_VHOST", "web .example"],
@@ -129,7 +129,7 @@ describe("HAProxy bridge service discovery", () => {
       ["HAPROXY_0_ENABLED", ""],
     ];
     for (const [label, value] of bad) {
-      const { services, refused } = look(
+      const { services, refused } = discover(
         [app("/bad", { [label]: value }), app("/good", {}, { portDefinitions: [{ port: 10_001 }] })],
         [],
       );
@@ -142,8 +142,8 @@ describe("HAProxy bridge service discovery", () => {
     }
   });
 
-  it("refuses malformed apps and tasks, and serves the others", () => {
-    const { services, refused } = look([{ id: "/odd", ports: "many" }, 7 as never, app("/web", {})], []);
+  it("rejects malformed apps and tasks but still serves the valid ones", () => {
+    const { services, refused } = discover([{ id: "/odd", ports: "many" }, 7 as never, app("/web", {})], []);
     assert.equal(services.length, 1);
     assert.deepEqual(
       refused.map(({ app: id }) => id),
@@ -152,8 +152,8 @@ describe("HAProxy bridge service discovery", () => {
     assert.throws(() => readState({ message: "no leader" }, { tasks: [] }), /no list of apps/);
   });
 
-  it("assigns a port that two apps request to the first by id, and rejects reserved ports", () => {
-    const { services, refused } = look(
+  it("gives a contested port to the app whose id sorts first, and rejects reserved ports", () => {
+    const { services, refused } = discover(
       [app("/b", {}), app("/a", {}), app("/c", { HAPROXY_0_PORT: "80" })],
       [],
     );
@@ -168,7 +168,7 @@ describe("HAProxy bridge service discovery", () => {
   });
 
   it("reports labels that it does not support", () => {
-    const { notes } = look([app("/web", { HAPROXY_0_SSL_CERT: "/x.pem", OTHER: "1" })], []);
+    const { notes } = discover([app("/web", { HAPROXY_0_SSL_CERT: "/x.pem", OTHER: "1" })], []);
     assert.deepEqual(notes, [{ app: "/web", why: "the label HAPROXY_0_SSL_CERT has no effect here" }]);
   });
 });
@@ -180,7 +180,7 @@ describe("HAProxy bridge config generation", () => {
     assert.equal(text(apps, tasks), text([...apps].reverse(), [...tasks].reverse()));
   });
 
-  it("routes virtual hosts to their apps, longer paths first", () => {
+  it("routes virtual hosts to their apps, matching longer paths first", () => {
     const config = text(
       [
         app("/shop", { HAPROXY_0_VHOST: "A.example,b.example" }),
@@ -203,14 +203,14 @@ describe("HAProxy bridge config generation", () => {
     );
   });
 
-  it("traces a line that HAProxy rejects back to its app", () => {
-    const config = haproxyConfig(look([app("/web", {})], [task({ app: "/web" })]).services, settings);
+  it("identifies the app responsible for a config line that HAProxy rejects", () => {
+    const config = haproxyConfig(discover([app("/web", {})], [task({ app: "/web" })]).services, settings);
     const lines = config.text.split("\n");
     const at = lines.findIndex((line) => line.includes("server 10.0.0.1_31000"));
     assert.equal(config.ownerOf(at + 1)?.app, "/web");
     assert.equal(config.ownerOf(1), undefined);
-    const said = `[NOTICE]   (7) : haproxy version is 2.6\n[ALERT]    (7) : config : parsing [/run/c.cfg:${at + 1}] : unknown keyword\n`;
-    assert.deepEqual(readObjections(said, "/run/c.cfg"), [
+    const haproxyOutput = `[NOTICE]   (7) : haproxy version is 2.6\n[ALERT]    (7) : config : parsing [/run/c.cfg:${at + 1}] : unknown keyword\n`;
+    assert.deepEqual(readObjections(haproxyOutput, "/run/c.cfg"), [
       { line: at + 1, why: `config : parsing [/run/c.cfg:${at + 1}] : unknown keyword` },
     ]);
   });

@@ -36,7 +36,7 @@ describe("image build context", () => {
   }
 });
 
-// The literal names below are the ones that release 0.1 (24683eb) generates for the same input.
+// The hard-coded names below are the image names that release 0.1 (24683eb) generates for the same input.
 describe("naming of locally built images", () => {
   it("does not reuse image names from release 0.1, whose images may have wrong file modes", () => {
     const context = { name: "x", files: { a: "unread" }, known: { a: "a" }, args: { BASE: "sha256:1" } };

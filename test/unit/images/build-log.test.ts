@@ -21,7 +21,7 @@ describe("build error formatting", () => {
   const expected =
     "no image:\n  step 2/2 failed with exit code 7: RUN ./install.sh && true\n    one\n    two";
 
-  it("shows the failed step and its output with the legacy builder", () => {
+  it("shows the failed step and its output if the legacy builder is used", () => {
     const stdout = `Sending build context to Docker daemon  2.048kB
 Step 1/2 : FROM base
  ---> 0d21e641997a
@@ -34,7 +34,7 @@ one
     assert.deepEqual(read(stdout, stderr), { steps: ["1/2", "2/2"], message: expected });
   });
 
-  it("shows the failed step with BuildKit, without output from parallel stages", () => {
+  it("shows the failed BuildKit step and omits the output of parallel stages", () => {
     const stderr = `#0 building with "default" instance using docker driver
 
 #4 [tools 1/3] RUN make
@@ -65,7 +65,7 @@ ERROR: failed to build: failed to solve: process "/bin/sh -c ./install.sh && tru
     );
   });
 
-  it("keeps the last 20 lines, shortened and without control characters", () => {
+  it("keeps the last 20 lines, truncating them and removing control characters", () => {
     const lines = Array.from({ length: 50 }, (_, i) => `line ${i}`);
     const stdout = ["Step 1/1 : RUN x", ...lines, "\u001B]0;title\u0007a\bb", "x".repeat(5000)].join("\n");
     const shown = read(stdout, "returned a non-zero code: 1").message.split("\n").slice(2);

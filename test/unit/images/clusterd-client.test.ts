@@ -6,8 +6,8 @@ import * as path from "node:path";
 import { packageRoot } from "../../../automation/system/paths";
 
 /**
- * A fake docker client 29.2.1. For the socket named `old`, it prints the API version error that the real
- * client prints for Debian 12's engine.
+ * A fake docker client that behaves like version 29.2.1. When it connects to the socket named `old`, it prints the
+ * same API version error that the real client prints for Debian 12's engine.
  */
 const client = `#!/bin/sh
 case "$*" in
@@ -35,12 +35,12 @@ describe("docker client wrapper in the Clusterd image", () => {
       env: { PATH: process.env.PATH, ...env },
     }).trim();
 
-  it("uses the engine's API version if the client's is too new", () => {
+  it("uses the engine's API version if the client's API version is too new", () => {
     assert.equal(run(["-H", "unix:///old", "ps"]), "1.41: -H unix:///old ps input");
     assert.equal(run(["--host=unix:///old", "ps"]), "1.41: --host=unix:///old ps input");
   });
 
-  it("changes nothing if the engine supports the client's API version or the user has set one", () => {
+  it("changes nothing if the API versions are compatible or the user has set DOCKER_API_VERSION", () => {
     assert.equal(run(["-H", "unix:///new", "ps"]), "default: -H unix:///new ps input");
     assert.match(run(["-H", "unix:///old", "ps"], { DOCKER_API_VERSION: "1.40" }), /^1\.40: /);
   });

@@ -23,7 +23,7 @@ async function freePort(): Promise<number> {
 describe("agent port forwarding", () => {
   it("forwards TCP connections once the task's address is known", async () => {
     const task = createServer({ allowHalfOpen: true }, (client) => {
-      void text(client).then((said) => client.end(`heard ${said}`));
+      void text(client).then((received) => client.end(`heard ${received}`));
     }).listen(0, "127.0.0.1");
     await once(task, "listening");
     const port = await freePort();
@@ -42,7 +42,9 @@ describe("agent port forwarding", () => {
 
   it("forwards UDP datagrams to the task and returns each reply to its sender", async () => {
     const task = createSocket("udp4");
-    task.on("message", (said, from) => task.send(`heard ${said.toString()}`, from.port, from.address));
+    task.on("message", (received, from) =>
+      task.send(`heard ${received.toString()}`, from.port, from.address),
+    );
     task.bind(0, "127.0.0.1");
     await once(task, "listening");
     const port = await freePort();
@@ -95,7 +97,9 @@ describe("Docker proxy API server", () => {
     });
     http.on("upgrade", (_, socket, head: Buffer) => {
       socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
-      void buffer(socket).then((said) => socket.end(`heard ${Buffer.concat([head, said]).toString()}`));
+      void buffer(socket).then((received) =>
+        socket.end(`heard ${Buffer.concat([head, received]).toString()}`),
+      );
     });
     engine = http.listen(path.join(folder, "engine"));
     await once(engine, "listening");
@@ -115,7 +119,7 @@ describe("Docker proxy API server", () => {
     return [answer.statusCode, await text(answer)];
   };
 
-  it("rewrites create and inspect calls, and passes the rest through", async () => {
+  it("rewrites create and inspect calls, and passes other calls through unchanged", async () => {
     assert.deepEqual(await ask("POST", "/v1.18/containers/create", "body"), [200, "BODY"]);
     assert.deepEqual(await ask("GET", "/containers/x/json"), [200, "nothing as asked"]);
     assert.deepEqual(await ask("GET", "/images/my/web:1/json"), [200, "nothing left out"]);

@@ -28,7 +28,7 @@ const bridge = (HostConfig: CreateRequest["HostConfig"]): CreateRequest =>
  * Returns what `docker inspect` would show for a container created by this request. Its ports are published
  * on 40001, 40002 and so on.
  */
-function made({ HostConfig, Labels }: CreateRequest): Container {
+function createdContainer({ HostConfig, Labels }: CreateRequest): Container {
   const ports = Object.entries(HostConfig?.PortBindings ?? {}).map(([name, of], i) => [
     name,
     [{ HostIp: of?.[0]?.HostIp, HostPort: String(40_001 + i) }],
@@ -50,7 +50,7 @@ function made({ HostConfig, Labels }: CreateRequest): Container {
 }
 
 describe("Docker proxy task rewriting", () => {
-  it("joins a HOST-mode task to its agent's network and drops conflicting settings", () => {
+  it("attaches a HOST-mode task to its agent's network and drops conflicting settings", () => {
     const asked = {
       Image: "web",
       Hostname: "",
@@ -84,7 +84,7 @@ describe("Docker proxy task rewriting", () => {
   });
 
   it("publishes a BRIDGE task's ports on the gateway, and forwards the agent's ports to them", () => {
-    const task = made(
+    const task = createdContainer(
       bridge({
         PortBindings: {
           "80/tcp": [{ HostIp: "", HostPort: "31000" }, { HostPort: "31001" }],
@@ -106,12 +106,12 @@ describe("Docker proxy task rewriting", () => {
     );
   });
 
-  it("publishes a port on loopback if the task asks for no particular host port", () => {
+  it("publishes a port on loopback if the task does not request a specific host port", () => {
     const request = bridge({ PublishAllPorts: true, PortBindings: { "80/tcp": [{ HostPort: "" }] } });
     assert.equal(request.HostConfig?.PublishAllPorts, false);
     const loopback = [{ HostIp: "127.0.0.1", HostPort: "" }];
     assert.deepEqual(request.HostConfig.PortBindings, { "80/tcp": loopback, "90/tcp": loopback });
-    assert.deepEqual(portsOf(made(request)), []);
+    assert.deepEqual(portsOf(createdContainer(request)), []);
   });
 
   it("leaves a task on a user-defined network unchanged, apart from a label", () => {
@@ -129,24 +129,27 @@ describe("Docker proxy task rewriting", () => {
   });
 
   it("shows the originally requested network settings when a task is inspected", () => {
-    const host = made(taskRequest({ HostConfig: { NetworkMode: "host" } }, settings).request);
+    const host = createdContainer(taskRequest({ HostConfig: { NetworkMode: "host" } }, settings).request);
     const { HostConfig, NetworkSettings } = asAsked(host, settings);
     assert.equal(HostConfig.NetworkMode, "host");
     assert.equal(NetworkSettings.Networks?.host?.IPAddress, "");
     const published = asAsked(
-      made(bridge({ PortBindings: { "80/tcp": [{ HostPort: "31000" }] } })),
+      createdContainer(bridge({ PortBindings: { "80/tcp": [{ HostPort: "31000" }] } })),
       settings,
     );
     assert.deepEqual(published.NetworkSettings.Ports, {
       "80/tcp": [{ HostIp: "10.0.1.1", HostPort: "31000" }],
     });
     assert.equal(published.NetworkSettings.Networks?.bridge?.IPAddress, "172.17.0.2");
-    const other = made({});
+    const other = createdContainer({});
     assert.equal(asAsked(other, settings), other);
   });
 });
 
-/** How each API version describes an image that sets only a command. Source: moby/moby api/docs/CHANGELOG.md. */
+/**
+ * The inspect response in each API version for an image that sets only a command. Source: moby/moby
+ * api/docs/CHANGELOG.md.
+ */
 const answers = {
   "Engine 20.10": {
     Config: { Cmd: ["sh"], Entrypoint: null, Env: null },
@@ -173,9 +176,16 @@ describe("Docker proxy inspect response rewriting", () => {
 
   it("fills in a container's IP address on the default network", () => {
     const settings = (container: Container): unknown => wholeContainer(container).NetworkSettings;
-    const said = made({}).NetworkSettings;
-    assert.deepEqual(settings(made({})), { ...said, IPAddress: "172.17.0.2", GlobalIPv6Address: "" });
-    const older = { ...made({}), NetworkSettings: { ...said, IPAddress: "", GlobalIPv6Address: "f::1" } };
+    const reported = createdContainer({}).NetworkSettings;
+    assert.deepEqual(settings(createdContainer({})), {
+      ...reported,
+      IPAddress: "172.17.0.2",
+      GlobalIPv6Address: "",
+    });
+    const older = {
+      ...createdContainer({}),
+      NetworkSettings: { ...reported, IPAddress: "", GlobalIPv6Address: "f::1" },
+    };
     assert.deepEqual(settings(older), older.NetworkSettings);
   });
 });
@@ -210,7 +220,7 @@ describe("Docker proxy request handling", () => {
     assert.equal(kind("POST /v1.43/images/create?fromImage=containers"), "pass");
   });
 
-  it("lowers the API version if the client's is newer than the engine's", () => {
+  it("lowers the API version of a request if it is newer than the engine supports", () => {
     const lowered = (newest: string | undefined, path: string): string =>
       atMostApi(newest, `GET ${path} HTTP/1.1\r\n\r\n`).split(" ")[1] ?? "";
     assert.equal(lowered("1.41", "/v1.53/info"), "/v1.41/info");
@@ -218,7 +228,7 @@ describe("Docker proxy request handling", () => {
     assert.equal(lowered(undefined, "/v1.53/info"), "/v1.53/info");
   });
 
-  it("raises the API version if the client's is slightly below the engine's minimum", () => {
+  it("raises the API version of a request if it is slightly below the engine's minimum", () => {
     const raised = (oldest: string | undefined, path: string): string =>
       atLeastApi(oldest, `GET ${path} HTTP/1.1\r\n\r\n`).split(" ")[1] ?? "";
     assert.equal(raised("1.44", "/v1.41/info"), "/v1.44/info");

@@ -7,8 +7,8 @@ import { Scratch } from "../../e2e/harness";
 import { askOnly } from "../fake-docker";
 
 /**
- * The `docker inspect` fields of an image that are the same with the classic image store and with
- * containerd's. Source: moby/moby daemon/containerd and daemon/images.
+ * The `docker inspect` image fields that are identical in the classic and containerd image stores. Source:
+ * moby/moby daemon/containerd and daemon/images.
  */
 const same = {
   ...{ Os: "linux", Architecture: "amd64", Created: "2026-11-23T15:46:36.216Z" },
@@ -23,8 +23,8 @@ describe("containerd image store support", () => {
   let restore: () => void;
 
   /**
-   * Installs a fake docker client that picks its response by argument prefix. The file `loaded` exists once
-   * an image has been loaded.
+   * Installs a fake docker client that chooses its response by matching the start of its arguments. The file
+   * `loaded` exists once an image has been loaded.
    */
   const client = (answers: Readonly<Record<string, string>>): void => {
     const cases = Object.entries(answers).map(([words, answer]) => `"${words}"*) ${answer} ;;`);
@@ -56,7 +56,7 @@ describe("containerd image store support", () => {
     assert.notEqual(first.content, second?.content);
   });
 
-  it("uses a locally built image even though its digest exists in no registry", async () => {
+  it("uses a locally built image even though no registry has its digest", async () => {
     client({
       "pull my/mesos:1": "echo 'pull access denied for my/mesos, repository does not exist' >&2; exit 1",
       "image inspect my/mesos:1": print(containerd),

@@ -22,7 +22,7 @@ describe("vendor image tag lookup", () => {
     assert.deepEqual(vendorTags("mesos", "master", "master").tags, ["master"]);
   });
 
-  it("distinguishes a release's tags from those of candidates, other releases and branches", () => {
+  it("does not confuse a release's tags with those of release candidates, other releases or branches", () => {
     const own = ["1.0.0", "1.0.0-2.0.89.ubuntu1404", "1.0.0-2.0.89"];
     for (const tag of own) assert.ok(isTagOf("mesosphere", tag, "1.0.0"), tag);
     const others = ["1.0.0-1.0.59.rc1.ubuntu1404", "1.0.0-rc1", "1.0.01", "1.0.11.0.1-2.0.93", "latest"];
@@ -82,7 +82,7 @@ describe("registry login", () => {
 describe("pull error classification", () => {
   // Error messages from `docker pull`, each with its expected classification. The messages for containerd's
   // image store come from containerd core/remotes/docker/resolver.go, core/remotes/errors and client/pull.go.
-  const words: readonly (readonly [string, ReturnType<typeof refusalOf>])[] = [
+  const pullErrors: readonly (readonly [string, ReturnType<typeof refusalOf>])[] = [
     ["manifest for mesosphere/mesos-master:9 not found: manifest unknown: manifest unknown", "absent"],
     ["name unknown: repository name not known to registry", "absent"],
     ["pull access denied for my/x, repository does not exist or may require 'docker login'", "denied"],
@@ -110,6 +110,6 @@ describe("pull error classification", () => {
     ["net/http: TLS handshake timeout", "unreachable"],
     ["x509: certificate signed by unknown authority", "unreachable"],
   ];
-  for (const [said, why] of words)
-    it(`returns "${why}" for: ${said.slice(0, 60)}`, () => assert.equal(refusalOf(said), why));
+  for (const [errorText, why] of pullErrors)
+    it(`returns "${why}" for: ${errorText.slice(0, 60)}`, () => assert.equal(refusalOf(errorText), why));
 });

@@ -11,7 +11,7 @@ describe("proxy configuration for downloads", () => {
     assert.deepEqual(proxySettings({ no_proxy: "corp", http_proxy: " " }, { noProxy: "x" }).env, {});
   });
 
-  it("sets upper- and lower-case variables, adds a scheme and exempts loopback", () => {
+  it("sets both upper- and lower-case variables, and bypasses the proxy for loopback", () => {
     assert.deepEqual(proxySettings({ HTTP_PROXY: "proxy:3128", NO_PROXY: ".corp, localhost" }).env, {
       http_proxy: "http://proxy:3128",
       HTTP_PROXY: "http://proxy:3128",
@@ -21,7 +21,7 @@ describe("proxy configuration for downloads", () => {
     assert.equal(lower({ http_proxy: "p:1", no_proxy: "*" }).no_proxy, "*");
   });
 
-  it("falls back to all_proxy only for an HTTP proxy", () => {
+  it("falls back to all_proxy only if it points to an HTTP proxy", () => {
     assert.equal(lower({ ALL_PROXY: "http://p:1" }).http_proxy, "http://p:1");
     assert.equal(lower({ ALL_PROXY: "socks5://p:1" }).http_proxy, undefined);
   });
@@ -34,7 +34,7 @@ describe("proxy configuration for downloads", () => {
     });
   });
 
-  it("detects a loopback proxy by the URL's host only", () => {
+  it("looks only at the host part of the URL to detect a loopback proxy", () => {
     const loopback = (address: string) => proxySettings({ https_proxy: address }).loopback;
     for (const address of ["localhost:3128", "http://a:b@c#@127.0.0.53:1/", "http://[::1]:1"])
       assert.ok(loopback(address), address);

@@ -17,7 +17,7 @@ const renamed = (...left: string[]): OwnResource[] =>
   );
 
 describe("adoption of resources created by an earlier release", () => {
-  it("lets only the cluster that created the resources adopt them", () => {
+  it("allows resources to be adopted only by the cluster that created them", () => {
     assert.deepEqual(
       ["made", "other"].map((name) => adoptsUnprefixed(released, name)),
       [true, false],

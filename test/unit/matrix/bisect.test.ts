@@ -76,7 +76,7 @@ const from =
     atLeast(version, first) ? "failed" : "passed";
 
 describe("bisect", () => {
-  it("lists each commit only once between any good and bad version", () => {
+  it("never lists the same commit twice between a good and a bad version", () => {
     const tags = allVersions().filter(({ kind }) => kind !== "clusterd");
     for (const [i, good] of tags.slice(0, -2).entries()) {
       for (const bad of [tags[i + 2]!, tags.at(-1)!]) {
@@ -95,11 +95,11 @@ describe("bisect", () => {
     assert.ok(!versions.includes("1.4.1"), versions.join());
   });
 
-  it("tests only versions that the image source has, and lists the skipped ones", async () => {
-    const said: string[] = [];
+  it("tests only the versions that have an image, and lists the skipped versions", async () => {
+    const printed: string[] = [];
     const { result, versions } = await search(
       from("1.8.0-rc1"),
-      { good: "1.4.3", bad: "1.11.0", onProgress: (line) => said.push(line) },
+      { good: "1.4.3", bad: "1.11.0", onProgress: (line) => printed.push(line) },
       text.replace("image: simulator", "image: apache"),
     );
     assert.ok(result.answer.kind === "found");
@@ -107,7 +107,7 @@ describe("bisect", () => {
     assert.equal(result.answer.before, "1.7.3");
     assert.deepEqual(result.answer.uncertain, []);
     for (const version of versions) assert.ok(apacheVersions().includes(version), version);
-    assert.match(said[0] ?? "", /have no image and are left out: 1\.5\.0-rc1, .*1\.8\.0-rc1/);
+    assert.match(printed[0] ?? "", /have no image and are left out: 1\.5\.0-rc1, .*1\.8\.0-rc1/);
     assert.match(bisectionText(result), /^so the change came with 1\.8\.0$/m);
   });
 
@@ -118,11 +118,11 @@ describe("bisect", () => {
       text.replace("image: simulator", "image: apache"),
     );
     assert.deepEqual(result.withoutImage, ["1.6.0"]);
-    const said = bisectionText(result);
-    assert.match(said, /^the test fails on 1\.5\.3 and passes on 1\.6\.1 /m);
-    assert.match(said, /^the change may also be in 1\.6\.0, which could not be tested$/m);
-    assert.match(said, /mesos-matrix explain 1\.5\.3\.\.1\.6\.1$/m);
-    assert.doesNotMatch(said, /came with/);
+    const printed = bisectionText(result);
+    assert.match(printed, /^the test fails on 1\.5\.3 and passes on 1\.6\.1 /m);
+    assert.match(printed, /^the change may also be in 1\.6\.0, which could not be tested$/m);
+    assert.match(printed, /mesos-matrix explain 1\.5\.3\.\.1\.6\.1$/m);
+    assert.doesNotMatch(printed, /came with/);
   });
 
   it("shows the failure reason and logs of the first failing version", async () => {
@@ -135,9 +135,14 @@ describe("bisect", () => {
       );
       return Promise.resolve(runReport([cell], { out: "/runs/1" }));
     };
-    const said = bisectionText((await search(() => "passed", { run, good: "1.7.2", bad: "1.7.3" })).result);
-    assert.match(said, /^✗ {2}1\.7\.3 {2}failed {2}x{61}…$/m);
-    assert.match(said, /^1\.7\.3: failed\n {2}the test ended .*x{100}\n {2}more\n {2}logs: \/runs\/1\/c$/m);
+    const printed = bisectionText(
+      (await search(() => "passed", { run, good: "1.7.2", bad: "1.7.3" })).result,
+    );
+    assert.match(printed, /^✗ {2}1\.7\.3 {2}failed {2}x{61}…$/m);
+    assert.match(
+      printed,
+      /^1\.7\.3: failed\n {2}the test ended .*x{100}\n {2}more\n {2}logs: \/runs\/1\/c$/m,
+    );
   });
 
   it("prints the remedy of a likely cause on its own line", async () => {
@@ -163,15 +168,15 @@ describe("bisect", () => {
     assert.deepEqual(kinds.slice(0, 3), [0, 0, 0], "minors first, then what the bound leaves room for");
     assert.ok(kinds.slice(3).every((kind) => kind > 0));
     assert.equal(result.exitCode, 0);
-    const said = bisectionText(result);
+    const printed = bisectionText(result);
     assert.match(
-      said,
+      printed,
       /^the test passes on 1\.7\.3 and fails on 1\.8\.0-rc1\nso the change came with 1\.8\.0-rc1$/m,
     );
-    assert.match(said, /^✗ {2}1\.8\.0-rc1 +failed +because of 1\.8\.0-rc1$/m);
+    assert.match(printed, /^✗ {2}1\.8\.0-rc1 +failed +because of 1\.8\.0-rc1$/m);
   });
 
-  it("mentions a release candidate that has the same commit as the first changed release", async () => {
+  it("mentions a release candidate if it has the same commit as the release that introduced the change", async () => {
     const { result } = await search(from("1.6.1"));
     assert.ok(result.answer.kind === "found");
     assert.equal(result.answer.first, "1.6.1");
@@ -179,7 +184,7 @@ describe("bisect", () => {
     assert.match(bisectionText(result), /1\.6\.1 \(the same commit as 1\.6\.1-rc2\)/);
   });
 
-  it("finds a change at any position within the maximum number of test runs", () => {
+  it("stays within the maximum number of test runs wherever the change is", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 2, max: 60 }),
@@ -216,13 +221,13 @@ describe("bisect", () => {
     assert.ok(result.answer.kind === "found");
     assert.deepEqual([result.answer.before, result.answer.first], ["1.7.2", "1.8.0"]);
     assert.ok(result.answer.uncertain.length > 0);
-    const said = bisectionText(result);
-    assert.match(said, /^the test passes on 1\.7\.2 and fails on 1\.8\.0 /m);
-    assert.match(said, /^the change may also be in 1\.7\.3, .*which could not be tested$/m);
-    assert.match(said, /^– {2}1\.7\.3 +left out +because of 1\.7\.3$/m);
+    const printed = bisectionText(result);
+    assert.match(printed, /^the test passes on 1\.7\.2 and fails on 1\.8\.0 /m);
+    assert.match(printed, /^the change may also be in 1\.7\.3, .*which could not be tested$/m);
+    assert.match(printed, /^– {2}1\.7\.3 +left out +because of 1\.7\.3$/m);
   });
 
-  it("warns if a version at the boundary is flaky", async () => {
+  it("warns if a version next to the change is flaky", async () => {
     const { result } = await search((version) =>
       version === "1.7.3" ? "flaky" : from("1.8.0-rc1")(version),
     );
@@ -274,7 +279,7 @@ describe("bisect", () => {
     assert.match(flaky.result.answer.why, /1\.9\.0 is flaky/);
   });
 
-  it("gives no answer if the good and bad versions agree or one cannot be tested", async () => {
+  it("gives no answer if the good and bad versions have the same verdict or either cannot be tested", async () => {
     const same = await search(() => "passed");
     assert.match(bisectionText(same.result), /no answer: 1\.9\.0 has the same verdict as 1\.4\.1/);
     assert.deepEqual(same.versions, ["1.4.1", "1.9.0"]);
@@ -293,7 +298,7 @@ describe("bisect", () => {
     assert.deepEqual(series("1.11.0", "master"), ["1.11.0", "master"]);
   });
 
-  it("rejects invalid good or bad versions, an ambiguous cell and a file without a mesos axis", async () => {
+  it("rejects invalid versions, an ambiguous cell or a matrix without a mesos axis", async () => {
     assert.throws(() => seriesBetween("1.4.7", "1.9.0"), /"1\.4\.7" is not a known Mesos version\n.*1\.4\.3/);
     assert.throws(() => seriesBetween("1.9.0", "1.9.0"), /--good and --bad are both 1\.9\.0/);
     assert.throws(
@@ -355,7 +360,7 @@ describe("bisect", () => {
     }
   });
 
-  it("detects changes to git-ignored settings and packages, unless a test run made them", async () => {
+  it("detects changes to git-ignored settings and packages, unless they were made by a test run", async () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     const write = (name: string, seconds: number): void => {
       const file = path.join(folder, name);
@@ -447,10 +452,10 @@ describe("bisect", () => {
         mkdirSync(path.join(folder, name));
         writeFileSync(path.join(folder, name, "report.json"), content);
       }
-      const said: string[] = [];
-      assert.equal(earlierReports(folder, (line) => said.push(line)).length, 1);
-      assert.equal(said.length, 2);
-      for (const line of said) assert.match(line, /^the results in \S+(?:cut|empty) are not used: /);
+      const printed: string[] = [];
+      assert.equal(earlierReports(folder, (line) => printed.push(line)).length, 1);
+      assert.equal(printed.length, 2);
+      for (const line of printed) assert.match(line, /^the results in \S+(?:cut|empty) are not used: /);
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -86,7 +86,7 @@ describe("collectTests", () => {
     assert.match(warnings[0] ?? "", /^test\.junit: c\.xml is not well-formed XML/);
   });
 
-  it("keeps the failures and the true counts if there are too many cases to report", () => {
+  it("keeps the failures and the correct totals if there are too many test cases to report", () => {
     const cases = Array.from(
       { length: 3000 },
       (_, i) => `<testcase name="${i}">${i === 2999 ? "<error/>" : ""}</testcase>`,

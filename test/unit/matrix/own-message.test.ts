@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ownMessage } from "../../../automation/matrix/cell/own-message";
 import { skippedAll } from "../../../automation/matrix/cell/skipped-tests";
 
-const said = (text: string): string => ownMessage(text.split("\n"));
+const messageOf = (text: string): string => ownMessage(text.split("\n"));
 
 const node = `node:assert:152
   throw new AssertionError(obj);
@@ -138,7 +138,7 @@ const noScheme = `    def run():
 >       requests.get("10.0.0.1:5050/state")
 E       requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'`;
 
-/** pytest's output for a failed comparison. One of its `E` lines has no text after the prefix. */
+/** Output from pytest for a failed comparison. One of the lines that start with `E` is otherwise empty. */
 const compared = `E       AssertionError: ended as TASK_FAILED
 E       assert 'TASK_FAILED' == 'TASK_FINISHED'
 E
@@ -200,12 +200,12 @@ Received: "TASK_FAILED"
  Test Files  1 failed (1)
    Duration  423ms (transform 35ms, setup 0ms, import 53ms, tests 16ms, environment 0ms)`;
     assert.match(
-      said(vitest),
+      messageOf(vitest),
       /^test\/hello\.test\.ts > runs a task: AssertionError: expected 'TASK_FAILED' .*\nExpected: "TASK_FINISHED"\nReceived/,
     );
     const both = vitest.replace(" FAIL  ", " FAIL  test/hello.test.ts > is alike\n FAIL  ");
     assert.match(
-      said(both),
+      messageOf(both),
       /is alike: AssertionError: expected .*\n.* > runs a task: AssertionError: expected /,
     );
     const tap = (error: string): string => `TAP version 13
@@ -223,10 +223,10 @@ not ok 1 - all
 # fail 1
 # duration_ms 246.19492`;
     assert.equal(
-      said(tap("\"'TASK_FAILED' == 'TASK_FINISHED'\"")),
+      messageOf(tap("\"'TASK_FAILED' == 'TASK_FINISHED'\"")),
       "runs a task: 'TASK_FAILED' == 'TASK_FINISHED'",
     );
-    assert.equal(said(tap("|-\n        two\n        lines")), "runs a task: two\nlines");
+    assert.equal(messageOf(tap("|-\n        two\n        lines")), "runs a task: two\nlines");
   });
 
   it('extracts a Go test\'s message that "go test -v" prints before the FAIL line', () => {
@@ -240,7 +240,7 @@ FAIL
 exit status 1
 FAIL	my/framework	11.0s`;
     assert.equal(
-      said(verbose),
+      messageOf(verbose),
       "TestKill: kill_test.go:20: task ended as TASK_FAILED: Command exited with status 2",
     );
   });
@@ -254,7 +254,7 @@ goroutine 7 [IO wait]:
 internal/poll.(*pollDesc).waitRead(...)
 \t/usr/local/go/src/internal/poll/fd_poll_runtime.go:89
 FAIL\texample.org/x\t12.0s`;
-    assert.equal(said(late), "panic: test timed out after 12s\nrunning tests:\nTestFinished (12s)");
+    assert.equal(messageOf(late), "panic: test timed out after 12s\nrunning tests:\nTestFinished (12s)");
     const nil = `--- FAIL: TestFinished (0.03s)
 panic: assignment to entry in nil map [recovered, repanicked]
 
@@ -264,7 +264,7 @@ testing.tRunner.func1()
 example.org/x.(*Scheduler).Run(0x30f6b7fbfe90)
 \t/home/ann/x/scheduler.go:125 +0x9be`;
     assert.equal(
-      said(nil),
+      messageOf(nil),
       "panic: assignment to entry in nil map [recovered, repanicked]\nat scheduler.go:125",
     );
     const two = `--- FAIL: TestOne (0.02s)
@@ -272,49 +272,52 @@ example.org/x.(*Scheduler).Run(0x30f6b7fbfe90)
 --- FAIL: TestTwo (0.01s)
     x_test.go:23: TASK_ERROR
 FAIL`;
-    assert.equal(said(two), "TestOne: x_test.go:23: no offer\nTestTwo: x_test.go:23: TASK_ERROR");
+    assert.equal(messageOf(two), "TestOne: x_test.go:23: no offer\nTestTwo: x_test.go:23: TASK_ERROR");
   });
 
-  it("extracts pytest's full error for one failure, and one line each for several", () => {
+  it("extracts pytest's full error for a single failure, or one line per failure if there are several", () => {
     assert.equal(
-      said(pytest(["test_hello", noScheme])),
+      messageOf(pytest(["test_hello", noScheme])),
       "test_hello: requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'",
     );
     assert.match(
-      said(pytest(["test_hello", compared])),
+      messageOf(pytest(["test_hello", compared])),
       /^test_hello: AssertionError: ended as TASK_FAILED\nassert 'TASK_FAILED' == 'TASK_FINISHED'\n- TASK_FINISHED\n\+ /,
     );
     assert.equal(
-      said(pytest(["test_hello", chained])),
+      messageOf(pytest(["test_hello", chained])),
       "test_hello: requests.exceptions.ConnectionError: refused\nby 10.0.0.1",
     );
     const method =
       "E   assert False\nE    +  where False = <built-in method endswith>('D')\nE    +    where <built-in method endswith> = 'LOST'.endswith";
-    assert.match(said(pytest(["test_a", method])), /'LOST'/);
+    assert.match(messageOf(pytest(["test_a", method])), /'LOST'/);
     const origins =
       "E       assert None == 1\nE        +  where None = get('a')\nE        +    where get = {}.get";
-    assert.equal(said(pytest(["test_a", origins])), "test_a: assert None == 1\n+  where None = get('a')");
     assert.equal(
-      said(pytest(["test_one", noScheme], ["test_two", chained])),
+      messageOf(pytest(["test_a", origins])),
+      "test_a: assert None == 1\n+  where None = get('a')",
+    );
+    assert.equal(
+      messageOf(pytest(["test_one", noScheme], ["test_two", chained])),
       "test_one: requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'\ntest_two: requests.exceptions.ConnectionError: refused",
     );
   });
 
   it("falls back to the last output that is not a stack trace", () => {
     assert.equal(
-      said(node),
+      messageOf(node),
       "AssertionError [ERR_ASSERTION]: Expected values to be strictly equal:\n1 !== 2",
     );
-    assert.equal(said(python), "ValueError: boom");
-    assert.equal(said(unittest), "ValueError: boom");
-    assert.equal(said(go), "panic: assignment to entry in nil map\nat x.go:2");
-    assert.equal(said(java), "Caused by: java.io.IOException: refused");
+    assert.equal(messageOf(python), "ValueError: boom");
+    assert.equal(messageOf(unittest), "ValueError: boom");
+    assert.equal(messageOf(go), "panic: assignment to entry in nil map\nat x.go:2");
+    assert.equal(messageOf(java), "Caused by: java.io.IOException: refused");
     const assertion =
       'hello: tests/hello.rs:12: assertion `left == right` failed: the task\n  left: "TASK_FAILED"\n right: "TASK_FINISHED"';
-    assert.equal(said(rust), assertion);
+    assert.equal(messageOf(rust), assertion);
     const returned =
       '---- hello stdout ----\nError: "no offer came"\n\n\nfailures:\n    hello\n\ntest result: FAILED. 0 passed';
-    assert.equal(said(returned), 'hello: Error: "no offer came"');
+    assert.equal(messageOf(returned), 'hello: Error: "no offer came"');
     const compiler = `error[E0308]: mismatched types
   --> tests/hello.rs:16:24
    |
@@ -324,31 +327,34 @@ FAIL`;
 error: could not compile \`hello\` (test "hello") due to 1 previous error`;
     const gcc =
       "a.cpp:12:9: error: expected ';'\na.cpp:3:6: warning: 'f' defined but not used\nmake: *** [Makefile:2: a] Error 1";
-    assert.equal(said(gcc), "a.cpp:12:9: error: expected ';'");
+    assert.equal(messageOf(gcc), "a.cpp:12:9: error: expected ';'");
     const fault = "make: *** [Makefile:8: test] Segmentation fault";
-    assert.equal(said(`./sched 10.0.0.1:5050\n${fault}`), fault);
-    assert.equal(said(compiler), "tests/hello.rs:16: error[E0308]: mismatched types");
+    assert.equal(messageOf(`./sched 10.0.0.1:5050\n${fault}`), fault);
+    assert.equal(messageOf(compiler), "tests/hello.rs:16: error[E0308]: mismatched types");
     assert.equal(
-      said(
+      messageOf(
         "thread 'main' panicked at 'no offers', src/main.rs:2:5\nnote: run with `RUST_BACKTRACE=1` for more",
       ),
       "thread 'main' panicked at 'no offers', src/main.rs:2:5",
     );
     assert.equal(
-      said(maven),
+      messageOf(maven),
       "ShellSchedulerTest.runsAShellCommand:14 expected: <TASK_FINISHED> but was: <TASK_FAILED>",
     );
     assert.equal(
-      said(mavenCompiler),
+      messageOf(mavenCompiler),
       "/home/ann/shell/src/main/java/ShellScheduler.java:[67,20] cannot find symbol\nsymbol:   variable offer\nlocation: class ShellScheduler",
     );
-    assert.match(said(mavenFarewell), /^\[ERROR\] Failed to execute goal .*: There are test failures\.$/);
+    assert.match(
+      messageOf(mavenFarewell),
+      /^\[ERROR\] Failed to execute goal .*: There are test failures\.$/,
+    );
     assert.equal(
-      said(gradle),
+      messageOf(gradle),
       "org.opentest4j.AssertionFailedError: expected: <TASK_FINISHED> but was: <TASK_FAILED>",
     );
     const long = "x".repeat(3000);
-    assert.equal(said(`one\n\u001b[31m${long}\u001b[0m\nmake: *** [Makefile:2: test] Error 1\n`), long);
+    assert.equal(messageOf(`one\n\u001b[31m${long}\u001b[0m\nmake: *** [Makefile:2: test] Error 1\n`), long);
   });
 
   it("names each test that failed under mocha, Jest and unittest", () => {
@@ -382,18 +388,18 @@ error: could not compile \`hello\` (test "hello") due to 1 previous error`;
       at call (index.js:5:15)
 Tests:       2 failed, 2 total`;
     for (const text of [mocha, jest])
-      assert.equal(said(text), "a task finishes: AssertionError: TASK_ERROR\nfails: Error: no offer");
+      assert.equal(messageOf(text), "a task finishes: AssertionError: TASK_ERROR\nfails: Error: no offer");
     const unittest = ["FAIL: test_a", "ERROR: test_b"].map(
       (head, i) => `${"=".repeat(70)}\n${head} (t.T)\n${"-".repeat(70)}
 Traceback (most recent call last):\n  File "t.py", line 4, in t\n    run()\nValueError: ${i}\n`,
     );
-    assert.equal(said(unittest.join("\n")), "test_a: ValueError: 0\ntest_b: ValueError: 1");
+    assert.equal(messageOf(unittest.join("\n")), "test_a: ValueError: 0\ntest_b: ValueError: 1");
     assert.equal(
-      said(`${unittest[0]}- a\n\n${"-".repeat(70)}\nRan 1 test in 0.7s`),
+      messageOf(`${unittest[0]}- a\n\n${"-".repeat(70)}\nRan 1 test in 0.7s`),
       "test_a: ValueError: 0\n- a",
     );
-    assert.equal(said("ERROR: connect (111)\nretrying\nno offer came"), "no offer came");
-    assert.equal(said(jest.slice(jest.indexOf("  ● fails"))), "fails: Error: no offer");
+    assert.equal(messageOf("ERROR: connect (111)\nretrying\nno offer came"), "no offer came");
+    assert.equal(messageOf(jest.slice(jest.indexOf("  ● fails"))), "fails: Error: no offer");
   });
 
   it("extracts the message from minitest and RSpec output, ignoring rake's closing lines", () => {
@@ -412,15 +418,15 @@ Timeout::Error: execution expired
     /usr/lib/ruby/3.1.0/net/protocol.rb:219:in \`rbuf_fill'
 `;
     const end = `\n3 runs, 3 assertions, 1 failures, 1 errors, 0 skips\n${rake}`;
-    assert.equal(said(error + end), "RunTest#test_offers: Timeout::Error: execution expired");
+    assert.equal(messageOf(error + end), "RunTest#test_offers: Timeout::Error: execution expired");
     assert.equal(
-      said(failure + error + end),
+      messageOf(failure + error + end),
       'RunTest#test_ends: expected "TASK_FINISHED", got nil\nRunTest#test_offers: Timeout::Error: execution expired',
     );
     const short = "  1) Failure:\nT#test_a [t.rb:1]:\nExpected: 1\n  Actual: 2\n";
-    assert.equal(said(short + end), "T#test_a: Expected: 1, Actual: 2");
+    assert.equal(messageOf(short + end), "T#test_a: Expected: 1, Actual: 2");
     assert.equal(ownMessage((short + end).split("\n"), false), "Expected: 1, Actual: 2");
-    assert.equal(said(`no master given\n${rake}`), "no master given");
+    assert.equal(messageOf(`no master given\n${rake}`), "no master given");
     const rspec = `Failures:
 
   1) a task ends
@@ -433,7 +439,7 @@ Timeout::Error: execution expired
      # ./spec/run_spec.rb:3:in \`block (2 levels) in <top (required)>'
 
 1 example, 1 failure`;
-    assert.equal(said(rspec), 'a task ends: expected: "TASK_FINISHED" got: nil');
+    assert.equal(messageOf(rspec), 'a task ends: expected: "TASK_FINISHED" got: nil');
   });
 
   it("extracts the failed GoogleTest check, or else ctest's summary", () => {
@@ -453,15 +459,15 @@ Value of: ended
 /home/ann/run_test.cpp:18: Failure
 Failed
 [  FAILED  ] Run.Ends (6195 ms)`;
-    assert.equal(said(ctest(google)), "Run.Ends: run_test.cpp:17: Value of: ended Actual: false");
-    assert.equal(said(ctest("subscribed\nno offer came")), "Run.Ends: no offer came");
-    assert.equal(said(ctest("no offer").replaceAll("Run.Ends", "runs a task")), "runs a task: no offer");
+    assert.equal(messageOf(ctest(google)), "Run.Ends: run_test.cpp:17: Value of: ended Actual: false");
+    assert.equal(messageOf(ctest("subscribed\nno offer came")), "Run.Ends: no offer came");
+    assert.equal(messageOf(ctest("no offer").replaceAll("Run.Ends", "runs a task")), "runs a task: no offer");
     assert.equal(
-      said(google.replace("Value of: ended", "Failed\nI0101 12:00:00.1 7 sched.cpp:1] New master")),
+      messageOf(google.replace("Value of: ended", "Failed\nI0101 12:00:00.1 7 sched.cpp:1] New master")),
       "Run.Ends: run_test.cpp:17: Failed",
     );
-    assert.equal(said(ctest("subscribed", "Timeout")), "Run.Ends: Timeout, after: subscribed");
-    assert.equal(said(ctest("")), "Run.Ends: failed; ctest shows why with --output-on-failure");
+    assert.equal(messageOf(ctest("subscribed", "Timeout")), "Run.Ends: Timeout, after: subscribed");
+    assert.equal(messageOf(ctest("")), "Run.Ends: failed; ctest shows why with --output-on-failure");
   });
 
   it("extracts the message from Surefire 2, the default in Maven 3.8", () => {
@@ -475,13 +481,16 @@ Tests in error:
 Tests run: 2, Failures: 1, Errors: 1, Skipped: 0
 ${mavenFarewell}`;
     assert.equal(
-      said(results),
+      messageOf(results),
       "ends(demo.OnceTest): expected:<TASK_FINISHED>\nfails(demo.OnceTest): test timed out",
     );
   });
 
   it("returns the build tool's error if the test printed nothing", () => {
-    assert.equal(said('npm error Missing script: "test"\nnpm error'), 'npm error Missing script: "test"');
-    assert.equal(said(""), "");
+    assert.equal(
+      messageOf('npm error Missing script: "test"\nnpm error'),
+      'npm error Missing script: "test"',
+    );
+    assert.equal(messageOf(""), "");
   });
 });

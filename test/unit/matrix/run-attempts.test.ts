@@ -54,8 +54,8 @@ describe("setAside", () => {
   it("moves folders that the runner cannot write to", () => {
     withoutRoot(() => {
       leave("shots/a.txt");
-      // A read-only folder stands in for one owned by root: Linux checks the same write permission before it
-      // moves either (fs/namei.c, vfs_rename).
+      // Use a read-only folder to simulate a folder owned by root. Linux checks the same write permission before
+      // moving a folder in both cases (fs/namei.c, vfs_rename).
       chmodSync(path.join(cell, "shots"), 0o555);
       setAside(cell, 2);
       assert.deepEqual(files(), ["attempt-1/shots/a.txt"]);

@@ -11,7 +11,7 @@ const endless = { slots: 100, memory: Number.POSITIVE_INFINITY };
 /** Lets all pending promise callbacks run. */
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Fake jobs that finish only when the test ends them. Records which jobs have started and are running. */
+/** A set of fake jobs that finish only when the test ends them. Tracks which jobs have started and are running. */
 class Workshop {
   readonly started: number[] = [];
   readonly #ends = new Map<number, () => void>();
@@ -102,7 +102,7 @@ describe("runQueued", () => {
       ),
     ));
 
-  it("waits for running jobs after an error, starts no more, and then rejects", async () => {
+  it("starts no more jobs after an error, and rejects once the running jobs have finished", async () => {
     const shop = new Workshop();
     const all = [0, 1, 2].map((id) => ({ id, memory: 1 }));
     let rejected = false;
@@ -225,7 +225,7 @@ describe("runCells", () => {
     );
   });
 
-  it("stops at the first failure with failFast, but not at a flaky or refused cell", async () => {
+  it("stops at the first failed cell if failFast is set, but continues past flaky and refused cells", async () => {
     const refused: Scripted = {
       ...scripted(0),
       decided: { verdict: "refused", reason: "rule", exitCode: 0 },

@@ -139,7 +139,7 @@ describe("the report of a run with --reuse", () => {
     }
   });
 
-  it("refers to a kept cluster by its own name rather than its cell's folder name", () => {
+  it("refers to a retained cluster by its name rather than by the name of its cell's folder", () => {
     assert.match(verdictTable(reportOf({})), /mesos-matrix down warm-0$/m);
   });
 });

@@ -17,7 +17,7 @@ class Watched {
 
   constructor(test: (watched: Watched, n: number) => Readonly<Record<string, Verdict>> | undefined) {
     const run = (round: Round) => {
-      // An endless loop must fail the test instead of hanging it.
+      // Stop after 30 rounds, so that an endless loop fails the test instead of hanging it.
       if (this.rounds.push(round) === 30) this.#stop.abort();
       const verdicts = Object.entries(test(this, this.rounds.length) ?? {});
       return Promise.resolve(verdicts.map(([displayName, verdict]) => ({ displayName, verdict })));
@@ -73,18 +73,18 @@ describe("WatchSession", () => {
     assert.deepEqual(watched.outputs, ["log-1"]);
   });
 
-  it("reruns once for a file that the test rewrites, and ignores that file afterwards", async () => {
+  it("reruns only once if the test itself rewrites a file, and then ignores that file", async () => {
     const watched = new Watched((self) => self.change("results"));
     assert.equal(await watched.count(), 2);
     assert.equal(watched.rounds[0]?.superseded.aborted, false);
-    // The file changes just after the run, as it would with `| tee results`.
+    // Simulate a write just after the run ends, as happens when the output is piped to `tee results`.
     watched.change("results");
     watched.change("source");
     assert.equal(await watched.count(), 3);
     assert.deepEqual([watched.outputs, watched.rounds[2]?.changed], [["results"], ["source"]]);
   });
 
-  it("stops ignoring a file after a run that does not change it", async () => {
+  it("stops ignoring a file once a run leaves it unchanged", async () => {
     const watched = new Watched((self, n) => ([1, 2, 4].includes(n) ? self.change("source") : undefined));
     for (const rounds of [2, 3]) {
       assert.equal(await watched.count(), rounds);

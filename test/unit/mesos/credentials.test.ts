@@ -16,7 +16,7 @@ describe("Mesos credentials file conversion", () => {
     assert.deepEqual(parseCredentials(JSON.stringify(two[0])), two.slice(0, 1));
   });
 
-  it("writes text up to Mesos 1.10 and JSON from 1.11 on, whatever the input format", () => {
+  it("writes plain text for Mesos 1.10 and older and JSON for newer versions, whatever the input format", () => {
     for (const given of [TEXT, JSON_TEXT]) {
       for (const version of ["0.20.0", "0.24.0", "0.28.3", "1.10.0"]) {
         assert.equal(credentialsFor(version, "list", given), TEXT, version);

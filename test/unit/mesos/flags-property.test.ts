@@ -23,8 +23,8 @@ const names = fc.oneof(
 );
 
 /**
- * Checks whether `tag` is in one of the ranges. It compares positions in flags.json directly, so that it is
- * independent of the code under test.
+ * Checks whether `tag` is in one of the ranges. This helper compares positions in flags.json directly, so that it
+ * does not depend on the code under test.
  */
 const within = (tag: string, ranges: RawRow["ranges"] = []): boolean =>
   ranges.some(
@@ -122,7 +122,7 @@ describe("Mesos flag history", () => {
     assert.deepEqual(to("master", "1.5.0", "role_sorter"), ["user_sorter", false]);
   });
 
-  it("finds the nearest versions that support a flag which the given version lacks", () => {
+  it("finds the nearest versions that support a flag if the given version does not", () => {
     assert.deepEqual(flagStanding("agent", "1.4.3", "zk_session_timeout"), {
       kind: "absent",
       before: undefined,

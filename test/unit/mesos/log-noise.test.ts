@@ -26,7 +26,7 @@ describe("withoutLogNoise", () => {
     assert.deepEqual(withoutLogNoise([error, ...old, "starting"]), [error, "starting"]);
   });
 
-  it("keeps a failed check and drops its stack trace", () => {
+  it("keeps the message of a failed CHECK but drops its stack trace", () => {
     const check = "F1225 23:00:00.000000 7 slave.cpp:1] Check failed: state == RUNNING";
     const trace = [
       "*** Check failure stack trace: ***",

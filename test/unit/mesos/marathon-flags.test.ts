@@ -31,7 +31,7 @@ describe("Marathon flag table", () => {
     assert.deepEqual(tags, [...tags].sort(compareMarathon));
   });
 
-  it("knows which releases have a flag, and its type in each", () => {
+  it("records which releases support each flag, and the flag's type in each release", () => {
     assert.equal(marathonFlagType("0.8.2", "zk_session_timeout"), undefined);
     assert.equal(marathonFlagType("0.9.0", "zk_session_timeout"), "int");
     assert.equal(marathonFlagType("0.11.1", "ha"), "bool");
@@ -52,7 +52,7 @@ describe("Marathon flag table", () => {
     assert.equal(marathonFlagType("1.8.223", "zk_connection_timeout"), "int");
   });
 
-  it("converts flags to arguments in the syntax of Scallop, Marathon's option parser", () => {
+  it("converts flags to the argument syntax of Scallop, Marathon's option parser", () => {
     assert.deepEqual(marathonFlagArguments("1.8.222", "zk_timeout", "5000"), ["--zk_timeout", "5000"]);
     assert.deepEqual(marathonFlagArguments("1.8.222", "ha", "false"), ["--disable_ha"]);
     assert.deepEqual(marathonFlagArguments("1.8.222", "ha", "true"), ["--ha"]);
@@ -169,7 +169,7 @@ describe("Marathon flag parsing in a config file", () => {
     assert.ok(argv.includes("/etc/mesos-matrix/marathon/plugin_conf"));
   });
 
-  it("rejects secret environment variables, which docker inspect would show", () => {
+  it("rejects secret environment variables, because docker inspect would reveal them", () => {
     assertRefused(
       cluster,
       clusterFile(

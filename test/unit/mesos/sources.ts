@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { citedPaths } from "./cited-paths";
 
 /**
- * Asserts that a source is an https URL, or a repository followed by paths in it: `apache/mesos
- * docs/upgrades.md, ...`. Our own files are cited as `mesos-matrix simulator/...`.
+ * Asserts that a source is either an https URL or a repository name followed by file paths, such as `apache/mesos
+ * docs/upgrades.md, ...`. This project's files are cited as `mesos-matrix simulator/...`.
  */
 export function assertSource(source: string): void {
   if (source.startsWith("https://")) {

@@ -191,7 +191,7 @@ describe("endpoint table", () => {
   const guardOf = (path: string, version: string): string | undefined =>
     endpointGuard(everyEndpoint().find((row) => row.path === path)?.guard ?? "none", version);
 
-  it("knows which versions and roles serve an endpoint", () => {
+  it("records which versions and roles serve each endpoint", () => {
     const serving = (role: "master" | "agent", path: string): string[] => {
       const all = tags.filter((tag) => servesEndpoint(role, tag, path));
       return [all[0] ?? "", all.at(-1) ?? ""];
@@ -203,7 +203,7 @@ describe("endpoint table", () => {
     assert.deepEqual(serving("agent", "/quota"), ["", ""]);
   });
 
-  it("knows which authentication flag protects an endpoint in each version", () => {
+  it("records which authentication flag protects an endpoint in each version", () => {
     const at = ["0.26.2", "0.28.3", "1.0.0-rc2", "1.0.0-rc3", "1.11.0"];
     const guards = (path: string): (string | undefined)[] => at.map((version) => guardOf(path, version));
     assert.deepEqual(guards("/health"), [undefined, undefined, undefined, undefined, undefined]);
@@ -234,18 +234,18 @@ describe("endpoint table", () => {
 });
 
 describe("the environment variable table", () => {
-  it("knows how each Mesos version handles environment variables", () => {
+  it("records how each Mesos version handles environment variables", () => {
     assert.deepEqual(["1.0.1", "1.0.2-rc1"].map(duplicateFlagIsFatal), [true, false]);
     assert.deepEqual(["0.23.1", "0.24.0-rc1"].map(readsAdvertised), [false, true]);
-    const told = (version: string): string =>
+    const factsFor = (version: string): string =>
       envRules(version)
         .map(({ fact }) => fact)
         .join("\n");
-    assert.match(told("0.21.2"), /file:\/\/\/path .* of JSON, zk and master only/);
-    assert.match(told("0.22.0"), /file:\/\/\/path .* every flag/);
-    assert.match(told("0.28.3"), /executors inherit the whole environment/);
-    assert.match(told("1.0.0"), /executors inherit nothing/);
-    for (const tag of tags) assert.match(told(tag), /MESOS_VERSION=1\.7\.1 cannot be parsed/);
+    assert.match(factsFor("0.21.2"), /file:\/\/\/path .* of JSON, zk and master only/);
+    assert.match(factsFor("0.22.0"), /file:\/\/\/path .* every flag/);
+    assert.match(factsFor("0.28.3"), /executors inherit the whole environment/);
+    assert.match(factsFor("1.0.0"), /executors inherit nothing/);
+    for (const tag of tags) assert.match(factsFor(tag), /MESOS_VERSION=1\.7\.1 cannot be parsed/);
   });
 });
 
@@ -257,7 +257,7 @@ describe("the host and image requirements table", () => {
     }
   });
 
-  it("knows which Docker client versions each Mesos version needs", () => {
+  it("records which Docker client versions each Mesos version needs", () => {
     assert.deepEqual(
       ["0.20.0", "0.21.1", "0.21.2", "0.22.0", "0.22.1", "0.22.2", "0.23.0"].map(wantsOldDockerCli),
       [true, true, false, true, true, false, false],
@@ -268,13 +268,13 @@ describe("the host and image requirements table", () => {
     );
   });
 
-  it("identifies the minimum API versions at which an engine rejects old clients", () => {
+  it("determines from an engine's minimum API version whether it rejects old clients", () => {
     assert.deepEqual(["1.12", "1.24", "1.40", "1.44", undefined].map(refusesOldClients), [
       ...[false, false, true, true, false],
     ]);
   });
 
-  it("requires cgroup v1 for isolators that control resources rather than only monitor them", () => {
+  it("requires cgroup v1 for isolators that enforce limits, but not for those that only monitor", () => {
     assert.deepEqual(
       [
         "posix/cpu",
@@ -292,7 +292,7 @@ describe("the host and image requirements table", () => {
     );
   });
 
-  it("knows the properties of every vendor image", () => {
+  it("records the properties of every vendor image", () => {
     for (const vendor of ["mesosphere", "redjack", "mesos"] as const) {
       for (const tag of tags.filter((version) => vendorImage(vendor, "master", version) !== undefined)) {
         assertSource(imageTraits(vendor, "master", tag).source);
@@ -312,7 +312,7 @@ describe("the host and image requirements table", () => {
     assert.equal(misspeltTag("my/mesos", wrong), undefined);
   });
 
-  it("knows which release added each isolator", () => {
+  it("records which release added each isolator", () => {
     const since = ["posix/cpu", "disk/du", "cgroups/pids", "volume/csi", "org_example"].map(isolatorSince);
     assert.deepEqual(since, [undefined, "1.0.0", "1.2.0", "1.11.0", undefined]);
     assert.deepEqual(isolatorsOf("1.11.0"), ["volume/csi"]);
@@ -321,7 +321,7 @@ describe("the host and image requirements table", () => {
       assert.ok(release === undefined || findVersion(`${release}-rc1`) !== undefined);
   });
 
-  it("knows which ZooKeeper versions support the 3.4 client that Mesos bundles", () => {
+  it("records which ZooKeeper versions support the 3.4 client that is bundled with Mesos", () => {
     assert.deepEqual(["0.28.3", "1.0.0-rc1"].map(bundledZookeeperClient), ["3.4.5", "3.4.8"]);
     assert.deepEqual(["3.4", "3.6.4", "3.7", "3.9.5", "3.3"].map(serves34Clients), [
       ...[true, true, false, false, undefined],

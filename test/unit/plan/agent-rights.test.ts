@@ -72,7 +72,7 @@ describe("agent container privilege planning", () => {
     });
   }
 
-  it("grants the Linux launcher's privileges if a variable or a pre-0.25 default selects that launcher", () => {
+  it("grants privileges for the Linux launcher if MESOS_LAUNCHER or a pre-0.25 default selects it", () => {
     assert.equal(granted(agent({ env: { MESOS_LAUNCHER: "linux" } })), ofLauncher);
     assert.equal(granted(agent({ version: "0.24.1", flags: { isolation: "cgroups/cpu" } })), ofLauncher);
   });
@@ -125,7 +125,7 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
   const renewed = (plan: ClusterPlan): boolean[] =>
     agents(plan).map((one) => rootOf(one) !== undefined && one.sharesMounts === true);
 
-  it("leaves the agents unchanged and warns the user how to update them", () => {
+  it("leaves the agents unchanged and tells the user how to update them", () => {
     const plan = again({});
     assert.deepEqual(changesBetween(deployed, plan).operations, []);
     const [note = ""] = earlierAgentNotes({ spec: spec({ flags }), plan }, inputs());
@@ -144,14 +144,14 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
     }
   });
 
-  it("recreates an agent only for another change, a new privilege or an explicit request", () => {
+  it("recreates an agent only if its config changes, it needs a new privilege or the user asks", () => {
     assert.deepEqual(renewed(again({ count: 3 })), [false, false, true]);
     assert.deepEqual(renewed(again({ env: { A: "b" } })), [true, true]);
     assert.deepEqual(renewed(again({ flags: { ...flags, isolation: "posix/rlimits" } })), [true, true]);
     assert.deepEqual(renewed(again({}, inputs("agent0", { earlierAgents: [] }))), [true, true]);
   });
 
-  it("does not mistake current agents for old ones", () => {
+  it("does not treat agents created by the current release as old", () => {
     for (const own of [flags, linux, { isolation: "cgroups/mem" }, { isolation: "posix/rlimits" }]) {
       const current = planCluster(spec({ flags: own }), inputs());
       const plan = again({ flags: own }, inputs(), current);

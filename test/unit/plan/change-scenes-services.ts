@@ -4,7 +4,7 @@ const web = { id: "/web", cmd: "exec sleep 3600", cpus: 0.1, mem: 16, instances:
 
 export const services: Config = {
   mesos: { version: "1.7.3", image: "simulator" },
-  // `up` waits until Mesos-DNS resolves the apps, which takes a minute with the default timings.
+  // Use fast timings: `up` waits for Mesos-DNS to resolve the apps, which takes a minute by default.
   timings: "fast",
   masters: { count: 1 },
   agents: [{ count: 2, resources: "cpus:1;mem:256;ports:[31000-31099]" }],

@@ -22,8 +22,8 @@ export interface Config {
 }
 
 /**
- * The environment variable that holds the secret in these test cases. It is read only when a cluster is
- * really created.
+ * The environment variable that holds the secret in these test cases. It is read only when a real cluster is
+ * created.
  */
 const secretVariable = "CHANGE_SCENE_SECRET";
 

@@ -14,7 +14,7 @@ const planOf = (...apps: readonly JsonObject[]): ClusterPlan =>
     planInputs(),
   );
 
-const told = ({ changes }: PlanChanges): unknown[] =>
+const summaryOf = ({ changes }: PlanChanges): unknown[] =>
   changes
     .filter(({ subject }) => subject.startsWith("app "))
     .map(({ subject, reasons, touched, consequences }) => [
@@ -29,9 +29,9 @@ describe("app change detection", () => {
     assert.deepEqual(changesBetween(planOf(web), planOf(web)).operations, []);
   });
 
-  it("only scales tasks if just the instance count changes", () => {
+  it("scales an app without replacing its tasks if only the instance count changes", () => {
     const found = changesBetween(planOf(web), planOf({ ...web, instances: 1 }));
-    assert.deepEqual(told(found), [
+    assert.deepEqual(summaryOf(found), [
       [
         "app /web",
         ["apps[0].instances: instances 3 -> 1"],
@@ -42,9 +42,9 @@ describe("app change detection", () => {
     assert.deepEqual(found.steps, ["send to Marathon, and wait until healthy: app-web"]);
   });
 
-  it("replaces tasks if anything else changes", () => {
+  it("replaces an app's tasks if anything other than the instance count changes", () => {
     const found = changesBetween(planOf(web), planOf({ ...web, cmd: "serve --fast", cpus: 0.5 }));
-    assert.deepEqual(told(found), [
+    assert.deepEqual(summaryOf(found), [
       [
         "app /web",
         ['apps[0].cmd: cmd "serve" -> "serve --fast"', "apps[0].cpus: cpus none -> 0.5"],
@@ -56,7 +56,7 @@ describe("app change detection", () => {
 
   it("reports added and removed apps, regardless of their order in the file", () => {
     const other = { id: "/shop", apps: [] };
-    assert.deepEqual(told(changesBetween(planOf(web, other), planOf(other, { id: "/new", cmd: "x" }))), [
+    assert.deepEqual(summaryOf(changesBetween(planOf(web, other), planOf(other, { id: "/new", cmd: "x" }))), [
       ["app /new", ["apps[1]: the app /new"], ["create app-new-applied"], []],
       [
         "app /web",
@@ -70,7 +70,7 @@ describe("app change detection", () => {
 
   it("creates every app in a new cluster", () => {
     const plan = planOf(web);
-    assert.deepEqual(told(changesBetween(emptyPlan(plan), plan)), [
+    assert.deepEqual(summaryOf(changesBetween(emptyPlan(plan), plan)), [
       ["app /web", ["apps[0]: the app /web"], ["create app-web-applied"], []],
     ]);
   });

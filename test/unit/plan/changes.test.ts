@@ -15,7 +15,7 @@ import { type ChangeScene, type Config, large, largeScenes, small, smallScenes }
 import { services, servicesScenes } from "./change-scenes-services";
 import { agentGroup, clusterSpec } from "../fixtures";
 
-/** Parses a cluster config. It is serialised as JSON, which is valid YAML. */
+/** Parses a cluster config object by serialising it as JSON, which is also valid YAML. */
 function specOf(cluster: Config): ClusterSpec {
   const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name: "test", cluster });
   return parseCluster(text, "test.yaml", { defaultName: "test" });
@@ -24,7 +24,7 @@ function specOf(cluster: Config): ClusterSpec {
 const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
 
 /** Lists the reasons and consequences of all changes as lines of text. */
-function said({ changes }: PlanChanges): string[] {
+function explanationLines({ changes }: PlanChanges): string[] {
   return changes.flatMap(({ reasons, consequences }) => [
     ...reasons.map(({ what, key }) => `${what} (${key})`),
     ...consequences.map(({ text }) => text),
@@ -34,7 +34,7 @@ function said({ changes }: PlanChanges): string[] {
 function check(base: Config, { change, says, dangers, containers }: ChangeScene): void {
   const before = planOf(specOf(base));
   const found = changesBetween(before, withLivingContainers(planOf(specOf(change(base))), before));
-  const lines = said(found);
+  const lines = explanationLines(found);
   for (const pattern of says) {
     assert.ok(
       lines.some((line) => pattern.test(line)),
@@ -109,7 +109,9 @@ describe("changesBetween", () => {
       [...new Set(kept.map(({ kind, operation }) => `${operation} ${kind}`))],
       ["update retirement"],
     );
-    assert.ok(said(longer).some((line) => /^other machines in place of h1.* \(target\)$/.test(line)));
+    assert.ok(
+      explanationLines(longer).some((line) => /^other machines in place of h1.* \(target\)$/.test(line)),
+    );
   });
 
   it("detects a moved image tag, which has the same name but a different image id", () => {
@@ -120,12 +122,12 @@ describe("changesBetween", () => {
       planCluster(spec, { ...inputs, images: { ...inputs.images, masters: { ...image, id } } });
     const found = changesBetween(plan("sha256:aaaaaaaaaaaaaaaa"), plan("sha256:bbbbbbbbbbbbbbbb"));
     assert.match(
-      said(found).join("\n"),
+      explanationLines(found).join("\n"),
       /image my\/mesos:1\.7\.1 \(sha256:a+\) -> .*sha256:b+.*masters\.image/,
     );
   });
 
-  it("removes Docker tasks only if their agent changes identity or is removed", () => {
+  it("removes Docker tasks only if their agent is removed or its identity changes", () => {
     const plan = (rack: string, count = 2): ClusterPlan =>
       planOf(
         clusterSpec({
@@ -144,7 +146,7 @@ describe("changesBetween", () => {
     assert.deepEqual(tasks(plan("a", 1)), [["agent-2-tasks", "delete"]]);
   });
 
-  it("never throws for random clusters, and reports no change only for equal plans", () => {
+  it("handles any pair of random clusters, and reports no change only if their plans are equal", () => {
     const tags = allVersions().map(({ tag }) => tag);
     const text = fc.constantFrom("a", "b", "x;y:z", "`|<b>", "");
     const group = fc

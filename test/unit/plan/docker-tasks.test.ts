@@ -40,7 +40,7 @@ const flag = (plan: ContainerPlan, name: string): string | undefined =>
   plan.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
 
 describe("planning agents that run Docker tasks", () => {
-  it("gives the agent the Docker socket, a client, two capabilities and the host's PID namespace", () => {
+  it("gives the agent the mounts and privileges that it needs to run Docker tasks", () => {
     const found = agent({});
     assert.deepEqual(
       found.hostMounts.map(({ source, path }) => [source, path]),
@@ -74,8 +74,8 @@ describe("planning agents that run Docker tasks", () => {
     const [wrapper] = found.uploads;
     assert.ok(wrapper !== undefined && "content" in wrapper && wrapper.executable === true);
     assert.equal(flag(found, "docker"), wrapper.path);
-    const said = execFileSync("sh", ["-c", wrapper.content, "docker", "version"]).toString();
-    assert.match(said, /^Client version: 1\.7/);
+    const output = execFileSync("sh", ["-c", wrapper.content, "docker", "version"]).toString();
+    assert.match(output, /^Client version: 1\.7/);
     assert.deepEqual(agent({ version: "0.22.2" }, before).uploads, []);
   });
 
@@ -102,7 +102,7 @@ describe("planning agents that run Docker tasks", () => {
     });
   });
 
-  it("runs the agent in its Docker proxy's network namespace, with the agent's address and name", () => {
+  it("runs the agent in the network namespace of its Docker proxy", () => {
     const [proxy, found] = [container("agent-1-docker", plan({})), agent({})];
     assert.equal(found.networkOf, proxy.key);
     assert.deepEqual([proxy.address, proxy.hostname], [found.address, "agent-1"]);
@@ -174,7 +174,7 @@ describe("planning agents that run Docker tasks", () => {
 });
 
 describe("isSandboxOf", () => {
-  it("matches a sandbox path only to the cluster that owns the agent volume", () => {
+  it("matches a sandbox path only for the cluster that owns the agent's volume", () => {
     const sandbox = "/var/lib/docker/volumes/x-agent-2-1-work-0a1b2c3d/_data/slaves/S0/runs/1";
     assert.equal(isSandboxOf("x", sandbox), true);
     assert.equal(isSandboxOf("x-agent-2", sandbox), false);

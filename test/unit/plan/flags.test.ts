@@ -126,7 +126,7 @@ describe("Mesos flag planning", () => {
     }
   });
 
-  it("prefers role flags to cluster-wide flags, and both to the defaults", () => {
+  it("lets role flags override cluster-wide flags, which in turn override the defaults", () => {
     const agents = { flags: { isolation: "posix/cpu", zk_session_timeout: "7secs" } };
     const wanted: Wanted = { timings: "fast", common: { zk_session_timeout: "5secs" }, agents };
     assert.equal(flagsOf("master", wanted).zk_session_timeout, "5secs");
@@ -198,7 +198,7 @@ describe("Mesos flag planning", () => {
     assert.notEqual(volume({ domain: '{"fault_domain": {}}' }), volume());
   });
 
-  it("adds a note if a role's version lacks a cluster-wide flag", () => {
+  it("adds a note if a role's Mesos version does not support a cluster-wide flag", () => {
     const common = { zk_session_timeout: "2secs", isolation: "posix/cpu" };
     assert.deepEqual(flagNotes(specOf({ version: "1.4.3", common })), [
       "agents of 1.4.3 start without --zk_session_timeout: it was added in 1.5.0-rc1",
@@ -206,7 +206,7 @@ describe("Mesos flag planning", () => {
     assert.deepEqual(flagNotes(specOf({ version: "1.5.0", common })), []);
   });
 
-  it("forbids users to set only the flags that the cluster needs in order to work", () => {
+  it("reserves only the flags that the cluster needs in order to work", () => {
     const spec = specOf({ agents: { attributes: { rack: "a" } } });
     const set = planCluster(spec, planInputs()).containers.flatMap(({ role, argv }) =>
       role === "master" || role === "agent" ? argv.map((word) => [role, split(word)[0]] as const) : [],

@@ -52,7 +52,7 @@ describe("firewallRules", () => {
     assert.ok(!six.includes("10.0.0.") && six.includes("--dports 5050:5051"));
   });
 
-  it("handles any number of ports, despite multiport's limit of 15", () => {
+  it("handles any number of ports, even though the multiport match is limited to 15", () => {
     const range = fc
       .tuple(fc.integer({ min: 1, max: 65000 }), fc.integer({ min: 0, max: 500 }))
       .map(([first, more]): readonly [number, number] => [first, first + more]);

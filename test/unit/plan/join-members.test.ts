@@ -8,10 +8,7 @@ import { joinMembers } from "../../../readiness/zookeeper-members";
 import { FakeDocker } from "../fake-docker";
 import { clusterSpec } from "../fixtures";
 
-/**
- * A fake ZooKeeper ensemble. The file `most` holds the number of new members that it accepts before it starts
- * to fail.
- */
+/** A fake ZooKeeper ensemble. It accepts as many new members as the number in the file `most`, and then fails. */
 const ensemble = `cd "$(dirname "$0")"
 case $5 in
   list) cat members ;;

@@ -38,7 +38,7 @@ describe("in-place upgrade planning", () => {
     assert.deepEqual(operations, [{ kind: "readiness", key: "ready", operation: "update" }]);
   });
 
-  it("also keeps the containers of agents with the Docker containerizer", () => {
+  it("does not recreate the containers of agents that use the Docker containerizer", () => {
     const withDocker = (version: string): ClusterPlan => {
       const flags = { containerizers: "docker,mesos" };
       return planOf(specOf(version, { agents: [agentGroup({ version, image: apache, flags })] }));
@@ -50,7 +50,7 @@ describe("in-place upgrade planning", () => {
     assert.deepEqual(operations, [{ kind: "readiness", key: "ready", operation: "update" }]);
   });
 
-  it("plans nothing after an upgrade, and restores the original plan after a rollback", () => {
+  it("plans no further changes after an upgrade, and restores the original plan after a rollback", () => {
     const again = withLivingContainers(planOf(specOf("1.11.0")), next);
     assert.deepEqual(again, next);
     assert.deepEqual(changesBetween(next, again).operations, []);
@@ -65,10 +65,10 @@ describe("in-place upgrade planning", () => {
       ),
       steps.join("\n"),
     );
-    const said = changes.flatMap(({ consequences }) => consequences.map(({ text }) => text));
+    const texts = changes.flatMap(({ consequences }) => consequences.map(({ text }) => text));
     assert.ok(
-      said.some((text) => text.startsWith("the tasks of agent-1 and agent-2 keep running")),
-      said.join("\n"),
+      texts.some((text) => text.startsWith("the tasks of agent-1 and agent-2 keep running")),
+      texts.join("\n"),
     );
     assert.deepEqual(
       changes.flatMap(({ dangers }) => dangers),
@@ -143,7 +143,7 @@ describe("resizing a running ZooKeeper ensemble", () => {
     assert.deepEqual(only(back, "zookeeper-1"), only(one, "zookeeper-1"));
   });
 
-  it("warns of quorum loss before ZooKeeper 3.5, which cannot be resized while running", () => {
+  it("warns of quorum loss on ZooKeeper versions before 3.5, which cannot be resized while running", () => {
     const [one, three] = [1, 3].map((count) => sized(count, { version: "3.4.14" })) as [
       ClusterPlan,
       ClusterPlan,
@@ -182,12 +182,12 @@ describe("rollout order of an in-place change", () => {
       (step) => `${step.changes.map(({ node }) => node.key).join("+")}${step.copied ? " copied" : ""}`,
     );
 
-  it("changes standby masters first, then the leader, then the agents", () => {
+  it("updates the standby masters first, then the leader, then the agents", () => {
     const all = ["agent-1", "master-1", "master-2", "agent-2", "master-3"].map(running);
     assert.deepEqual(order(all, 3, "master-1"), ["master-2", "master-3", "master-1", "agent-1", "agent-2"]);
   });
 
-  it("adds new masters one at a time, after changing the running ones", () => {
+  it("adds new masters one at a time, after updating the running masters", () => {
     const all = [
       waiting("master-4"),
       waiting("master-5"),
@@ -213,8 +213,7 @@ describe("rollout order of an in-place change", () => {
     const sizes = fc.array(fc.constantFrom(1, 3, 5), { minLength: 2, maxLength: 6 });
     fc.assert(
       fc.property(sizes, fc.nat(4), (sequence, seed) => {
-        // The quorum size that each master is configured with, for the masters that have a copy of the Mesos
-        // registry.
+        // Maps each master that has a copy of the Mesos registry to its configured quorum size.
         let votes = new Map<string, number>();
         const names = (count: number): string[] => Array.from({ length: count }, (_, i) => `master-${i + 1}`);
         const check = (): void => {
@@ -289,8 +288,8 @@ describe("rollout order of an in-place change", () => {
     }
 
     /**
-     * Asserts that enough running masters hold the registry to elect a leader, then gives the registry to the
-     * other running masters, as replication would.
+     * Asserts that enough running masters have the registry to elect a leader. Then simulates replication by
+     * copying the registry to the other running masters.
      */
     #isFullyRunning(): void {
       const running = [...this.shown].filter(([, [, program]]) => program === "mesos");

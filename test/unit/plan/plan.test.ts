@@ -14,7 +14,7 @@ const find = (plan: ClusterPlan, key: string): ContainerPlan => {
 };
 
 describe("planCluster", () => {
-  it("plans every server, master and agent once, each with its own name, address and labels", () => {
+  it("plans one container per node, each with its own name, address and labels", () => {
     const spec = clusterSpec({
       zookeeper: { count: 3, version: undefined },
       masters: { ...clusterSpec().masters, count: 3 },
@@ -102,7 +102,7 @@ describe("planCluster", () => {
     assert.deepEqual(after.volumes, before.volumes);
   });
 
-  it("gives an agent a new work_dir exactly when its identity changes", () => {
+  it("gives an agent a new work_dir if and only if its identity changes", () => {
     const volume = (group: Parameters<typeof agentGroup>[0]): string => {
       const plan = planCluster(clusterSpec({ agents: [agentGroup(group)] }), planInputs());
       return plan.volumes.find((v) => v.key === "agent-1-work")!.name;
@@ -152,7 +152,7 @@ describe("planCluster", () => {
     assert.equal(files(3, "3.4.14")["/conf/zoo.cfg.dynamic"], undefined);
   });
 
-  it("passes each Mesos version only the flags that it supports, using that version's flag names", () => {
+  it("passes only the flags that each Mesos version supports, under the names that it expects", () => {
     const tags = allVersions().map((v) => v.tag);
     fc.assert(
       fc.property(fc.constantFrom(...tags), fc.constantFrom("default", "fast"), (version, timings) => {

@@ -34,7 +34,7 @@ describe("offline plan", () => {
     assert.deepEqual(planned(spec), planned(spec));
   });
 
-  it("publishes each standard port once if fixed ports are requested", () => {
+  it("gives each node a distinct, predictable port if fixed ports are requested", () => {
     const keys =
       'mesos: "1.11.0"\nmasters: { count: 3 }\nloadBalancer: { image: haproxy }\nmarathon: "1.8.244"';
     const plan = planned(cluster(clusterFile(keys)));

@@ -52,7 +52,7 @@ const dnsConfig = (spec: Partial<ClusterSpec>): JsonObject =>
   JSON.parse(uploaded(container(spec, "mesos-dns"))) as JsonObject;
 
 describe("Mesos-DNS planning", () => {
-  it("configures leader detection through ZooKeeper, agent addresses and no DNS forwarding", () => {
+  it("finds the leader through ZooKeeper and disables DNS forwarding by default", () => {
     const config = dnsConfig({ mesosDns: dns() });
     assert.equal(config.zk, "zk://10.192.16.11:2181/mesos");
     assert.deepEqual(config.IPSources, ["host"]);
@@ -109,7 +109,7 @@ describe("load balancer planning", () => {
     assert.deepEqual([settings.httpPort, settings.statsPort, settings.pagePort], [80, 9090, 9091]);
   });
 
-  it("gives marathon-lb its arguments and its required port", () => {
+  it("passes marathon-lb the arguments and the port that it requires", () => {
     const plan = container(
       {
         marathon: marathon({ count: 2 }),

@@ -3,8 +3,8 @@ import { compare } from "../../../automation/preview/agreement";
 import type { PulumiOperation } from "../../../automation/preview/pulumi";
 
 /**
- * Compares our prediction with Pulumi's preview when we predict no change but Pulumi would update these
- * properties of the readiness command.
+ * Compares a prediction of "no change" with a Pulumi preview that updates the given properties of the readiness
+ * command.
  */
 function unexplained(...properties: string[]): ReturnType<typeof compare> {
   const type = "command:local:Command";

@@ -60,7 +60,7 @@ function outsideCode(text: string): string {
 }
 
 describe("Markdown preview", () => {
-  it("keeps user input in code spans, so that it cannot mention, link or break a table", () => {
+  it("puts user input in code spans, so that it cannot create mentions or links or break a table", () => {
     const text = markdownPreview(
       report([change(hostile, `rack:${hostile} -> b`)], { remarks: [hostile], pulumi: undefined }),
     );
@@ -221,7 +221,7 @@ describe("matrix preview", () => {
     );
   });
 
-  it("reports no change between an unnamed matrix and its git revision or a copy", async () => {
+  it("reports no change if an unnamed matrix is compared with its committed version or a copy", async () => {
     const folder = mkdtempSync(join(tmpdir(), "mesos-matrix-test-"));
     const home = process.cwd();
     process.chdir(folder);

@@ -17,7 +17,7 @@ describe("preview of a subnet change", () => {
     assert.deepEqual(compare(undefined, "10.99.0.0/16"), { changes: false, warns: true });
   });
 
-  it("says that a cluster must be removed before it moves to another range", () => {
+  it("reports that the cluster must be removed before it can move to another address range", () => {
     assert.deepEqual(compare("10.99.0.0/16", "10.98.0.0/16"), { changes: true, warns: true });
   });
 });

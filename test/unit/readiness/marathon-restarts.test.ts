@@ -25,10 +25,10 @@ describe("readiness of a cluster whose Marathon restarts", () => {
   const info = { leader: addressOf("marathon-1"), frameworkId: "f" };
 
   /**
-   * Evaluates readiness for a healthy cluster in which master-2 leads and has an active framework. `change`
+   * Evaluates the readiness of a healthy cluster that has master-2 as its leader and one active framework. `change`
    * overrides the observed state of Marathon.
    */
-  const judged = (change: Partial<NodeObservation>): Judgement =>
+  const readinessWith = (change: Partial<NodeObservation>): Judgement =>
     judge(
       plan.readiness.nodes.map((node) => ({
         ...{ node, container: running, healthy: true, version: node.reports, error: undefined, unmet: [] },
@@ -45,14 +45,14 @@ describe("readiness of a cluster whose Marathon restarts", () => {
 
   it("keeps waiting if Marathon exits after a failover, but gives up if Marathon cannot start", () => {
     const dead = (exitCode: number, status = "restarting"): number =>
-      judged({ healthy: false, container: { ...running, status, exitCode, restarts: 7 } }).dead.length;
+      readinessWith({ healthy: false, container: { ...running, status, exitCode, restarts: 7 } }).dead.length;
     assert.deepEqual([dead(103), dead(104), dead(101)], [0, 0, 0]);
     assert.deepEqual([dead(107), dead(137), dead(103, "exited")], [1, 1, 1]);
   });
 
   it("is not ready while Marathon still follows the previous leading master", () => {
     const missing = (master: string): string[] =>
-      judged({ marathon: { ...info, master } }).missing.map(({ condition }) => condition);
+      readinessWith({ marathon: { ...info, master } }).missing.map(({ condition }) => condition);
     assert.deepEqual(missing(`http://${addressOf("master-1")}/`), [
       "marathon-1 follows master-2 (it restarts when the leading master changes)",
     ]);
@@ -62,7 +62,7 @@ describe("readiness of a cluster whose Marathon restarts", () => {
 
   it("hides socket error details in progress output, but includes them in the failure message", () => {
     const errors = ["connect ECONNREFUSED 127.0.0.1:32793", "socket hang up", "read ECONNRESET"];
-    const all = errors.map((error) => judged({ healthy: false, marathon: undefined, error }));
+    const all = errors.map((error) => readinessWith({ healthy: false, marathon: undefined, error }));
     assert.deepEqual(
       [...new Set(all.map(({ progress }) => progress))],
       [

@@ -10,7 +10,7 @@ import { clusterSpec, planInputs } from "../fixtures";
 const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };
 
 describe("observeNode", () => {
-  it("requests metrics only after /health responds, since they can crash a starting Mesos", async () => {
+  it("requests metrics only after /health responds, because an early request can crash Mesos", async () => {
     const asked: string[] = [];
     let status = 404;
     await using server = createServer(({ url = "" }, response) => {

@@ -9,7 +9,7 @@ import { clusterSpec, marathon, planInputs } from "../fixtures";
 
 const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };
 
-const wellSeen = (node: ReadinessNode): NodeObservation => ({
+const healthyObservation = (node: ReadinessNode): NodeObservation => ({
   node,
   container: running,
   healthy: true,
@@ -28,7 +28,7 @@ const seen = (change: (node: ReadinessNode) => Partial<NodeObservation>): NodeOb
   planCluster(
     clusterSpec({ masters: { ...clusterSpec().masters, version: "1.8.0-rc3" } }),
     planInputs(),
-  ).readiness.nodes.map((node) => ({ ...wellSeen(node), ...change(node) }));
+  ).readiness.nodes.map((node) => ({ ...healthyObservation(node), ...change(node) }));
 
 const missing = (change: (node: ReadinessNode) => Partial<NodeObservation>): string[] =>
   judge(seen(change)).missing.map((m) => m.condition);
@@ -46,7 +46,7 @@ describe("readiness check", () => {
     assert.deepEqual(found, ["agent-2 is registered (slave/registered = 1)"]);
   });
 
-  it("reports agents that are missing from the leading master's agent count", () => {
+  it("reports if the leading master counts fewer agents than expected", () => {
     const found = missing((node) =>
       node.role === "master"
         ? { metrics: { "master/elected": 1, "master/slaves_active": 1, "registrar/log/recovered": 1 } }
@@ -70,12 +70,12 @@ describe("readiness check", () => {
       clusterSpec({ masters: { ...clusterSpec().masters, version: "0.28.3" } }),
       planInputs(),
     ).readiness.nodes.map((node) =>
-      node.role === "master" ? { ...wellSeen(node), metrics } : wellSeen(node),
+      node.role === "master" ? { ...healthyObservation(node), metrics } : healthyObservation(node),
     );
     assert.deepEqual(judge(old).missing, []);
   });
 
-  it("names both versions if a node runs the wrong one", () => {
+  it("reports the expected and actual versions if a node runs the wrong version", () => {
     const wrong = judge(seen((node) => (node.key === "agent-1" ? { version: "1.7.1" } : {}))).wrongVersions;
     assert.deepEqual(
       wrong.map(({ node, reports }) => [node.key, node.version, reports]),
@@ -97,10 +97,10 @@ describe("readiness check", () => {
   });
 
   it("accepts a Clusterd release that reports version 1.11.0, unless its commit is wrong", () => {
-    const wrong = (asked: string, version: string, commit?: string): string[] => {
-      const spec = clusterSpec({ masters: { ...clusterSpec().masters, version: asked } });
+    const wrong = (expectedVersion: string, version: string, commit?: string): string[] => {
+      const spec = clusterSpec({ masters: { ...clusterSpec().masters, version: expectedVersion } });
       const nodes = planCluster(spec, planInputs()).readiness.nodes.map((node) => ({
-        ...wellSeen(node),
+        ...healthyObservation(node),
         ...(node.role === "master" ? { version, commit } : {}),
       }));
       return judge(nodes).wrongVersions.map(({ reports }) => reports);
@@ -114,22 +114,22 @@ describe("readiness check", () => {
   });
 
   it("checks an untagged build by its commit, and lists nodes that report no commit", () => {
-    const asked = (commit: string | undefined, version = "1.12.0"): ReturnType<typeof judge> =>
+    const readinessWith = (commit: string | undefined, version = "1.12.0"): ReturnType<typeof judge> =>
       judge(
         planCluster(
           clusterSpec({ masters: { ...clusterSpec().masters, commit: "c1b42f79d157aa9" } }),
           planInputs(),
         ).readiness.nodes.map((node) => ({
-          ...wellSeen(node),
+          ...healthyObservation(node),
           ...(node.role === "master" ? { version, commit } : {}),
         })),
       );
-    assert.deepEqual(asked("c1b42f79d157aa900be5cbb0c1023f1479962aa7").wrongVersions, []);
-    assert.deepEqual(asked("c1b42f79").wrongVersions, []);
-    const [wrong] = asked("acefa90695a32f8e8d6361f8192a6522aeaadbb9", "1.11.0").wrongVersions;
+    assert.deepEqual(readinessWith("c1b42f79d157aa900be5cbb0c1023f1479962aa7").wrongVersions, []);
+    assert.deepEqual(readinessWith("c1b42f79").wrongVersions, []);
+    const [wrong] = readinessWith("acefa90695a32f8e8d6361f8192a6522aeaadbb9", "1.11.0").wrongVersions;
     assert.equal(wrong?.node.key, "master-1");
     assert.equal(wrong.reports, "1.11.0 of commit acefa90695a3");
-    const silent = asked(undefined);
+    const silent = readinessWith(undefined);
     assert.deepEqual(silent.wrongVersions, []);
     assert.deepEqual(
       silent.unsaidCommits.map(({ key }) => key),
@@ -214,8 +214,8 @@ describe("readiness check for Marathon", () => {
   const at = (node: ReadinessNode | undefined): string => `${node?.address ?? ""}:${node?.port ?? 0}`;
   const seenOf = (change: (node: ReadinessNode) => Partial<NodeObservation>): NodeObservation[] =>
     plan.readiness.nodes.map((node) => ({
-      ...wellSeen(node),
-      metrics: { ...wellSeen(node).metrics, "master/frameworks_active": 1 },
+      ...healthyObservation(node),
+      metrics: { ...healthyObservation(node).metrics, "master/frameworks_active": 1 },
       ...(node.role === "marathon" ? { marathon: { leader: at(first), frameworkId: "f" } } : {}),
       ...change(node),
     }));
@@ -251,7 +251,9 @@ describe("readiness check for Marathon", () => {
       node.role === "marathon" ? { marathon: { leader: at(first), frameworkId: undefined } } : {},
     );
     assert.match(unregistered.join(), /^marathon-1 is registered at the leading master/);
-    const gone = missingOf((node) => (node.role === "master" ? { metrics: wellSeen(node).metrics } : {}));
+    const gone = missingOf((node) =>
+      node.role === "master" ? { metrics: healthyObservation(node).metrics } : {},
+    );
     assert.match(gone.join(), /^marathon-1 is registered at the leading master/);
   });
 

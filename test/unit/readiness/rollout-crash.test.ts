@@ -6,8 +6,8 @@ import { Scratch } from "../../e2e/harness";
 import { clusterSpec, planInputs } from "../fixtures";
 
 /**
- * Runs a rollout of one agent against a fake docker client. `docker exec` fails, and afterwards the container
- * has the given status.
+ * Rolls out a change to one agent using a fake docker client. The `docker exec` call fails, after which the
+ * container has the given status.
  */
 async function rollOutWith(status: string): Promise<unknown> {
   using scratch = new Scratch();

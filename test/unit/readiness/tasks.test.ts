@@ -30,7 +30,7 @@ describe("lost task detection after an upgrade", () => {
     message: "Executor terminated",
   };
 
-  it("reports a task that Mesos ended", () => {
+  it("reports a task that was terminated by Mesos", () => {
     assert.deepEqual(lost(task("a", "TASK_FAILED", byAgent)), [
       "a of db is TASK_FAILED: Executor terminated",
     ]);
@@ -73,7 +73,7 @@ describe("agent readiness task", () => {
     assert.equal(isFull({ ...agent, resources: { cpus: 1, mem: 16 } }), false);
   });
 
-  it("requests no more than the offer contains, and keeps the reservation", () => {
+  it("requests no more resources than were offered, and preserves their reservation", () => {
     const cpus = { name: "cpus", scalar: { value: 0.05 }, role: "db" };
     const offer = { id: { value: "o" }, agent_id: { value: "a" }, resources: [cpus] };
     const ready = { id: "t", agent: "agent-1", agentId: "a", image: undefined };

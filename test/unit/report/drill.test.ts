@@ -61,7 +61,7 @@ describe("drill reporting", () => {
       [...chart.matchAll(/<li><span>([^<]*)/g)].map(([, name]) => name),
       ["leader-dies: master-1", "leading master", "web", "a.1 on agent-1"],
     );
-    // The chart covers 1.2 s before the fault and 10 s after; the fault takes 5 s, the election 9 s.
+    // The chart runs from 1.2 s before the fault starts to 10 s after. The fault lasts 5 s and the election 9 s.
     assert.match(chart, /<svg class="s-fault" x="10\.71%" width="44\.65%">/);
     assert.match(chart, /<svg class="s-away" x="10\.71%" width="80\.36%"><title>none at 0\.0 s/);
     assert.match(page, /<rect class="p-fault" x="10\.00%" width="5\.00%"/);

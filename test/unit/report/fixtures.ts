@@ -56,7 +56,7 @@ export function runReport(cells: readonly CellResult[], change: Partial<RunRepor
 
 const exitCodes: Partial<Record<Verdict, number>> = { failed: 5, "not-ready": 4, error: 1, interrupted: 130 };
 
-/** Builds the result of the cell at `coordinates`, with phases that fit `verdict`. */
+/** Builds the result of the cell at `coordinates`. Its phases are consistent with `verdict`. */
 export function placedCell(
   coordinates: Readonly<Record<string, string>>,
   index: number,

@@ -36,7 +36,7 @@ describe("HTML report", () => {
     const page = htmlReport(sampleReport());
     assert.equal(page.match(/<svg class="bar"/g)?.length, 2 + 24, "the scale, the images, one for each cell");
     assert.match(page, /<text x="20\.00%" y="12">20 s<\/text><text x="40\.00%" y="12">40 s<\/text>/);
-    // Cell 9 begins 27 s into a run of 100 s: create 4 s, ready 7 s, test 10 s, destroy 2 s.
+    // Cell 9 starts 27 s into a 100 s run. Its phases take 4 s (create), 7 s (ready), 10 s (test) and 2 s (destroy).
     assert.match(
       page,
       /<rect class="p-create" x="27\.00%" width="4\.00%"[^\n]*<rect class="p-ready" x="31\.00%" width="7\.00%"/,
@@ -55,7 +55,7 @@ describe("HTML report", () => {
     assert.ok((longest.match(/<text /g)?.length ?? 0) <= 6);
   });
 
-  it("shows failures first, with the test's message next to its last lines", () => {
+  it("shows failures first, with each failure message next to the end of the test's output", () => {
     const page = htmlReport(sampleReport());
     const order = ["matrix", "why", "timeline", "passed"].map((id) => page.indexOf(`<h2 id="${id}"`));
     assert.deepEqual(
@@ -64,12 +64,12 @@ describe("HTML report", () => {
     );
     const pair =
       /<div id="cell-cell-9" class="body">\n<div class="pair">\n<div>(.*?)<\/div>\n<div>(.*?)<\/pre>/s;
-    const [, said = "", log = ""] = pair.exec(page) ?? [];
-    assert.match(said, /exit code 3: no offers within 30 s/);
+    const [, summaryHtml = "", log = ""] = pair.exec(page) ?? [];
+    assert.match(summaryHtml, /exit code 3: no offers within 30 s/);
     assert.match(log, /registered at 10\.1\.0\.2:5050/);
   });
 
-  it("includes each cell's reason, last lines, logs, events and files", () => {
+  it("includes each cell's failure reason, test output, logs, events and files", () => {
     const page = htmlReport(sampleReport());
     const details = page.slice(page.indexOf('id="cell-cell-9"'), page.indexOf('id="cell-cell-10"'));
     for (const part of [
@@ -85,7 +85,7 @@ describe("HTML report", () => {
     assert.doesNotMatch(page, /\u001b/);
   });
 
-  it("works without network or scripts, and has a strict Content-Security-Policy", () => {
+  it("needs no network access or scripts, and has a strict Content-Security-Policy", () => {
     const page = htmlReport(sampleReport());
     const policy =
       /Content-Security-Policy" content="([^"]*)"/.exec(page)?.[1]?.replaceAll("&#39;", "'") ?? "";
@@ -181,7 +181,7 @@ describe("HTML report", () => {
   });
 });
 
-/** Contrast of two colours as WCAG 2.2 defines it. */
+/** Returns the contrast ratio of two colours, as defined by WCAG 2.2. */
 function contrast(one: string, other: string): number {
   const [lighter = 0, darker = 0] = [one, other].map(luminance).sort((a, b) => b - a);
   return (lighter + 0.05) / (darker + 0.05);

@@ -51,7 +51,7 @@ describe("JUnit report", () => {
     await assert.rejects(assertValidJunit(`<testsuites><testcase name="x"/></testsuites>`), /not expected/);
   });
 
-  it("adds a suite with the test's own cases for each cell that wrote JUnit files", () => {
+  it("adds a suite of individual test cases for each cell whose test wrote JUnit files", () => {
     const [suite, inner] = elements(parseXml(junitReport(runReport([withTests]))), "testsuite");
     assert.equal(elements(suite!, "testcase").length, 1);
     assert.deepEqual(
@@ -72,7 +72,7 @@ describe("JUnit report", () => {
     assert.match(textOf(inner, "system-out"), /5 more cases are left out/);
   });
 
-  it("has one suite for the matrix, a test case per cell, and matching counts", () => {
+  it("has one suite for the matrix, with one test case per cell", () => {
     const root = parseXml(junitReport(sampleReport()));
     assertJunit(root);
     const [suite] = elements(root, "testsuite");

@@ -46,7 +46,7 @@ describe("Markdown report", () => {
     );
   });
 
-  it("shows why cells did not pass, with the test's last lines", () => {
+  it("shows why a cell did not pass, along with the end of the test's output", () => {
     const text = markdownReport(sampleReport());
     assert.match(
       text,
@@ -60,7 +60,7 @@ describe("Markdown report", () => {
     assert.match(text, /#### ⊘ refused: .*\n\n```text\nMarathon 1\.8\.222 needs/);
   });
 
-  it("keeps its columns intact and user text in code spans, for any input", () => {
+  it("keeps table columns intact and puts user text in code spans, whatever the input", () => {
     fc.assert(
       fc.property(hostileReports, ({ hostile, plain }) => {
         const text = markdownReport(hostile);
@@ -77,7 +77,7 @@ describe("Markdown report", () => {
     );
   });
 
-  it("stays within its size limit and counts what it omits", () => {
+  it("stays within its size limit and reports how much was omitted", () => {
     const long = "y".repeat(200);
     const cells = Array.from({ length: 300 }, (_, i) => ({
       ...placedCell(
@@ -107,7 +107,7 @@ describe("Markdown report", () => {
 
 const ours = new Set(["<details>", "<summary>", "</summary>", "</details>"]);
 
-/** Removes fenced blocks and replaces code spans, leaving the text that a CommonMark renderer would interpret. */
+/** Removes fenced code blocks and replaces code spans. What remains is the text that is rendered as Markdown. */
 function withoutCode(markdown: string): string {
   const kept: string[] = [];
   let fence = "";

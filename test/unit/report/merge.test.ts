@@ -50,7 +50,7 @@ describe("mergeReports", () => {
     assert.equal(merged.out, "/merged");
   });
 
-  it("rejects two shards that contain the same cell, and names both", () => {
+  it("rejects two shards that contain the same cell, and names both shards", () => {
     const text = refusal([shard("s0", (index) => index < 10), shard("s1", (index) => index >= 9)]);
     assert.match(
       text,

@@ -71,7 +71,7 @@ describe("RunRecord", () => {
   const begin = (out = folder): RunRecord =>
     new RunRecord({ run: "r", matrix: "m", out, cells, total: cells.length }, handClock().read);
 
-  it("holds a valid report from the start, in which unfinished cells are marked as skipped", () => {
+  it("holds a valid report from the start, with unfinished cells marked as skipped", () => {
     const record = begin();
     const verdicts = (): string[] => readReport(folder).cells.map(({ verdict }) => verdict);
     assert.deepEqual(verdicts(), ["skipped", "skipped"]);
@@ -83,7 +83,7 @@ describe("RunRecord", () => {
     assert.match(readFileSync(path.join(folder, "report.html"), "utf8"), /2 of 2 cells passed/);
   });
 
-  it("writes all reports, with the reason, even if no cell could start", () => {
+  it("writes all reports even if no cell could start, and includes the reason", () => {
     begin().abandon("not started: image mesosphere/mesos:1.7.1 is not on the Docker engine", 3);
     const report = readReport(folder);
     assert.equal(report.exitCode, 3);
@@ -117,7 +117,7 @@ describe("RunRecord", () => {
     );
   });
 
-  it("keeps the verdicts, and exits with an error, if the reports cannot be written later", () => {
+  it("keeps the verdicts but exits with an error if writing the reports fails", () => {
     const record = begin();
     rmSync(folder, { recursive: true });
     for (const cell of cells) record.add(cell);
@@ -141,7 +141,7 @@ describe("keptFiles", () => {
     rmSync(path.dirname(folder), { recursive: true, force: true });
   });
 
-  it("lists a cell's files except symlinks, and adds log tails if the cell did not pass", () => {
+  it("lists a cell's files, and includes the end of each log if the cell did not pass", () => {
     writeFileSync(
       path.join(folder, "test.log"),
       Array.from({ length: 100 }, (_, i) => `line ${i}\n`).join(""),

@@ -19,14 +19,14 @@ const passed: CellOutcome = {
 };
 
 describe("cell verdict calculation", () => {
-  it("passes a cell only if its test exited with 0 and nothing was left behind", () => {
+  it("passes a cell only if its test exited with code 0 and no resources were left behind", () => {
     assert.equal(judgeCell(passed, 60).verdict, "passed");
     assert.equal(judgeCell({ ...passed, left: ["container x"] }, 60).verdict, "error");
     assert.equal(judgeCell({ ...passed, test: undefined }, 60).verdict, "failed");
     assert.equal(judgeCell({ ...passed, interrupted: true }, 60).verdict, "interrupted");
   });
 
-  it("says how a test failed", () => {
+  it("describes how a test failed", () => {
     const failed = (test: Partial<NonNullable<CellOutcome["test"]>>): string =>
       judgeCell({ ...passed, test: { ...passed.test!, ...test } }, 60).reason;
     assert.equal(failed({ code: 3, message: "no offers" }), "the test ended with exit code 3: no offers");
@@ -89,7 +89,7 @@ describe("cell verdict calculation", () => {
     assert.deepEqual(up("error"), ["error", 1]);
   });
 
-  it("picks the run's exit code by the precedence 130, 1, 5, 4, 3, 2", () => {
+  it("chooses the run's exit code in this order of precedence: 130, 1, 5, 4, 3, 2", () => {
     const code = (...codes: number[]): number => runExitCode(codes.map((exitCode) => cell({ exitCode })));
     assert.equal(code(0, 0), 0);
     assert.equal(code(0, 4, 5), 5);
@@ -125,13 +125,13 @@ describe("verdictTable", () => {
     assert.match(table, /2 of 2 cells ran the simulator, not a real Mesos/);
   });
 
-  it("shows a test's message, and more of it on a wide terminal", () => {
-    const said = `GET http://10.0.0.2:5050/state.json: 404 Not Found ${"x".repeat(60)}`;
+  it("shows more of a test's failure message on a wider terminal", () => {
+    const longMessage = `GET http://10.0.0.2:5050/state.json: 404 Not Found ${"x".repeat(60)}`;
     const report = runReport([
-      cell({ verdict: "failed", reason: `the test ended with exit code 1: ${said}`, exitCode: 5 }),
+      cell({ verdict: "failed", reason: `the test ended with exit code 1: ${longMessage}`, exitCode: 5 }),
     ]);
     assert.match(verdictTable(report), /^✗ .* s {2}GET http:\/\/10\.0\.0\.2:5050\/state\.json/m);
-    assert.ok(verdictTable(report, 160).split("\n")[0]?.endsWith(said));
+    assert.ok(verdictTable(report, 160).split("\n")[0]?.endsWith(longMessage));
   });
 
   it('prints the "unknown cause" hint only once for all cells', () => {
@@ -143,7 +143,7 @@ describe("verdictTable", () => {
     assert.doesNotMatch(table, /--keep/, "run itself ends with the whole command");
   });
 
-  it("notes that every test was skipped, and that JUnit files are missing", () => {
+  it("adds a note if every test was skipped or JUnit files are missing", () => {
     const warnings = ["every test was skipped", "test.junit: no file matches *.xml below /out"];
     const table = verdictTable(runReport([cell({ warnings })]));
     assert.match(table, /^✓ .* passed .* s {2}but every test was skipped$/m);
@@ -161,7 +161,7 @@ describe("verdictTable", () => {
     assert.match(verdictTable(runReport([stopped])), /^0 of 1 cell passed, 1 was interrupted after \d+ /m);
   });
 
-  it("prints one line for a skipped cell if its reason fits", () => {
+  it("prints a skipped cell on a single line if the reason is short enough", () => {
     const stopped = (reason: string): string =>
       verdictTable(runReport([cell({ verdict: "skipped", reason })]));
     assert.equal(stopped("not started: interrupted").match(/interrupted/g)?.length, 1);

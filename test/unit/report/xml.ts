@@ -7,7 +7,7 @@ export interface Element {
   readonly children: readonly (Element | string)[];
 }
 
-/** Matches text that has only characters which XML 1.0 allows (production 2, `Char`). */
+/** Matches text that contains only characters allowed by XML 1.0 (production 2, `Char`). */
 const chars = /^[\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]*$/u;
 const token =
   /<\?xml [^?]*\?>|<(?<open>[\w-]+)(?<attributes>(?:\s+[\w-]+="[^"<]*")*)\s*(?<empty>\/?)>|<\/(?<close>[\w-]+)>|(?<text>[^<]+)/y;

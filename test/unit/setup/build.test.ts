@@ -108,7 +108,7 @@ describe("automatic compilation before a run", () => {
     assert.match(readFileSync(path.join(clone, "dist/simulator.cjs"), "utf8"), /"other"/);
   });
 
-  it("compiles again when a source was only touched, added or removed", () => {
+  it("recompiles if a source file is touched, added or removed", () => {
     const starts = countCompilations(bundlerInput);
     ensureBuilt(clone);
     utimesSync(path.join(clone, "index.ts"), 1, 1);
@@ -121,7 +121,7 @@ describe("automatic compilation before a run", () => {
     assert.equal(starts(), 4);
   });
 
-  it("reports a compile error on every run until it is fixed, and never runs stale code", async () => {
+  it("reports a compile error on every run until it is fixed, rather than running stale code", async () => {
     ensureBuilt(clone);
     machine.write("clone/plan/part.ts", "\nexport const part: string = 42;\n");
     for (let time = 0; time < 2; time++) {
@@ -158,7 +158,7 @@ describe("automatic compilation before a run", () => {
     );
   });
 
-  it("mentions an outdated node_modules in a compile error if it differs from the lock file", () => {
+  it("adds a hint to a compile error if node_modules does not match the lock file", () => {
     machine.write("clone/index.ts", 'export { gone } from "gone";\n');
     assert.throws(
       () => ensureBuilt(clone),
@@ -180,7 +180,7 @@ describe("automatic compilation before a run", () => {
     );
   });
 
-  it("compiles once for two concurrent runs, and both use the result", async () => {
+  it("compiles only once if two runs start at the same time", async () => {
     const starts = countCompilations(
       `require(${JSON.stringify(path.join(root, "node_modules/typescript-native/bin/tsc"))});`,
     );
@@ -211,7 +211,7 @@ describe("automatic compilation before a run", () => {
     assert.equal(existsSync(lock()), true);
   });
 
-  it("is not held up by the lock of a process that died", async () => {
+  it("does not wait for a lock that was left behind by a dead process", async () => {
     const dead = await machine.node(["-e", "process.stdout.write(String(process.pid))"]);
     countCompilations(bundlerInput);
     writeFileSync(lock(), dead.stdout);
@@ -226,8 +226,8 @@ describe("setup lock", () => {
   afterEach(() => machine[Symbol.dispose]());
 
   /**
-   * Starts processes that each increment a counter in a file, slowly enough that updates would be lost
-   * without the lock.
+   * Starts processes that each increment a counter in a file. They do so slowly, so that updates would be lost if
+   * the lock did not work.
    */
   const count = (processes: number): Promise<readonly Ended[]> => {
     const code = `

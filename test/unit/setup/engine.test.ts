@@ -30,7 +30,7 @@ describe("Docker engine setup", () => {
     assert.ok(!machine.calls().some((call) => call.startsWith("apt-get")), "nothing was installed");
   };
 
-  it("uses a running engine, for any user and system", async () => {
+  it("uses an engine that is already running, regardless of the user or operating system", async () => {
     client();
     machine.write("engine-is-up", "");
     for (const identity of [debianRoot, debianUser, macUser]) {
@@ -43,10 +43,10 @@ describe("Docker engine setup", () => {
     assert.deepEqual(new Set(machine.calls()), new Set(["docker version --format {{.Server.Version}}"]));
   });
 
-  it("installs Debian's engine as root, starts it detached and waits until it answers", async () => {
+  it("installs and starts Debian's Docker engine if the user is root", async () => {
     machine.program("apt-get", `[ "$1" = update ] || { chmod +x '${machine.bin}/dockerd' '${client()}'; }`);
-    // The fake dockerd keeps its output open. If it inherited the setup script's output, the script's caller
-    // would hang until dockerd exits.
+    // The fake dockerd never closes its output. If it inherited the output of the setup script, the caller of the
+    // script would hang until dockerd exited.
     const dockerd = machine.program(
       "dockerd",
       `[ "$1" = --version ] && exit\necho $$ > '${machine.folder}/pid'; : > '${up()}'; exec sleep 15`,
@@ -79,7 +79,7 @@ describe("Docker engine setup", () => {
     assert.match(stderr, /apt-get update -qq failed with exit code 100:\nno mirror/);
   });
 
-  it("waits for a dockerd that is already starting, instead of starting a second", async () => {
+  it("waits for a dockerd that is already starting, instead of starting another one", async () => {
     machine.program("dockerd", '[ "$1" = --version ] || exit 1');
     machine.write("var/run/docker.pid", "77");
     machine.write("proc/77/status", "Name:\tdockerd\nState:\tS (sleeping)\n");
@@ -97,7 +97,7 @@ describe("Docker engine setup", () => {
     );
   });
 
-  it("starts dockerd despite the pid file of a killed engine", async () => {
+  it("starts dockerd even if a killed engine left its pid file behind", async () => {
     client();
     machine.program(
       "dockerd",

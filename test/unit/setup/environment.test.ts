@@ -65,7 +65,7 @@ describe("the Pulumi environment for a repository clone", () => {
     assert.ok(!("PATH" in given), "test commands run with the user's own programs");
   });
 
-  it("exempts Pulumi's local gRPC connections from a proxy without changing other proxy variables", async () => {
+  it("bypasses the proxy for Pulumi's local gRPC connections, and leaves other proxy variables unchanged", async () => {
     ready();
     const proxied = await environment({ https_proxy: "http://proxy.example:3128", no_proxy: ".example" });
     assert.equal(proxied.no_grpc_proxy, ".example,127.0.0.1,localhost");
@@ -123,22 +123,21 @@ describe("the Pulumi environment for a repository clone", () => {
     assert.equal(await environment(), null);
   });
 
-  it("puts Pulumi and this clone's Node first on Pulumi's PATH, each once", async () => {
+  it("puts Pulumi and this clone's Node at the front of PATH, without duplicates", async () => {
     const bin = path.join(ready(), "bin");
     const node = path.join(root, "node_modules", ".bin");
     const PATH = async (own: string): Promise<string | undefined> =>
       (await environment({ PATH: own }, "pulumiEnvironment")).PATH;
     assert.equal(await PATH("/usr/bin:/bin"), `${node}:${bin}:/usr/bin:/bin`);
     assert.equal(await PATH(`${node}:${bin}:/bin`), `${node}:${bin}:/bin`);
-    // If the set-up selected the user's own Pulumi, its folder is already on the PATH and is not moved to the
-    // front.
+    // If setup selected the user's own Pulumi, that folder is already on the PATH and keeps its position.
     assert.equal(await PATH(`/bin:${bin}`), `${node}:/bin:${bin}`);
   });
 
   describe("bin/pulumi", () => {
     const tools = (): string => [machine.bin, "/usr/bin", "/bin", path.dirname(process.execPath)].join(":");
 
-    it("runs the CLI with its arguments unchanged, from any folder and through links", async () => {
+    it("passes its arguments to the CLI unchanged, even if run from another folder or through a symlink", async () => {
       ready();
       symlinkSync(path.join(root, "bin", "pulumi"), path.join(machine.bin, "one"));
       symlinkSync("one", path.join(machine.bin, "two"));

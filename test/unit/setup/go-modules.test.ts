@@ -16,7 +16,7 @@ describe("the Go build during setup", () => {
         versions.set(name, (versions.get(name) ?? new Set<string>()).add(version));
     }
     const differing = [...versions].filter(([, all]) => all.size > 1).map(([name]) => name);
-    // The Pulumi SDK is the only exception, because the language host is built from an older version of it.
+    // The Pulumi SDK is the only exception, because the language host is built against an older SDK version.
     assert.deepEqual(differing, ["github.com/pulumi/pulumi/sdk/v3"]);
   });
 });

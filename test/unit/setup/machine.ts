@@ -41,8 +41,8 @@ export const fedoraRoot: Identity = { ...debianRoot, release: "ID=fedora\nVERSIO
 export const macUser: Identity = { uid: 501, platform: "darwin", release: "" };
 
 /**
- * A fake machine in a folder, with a home, fake programs on PATH, /etc/os-release, /run, /var/run and /proc.
- * The real machine is neither read nor changed.
+ * A fake machine that lives in a folder. It has a home directory, fake programs on PATH, /etc/os-release, /run,
+ * /var/run and /proc. The real machine is neither read nor changed.
  */
 export class Machine implements Disposable {
   readonly folder = mkdtempSync(path.join(tmpdir(), "mesos-matrix-setup-"));
@@ -89,7 +89,7 @@ export class Machine implements Disposable {
     return readdirSync(path.join(this.folder, name));
   }
 
-  /** All calls of fake programs, in order. */
+  /** Returns all calls to the fake programs, in order. */
   calls(): string[] {
     return existsSync(this.log) ? readFileSync(this.log, "utf8").trim().split("\n") : [];
   }

@@ -39,7 +39,7 @@ describe("Pulumi setup", () => {
       });`;
     return machine.script(debianUser, code, env);
   };
-  /** Installs a fake Pulumi CLI as if the user had, and returns its bin folder so that it can be put on PATH. */
+  /** Simulates a Pulumi CLI that the user has installed, and returns its bin folder for use in PATH. */
   const pulumi = (
     name: string,
     version: string,
@@ -100,7 +100,7 @@ describe("Pulumi setup", () => {
     assert.equal(decision().pulumiRoot, path.join(machine.folder, place, "3.250.0"));
   });
 
-  it("skips a CLI that has no Node language host, and skips the repository's own bin/pulumi", async () => {
+  it("skips the repository's own bin/pulumi and any CLI that has no Node language host", async () => {
     fakeGo();
     machine.program("pulumi", "echo v3.250.0", "opt/bare/bin");
     await provide({
@@ -189,7 +189,7 @@ describe("Pulumi setup", () => {
     assert.equal(builds(), 2);
   });
 
-  it("installs nothing into the user's own PULUMI_HOME, but prints the commands", async () => {
+  it("prints the install commands instead of changing the user's own PULUMI_HOME", async () => {
     fakeGo();
     const PULUMI_HOME = machine.make("own-home");
     const folder = pulumi("good", "v3.250.0", allPlugins.slice(1));

@@ -19,8 +19,8 @@ const { total, countsLine, skippedLines } = load("packages/toolchain/test-counts
 };
 
 /**
- * Runs mocha with our reporter on the test source `tests`, pretending to be the user `uid`, and returns the
- * counts.
+ * Runs the test code in `tests` under mocha with this project's reporter, pretending to be the user `uid`. Returns
+ * the test counts.
  */
 function countsOf(uid: number, tests: string): Counts {
   using scratch = new Scratch();
@@ -45,11 +45,11 @@ describe("needsRoot", () => {
       describe("later", () => it("reboots", () => {}));
     });`;
 
-  it("runs every test for root, and does not mention skipping", () => {
+  it("runs every test if the user is root", () => {
     assert.equal(countsLine(total([countsOf(0, tests)])), "4 passed, 0 failed");
   });
 
-  it("skips the tests and their hooks for other users, and counts them by reason", () => {
+  it("skips the tests and their hooks if the user is not root, and counts them by reason", () => {
     const counts = total([countsOf(1000, tests), { passed: 2, failed: 0 }]);
     assert.equal(countsLine(counts), "3 passed, 0 failed, 3 skipped");
     assert.deepEqual(skippedLines(counts), ["2 tests: needs root to boot", "1 test: needs root to mount"]);
@@ -61,7 +61,7 @@ describe("needsRoot", () => {
     assert.equal(status, 0, stderr);
   });
 
-  it("fails any test that is skipped in another way", () => {
+  it("fails any test that is skipped without using needsRoot", () => {
     const counts = countsOf(1000, `it.skip("a", () => {}); it("b", function () { this.skip(); }); it("c");`);
     assert.equal(countsLine(counts), "0 passed, 3 failed");
     assert.equal(counts.reasons?.[0], "a\nonly needsRoot() may skip a test");

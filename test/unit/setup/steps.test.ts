@@ -80,7 +80,7 @@ describe("setup.js command line", () => {
     assert.equal(existsSync(machine.passphrase), false, "nothing was done");
   });
 
-  it("runs builds in parallel with other steps, and reports the problems of both", async () => {
+  it("runs builds in parallel with other steps, and reports the problems from all of them", async () => {
     using machine = new Machine();
     const { code, stderr } = await machine.setup(debianUser, ["--only", "engine,mesos-dns"]);
     assert.equal(code, 3);

@@ -32,13 +32,13 @@ const { runJobs } = load("packages/toolchain/test-queue.js") as {
 
 describe("test job queue", () => {
   let running: Set<string>;
-  /** Maps each job, in start order, to the jobs that ran at the same time. */
-  let beside: Map<string, string[]>;
+  /** Maps each job to the jobs that ran at the same time. The keys are in the order in which the jobs started. */
+  let overlaps: Map<string, string[]>;
   let ended: string[];
 
   beforeEach(() => {
     running = new Set();
-    beside = new Map();
+    overlaps = new Map();
     ended = [];
   });
 
@@ -46,8 +46,8 @@ describe("test job queue", () => {
     ...{ phase: "p", name, cores: 0.5 },
     ...settings,
     work: async () => {
-      beside.set(name, [...running]);
-      for (const other of running) beside.get(other)?.push(name);
+      overlaps.set(name, [...running]);
+      for (const other of running) overlaps.get(other)?.push(name);
       running.add(name);
       await pause(20);
       running.delete(name);
@@ -61,39 +61,39 @@ describe("test job queue", () => {
       print: () => undefined,
     });
 
-  it("respects the limit on concurrent jobs, however light they are", async () => {
+  it("respects the limit on concurrent jobs, however little CPU they need", async () => {
     await run(
       ["a", "b", "c", "d"].map((name) => job(name)),
       undefined,
       3,
     );
-    assert.deepEqual(beside.get("a")?.slice(0, 2), ["b", "c"]);
-    assert.equal(beside.get("a")?.includes("d"), false);
+    assert.deepEqual(overlaps.get("a")?.slice(0, 2), ["b", "c"]);
+    assert.equal(overlaps.get("a")?.includes("d"), false);
   });
 
-  it("runs two light jobs per core, in order, and starts the next when one finishes", async () => {
+  it("runs two lightweight jobs per core, and starts the next job when one finishes", async () => {
     await run(["a", "b", "c", "d", "e"].map((name) => job(name)));
-    assert.deepEqual([...beside.keys()], ["a", "b", "c", "d", "e"]);
-    assert.deepEqual(beside.get("a")?.slice(0, 3), ["b", "c", "d"]);
+    assert.deepEqual([...overlaps.keys()], ["a", "b", "c", "d", "e"]);
+    assert.deepEqual(overlaps.get("a")?.slice(0, 3), ["b", "c", "d"]);
     assert.equal(ended.length, 5);
   });
 
-  it("gives a CPU-bound job a whole core, and lets smaller jobs that fit overtake it", async () => {
+  it("reserves a whole core for a CPU-bound job, and lets smaller jobs start while it waits", async () => {
     await run([job("lint", { cores: 1 }), job("a"), job("unit", { cores: 1 }), job("b")]);
-    assert.deepEqual([...beside.keys()], ["lint", "a", "b", "unit"]);
+    assert.deepEqual([...overlaps.keys()], ["lint", "a", "b", "unit"]);
   });
 
   it("never runs two jobs that use the same resource", async () => {
     const uses = ["garbage"];
     await run([job("a", { uses }), job("b", { uses }), job("c")]);
-    assert.deepEqual([...beside.keys()], ["a", "c", "b"]);
-    assert.ok(!beside.get("a")?.includes("b"));
+    assert.deepEqual([...overlaps.keys()], ["a", "c", "b"]);
+    assert.ok(!overlaps.get("a")?.includes("b"));
   });
 
   it("runs jobs that need exclusive use of the machine last, one at a time", async () => {
     await run([job("x", { alone: true }), job("y", { alone: true }), job("a")]);
     assert.deepEqual(
-      [...beside],
+      [...overlaps],
       [
         ["a", []],
         ["x", []],
@@ -109,7 +109,7 @@ describe("test job queue", () => {
     };
     const others = [job("cluster", { needsSetUp: true }), job("unit", { cores: 1 })];
     await run([setUp(0), ...others]);
-    assert.deepEqual([beside.get("set-up"), ended.at(-1)], [["unit"], "cluster"]);
+    assert.deepEqual([overlaps.get("set-up"), ended.at(-1)], [["unit"], "cluster"]);
     ended = [];
     await run([setUp(1), ...others]);
     assert.deepEqual(ended.toSorted(), ["set-up", "unit"]);

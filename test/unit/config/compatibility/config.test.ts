@@ -132,7 +132,7 @@ describe("compatibility check of matrix cells", () => {
     assert.equal(judgeRefused(cell.refused, true).exitCode, 2);
   });
 
-  it("fails a run with refused cells only if no other cell passed", () => {
+  it("fails a run that has refused cells only if none of its cells passed", () => {
     const refused = { verdict: "refused" as const, exitCode: 0 };
     const passed = { verdict: "passed" as const, exitCode: 0 };
     assert.equal(runExitCode([refused, passed]), 0);
@@ -158,8 +158,8 @@ describe("compatibility check of matrix cells", () => {
 const tags = allVersions().map(({ tag }) => tag);
 
 /**
- * Generates a valid value 29 times out of 30, so that about half of the clusters pass the schema and reach
- * the compatibility rules.
+ * Generates a valid value 29 times out of 30. At that rate, about half of the random clusters pass schema
+ * validation and go on to the compatibility rules.
  */
 const mostly = <T>(good: readonly T[], bad: readonly T[]): fc.Arbitrary<T> =>
   fc.oneof(

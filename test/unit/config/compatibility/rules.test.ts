@@ -49,7 +49,7 @@ const mastersEnv = (version: string, env: Record<string, string>, count = 3): Sc
   spec: clusterSpec({ masters: masters({ version, env, count }), agents: [agentGroup({ version })] }),
 });
 
-/** Builds a cluster with these agent groups on the given number of SSH hosts, for testing port conflicts. */
+/** Builds a cluster for testing port conflicts. It runs the given agent groups on the given number of SSH hosts. */
 const portsAt = (groups: readonly Partial<AgentGroupSpec>[], machines = 1): Scene => {
   const [host] = sshTarget().hosts;
   assert.ok(host !== undefined);
@@ -67,8 +67,8 @@ const apache: ImageSource = { kind: "apache" };
 const clusterd: ImageSource = { kind: "clusterd" };
 
 /**
- * The test cases by rule id. `speaks` is a cluster that triggers the rule, `at` is the config path that the
- * rule reports, and `silent` lists similar clusters that do not trigger the rule.
+ * The test cases, keyed by rule id. `speaks` is a cluster that triggers the rule, `at` is the config path that the
+ * rule should report, and `silent` lists similar clusters that must not trigger it.
  */
 const scenes: Readonly<
   Record<string, { speaks: Scene; at: string; cure: RegExp; silent: readonly Scene[] }>
@@ -536,7 +536,7 @@ const scenes: Readonly<
   ...serviceScenes,
 };
 
-const spoken = ({ spec, host }: Scene): RuleNote[] => {
+const notesFor = ({ spec, host }: Scene): RuleNote[] => {
   const { refused, warnings } = reviewCluster(spec, host);
   return [...refused, ...warnings];
 };
@@ -546,7 +546,7 @@ describe("the compatibility rule set", () => {
     it(`triggers "${id}" for an affected cluster but not for similar ones`, () => {
       const scene = scenes[id];
       assert.ok(scene !== undefined, "every rule has scenes");
-      const note = spoken(scene.speaks).find(({ rule }) => rule === id);
+      const note = notesFor(scene.speaks).find(({ rule }) => rule === id);
       assert.ok(note !== undefined, "it speaks");
       assert.equal(note.path, scene.at);
       assert.match(note.cure, scene.cure);
@@ -554,7 +554,10 @@ describe("the compatibility rule set", () => {
       assert.equal(noteLine(note).split("\n")[2], `  details: mesos-matrix explain ${id}`);
       assert.match(note.cure, new RegExp(`(?:, or|\\? Or) allow: \\[${id}\\]$`));
       for (const [i, silent] of scene.silent.entries()) {
-        assert.ok(!spoken(silent).some(({ rule }) => rule === id), `silent scene ${i} of ${id} stays silent`);
+        assert.ok(
+          !notesFor(silent).some(({ rule }) => rule === id),
+          `silent scene ${i} of ${id} stays silent`,
+        );
       }
       const { refused } = reviewCluster(scene.speaks.spec, scene.speaks.host);
       assert.equal(
@@ -587,7 +590,7 @@ describe("the compatibility rule set", () => {
 
   it("suggests different remedies for renamed, newer, removed and misplaced flags", () => {
     const cureOf = (scene: Scene): string =>
-      spoken(scene).find(({ rule }) => rule === "env-no-flag")?.cure ?? "";
+      notesFor(scene).find(({ rule }) => rule === "env-no-flag")?.cure ?? "";
     assert.match(
       cureOf(oneGroup({ version: "0.24.0", env: { MESOS_LAUNCHER: "posix" } })),
       /was added in 0\.25/,
@@ -628,14 +631,14 @@ describe("version compatibility between services", () => {
     assert.deepEqual(ids(marathonMesos("0.11.1", "0.24.0")), []);
   });
 
-  it("reports untested Marathon and Mesos version pairs, and Marathon images that cannot start", () => {
+  it("reports untested combinations of Marathon and Mesos, and broken Marathon images", () => {
     assert.deepEqual(ids(marathonMesos("1.1.5", "1.0.0")), ["marathon-untested"]);
     assert.deepEqual(ids(marathonMesos("1.1.5", "0.28.3")), []);
     assert.deepEqual(ids(marathonMesos("v1.6.322", "1.5.0")), ["marathon-image-broken"]);
     assert.deepEqual(ids(marathonMesos("1.2.0", "1.5.0")), ["marathon-unknown"]);
   });
 
-  it("refuses masters that lack the state endpoint that Mesos-DNS fetches", () => {
+  it("refuses Mesos versions that lack the state endpoint needed by Mesos-DNS", () => {
     assert.deepEqual(ids(mesosDnsMesos("0.6.0", "1.8.0-rc1")), ["mesos-dns-no-state"]);
     assert.match(mesosDnsMesos("0.6.0", "1.8.0")[0]?.cure ?? "", /0\.7\.0-rc2/);
     assert.deepEqual(ids(mesosDnsMesos("v0.6.0", "1.7.3")), []);

@@ -31,7 +31,7 @@ const lbAt = (version: string, image: "haproxy" | "marathon-lb", mode: "events" 
     loadBalancer: { version: undefined, image: { kind: image }, groups: ["external"], mode },
   });
 
-/** Builds a cluster whose masters require frameworks to authenticate, and whose Marathon has `flags`. */
+/** Builds a cluster that requires framework authentication and runs Marathon with the given flags. */
 const withPassword = (flags: Flags): Scene => ({
   spec: clusterSpec({ marathon: marathon({ flags }), flags: { authenticate_frameworks: "true" } }),
 });
