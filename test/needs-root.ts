@@ -11,11 +11,11 @@ interface Declarations {
  * Returns `describe` and `it` functions for tests that only root on Linux can run. For other users neither
  * the tests nor their hooks run, and the test runner counts them as skipped. A test that is skipped in any
  * other way counts as failed.
- * @param reason completes "needs root to ..."
+ * @param reason the text that follows "needs root to" in the skip message
  */
 export function needsRoot(reason: string): Declarations {
-  // Look up mocha's globals at call time: it redefines them for each file, and they do not exist yet in a
-  // global set-up.
+  // Look up Mocha's globals at call time, because Mocha redefines them for each file and has not yet defined
+  // them during a global set-up.
   if (isRoot)
     return { describe: (title, body) => describe(title, body), it: (title, body) => it(title, body) };
   const skipReason = `needs root to ${reason}`;

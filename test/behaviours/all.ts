@@ -20,8 +20,8 @@ const subjects: Readonly<Record<string, readonly Behaviour[]>> = {
 };
 
 /**
- * All test cases for the Mesos fetcher, checks and executors. Each title is prefixed with the component that
- * it tests.
+ * All test cases for the Mesos fetcher, task checks and executors. Each title is prefixed with the name of
+ * the component under test.
  */
 export const behaviours: readonly Behaviour[] = Object.entries(subjects).flatMap(([subject, list]) =>
   list.map((behaviour) => ({ ...behaviour, title: `${subject}: ${behaviour.title}` })),

@@ -7,10 +7,13 @@ import { Scene, type Stage } from "./scene";
 /** An observable behaviour of the Mesos fetcher, checks or executors, and its test. */
 export interface Behaviour {
   readonly title: string;
-  /** The source of the expectation: a file in apache/mesos, and the name of its test if there is one. */
+  /**
+   * Where the expected behaviour comes from: a file in apache/mesos and, optionally, the name of a test in
+   * that file.
+   */
   readonly source: string;
   /**
-   * Whether this test case is in the subset that `npm test` runs, on a single agent with only the Mesos
+   * Whether `npm test` includes this test case. That run uses a single agent that has only the Mesos
    * containerizer.
    */
   readonly sample?: true;

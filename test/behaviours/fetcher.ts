@@ -280,8 +280,8 @@ export const fetcher: readonly Behaviour[] = [
 ];
 
 /**
- * Returns a task that runs server.py on the agent that is configured with an HTTP proxy. The script is passed
- * in an environment variable, because that agent cannot download it from this machine.
+ * Returns a task that runs server.py on the agent that uses an HTTP proxy. That agent cannot download the
+ * script from this machine, so the script is passed in an environment variable.
  */
 function inlineServer(port: number): TaskSpec {
   const env = { SERVER: readFileSync(path.join(packageRoot, "test", "behaviours", "server.py"), "utf8") };

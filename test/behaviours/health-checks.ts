@@ -10,8 +10,8 @@ const judge = "src/checks/health_checker.cpp";
 const tests = "src/tests/health_check_tests.cpp";
 
 /**
- * Returns a health check command that exits with each of these statuses on successive runs, and with 0
- * afterwards. Each run prints `run N`, which ends up in the task's stderr.
+ * Returns a health check command that exits with the given statuses, one per run, and then always with 0.
+ * Each run prints `run N` to the task's stderr.
  */
 const exits = (...statuses: number[]): string =>
   `echo >> runs; n=$(wc -l < runs); echo run $n; set -- ${statuses.join(" ")}; eval exit \\\${$n:-0}`;
@@ -232,7 +232,9 @@ export const healthChecks: readonly Behaviour[] = [
   },
 ];
 
-/** Runs an HTTP health check against each path of server.py, and returns the first result of each. */
+/**
+ * Runs an HTTP health check against each of the given server.py paths, and returns each check's first result.
+ */
 async function healthOf(scene: Scene, paths: readonly string[], fields: Json = {}): Promise<unknown[]> {
   await startServer(scene);
   const results = [];

@@ -11,7 +11,7 @@ cluster:
   agents:
     - resources: "cpus:64;mem:8192;disk:4096;ports:[31000-31999]"
       flags: { switch_user: true, isolation: "posix/cpu,posix/mem,volume/sandbox_path" }
-    # A task selects one of the other agents by the name of its attribute.
+    # Each of the remaining agents has an attribute that tasks use to select it.
     - resources: "cpus:64;mem:8192;disk:4096;ports:[31000-31999]"
       attributes: "docker:yes"
       containerizers: "docker,mesos"

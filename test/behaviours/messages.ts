@@ -66,7 +66,7 @@ export function persistentVolume(): TaskSpec {
 
 const often = { delay_seconds: 0, interval_seconds: 0.5 };
 
-/** A health check that tolerates failures until its first success, unless `fields` say otherwise. */
+/** Returns a health check that ignores failures until its first success. `fields` overrides the defaults. */
 export function healthCheck(fields: Json): Json {
   return { health_check: { ...often, grace_period_seconds: 600, consecutive_failures: 2, ...fields } };
 }

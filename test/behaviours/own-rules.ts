@@ -3,10 +3,7 @@ import type { Behaviour } from "./behaviour";
 import { commandHealth, forever, healthCheck, noGrace } from "./messages";
 
 const source = "mesos/images/apache-differences.ts in this project";
-/**
- * A health check that crashes the executor: the NUL byte makes Python raise an exception that no code
- * handles.
- */
+/** A health check that crashes the executor, because its NUL byte causes an unhandled Python exception. */
 const raising = healthCheck({ type: "HTTP", http: { port: 31_000, path: "/\0" }, delay_seconds: 1 });
 
 /** Behaviours in which our fetcher and executors deliberately differ from those in Mesos. */

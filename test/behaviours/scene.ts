@@ -12,7 +12,7 @@ export interface Stage {
   readonly host: string;
   /** The URL of server.py on this machine. */
   readonly files: string;
-  /** An image on the Docker engine that includes Python. */
+  /** A Docker image that contains Python and is already on the Docker engine. */
   readonly image: string;
 }
 
@@ -93,7 +93,10 @@ export class Scene implements AsyncDisposable {
     return (await this.launch(spec)).output();
   }
 
-  /** Asserts that fetching fails a task before its command starts, and returns the sandbox's stderr. */
+  /**
+   * Asserts that the task fails during the fetch step, before its command starts. Returns the sandbox's
+   * stderr.
+   */
   async failsToFetch(spec: TaskSpec): Promise<string> {
     const task = await this.launch({ shell: "true", ...spec });
     const { reason } = await task.ends("TASK_FAILED");
@@ -112,7 +115,7 @@ export class Scene implements AsyncDisposable {
   }
 
   /**
-   * Declines the offers that no pending launch needs, so that the frameworks of other tests can receive them.
+   * Declines any offers that are not needed to launch a task, so that other tests' frameworks can use them.
    */
   async #declineAll(): Promise<void> {
     const offers = this.framework.takeOffers().filter((offer) => this.#wanted?.(offer) !== true);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The servers that the behaviours fetch from and check. The test runs this file, and so do tasks.
+"""Test servers for downloads and health checks. Both the test process and Mesos tasks run this file.
 
     server.py HOST PORT [http|https|ftp]      prints the port once it listens
 """

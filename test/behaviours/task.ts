@@ -13,7 +13,7 @@ type AgentState = Record<
 
 const terminal = /FINISHED|FAILED|KILLED|LOST|ERROR|DROPPED|GONE/;
 
-/** A launched task as its framework sees it, through status updates and the agent's HTTP endpoints. */
+/** Tracks a launched task through its status updates and the agent's HTTP endpoints. */
 export class Task {
   readonly #agent: string;
 
@@ -44,7 +44,7 @@ export class Task {
       .filter((state) => state !== "TASK_STARTING");
   }
 
-  /** The results of the health check so far. */
+  /** Returns the health check results received so far. */
   health(): (boolean | undefined)[] {
     return this.updates()
       .filter(({ reason }) => reason === "REASON_TASK_HEALTH_CHECK_STATUS_UPDATED")
@@ -105,7 +105,10 @@ export class Task {
     return this.framework.call({ type: "SHUTDOWN", shutdown });
   }
 
-  /** Returns the seconds between TASK_KILLING and the last update, using the executor's timestamps. */
+  /**
+   * Returns the number of seconds between TASK_KILLING and the last update, based on the executor's
+   * timestamps.
+   */
   secondsToDie(): number {
     const killing = this.updates().find(({ state }) => state === "TASK_KILLING");
     return (this.updates().at(-1)?.timestamp ?? NaN) - (killing?.timestamp ?? NaN);

@@ -2,7 +2,10 @@ import type { Json } from "../releases/framework";
 import type { TaskSpec } from "./messages";
 import type { Scene } from "./scene";
 
-/** Returns a task that runs server.py on the test's own port, and prints the port once it is listening. */
+/**
+ * Returns a task that runs server.py on the port reserved for this test. The server prints the port once it
+ * is listening.
+ */
 export function webTask(scene: Scene, info: Json, protocol = "http"): TaskSpec {
   const shell = `exec python3 server.py 127.0.0.1 ${scene.port} ${protocol}`;
   return { shell, uris: [scene.uri("server.py")], info };

@@ -1,4 +1,4 @@
-# A framework on avmesos. See README.md in this folder.
+# A test framework built on the avmesos client. See README.md in this folder.
 import sys
 import threading
 from urllib.parse import urlparse
@@ -51,8 +51,8 @@ class Framework:
             self.find_leader()
 
     def find_leader(self):
-        """Resolve the leader here: before Mesos 1.0 a redirect has no path, so avmesos would end up at the
-        web UI.
+        """Find the leader for avmesos. Before Mesos 1.0 a redirect has no path, so following it would
+        lead avmesos to the web UI.
         """
         for master in self.masters:
             try:

@@ -38,7 +38,7 @@ export function firstColumn(text: string, heading: string): string[] {
   return [...section.matchAll(/^\|([^|]*)\|/gm)].flatMap(([, cell = ""]) => inlineCode(cell));
 }
 
-/** The anchors that GitHub gives to a page's headings. */
+/** Returns the anchors that GitHub generates for a page's headings. */
 export function anchors(text: string): string[] {
   return [...withoutCodeBlocks(text).matchAll(/^#+ (.+)$/gm)].map(([, title = ""]) =>
     title

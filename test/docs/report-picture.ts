@@ -35,7 +35,7 @@ function screenshot(page: string, file: string): void {
   const args = [
     ...["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--hide-scrollbars"],
     ...["--disable-background-networking", "--disable-component-update", "--disable-sync"],
-    // Chromium refuses to run as root with its sandbox on.
+    // Disable Chromium's sandbox when running as root, because Chromium otherwise refuses to start.
     ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
     `--user-data-dir=${path.join(scratch, "profile")}`,
     ...["--window-size=1200,790", "--force-device-scale-factor=0.75"],

@@ -6,8 +6,8 @@ import { marksOn } from "./marks";
 import { brisk } from "./scenes";
 
 /**
- * A script that exits once the agent process has started for the second time, which happens after the fault
- * is undone.
+ * A script that waits until the agent process has restarted. The restart shows that the drill has undone its
+ * fault.
  */
 const untilRestarted = `until [ "$(docker logs "$MESOS_MATRIX_CLUSTER-agent-1" 2>&1 | grep -c "agent started on")" = 2 ]
   do sleep 0.1; done`;
@@ -43,7 +43,7 @@ const cases = [
 describe("a matrix cell with a drill", function () {
   this.timeout(600_000);
   for (const { what, command, test, reason } of cases) {
-    it(`fails if the test ${what}, and leaves no fault active in the cluster`, async () => {
+    it(`fails and leaves no fault active if the test ${what}`, async () => {
       using scratch = new Scratch();
       const cluster = { masters: { flags: brisk } };
       const file = scratch.file("drills.yaml", matrixFile({ command, test, cluster }));

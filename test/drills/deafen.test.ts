@@ -36,8 +36,8 @@ describe("the connection-cut fault on a host network", () => {
         );
         await deafenSockets(node, connectionsOf(node, listing), "on", site);
         socket.write("during\n");
-        // Use a fixed wait, because there is no event for a missing response. A working connection responds
-        // within milliseconds.
+        // Wait a fixed time to confirm that no response arrives. A working connection would respond within
+        // milliseconds.
         await pause(2000);
         assert.deepEqual([received, socket.readyState], ["before\n", "open"]);
         await deafenSockets(node, connectionsOf(node, listing), "off", site);

@@ -29,7 +29,7 @@ needsLab.describe("drills on SSH hosts", function () {
 
   for (const drill of drillNames) it(`completes the ${drill} drill`, () => passesDrill(name, drill));
 
-  it("leaves host firewalls and routes unchanged, and resumes the agent if the drill is killed", async () => {
+  it("resumes the agent after a killed drill without changing the hosts' firewalls or routes", async () => {
     const onHosts = async (script: string): Promise<string> =>
       (await Promise.all(lab.hosts.map((host) => host.must("sh", "-ec", script)))).join("");
     const network = (): Promise<string> => onHosts("iptables -S; iptables -t mangle -S; ip route; ip rule");

@@ -38,7 +38,7 @@ export async function marksOn(cluster: string): Promise<string[]> {
   return marks;
 }
 
-/** Kills a drill command and the process that would undo its fault, so that the fault stays in place. */
+/** Kills a drill command and its watchdog process, so that nothing undoes the injected fault. */
 export async function killWithWatchdog(drill: Running): Promise<void> {
   for (const pid of childrenOf(drill.child.pid ?? 0)) process.kill(pid, "SIGKILL");
   drill.child.kill("SIGKILL");

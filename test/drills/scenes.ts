@@ -48,8 +48,8 @@ interface MasterState {
 }
 
 /**
- * For each drill, the parts of the Mesos state that must differ afterwards. This ensures that a drill that
- * does nothing cannot pass.
+ * The parts of the Mesos state that each drill must change. Checking them ensures that a drill cannot pass by
+ * doing nothing.
  */
 const traces: Readonly<Record<DrillName, readonly (keyof ReturnType<typeof aspects>)[]>> = {
   "leader-dies": ["leader", "election", "subscription", "registrations"],
@@ -61,14 +61,14 @@ const traces: Readonly<Record<DrillName, readonly (keyof ReturnType<typeof aspec
   "connection-cut": ["subscription"],
 };
 
-/** For each drill, the parts of the Mesos state that are allowed, but not required, to differ afterwards. */
+/** The parts of the Mesos state that each drill may or may not change. */
 const either: Partial<typeof traces> = {
-  // The same master may win the new election.
+  // The leader may stay the same, because the same master can win the new election.
   "zookeeper-quorum-lost": ["leader", "givenUp"],
-  // A new leader's metrics start from zero.
+  // The metrics may change, because a new leader starts counting from zero.
   "leader-dies": ["givenUp"],
   "leader-freezes": ["givenUp"],
-  // The framework may replace an unreachable task.
+  // The tasks may change, because the framework can replace an unreachable task.
   "agent-partitioned": ["tasks"],
   "agent-lost": ["registrations"],
 };
@@ -100,7 +100,7 @@ export async function passesDrill(cluster: string, name: DrillName): Promise<voi
     const ended = await framework.ended;
     assert.equal(ended.code, 0, ended.stdout + ended.stderr);
   } finally {
-    // This file tells the framework to tear itself down, so that it does not affect the next drill.
+    // Create the file that tells the framework to shut down, so that it does not affect the next drill.
     out.file("drilled", name);
     const timer = setTimeout(() => framework.child.kill("SIGTERM"), 10_000);
     await framework.ended;

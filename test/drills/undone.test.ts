@@ -20,7 +20,7 @@ const faults = [
 describe("an interrupted drill", function () {
   this.timeout(600_000);
   const name = uniqueName("drills");
-  // Allow enough missed pings that the master keeps an agent whose restart is delayed by five minutes.
+  // Allow many missed pings, so that the master does not remove an agent that takes five minutes to restart.
   const masters = { count: 3, flags: { ...brisk, max_agent_ping_timeouts: 200 } };
   before(() => bringUp(name, { ...drillCluster("1.11.0"), masters }));
   after(() => cli(["down", name]));
@@ -33,8 +33,8 @@ describe("an interrupted drill", function () {
   };
   const recovers = async (): Promise<void> => {
     assert.deepEqual(await marksOn(name), []);
-    const waited = await cli(["wait", name]);
-    assert.equal(waited.code, 0, waited.stderr);
+    const waitResult = await cli(["wait", name]);
+    assert.equal(waitResult.code, 0, waitResult.stderr);
   };
 
   for (const [drill, mark] of faults) {
@@ -52,7 +52,7 @@ describe("an interrupted drill", function () {
   }
 
   for (const command of [["start", name], ["gc"]])
-    it(`blocks a second drill, and is undone by "${command[0]}" if its watchdog process was killed too`, async () => {
+    it(`is undone by the "${command[0]}" command if both the drill and its watchdog were killed`, async () => {
       const running = await inEffect("agent-partitioned", /filtered/);
       const second = await cli(["drill", name, "leader-dies", "--when", "now"]);
       assert.equal(second.code, 3);

@@ -9,12 +9,12 @@ export const inDocker = (more = {}): object => ({
   container: { type: "DOCKER", docker: { image: debian }, ...more },
 });
 
-/** A local cluster of real Mesos for testing agent features. */
+/** A local cluster that runs real Mesos, for testing agent features. */
 export class AgentCluster implements AsyncDisposable {
   readonly name = uniqueName("agents");
   readonly scratch = new Scratch();
 
-  /** Runs `up` with these settings under `cluster` in the config file. */
+  /** Writes the given settings to the `cluster` section of a config file, and runs `up`. */
   up(keys: object, ...options: string[]): Promise<Ended> {
     const masters = { flags: { allocation_interval: "100ms" } };
     const cluster = { mesos: { version: "1.11.0", image: "apache" }, masters, ...keys };
@@ -47,7 +47,8 @@ export async function succeeds(command: Promise<Ended>): Promise<Ended> {
 }
 
 /**
- * Launches a task on the first suitable offer, with optional extra resources and preceding offer operations.
+ * Launches a task on the first suitable offer. The caller can add resources, and offer operations to apply
+ * before the launch.
  */
 export async function launchWith(
   scheduler: TestScheduler,

@@ -23,7 +23,7 @@ describe("an agent that runs Docker tasks", () => {
   });
   after(() => cluster[Symbol.asyncDispose]());
 
-  it("runs one readiness task per containerizer, and keeps no readiness framework afterwards", async () => {
+  it("runs one readiness task per containerizer and then unregisters the readiness framework", async () => {
     const answer = await fetch(`http://127.0.0.1:${await cluster.masterPort()}/frameworks`);
     const { frameworks, completed_frameworks } = (await answer.json()) as Record<
       string,
@@ -39,8 +39,8 @@ describe("an agent that runs Docker tasks", () => {
   it("is reported as down after it stops, and is restarted by the start command", async () => {
     await docker(["kill", `${cluster.name}-agent-1`]);
     await docker(["kill", `${cluster.name}-agent-1-docker`]);
-    const asked = [["kill", "agent-1"], ["logs", "agent-1", "--tail", "1"], ["wait"], ["status"]] as const;
-    const ends = await Promise.all(asked.map(([command, ...args]) => cluster.run(command, ...args)));
+    const commands = [["kill", "agent-1"], ["logs", "agent-1", "--tail", "1"], ["wait"], ["status"]] as const;
+    const ends = await Promise.all(commands.map(([command, ...args]) => cluster.run(command, ...args)));
     assert.deepEqual(
       ends.map(({ code }) => code),
       [3, 0, 4, 4],
@@ -56,7 +56,7 @@ describe("an agent that runs Docker tasks", () => {
     assert.equal(stdout, `started agent-1-docker, agent-1; ${cluster.name} is ready\n`);
   });
 
-  it("shares a persistent volume between successive Docker tasks and unmounts it on down", async () => {
+  it("shares a persistent volume between successive Docker tasks", async () => {
     using framework = await cluster.framework(volumeOwner);
     await finishes(framework, "write", "echo kept > $MESOS_SANDBOX/data/row", {
       ...newVolume,
@@ -69,7 +69,8 @@ describe("an agent that runs Docker tasks", () => {
     });
     await launchWith(framework, "hold", "sleep 600", { ...sameVolume, ...inDocker() });
     await framework.reached("hold", "TASK_RUNNING");
-    // Docker cannot remove a volume while something is mounted in it.
+    // `down` succeeds only if it unmounts the persistent volume, because Docker cannot remove a volume that
+    // contains a mount.
     await succeeds(cluster.run("down"));
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${cluster.name}`), []);
   });

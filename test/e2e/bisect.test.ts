@@ -25,8 +25,8 @@ describe("mesos-matrix bisect", function () {
     // Run outside this repository, because other tests write files here and bisect discards cached verdicts
     // when a project file changes.
     const cwd = scratch.path;
-    const words = ["bisect", file, "--good", "1.7.3", "--bad", "1.8.0-rc3"];
-    const first = await cli([...words, "--json"], { seconds: 290, cwd });
+    const args = ["bisect", file, "--good", "1.7.3", "--bad", "1.8.0-rc3"];
+    const first = await cli([...args, "--json"], { seconds: 290, cwd });
     assert.equal(first.code, 0, first.stderr);
     const result = JSON.parse(first.stdout) as Bisection;
     assert.ok(result.answer.kind === "found");
@@ -40,7 +40,7 @@ describe("mesos-matrix bisect", function () {
     for (const { run } of result.tested)
       assert.deepEqual(await labelled(`mesos-matrix.run=${run ?? ""}`), []);
 
-    const again = await cli(words, { cwd });
+    const again = await cli(args, { cwd });
     assert.equal(again.code, 0, again.stderr);
     assert.match(
       again.stdout,

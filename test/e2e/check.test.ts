@@ -5,7 +5,7 @@ import { cli, Scratch, start } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 describe("mesos-matrix commands that need no cluster", function () {
-  it("lists a matrix's cells and explains the rejected ones without calling Docker", async () => {
+  it("lists a matrix's cells and the reasons for rejecting any, without calling Docker", async () => {
     using scratch = new Scratch();
     const called = path.join(scratch.path, "called");
     chmodSync(scratch.file("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`), 0o755);
@@ -82,7 +82,7 @@ describe("mesos-matrix commands that need no cluster", function () {
     assert.deepEqual([code, stderr], [0, ""]);
   });
 
-  it("explains a term on stdout, and suggests alternatives for an unknown one", async () => {
+  it("explains a known term, and suggests alternatives for an unknown term", async () => {
     const flag = await cli(["explain", "--zk_session_timeout"]);
     assert.match(flag.stdout, /^flag zk_session_timeout: [^]*^ {2}agents +since 1\.5\.0-rc1 /m, flag.stderr);
     const json = await cli(["explain", "agent-ignored", "--json"]);
@@ -94,12 +94,12 @@ describe("mesos-matrix commands that need no cluster", function () {
     assert.match(none.stderr, /did you mean isolation \(flag\)/);
   });
 
-  it("writes a valid starter file, and never overwrites one", async () => {
+  it("writes a valid starter file but never overwrites an existing file", async () => {
     using scratch = new Scratch();
     for (const kind of ["cluster", "matrix"]) {
       const file = path.join(scratch.path, `${kind}.yaml`);
-      const made = await cli(["init", file, "--kind", kind]);
-      assert.deepEqual([made.code, made.stdout], [0, `${file}\n`]);
+      const created = await cli(["init", file, "--kind", kind]);
+      assert.deepEqual([created.code, created.stdout], [0, `${file}\n`]);
       const check = await cli(["check", file, "--json"]);
       assert.equal(check.code, 0, check.stderr);
       assert.doesNotMatch(check.stdout, /"rule"/);
@@ -117,7 +117,7 @@ describe("mesos-matrix commands that need no cluster", function () {
     assert.match(stderr, /^to run "make test" against many versions: \S*mesos-matrix init matrix\.yaml$/m);
   });
 
-  it('passes "doctor" on this machine, and fails it if there is no Docker engine', async () => {
+  it('reports through the "doctor" command whether a Docker engine is available', async () => {
     const fit = await cli(["doctor"]);
     assert.equal(fit.code, 0, fit.stdout);
     assert.match(fit.stdout, /^✓ Docker Engine \d+/m);
@@ -126,11 +126,11 @@ describe("mesos-matrix commands that need no cluster", function () {
       /^✓ built a small image\n✓ started it .*\n✓ reached it at its own address\n✓ the images/m,
     );
     using scratch = new Scratch();
-    const said = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock.";
+    const message = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock.";
     chmodSync(
       scratch.file(
         "docker",
-        `#!/bin/sh\n[ "$1" = --version ] || { echo '${said}' >&2; exit 1; }\necho 'Docker version 28.0.1, build 1'\n`,
+        `#!/bin/sh\n[ "$1" = --version ] || { echo '${message}' >&2; exit 1; }\necho 'Docker version 28.0.1, build 1'\n`,
       ),
       0o755,
     );

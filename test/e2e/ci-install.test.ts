@@ -10,7 +10,7 @@ describe("mesos-matrix installed in CI as a git clone", () => {
   it("runs the documented install commands and the whole GitLab example @long", async () => {
     using runner = new CiRunner();
     const [, program = ""] = new RegExp(`replace \`${npx}\` with \`(.+?)\``).exec(read("docs/ci.md")) ?? [];
-    // All jobs share one folder in this test, so one installation is enough.
+    // Install only once, because all jobs share one folder in this test.
     const lines = [...new Set(gitlabLines())].map((line) =>
       line === "npm ci" ? runner.documented("As a clone") : line.replace(npx, program),
     );

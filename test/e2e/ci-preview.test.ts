@@ -102,7 +102,7 @@ describe("the example CI configuration for previews", function () {
     assert.match(place.read("preview/preview.md"), /1 problem/);
   });
 
-  it("posts a fork's preview as one comment without running the fork's code", () => {
+  it("posts the preview for a fork's pull request as one comment without running the fork's code", () => {
     using place = new Workplace("cluster.yaml", config(1), config(3));
     const event = recorded("github-workflow-run.json", place);
     place.write("../artifact.md", "## the preview");

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { parse } from "yaml";
 import { root, Scratch } from "./harness";
 
-/** One command of a CI file, with its environment. */
+/** A command from a CI configuration file, with its environment variables. */
 export interface Step {
   readonly run: string;
   readonly env: Readonly<Record<string, string>>;
@@ -26,7 +26,7 @@ interface Workflow {
   >;
 }
 
-/** The `run` steps of a GitHub Actions job, with `${{ }}` expressions filled in from `context`. */
+/** Returns the `run` steps of a GitHub Actions job, with `${{ }}` expressions filled in from `context`. */
 export function githubSteps(file: string, job: string, context: object): Step[] {
   const workflow = parse(readFileSync(file, "utf8")) as Workflow;
   const found = workflow.jobs[job];
@@ -100,7 +100,7 @@ export class Workplace implements Disposable {
     writeFileSync(path.join(this.folder, file), text);
   }
 
-  /** Runs a step in the same way as the CI shell, with no Docker engine available. */
+  /** Runs a step as the CI shell would. No Docker engine is available to the step. */
   step({ run, env }: Step): {
     readonly code: number | null;
     readonly stdout: string;

@@ -124,10 +124,10 @@ describe("mesos-matrix cluster commands (up, env, logs, ls, down)", function () 
     assert.equal(failed.code, 4, failed.stderr);
     assert.equal(failed.stderr.match(/missing:$/gm)?.length, 1, failed.stderr);
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${other}`), []);
-    const [, , words = ""] = /to keep it for inspection: (\S+) (.*)$/m.exec(failed.stderr) ?? [];
-    assert.equal(words, `up ${file} --keep`);
+    const [, , suggested = ""] = /to keep it for inspection: (\S+) (.*)$/m.exec(failed.stderr) ?? [];
+    assert.equal(suggested, `up ${file} --keep`);
     try {
-      const kept = await cli(words.split(" "), { env });
+      const kept = await cli(suggested.split(" "), { env });
       assert.equal(kept.code, 4, kept.stderr);
       assert.match(kept.stderr, new RegExp(`to remove it: \\S+ down ${other}$`, "m"));
       assert.equal((await cli(["logs", other, "master-1"])).code, 0);

@@ -43,18 +43,18 @@ type Limits = Readonly<Record<keyof typeof kinds, number>>;
  * Matches Docker API requests that are polled. Each is counted only once, because the number of polls depends
  * on the machine's speed.
  */
-const asksAgain = /^question \/(?:containers\/[a-z]\S*\/json$|networks\?filters=%7B%22name)/;
+const polledRequest = /^question \/(?:containers\/[a-z]\S*\/json$|networks\?filters=%7B%22name)/;
 
 /**
- * Matches requests that are not counted: the search for leftover Docker tasks also inspects other tests'
- * containers.
+ * Matches requests that inspect other tests' containers during the search for leftover Docker tasks. These
+ * requests are not counted.
  */
-const ofOthers = /^question \/containers\/[0-9a-f]{64}\/json$/;
+const unrelatedRequest = /^question \/containers\/[0-9a-f]{64}\/json$/;
 
 /**
- * Matches the SSH sessions that Pulumi's Docker provider opens on the shared connection. It opens one
- * whenever the existing sessions are busy, so their number depends on timing. They are counted separately
- * from the ssh processes that mesos-matrix starts, whose number is fixed.
+ * Matches the SSH sessions that Pulumi's Docker provider opens on the shared connection. The provider opens a
+ * new session whenever all existing sessions are busy, so the count depends on timing. These sessions are
+ * therefore counted separately from the fixed number of ssh processes that mesos-matrix starts.
  */
 const sharedSession = /^ssh (.* -oControlMaster=auto -oControlPath=.* docker system dial-stdio)$/;
 
@@ -75,19 +75,19 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     const lines = ["#!/bin/sh", `printf '%s\\n' "${name} $*" | head -n 1 >>'${log}'`, `exec '${real}' "$@"`];
     writeFileSync(path.join(into, name), lines.join("\n"), { mode: 0o755 });
   };
-  const engine = createServer((asked, answer) => {
-    const { method, url = "", headers } = asked;
+  const engine = createServer((incoming, answer) => {
+    const { method, url = "", headers } = incoming;
     const { "user-agent": agent = "" } = headers;
     // Skip requests from the docker client, because each run of the client is already counted.
     if (agent === "mesos-matrix") note(`question ${url}`);
     else if (!agent.startsWith("Docker-Client")) note(`engine ${method ?? ""} ${url}`);
-    const call = request({ socketPath: engineSocket, method, path: url, headers }, (told) => {
-      answer.writeHead(told.statusCode ?? 500, told.headers).flushHeaders();
-      told.pipe(answer);
+    const call = request({ socketPath: engineSocket, method, path: url, headers }, (upstream) => {
+      answer.writeHead(upstream.statusCode ?? 500, upstream.headers).flushHeaders();
+      upstream.pipe(answer);
     });
     call.on("error", () => answer.destroy());
     answer.on("close", () => call.destroy());
-    asked.pipe(call);
+    incoming.pipe(call);
   });
   const stacks = folder("state", ".pulumi", "stacks", "mesos-matrix");
   const states = watch(stacks, (_, file) => {
@@ -100,7 +100,7 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     images = await clusterImages();
     const bin = folder("bin");
     for (const name of ["docker", "ssh"]) counted(bin, name, run("which", name).trim());
-    // The set-up script records which Pulumi CLI it selected in a file in its cache folder.
+    // Find the real Pulumi CLI by reading the file in which the set-up script recorded its choice.
     const { cacheDir, decisionFile } = createRequire(__filename)(
       path.join(packageRoot, "launch", "layout.js"),
     ) as { readonly cacheDir: string; readonly decisionFile: string };
@@ -133,9 +133,9 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     assert.equal(code, 0, stderr);
     const lines = readFileSync(log, "utf8").trim().split("\n");
     const all = lines
-      .filter((line) => !ofOthers.test(line))
+      .filter((line) => !unrelatedRequest.test(line))
       .map((line) => line.replace(sharedSession, "session $1"));
-    const calls = all.filter((line, i) => !asksAgain.test(line) || all.indexOf(line) === i);
+    const calls = all.filter((line, i) => !polledRequest.test(line) || all.indexOf(line) === i);
     for (const [kind, limit] of Object.entries(limits)) {
       const own = calls.filter((line) => line.startsWith(`${kind} `));
       const what = `${own.length} ${kinds[kind as keyof Limits]}, and ${limit} are allowed`;
@@ -143,7 +143,7 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     }
   };
 
-  it('stays within budget for a first "up", a repeated "up" and a "down"', async () => {
+  it("stays within the call budget when a cluster is created, updated and removed", async () => {
     const name = uniqueName("costs");
     const up = ["up", "--mesos", "1.11.0", "--image", "apache", "--name", name];
     await costs(up, { pulumi: 6, docker: 3, question: 17, engine: 60, ssh: 0, session: 0, state: 4 });
@@ -161,7 +161,7 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     });
   });
 
-  it("stays within budget for a matrix cell", async () => {
+  it("stays within the call budget for a matrix cell", async () => {
     const file = scratch.file("matrix.yaml", matrixFile({ command: ["true"] }));
     const limits = { pulumi: 6, docker: 7, question: 28, engine: 60, ssh: 0, session: 0, state: 5 };
     await costs(["run", file, "--out", folder("runs")], limits);

@@ -25,8 +25,8 @@ const program = `
   }`;
 
 /**
- * Returns a Marathon app that runs in a Docker container and is health-checked at the address that Marathon
- * knows.
+ * Returns a Marathon app that runs in a Docker container. Marathon health-checks the app over HTTP at the
+ * task's advertised address.
  */
 function app(name: string, network: "HOST" | "BRIDGE"): object {
   const port = network === "HOST" ? "$PORT0" : "8000";
@@ -47,7 +47,7 @@ function app(name: string, network: "HOST" | "BRIDGE"): object {
   };
 }
 
-/** The fields of `docker inspect` for a task's container. */
+/** The fields that these tests read from the `docker inspect` output for a task's container. */
 interface Inspected {
   readonly HostConfig: { readonly NetworkMode: string };
   readonly NetworkSettings: {
@@ -87,8 +87,8 @@ describe("Docker task networking on Mesos 1.7.3", () => {
 
   const dig = async (...question: readonly string[]): Promise<string[]> => {
     const [server = "", port = ""] = (endpoints.dns?.address ?? "").split(":");
-    const words = [`@${server}`, "-p", port, "+short", "+time=3", "+tries=3", ...question];
-    const { stdout } = await promisify(execFile)("dig", words, { timeout: 30_000 });
+    const args = [`@${server}`, "-p", port, "+short", "+time=3", "+tries=3", ...question];
+    const { stdout } = await promisify(execFile)("dig", args, { timeout: 30_000 });
     return stdout.split("\n").filter(Boolean);
   };
   /** Fetches a page from a container in the cluster's network. */
@@ -117,12 +117,14 @@ describe("Docker task networking on Mesos 1.7.3", () => {
   it("reaches each task through the load balancer", async () => {
     const [host = "", port = ""] = (endpoints.loadBalancer?.address ?? "").split(":");
     for (const id of Object.keys(apps)) {
-      const said = await eventually(`${id} through HAProxy`, 60, () => answer(host, port, `${id}.example`));
-      assert.equal(said, id);
+      const received = await eventually(`${id} through HAProxy`, 60, () =>
+        answer(host, port, `${id}.example`),
+      );
+      assert.equal(received, id);
     }
   });
 
-  it("exposes task ports on no other address of this machine", async () => {
+  it("does not expose task ports on this machine's other addresses", async () => {
     const agents = endpoints.agents.map(({ key }) => `label=mesos-matrix.task-of=${name}-${key}`);
     const listed = await Promise.all(agents.map((filter) => docker(["ps", "--quiet", "--filter", filter])));
     const tasks = listed.join("").split("\n").filter(Boolean);
@@ -178,11 +180,11 @@ describe("Docker tasks with containerised executors @long", () => {
       }
       const host = agents[0]?.address.split(":")[0] ?? "";
       const both = async (): Promise<true | undefined> => {
-        const said = await Promise.all([31_000, 31_001].map((at) => answer(host, String(at), "")));
-        return said.join() === "bridged,hosted" || undefined;
+        const received = await Promise.all([31_000, 31_001].map((at) => answer(host, String(at), "")));
+        return received.join() === "bridged,hosted" || undefined;
       };
       await eventually("both tasks at the agent's address", 30, both);
-      // Mesos only recovers tasks whose pid it has checkpointed, which happens just after they start.
+      // Wait until Mesos has checkpointed the tasks' pids, because it cannot recover the tasks before then.
       const search = "find / \\( -path /proc -o -path /sys \\) -prune -o -name forked.pid -print";
       await eventually("both tasks in the agent's records", 30, async () => {
         const found = await docker(["exec", `${name}-agent-1`, "sh", "-c", search]);

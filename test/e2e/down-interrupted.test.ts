@@ -7,14 +7,17 @@ import { docker } from "../../engine/docker";
 import { run } from "../lab/run";
 import { type Ended, labelled, Scratch, start, uniqueName } from "./harness";
 
-/** A local `down` runs in the CLI's own process, so its docker clients also receive the terminal's Ctrl-C. */
+/**
+ * For a local cluster, `down` runs in the CLI process itself. The docker commands that it starts therefore
+ * also receive Ctrl-C from the terminal.
+ */
 describe("interrupting mesos-matrix down", () => {
   const name = uniqueName("down");
   const label = `mesos-matrix.cluster=${name}`;
 
   /**
    * Runs `down` with a wrapper around the docker client.
-   * @param script runs in place of the first `docker container rm`
+   * @param script a shell script that runs in place of the first `docker container rm`
    */
   async function down(script: string): Promise<Ended & { readonly recorded: boolean }> {
     using scratch = new Scratch();

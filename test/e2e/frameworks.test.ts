@@ -5,8 +5,8 @@ import { cli, root, Scratch } from "./harness";
 const folder = path.join(root, "examples", "frameworks");
 
 /**
- * Each framework runs as its developers would run it: in its own folder, with its own matrix file. `npm run
- * test:frameworks` runs all the frameworks on all releases.
+ * These tests run each framework as its developers would: in its own folder, with its own matrix file. To
+ * test every framework on every release, use `npm run test:frameworks`.
  */
 describe("the example frameworks", function () {
   this.timeout(900_000);
@@ -14,8 +14,8 @@ describe("the example frameworks", function () {
   for (const name of ["mesos-go", "avmesos", "java"]) {
     it(`runs the ${name} example successfully on real Mesos`, async () => {
       using scratch = new Scratch();
-      const words = ["run", "matrix.yaml", "--only", "mesos=1.11.0", "--out", scratch.path];
-      const { code, stdout, stderr } = await cli(words, { cwd: path.join(folder, name), seconds: 800 });
+      const args = ["run", "matrix.yaml", "--only", "mesos=1.11.0", "--out", scratch.path];
+      const { code, stdout, stderr } = await cli(args, { cwd: path.join(folder, name), seconds: 800 });
       assert.equal(code, 0, `${stdout}${stderr}`);
       assert.match(stdout, /mesos=1\.11\.0 +passed/);
     });

@@ -23,7 +23,7 @@ describe("an unreachable cluster on Google Cloud", () => {
     PULUMI_BACKEND_URL: `file://${backend}`,
     PULUMI_CONFIG_PASSPHRASE: "of this test",
     GOOGLE_APPLICATION_CREDENTIALS: "/nowhere",
-    // Tests must not contact outside servers.
+    // Disable plugin downloads, because tests must not contact outside servers.
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
   };
   const [pool, guest] = [uniqueName("pool"), uniqueName("guest")];
@@ -36,14 +36,14 @@ describe("an unreachable cluster on Google Cloud", () => {
     const spec = clusterSpec({ name, target: gcpTarget({ count: 1 }) });
     const inputs = planInputs();
     recordCluster(preparedCluster(spec, inputs));
-    const made = (key: string, ip: string, until: string): void => {
+    const recordMachine = (key: string, ip: string, until: string): void => {
       const login = { address: "127.0.0.1", port: 9, user: "mesos", identity: undefined };
       const at = { ...login, hostKey: "ssh-ed25519 AAAA", knownHosts: undefined };
       recordMadeHost(name, { kind: "ssh", key, ip, login: at }, until);
     };
-    made("h1", "10.201.0.11", end);
+    recordMachine("h1", "10.201.0.11", end);
     // Record a second machine, as if it were left over from a time when the cluster was larger.
-    made("h2", "10.201.0.12", new Date().toISOString());
+    recordMachine("h2", "10.201.0.12", new Date().toISOString());
     recordPool(pool, { ...inputs.ownership, expires: end, owner: deadProcess() });
     const target = { kind: "ssh", hosts: [], hostsFrom: pool, prepare: false, firewall: true } as const;
     recordCluster({ ...preparedCluster(spec, inputs), spec: { ...spec, name: guest, target } });
@@ -90,7 +90,7 @@ describe("an unreachable cluster on Google Cloud", () => {
   });
 });
 
-/** Returns the identifier of a process that has exited since this machine booted. */
+/** Returns a process identifier from the current boot that matches no running process. */
 function deadProcess(): string {
   return ownProcess().replace(/^[\d.]+/, "999999.1");
 }

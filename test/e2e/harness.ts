@@ -19,14 +19,15 @@ export const quietOptions: ImageOptions = {
 };
 
 /**
- * Master flags with longer timeouts. With `timings: fast`, a master on a busy machine can lose both its
- * leadership and its agents.
+ * Master flags that lengthen the timeouts. If `timings: fast` is used on a busy machine, a master can lose
+ * both its leadership and its agents.
  */
 export const patient = { zk_session_timeout: "10secs", agent_ping_timeout: "10secs" };
 
 /**
- * Returns an `image` setting that refers to the locally built Mesos images as custom images. With a custom
- * image, a version change replaces the containers, whereas `image: apache` upgrades them in place.
+ * Returns an `image` setting that treats the locally built Mesos images as custom images. A version change
+ * replaces containers that use a custom image, whereas containers that use `image: apache` are upgraded in
+ * place.
  */
 export async function vendorImage(versions: readonly string[]): Promise<object> {
   const [first] = await Promise.all([...new Set(versions)].map((one) => apacheImage(one, quietOptions)));
@@ -98,10 +99,10 @@ export function start(
   return { child, ended, sees };
 }
 
-/** The environment of a user's shell, without the test runner's Pulumi variables. */
+/** Returns the environment of a user's shell, without the test runner's Pulumi variables. */
 function shellEnvironment(): NodeJS.ProcessEnv {
-  const ours = /^(PULUMI_|NODE_COMPILE_CACHE$|MESOS_MATRIX_PULUMI_ROOT$)/;
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !ours.test(name)));
+  const runnerVariable = /^(PULUMI_|NODE_COMPILE_CACHE$|MESOS_MATRIX_PULUMI_ROOT$)/;
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !runnerVariable.test(name)));
 }
 
 /** Runs bin/mesos-matrix and waits for it to exit. */
@@ -145,9 +146,7 @@ export function ofRun(run: string): Promise<string[]> {
   return labelled(`mesos-matrix.run=${run}`);
 }
 
-/**
- * Lists the clusters that still have containers and belong to the run whose results are in the folder `out`.
- */
+/** Lists a run's clusters that still have containers. `out` is the run's results folder. */
 export async function clustersIn(out: string): Promise<string[]> {
   const run = readdirSync(out).find((name) => /^[0-9a-f]{8}$/.test(name));
   if (run === undefined) return [];

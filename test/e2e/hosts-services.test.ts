@@ -67,7 +67,7 @@ needsLab.describe("Marathon, Mesos-DNS, the load balancer and Docker tasks on SS
       text.split("\n").filter(Boolean),
     );
 
-  it("resolves each container's hostname and the names in its host's /etc/hosts", async () => {
+  it("lets each container resolve its own hostname and the names in the host's /etc/hosts", async () => {
     for (const host of lab.hosts) {
       const containers = (await host.must("docker", "ps", "--format", "{{.Names}}")).trim().split("\n");
       for (const container of containers) {
@@ -89,8 +89,8 @@ needsLab.describe("Marathon, Mesos-DNS, the load balancer and Docker tasks on SS
     dig: async (...question) => {
       const [address, port] = split(endpoints.dns?.address ?? "");
       const asker = lab.network.hostNamespace(2);
-      const words = [`@${address}`, "-p", port, "+short", "+time=3", "+tries=3", ...question];
-      const { stdout } = await finish(["ip", "netns", "exec", asker, "dig", ...words]);
+      const args = [`@${address}`, "-p", port, "+short", "+time=3", "+tries=3", ...question];
+      const { stdout } = await finish(["ip", "netns", "exec", asker, "dig", ...args]);
       return stdout.split("\n").filter(Boolean).sort();
     },
     docker: (verb, keys) =>

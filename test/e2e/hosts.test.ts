@@ -105,7 +105,7 @@ needsLab.describe("clusters on SSH hosts", function () {
     assert.match(logs.stdout, /Agent attributes: \[ rack=b \]/);
   });
 
-  it('runs the sample framework through the tunnels of "connect", and then closes them', async () => {
+  it('runs the sample framework through the tunnels that the "connect" command opens', async () => {
     const run = await cli(["connect", name, "--", "node", "examples/node-framework/main.js"], {
       seconds: 300,
     });
@@ -124,8 +124,16 @@ needsLab.describe("clusters on SSH hosts", function () {
     assert.ok(page, printed);
     assert.equal((await fetch(`${page[1] ?? ""}/health`)).status, 200);
     const proxy = /proxy +(socks5h:\S+)/.exec(printed)?.[1] ?? "";
-    const asked = ["curl", "-s", "--max-time", "30", "--proxy", proxy, `http://${page[2] ?? ""}/version`];
-    const { stdout } = await finish(asked);
+    const curlCommand = [
+      "curl",
+      "-s",
+      "--max-time",
+      "30",
+      "--proxy",
+      proxy,
+      `http://${page[2] ?? ""}/version`,
+    ];
+    const { stdout } = await finish(curlCommand);
     assert.match(stdout, /"1\.11\.0"/);
     connected.child.kill("SIGINT");
     assert.equal((await connected.ended).code, 0);

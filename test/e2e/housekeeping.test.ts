@@ -25,10 +25,10 @@ async function listed(env: Readonly<Record<string, string>>): Promise<Listed[]> 
 
 /** Creates a cluster's leftovers: a network, a volume, and a container that never started. */
 async function remains(name: string, labels: Readonly<Record<string, string>>): Promise<void> {
-  const words = Object.entries(labels).flatMap(([key, value]) => ["--label", `mesos-matrix.${key}=${value}`]);
+  const flags = Object.entries(labels).flatMap(([key, value]) => ["--label", `mesos-matrix.${key}=${value}`]);
   const image = await anyImage();
-  await docker(["network", "create", ...words, `${name}-net`]);
-  await docker(["volume", "create", ...words, `${name}-agent-1-work-0123abcd`]);
+  await docker(["network", "create", ...flags, `${name}-net`]);
+  await docker(["volume", "create", ...flags, `${name}-agent-1-work-0123abcd`]);
   await docker([
     "container",
     "create",
@@ -36,7 +36,7 @@ async function remains(name: string, labels: Readonly<Record<string, string>>): 
     `${name}-agent-1`,
     "--volume",
     `${name}-agent-1-work-0123abcd:/data`,
-    ...words,
+    ...flags,
     "--label",
     "mesos-matrix.role=agent",
     image,
@@ -135,7 +135,7 @@ describe("mesos-matrix housekeeping commands (gc, ls, extend, status, wait)", fu
   });
 
   it("lists clusters with their age, expiry and target without starting Pulumi", async () => {
-    // With a broken backend, ls would fail if it started Pulumi.
+    // Use a broken backend URL, so that `ls` fails if it starts Pulumi.
     const broken = { ...env, PULUMI_BACKEND_URL: "file:///nowhere/at/all" };
     const found = (await listed(broken)).find(({ name }) => name === live);
     assert.equal(found?.target, "local");
@@ -159,7 +159,7 @@ describe("mesos-matrix housekeeping commands (gc, ls, extend, status, wait)", fu
     const { expires: until } = JSON.parse(json.stdout) as { expires: string };
     assert.ok(until > (/lives until (\S+)/.exec(stdout)?.[1] ?? "Z"));
     assert.equal((await listed(env)).find(({ name }) => name === live)?.expires, until);
-    // Another user of the same engine sees the new expiry too, without access to our state folder.
+    // Check that another user of the same engine, who has a different state folder, also sees the new expiry.
     const elsewhere = { XDG_STATE_HOME: path.join(scratch.path, "another") };
     assert.equal((await listed(elsewhere)).find(({ name }) => name === live)?.expires, until);
     assert.equal(await docker(["ps", "--quiet", "--filter", `label=mesos-matrix.cluster=${live}`]), ids);
@@ -198,9 +198,9 @@ describe("mesos-matrix housekeeping commands (gc, ls, extend, status, wait)", fu
     const { missing } = JSON.parse(bad.stdout) as { missing: string[] };
     assert.ok(missing.some((condition) => condition.includes(`${live}-agent-1`)));
     await docker(["start", `${live}-agent-1`]);
-    const waited = await cli(["wait", live, "--timeout", "90s"], { env });
-    assert.equal(waited.code, 0, waited.stderr);
-    assert.match(waited.stdout, /is ready: .*leading master master-1\n[^]*master-1 +http:/);
+    const waitResult = await cli(["wait", live, "--timeout", "90s"], { env });
+    assert.equal(waitResult.code, 0, waitResult.stderr);
+    assert.match(waitResult.stdout, /is ready: .*leading master master-1\n[^]*master-1 +http:/);
     const json = await cli(["wait", live, "--json"], { env });
     assert.deepEqual(JSON.parse(json.stdout), { cluster: live, ready: true, leader: "master-1" });
   });
@@ -232,15 +232,15 @@ describe("mesos-matrix housekeeping commands (gc, ls, extend, status, wait)", fu
   it("creates and removes stacks in the backend given by --backend", async () => {
     const backend = path.join(scratch.path, "backend");
     mkdirSync(backend);
-    const words = ["--backend", `file://${backend}`];
+    const flags = ["--backend", `file://${backend}`];
     const name = uniqueName("be");
-    const up = await cli([...words, "up", "--mesos", "1.11.0", "--image", "apache", "--name", name], {
+    const up = await cli([...flags, "up", "--mesos", "1.11.0", "--image", "apache", "--name", name], {
       env,
     });
     assert.equal(up.code, 0, up.stderr);
     const stacks = path.join(backend, ".pulumi", "stacks", "mesos-matrix");
     assert.ok(readdirSync(stacks).includes(`${name}.json`));
-    const down = await cli([...words, "down", name], { env });
+    const down = await cli([...flags, "down", name], { env });
     assert.equal(down.code, 0, down.stderr);
     assert.ok(!existsSync(path.join(stacks, `${name}.json`)));
     const bad = await cli(["--backend", "nonsense", "ls"], { env });

@@ -50,8 +50,8 @@ needsRoot("read the host's cgroups and mounts").describe("agents with the Linux 
   it("keeps tasks running while another cluster is started, restarted and removed", async () => {
     await using first = new AgentCluster();
     await using second = new AgentCluster();
-    // With the cgroups/devices isolator, tasks move out of the agent container's cgroups and so survive its
-    // removal.
+    // Use the cgroups/devices isolator. It moves tasks out of the agent container's cgroups, so they survive
+    // when the container is removed.
     const escaping = { ...linux, isolation: `${linux.isolation},cgroups/devices` };
     await succeeds(
       first.up({ agents: [{ count: 2, resources, containerizers: "docker,mesos", flags: escaping }] }),
@@ -259,8 +259,8 @@ needsLab.describe("agents on SSH hosts @long", function () {
     ["Docker 26 and cgroup v2", { current: "stable" }, {}],
   ];
   for (const [kind, options, flags] of hosts) {
-    it(`mounts Docker task volumes, restarts and cleans up on a host with ${kind}`, async () => {
-      // A host with containerd's image store cannot reuse this machine's store, so it receives its images
+    it(`runs Docker tasks with volumes and cleans up after them on a host with ${kind}`, async () => {
+      // A host that uses containerd's image store cannot share this machine's images, so they are uploaded
       // over SSH.
       await using lab = await Lab.start([
         options.current === undefined ? { images: await clusterImages() } : options,

@@ -19,8 +19,8 @@ const master = "${MESOS_MATRIX_MASTER}";
 /** Runs a single-cell matrix in the folder that contains the compiled Java checks. */
 async function runCell(change: Parameters<typeof matrixFile>[0]) {
   using scratch = new Scratch();
-  // Use the default timings, because JVMs make a small machine too busy for the short sessions of `timings:
-  // fast`.
+  // Use the default timings. JVMs overload a small machine, so the short sessions of `timings: fast` would
+  // expire.
   const cluster = { timings: "default", ...change.cluster };
   const file = scratch.file("m.yaml", matrixFile({ ...change, cluster }));
   const { stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"], {
@@ -107,7 +107,7 @@ describe("a JVM framework @long", function () {
     assert.deepEqual(drivers, ["1.4.3", "1.11.0"]);
   });
 
-  it("survives a master failover and session loss when the oldest driver talks to the newest masters", async () => {
+  it("survives a failover and a session loss with the oldest driver and the newest masters", async () => {
     using scratch = new Scratch();
     const only = ["--only", "mesos=1.11.0 libmesos=1.4.3"];
     const { code, stdout, stderr } = await cli(

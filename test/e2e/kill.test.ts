@@ -8,7 +8,7 @@ import { cli, patient, Scratch, start, uniqueName } from "./harness";
 import { SteadyFramework } from "./steady-framework";
 
 describe("mesos-matrix kill and drill", function () {
-  it("kills the leader, restarts an agent, and unfreezes a master left by an aborted drill", async () => {
+  it("injects faults into a running cluster, which then recovers", async () => {
     using scratch = new Scratch();
     const name = uniqueName("kill");
     const file = scratch.file(
@@ -33,16 +33,17 @@ cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, fla
       const killed = await killing;
       assert.equal(killed.code, 0, killed.stderr);
       assert.equal(framework.now("TASK_RUNNING").length, 1, "not killed before");
-      const told = JSON.parse(killed.stdout) as { killed: string; leader: string };
-      assert.equal(told.killed, before);
-      assert.match(told.leader, /^master-[123]$/);
-      assert.notEqual(told.leader, before);
-      const waited = await cli(["wait", name]);
-      assert.equal(waited.code, 0, waited.stderr);
-      assert.match(waited.stdout, new RegExp(`leading master ${told.leader}\\n[^]*${before} +http:`));
+      const result = JSON.parse(killed.stdout) as { killed: string; leader: string };
+      assert.equal(result.killed, before);
+      assert.match(result.leader, /^master-[123]$/);
+      assert.notEqual(result.leader, before);
+      const waitResult = await cli(["wait", name]);
+      assert.equal(waitResult.code, 0, waitResult.stderr);
+      assert.match(waitResult.stdout, new RegExp(`leading master ${result.leader}\\n[^]*${before} +http:`));
 
-      // The drill skips two claims if it begins before the framework has found the new leader.
-      const leader = containers.filter(({ key }) => key === told.leader).map(serviceAddress)[0];
+      // Wait for the framework to find the new leader, because the drill would otherwise skip two of its
+      // checks.
+      const leader = containers.filter(({ key }) => key === result.leader).map(serviceAddress)[0];
       await until("the framework subscribes again", () => framework.subscribedTo === leader || undefined);
       const restarted = await cli(["drill", name, "agent-restarts"]);
       assert.equal(restarted.code, 0, restarted.stdout + restarted.stderr);
@@ -51,7 +52,7 @@ cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, fla
       assert.equal(framework.now("TASK_RUNNING").length, 1);
 
       const status = async (): Promise<string> =>
-        (await docker(["inspect", "--format", "{{.State.Status}}", `${name}-${told.leader}`])).trim();
+        (await docker(["inspect", "--format", "{{.State.Status}}", `${name}-${result.leader}`])).trim();
       const freezing = start(["bin/mesos-matrix", "drill", name, "leader-freezes", "--for", "5m"]);
       await freezing.sees(/is frozen/);
       assert.equal(await status(), "paused");

@@ -83,7 +83,7 @@ describe("a cluster with two Marathon instances and apps", function () {
     }
   });
 
-  it("updates a changed app, adds a new one, and removes a deleted one", async () => {
+  it("applies app changes, additions and removals from the config file", async () => {
     const other = { id: "/shop", apps: [{ id: "db", cmd: "exec sleep 600", cpus: 0.1, mem: 32 }] };
     const file = scratch.file("c.yaml", clusterFile(name, [{ ...web, instances: 1 }, other]));
     const changed = await cli(["up", file]);
@@ -110,8 +110,8 @@ describe("a cluster with two Marathon instances and apps", function () {
     const before = await restartsOf(container);
     const killed = await cli(["kill", name, standby]);
     assert.equal(killed.code, 0, killed.stderr);
-    // Check the timestamps too: on a slow machine even a premature restart could happen after the session
-    // expired.
+    // Check the timestamps too. On a slow machine the session could expire before the restart even if the
+    // command did not wait for it.
     const times = await docker([
       "container",
       "inspect",
@@ -121,8 +121,8 @@ describe("a cluster with two Marathon instances and apps", function () {
     ]);
     const [ended = 0, started = 0] = times.trim().split(" ").map(Date.parse);
     assert.ok(started - ended >= 2000, `it was down for at least the 2 s of its session: ${times}`);
-    const waited = await cli(["wait", name]);
-    assert.equal(waited.code, 0, waited.stderr);
+    const waitResult = await cli(["wait", name]);
+    assert.equal(waitResult.code, 0, waitResult.stderr);
     assert.ok((await restartsOf(container)) <= before, "it did not exit with 104");
   });
 
@@ -169,7 +169,7 @@ describe("a cluster with two Marathon instances and apps", function () {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("reports an app that stays unhealthy, and stops it once it is removed from the file", async () => {
+  it("reports an app that stays unhealthy, and removes it once it is deleted from the config", async () => {
     const other = uniqueName("ma");
     const bad = { id: "/bad", cmd: "echo broken; exit 3", cpus: 0.1, mem: 32, backoffSeconds: 1 };
     const one = { agents: [{ ...agents, count: 1 }], marathon: { version: "1.7.216", image: "simulator" } };

@@ -15,8 +15,8 @@ const abandoned =
   /^task hello-\d\.1 still runs on agent-\d, but no scheduler is subscribed under its framework id; /;
 
 /**
- * Maps each deliberate bug in the sample framework to the drill that should catch it and the drill checks
- * that must fail.
+ * The deliberate bugs in the sample framework. Each entry names the drill that should catch the bug and the
+ * checks that must fail.
  */
 const mistakes: Record<string, { drill: string; fails: Record<string, RegExp> }> = {
   "no-resubscription": {

@@ -16,7 +16,7 @@ function cellFile(report: RunReport, file: string): string {
 }
 
 needsRoot("create network namespaces").describe("a Docker engine on an unreachable network", () => {
-  it("relays test traffic, DNS and log collection for a CI job that has only the Docker socket", async () => {
+  it("uses a relay to reach the cluster from a CI job that has only the Docker socket", async () => {
     using scratch = new Scratch();
     const script = `set -e
       "${process.execPath}" "${root}/examples/node-framework/main.js"
@@ -50,8 +50,8 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
     let engine: OwnEngine;
 
     /**
-     * Runs a shell script in a simulated CI job that shares only a network link with the engine. The engine
-     * cannot see the job's /mnt.
+     * Runs a shell script in a simulated CI job. The job is connected to the Docker engine only by a network
+     * link, so the engine cannot see the job's /mnt.
      */
     const inJob = (script: string) =>
       engine.run(

@@ -10,8 +10,10 @@ export function outside(
 ): Promise<Ended> {
   const [program = "", ...args] = argv;
   const folders = (process.env.PATH ?? "").split(path.delimiter).filter((folder) => !folder.startsWith(root));
-  const ours = /^(MESOS_MATRIX_|PULUMI_|NODE_COMPILE_CACHE$)/;
-  const shell = Object.fromEntries(Object.entries(process.env).filter(([name]) => !ours.test(name)));
+  const runnerVariable = /^(MESOS_MATRIX_|PULUMI_|NODE_COMPILE_CACHE$)/;
+  const shell = Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !runnerVariable.test(name)),
+  );
   const child = spawn(program, args, {
     cwd,
     env: { ...shell, PATH: folders.join(path.delimiter), ...env },

@@ -7,7 +7,7 @@ import { labelled, root, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 import { outside } from "./outside";
 
-/** The variables that `pulumi` needs when no user is logged in to a backend. */
+/** The environment variables that `pulumi` needs when no user is logged in to a backend. */
 const pulumiVariables = Object.fromEntries(
   Object.entries(process.env).flatMap(([name, value]) =>
     name.startsWith("PULUMI_") && value !== undefined ? [[name, value]] : [],
@@ -35,7 +35,8 @@ describe("the npm package installed in an empty project", function () {
     assert.equal(packed.code, 0, packed.stderr);
     writeFileSync(path.join(project, "package.json"), JSON.stringify({ name: "foreign", private: true }));
     const tarball = path.join(scratch.path, packed.stdout.trim());
-    // In the CI examples each job installs the package separately. These tests share one installation.
+    // Install the package once for all these tests, although each job in the CI examples installs it
+    // separately.
     const install = ["npm", "install", "--no-audit", "--no-fund", tarball, "typescript@5.9.3"];
     const { code, stderr } = await outside(project, install);
     assert.equal(code, 0, stderr);
@@ -74,7 +75,10 @@ describe("the npm package installed in an empty project", function () {
     assert.match(readFileSync(summary, "utf8"), /2 of 2 cells passed/);
   });
 
-  /** Runs `pulumi up` in a folder of the project, hands the stack's outputs to `check`, and destroys the stack. */
+  /**
+   * Runs `pulumi up` in a project subfolder, passes the stack's outputs to `check`, and then destroys the
+   * stack.
+   */
   async function deploy(
     folder: string,
     stack: string,

@@ -37,7 +37,8 @@ needsLab.describe("a matrix on hosts from another stack", () => {
   });
 
   it("runs three cells concurrently on separate ports of the same hosts and cleans up", async () => {
-    // Each cell's test waits until the other two tests have started, which proves that they run concurrently.
+    // Make each cell's test wait for the other two tests to start, so that the run passes only if all three
+    // run concurrently.
     const meet = path.join(scratch.path, "begun");
     const test = scratch.file(
       "test.js",
@@ -123,7 +124,7 @@ test: { command: [node, ${test}], timeout: 5m }
     const whole = ["deleted h1", "deleted h2", "made h1", "made h2"];
     const onHosts = (): Promise<string[]> =>
       Promise.all(lab.hosts.map((host) => host.must("sh", "-c", "docker ps -aq; docker volume ls -q")));
-    /** Returns the entries of `mesos-matrix ls` that belong to the most recent run that created machines. */
+    /** Returns the `mesos-matrix ls` entries for the latest run that created its own machines. */
     const ofRun = async (): Promise<string[]> => {
       const name = / (hosts-[0-9a-f]{8}) /.exec(readFileSync(log, "utf8"))?.[1];
       const listed = JSON.parse((await cli(["ls", "--json"])).stdout) as { name: string; run: string }[];
@@ -133,7 +134,7 @@ test: { command: [node, ${test}], timeout: 5m }
         .map((one) => one.name);
     };
 
-    it("shares the machines between cells, deletes them at the end and keeps failure evidence", async () => {
+    it("shares the machines between cells and deletes them after collecting failure evidence", async () => {
       const passes = `[ "$MESOS_MATRIX_MESOS_VERSION" != ${versions[0] ?? ""} ]`;
       const { code, stderr } = await run(matrix("whole", passes, versions.slice(0, 2))).ended;
       assert.equal(code, 5, stderr);

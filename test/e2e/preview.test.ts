@@ -49,7 +49,7 @@ describe("mesos-matrix preview", function () {
     assert.match(stdout, /against what is deployed: no change$/m);
   });
 
-  it("finds no change for another user of the same backend and Docker engine", async () => {
+  it("shows no changes when another user runs it with the same backend and Docker engine", async () => {
     using colleague = new Scratch();
     const env = { XDG_STATE_HOME: colleague.path, PULUMI_BACKEND_URL: process.env.PULUMI_BACKEND_URL ?? "" };
     const { code, stdout, stderr } = await cli(["preview", write(agents("a")), "--detailed-exitcode"], {
@@ -97,8 +97,8 @@ describe("mesos-matrix preview", function () {
   });
 
   it('reports pending changes after "up" has failed halfway', async () => {
-    // Delay readiness: the new master waits for the old master's session to expire, and the agent then waits
-    // up to a minute to register.
+    // Make the cluster slow to become ready. The new master must wait for the old master's session to expire,
+    // and the agent then waits up to a minute to register.
     const late = "flags: { registration_backoff_factor: 59secs }";
     const file = write(
       `${agents("c")}\n${late}\nreadyTimeout: 1s\nmasters: { env: { MESOS_QUIET: "true" } }`,

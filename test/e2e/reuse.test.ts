@@ -17,7 +17,7 @@ import { fullCluster, messyTest, Project } from "../warm/project";
 import { labelled, patient } from "./harness";
 
 const quiet = { command: ["true"], test: { framework: false }, cluster: { masters: { flags: patient } } };
-/** Test settings with a command that keeps running until a file named `go` exists. */
+/** Test settings whose command keeps running until a file named `go` exists. */
 const waiting = { ...quiet, command: ["sh", "-c", "touch started; until [ -e go ]; do sleep 0.1; done"] };
 
 const partsOf = (cluster: string | undefined): Promise<string[]> =>
@@ -109,7 +109,7 @@ describe("cluster reuse between runs @long", () => {
     assert.doesNotMatch((await project.cli("gc", "--dry-run")).stdout, /undone/);
   });
 
-  it("discards a cluster if the test run and the cluster's background process were both killed", async () => {
+  it("discards a cluster if both its test run and its background process were killed", async () => {
     await using project = new Project();
     project.write(waiting);
     const killed = project.start("run", "matrix.yaml", "--reuse");
@@ -148,7 +148,7 @@ describe("cluster reuse between runs @long", () => {
     await vanishes(first.cluster);
   });
 
-  it('never gives one cluster to two concurrent runs, and removes only idle ones on "down --warm"', async () => {
+  it('does not share a cluster between concurrent runs or let "down --warm" remove a busy cluster', async () => {
     await using project = new Project();
     project.write(quiet);
     const [first] = await project.run();
@@ -189,7 +189,7 @@ describe("cluster reuse between runs @long", () => {
     assert.deepEqual(project.clusters(), [third.cluster]);
   });
 
-  it("resets an idle cluster again if a framework registered or a mounted folder was rebuilt", async () => {
+  it("resets an idle cluster again if a framework has registered or a mounted folder was rebuilt", async () => {
     await using project = new Project();
     const built = path.join(project.scratch.path, "built");
     const build = (text: string): void => {
@@ -317,7 +317,7 @@ describe("cluster reuse between runs @long", () => {
     assert.equal((await project.run())[0].reused, true);
   });
 
-  it("collects logs for a failed test, and leaves its cluster to the user with --keep", async () => {
+  it("collects a failed test's logs and takes its cluster out of reuse if --keep is given", async () => {
     await using project = new Project();
     project.write(quiet);
     const [{ cluster = "" }] = await project.run();

@@ -78,8 +78,8 @@ describe("mesos-matrix under adverse conditions", function () {
         return found.trim() === "" ? undefined : found.trim();
       });
       const program = ["--entrypoint", "sleep", reference, "600"];
-      // This extra container prevents the removal of its volume. The network can be removed after detaching
-      // the container.
+      // Start an extra container that uses a volume, so that the volume cannot be removed. The network can
+      // still be removed once the container is detached.
       await docker(["volume", "create", "--label", label, guest]);
       const place = ["--network", network, "--volume", `${guest}:/held`];
       await docker(["run", "--detach", "--name", guest, ...place, ...program]);

@@ -67,7 +67,7 @@ describe("mesos-matrix run", function () {
     assert.deepEqual(await ofRun(reportOf(stdout).run), []);
   });
 
-  it("names the container that keeps a cluster from becoming ready, and leaves nothing behind", async () => {
+  it("names the container that prevents a cluster from becoming ready", async () => {
     using scratch = new Scratch();
     const tag = `mesos-matrix-test/broken:${uniqueName("v")}`;
     const script = "#!/bin/sh\\necho the disk is made of cheese\\nexit 7\\n";
@@ -93,7 +93,7 @@ describe("mesos-matrix run", function () {
     }
   });
 
-  it("runs two matrices concurrently without affecting each other or an unrelated cluster", async () => {
+  it("runs two matrices concurrently without interference between them or with other clusters", async () => {
     using scratch = new Scratch();
     const command = ["sh", "-c", `env && exec ${framework.join(" ")}`];
     const file = scratch.file("m.yaml", matrixFile({ command, versions: ["1.8.1"] }));
@@ -127,7 +127,7 @@ describe("mesos-matrix run", function () {
     assert.deepEqual(await ofRun(report.run), []);
   });
 
-  it('leaves only labelled resources after kill -9, so that "ls" and "down" can find them', async () => {
+  it('labels all resources so that "ls" and "down" can find them after kill -9', async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
     const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path]);

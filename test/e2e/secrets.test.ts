@@ -114,7 +114,7 @@ describe("a secret in the config", function () {
     using scratch = new Scratch();
     const script = [
       'cd "$MESOS_MATRIX_OUT"',
-      // Print the secret in two pieces, so that neither piece matches it alone.
+      // Print the secret in two pieces, to check that it is redacted even if it is split across writes.
       'printf "%s" "${TOKEN%????}"; sleep 1; printf "%s\\n" "${TOKEN#????????????????????}"',
       'echo "token $TOKEN refused" | tee own.log',
       "echo \"<testsuite name='s'><testcase name='$TOKEN'><failure message='$TOKEN'>$TOKEN</failure></testcase></testsuite>\" >a.xml",
@@ -134,7 +134,8 @@ describe("a secret in the config", function () {
     const own = cell.logs.find((log) => log.file.endsWith("/own.log"));
     assert.deepEqual(own?.tail, ["token [secret] refused"]);
     assert.equal((stdout + stderr).includes(secret), false, "output");
-    // Files that the test command wrote itself are not redacted, so only they may contain the secret.
+    // The secret may appear only in files that the test command wrote itself, because those files are not
+    // redacted.
     const written = ["a.xml", "own.log"].map((name) => path.join(report.out, cell.name, name));
     assert.deepEqual(holders(report.out, secret).sort(), written);
   });
@@ -146,8 +147,8 @@ describe("a secret in the config", function () {
     try {
       const { code, stderr } = await cli(["up", file], { env: { PLANTED: acls } });
       assert.equal(code, 0, stderr);
-      const held = await docker(["exec", `${name}-master-1`, "cat", "/etc/mesos-matrix/MESOS_ACLS"]);
-      assert.equal(held, acls);
+      const contents = await docker(["exec", `${name}-master-1`, "cat", "/etc/mesos-matrix/MESOS_ACLS"]);
+      assert.equal(contents, acls);
       assert.deepEqual(holders(stateDir(), secret), []);
       const states = holders(backend, name).filter((found) => found.endsWith(".json"));
       assert.ok(states.length > 0, "the state was looked at");

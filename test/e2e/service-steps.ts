@@ -20,8 +20,8 @@ export const web = {
 export const services = {
   mesos: { version: "1.7.3", image: "apache" },
   timings: "fast",
-  // Use a longer ping timeout, or a busy machine would lose agents whose tasks cannot be replaced while
-  // Marathon is down.
+  // Use a longer ping timeout, so that a busy machine does not lose agents. Their tasks could not be replaced
+  // while Marathon is down.
   masters: { flags: { agent_ping_timeout: "10secs" } },
   marathon: { version: "1.7.216", image: "simulator", count: 2 },
   mesosDns: "0.6.0",
@@ -167,7 +167,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
       await answering();
       await pause(500);
     }
-    // On a busy machine HAProxy may briefly drop a task.
+    // Poll until all three tasks respond, because HAProxy may briefly drop a task on a busy machine.
     assert.equal((await answerers(3)).size, 3);
     assert.match(await (await page("/")).text(), /stale: last full look at Marathon/);
   });

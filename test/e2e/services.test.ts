@@ -19,8 +19,8 @@ const clusterFile = (change: object = {}): string =>
 
 /** Runs `dig +short` and returns its output lines. */
 async function dig(server: string, port: string, ...question: readonly string[]): Promise<string[]> {
-  const words = [`@${server}`, "-p", port, "+short", "+time=3", "+tries=3", ...question];
-  const { stdout } = await promisify(execFile)("dig", words, { timeout: 30_000 });
+  const args = [`@${server}`, "-p", port, "+short", "+time=3", "+tries=3", ...question];
+  const { stdout } = await promisify(execFile)("dig", args, { timeout: 30_000 });
   return stdout.split("\n").filter(Boolean).sort();
 }
 

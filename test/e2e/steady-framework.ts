@@ -45,10 +45,10 @@ export class SteadyFramework implements AsyncDisposable {
   #launched = 0;
 
   /**
-   * @param masters `host:port` of each
+   * @param masters the `host:port` of each master
    * @param perOffer the maximum number of tasks per agent
-   * @param checkpoint whether agents checkpoint its tasks; if not, they end when it disconnects
-   * @param image if set, every fifth task is a Docker container of this image
+   * @param checkpoint whether agents checkpoint the tasks; if false, tasks end when the framework disconnects
+   * @param image if set, every fifth task runs in a Docker container from this image
    */
   constructor(
     readonly masters: readonly string[],
@@ -60,7 +60,7 @@ export class SteadyFramework implements AsyncDisposable {
     this.#work = this.#stay();
   }
 
-  /** The tasks whose latest state is `state`. */
+  /** Returns the tasks whose latest state is `state`. */
   now(state: string): string[] {
     const newest = new Map(this.told.map((line) => line.split(" ", 2) as [string, string]));
     return [...newest].flatMap(([task, last]) => (last === state ? [task] : []));
@@ -79,7 +79,10 @@ export class SteadyFramework implements AsyncDisposable {
     }
   }
 
-  /** Subscribes to a master and handles its events. Returns when that master is not the leader. */
+  /**
+   * Subscribes to a master and handles its events. Returns if the master is not the leader or the stream
+   * ends.
+   */
   async #listen(master: string): Promise<void> {
     const id = this.#id === undefined ? {} : { id: this.#id };
     const { checkpoint } = this;

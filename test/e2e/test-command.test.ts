@@ -10,8 +10,8 @@ import { matrixFile } from "./matrix-file";
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const base = "mesos-matrix/debian:bookworm";
 
-/** Reads a file that a test left in its cell's folder. */
-function kept(report: RunReport, file: string): string {
+/** Reads a file from the output folder of a matrix cell. */
+function readOutput(report: RunReport, file: string): string {
   return readFileSync(path.join(report.out, report.cells[0]?.name ?? "", file), "utf8");
 }
 
@@ -36,7 +36,7 @@ describe("the test command in a matrix", function () {
     assert.equal(code, 5, stderr + stdout);
     const report = reportOf(stdout);
     const [cell] = report.cells;
-    const log = kept(report, "test.log");
+    const log = readOutput(report, "test.log");
     assert.match(cell?.reason ?? "", /exit code 7/, log);
     assert.match(log, /"version":"1\.11\.0"/);
     const [, own = ""] = /^(\d+\.\d+\.\d+\.2) $/m.exec(log) ?? [];
@@ -98,10 +98,10 @@ describe("the test command in a matrix", function () {
     assert.equal(left, "");
   });
 
-  it("is built once for all cells, and no cluster is created if the build fails", async () => {
+  it("is built once for all cells, before any cluster is created", async () => {
     using scratch = new Scratch();
     const program = path.join(scratch.path, "my-test");
-    // The build script fails if its output file already exists, so a second run has a failing build.
+    // This build script fails if its output file already exists, so the build fails on the second run.
     const script = `echo compiling; test ! -e ${program} && printf '#!/bin/sh\\n' >${program} && chmod +x ${program}`;
     const versions = ["1.10.0", "1.11.0"];
     const test = { build: ["sh", "-c", script], framework: false };
@@ -109,7 +109,7 @@ describe("the test command in a matrix", function () {
     const first = await cli(["run", file, "--out", path.join(scratch.path, "out"), "--json"]);
     assert.equal(first.code, 0, first.stderr);
     assert.doesNotMatch(first.stdout, /no framework registered/, "the file says that it is none");
-    assert.equal(kept(reportOf(first.stdout), path.join("..", "build.log")), "compiling\n");
+    assert.equal(readOutput(reportOf(first.stdout), path.join("..", "build.log")), "compiling\n");
     const { code, stderr } = await cli(["run", file, "--out", path.join(scratch.path, "out")]);
     assert.equal(code, 3, stderr);
     assert.match(
@@ -119,7 +119,7 @@ describe("the test command in a matrix", function () {
     assert.doesNotMatch(stderr, /: create/);
   });
 
-  it("can print 200 MB of output with invalid UTF-8 and escape codes without breaking reports", async () => {
+  it("does not break the reports by printing 200 MB with invalid UTF-8 and escape codes", async () => {
     using scratch = new Scratch();
     const script = `head -c 100000000 /dev/zero | tr '\\0' x
       yes "a line of the test" | head -c 100000000

@@ -34,7 +34,7 @@ describe("upgrading real Mesos with running tasks", () => {
         "",
       ].join("\n"),
     );
-  // On a fresh machine, building the images would exceed a test's timeout.
+  // Build the images in advance, because on a fresh machine the build would exceed a test's timeout.
   before(async function () {
     this.timeout(900_000);
     for (const version of ["1.4.3", "1.11.0"])
@@ -43,17 +43,17 @@ describe("upgrading real Mesos with running tasks", () => {
 
   const containers = async (): Promise<string[]> => {
     const filters = [`label=mesos-matrix.cluster=${name}`, "label=mesos-matrix.node"];
-    const words = filters.flatMap((filter) => ["--filter", filter]);
-    return (await docker(["container", "ls", ...words, "--format", "{{.Names}} {{.ID}}"]))
+    const args = filters.flatMap((filter) => ["--filter", filter]);
+    return (await docker(["container", "ls", ...args, "--format", "{{.Names}} {{.ID}}"]))
       .split("\n")
       .filter(Boolean)
       .sort();
   };
   const versions = async (): Promise<string[]> => {
     const { containers: planned } = await deployedPlan(name);
-    const asked = planned.filter(({ role }) => role === "master" || role === "agent");
+    const mesosNodes = planned.filter(({ role }) => role === "master" || role === "agent");
     return Promise.all(
-      asked.map(async (container) => {
+      mesosNodes.map(async (container) => {
         const answer = await fetch(`http://${serviceAddress(container)}/version`);
         return ((await answer.json()) as { version: string }).version;
       }),
@@ -64,8 +64,8 @@ describe("upgrading real Mesos with running tasks", () => {
     (await findEndpoints(await deployedPlan(name)))?.leader.published ?? "";
 
   /**
-   * A downgrade must be refused while a quota is set, because an older master would drop it or reject the
-   * whole registry.
+   * Checks that a downgrade is refused while a quota is set, because an older master would drop the quota or
+   * reject the whole registry.
    */
   const refusesQuota = async (): Promise<void> => {
     const guarantee = [{ name: "cpus", type: "SCALAR", scalar: { value: 0.1 } }];
@@ -90,7 +90,7 @@ describe("upgrading real Mesos with running tasks", () => {
     const { code, stdout, stderr } = await cli(["upgrade", name, "--to", "1.11.0", "--plan"]);
     assert.equal(code, 0, stderr);
     assert.match(stdout, /the framework hasty did not enable checkpointing .* it loses 1 task$/m);
-    // The masters are upgraded first, ending with the leader, and then the agents.
+    // The masters are upgraded before the agents, and the leader is the last master to be upgraded.
     const steps = [...stdout.matchAll(/^ {2}\d\. {2}(\S+) (.*)$/gm)];
     assert.match(steps.map(([, node]) => node).join(), /^(master-\d,){3}agent-1,agent-2$/, stdout);
     assert.match(steps[2]?.[2] ?? "", /^is the leader: /, stdout);
@@ -135,7 +135,7 @@ describe("upgrading real Mesos with running tasks", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("keeps all 20 tasks and the same containers from 1.4.3 to 1.11.0 and back", async () => {
+  it("keeps all tasks and containers during an upgrade from 1.4.3 to 1.11.0 and a downgrade back", async () => {
     const first = await cli(["up", cluster("1.4.3")], { seconds: 600 });
     assert.equal(first.code, 0, first.stderr);
     const before = await containers();
@@ -228,7 +228,7 @@ describe("a test that runs during an upgrade", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("passes once its cluster runs the new release, and the report lists the steps", async () => {
+  it("passes after the upgrade completes, and its report lists the upgrade steps", async () => {
     const file = scratch.file(
       "matrix.yaml",
       [

@@ -6,8 +6,8 @@ import { assertValidJunit } from "../unit/report/junit-schema";
 import { cli, ofRun, Scratch } from "./harness";
 
 /**
- * The master versions to test. All of them are compatible with the agents' version. The matrix adds one
- * incompatible pair under `include`.
+ * The master versions to test, all of which are compatible with the agents' version. The matrix's `include`
+ * section adds one incompatible combination.
  */
 const versions = ["1.4.3", "1.7.3", "1.8.1", "1.11.0"];
 const old = "agents[0].version";
@@ -66,7 +66,7 @@ describe("a matrix with passing, failing, flaky and refused cells", function () 
     return found;
   };
 
-  it("exits with 5, gives each cell a verdict and leaves nothing behind", async () => {
+  it("gives each cell a verdict and exits with 5", async () => {
     const expected = new Map<string, Verdict>([
       ["mesos=1.4.3", "failed"],
       ["mesos=1.7.3", "failed"],
@@ -113,8 +113,8 @@ describe("a matrix with passing, failing, flaky and refused cells", function () 
   });
 
   it("reruns only the failed cells", async () => {
-    const words = ["--rerun", "failed", "--only", "mesos=1.4.3*", "--fail-fast"];
-    const again = await cli(["run", file, "--out", scratch.path, "--json", ...words]);
+    const flags = ["--rerun", "failed", "--only", "mesos=1.4.3*", "--fail-fast"];
+    const again = await cli(["run", file, "--out", scratch.path, "--json", ...flags]);
     assert.equal(again.code, 5, again.stderr);
     const rerun = JSON.parse(again.stdout) as RunReport;
     assert.deepEqual(
@@ -125,21 +125,21 @@ describe("a matrix with passing, failing, flaky and refused cells", function () 
   });
 
   it("writes reproducible reports in every format, with schema-valid JUnit", async () => {
-    const kept = (name: string): string => readFileSync(path.join(report.out, name), "utf8");
+    const readOutput = (name: string): string => readFileSync(path.join(report.out, name), "utf8");
     const files = { json: "report.json", junit: "junit.xml", markdown: "report.md", html: "report.html" };
     for (const [format, file] of Object.entries(files)) {
       const again = await cli(["report", report.out, "--format", format]);
-      assert.equal(again.stdout, kept(file), format);
+      assert.equal(again.stdout, readOutput(file), format);
     }
-    await assertValidJunit(kept("junit.xml"));
+    await assertValidJunit(readOutput("junit.xml"));
     assert.match(
-      kept("junit.xml"),
+      readOutput("junit.xml"),
       /<testsuite name="nightly" tests="5" failures="2" errors="0" skipped="1"/,
     );
-    assert.match(kept("junit.xml"), /<flakyFailure type="failed"/);
-    assert.match(kept("report.md"), /1 of 5 cells passed/);
-    assert.match(kept("report.md"), /^1 passed · 1 flaky · 2 failed · 1 refused/m);
-    assert.match(kept("report.html"), /Attempts before the last one/);
+    assert.match(readOutput("junit.xml"), /<flakyFailure type="failed"/);
+    assert.match(readOutput("report.md"), /1 of 5 cells passed/);
+    assert.match(readOutput("report.md"), /^1 passed · 1 flaky · 2 failed · 1 refused/m);
+    assert.match(readOutput("report.html"), /Attempts before the last one/);
     const table = await cli(["report", report.out]);
     assert.match(table.stdout, /^≈ {2}mesos=1\.8\.1 .* flaky/m);
     assert.match(table.stdout, /^⊘ {2}mesos=1\.3\.0 agents\[0\]\.version=0\.28\.3 +refused/m);

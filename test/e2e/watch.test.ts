@@ -21,7 +21,7 @@ const summary = ({ cells }: RunReport): string[] =>
   cells.map(({ verdict, reused }) => `${verdict} on a ${reused === true ? "warm" : "new"} cluster`);
 
 describe("run --watch", () => {
-  it("reruns on save with failed cells first, and ignores files that the test writes", async () => {
+  it("reruns failed cells first when a file is saved, ignoring files that the test writes", async () => {
     await using project = new Project();
     const script = 'date >"log-$$"; date >>ignored; ! grep -qx "$MESOS_MATRIX_MESOS_VERSION" broken';
     project.write({ ...settings, versions: ["1.8.1", "1.11.0"], command: ["sh", "-c", script] });
@@ -54,7 +54,7 @@ describe("run --watch", () => {
     assert.match(stderr, /^ignoring log-\d+, log-\d+, which the test seems to write/m);
   });
 
-  it("survives an invalid matrix file and replaces only clusters whose settings changed @long", async () => {
+  it("survives an invalid matrix file and replaces only the clusters whose settings changed @long", async () => {
     await using project = new Project();
     const both = { ...settings, versions: ["1.8.1", "1.11.0"], command: ["echo"] };
     project.write({ ...settings, command: ["true"] });

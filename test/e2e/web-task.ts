@@ -22,9 +22,9 @@ with Server(("", int(os.environ["PORT0"])), Answer) as server:
 `;
 
 /**
- * The command and environment of an app that gives the same response to every request. Real Mesos images have
- * Python.
- * @param answer may use the task's variables in shell syntax
+ * Returns the command and environment of an app that gives the same response to every request. The app needs
+ * Python, which real Mesos images include.
+ * @param answer the response, which may refer to the task's environment variables in shell syntax
  */
 export function webTask(
   answer: string,

@@ -142,7 +142,7 @@ urllib.request.urlopen("http://" + os.environ["MESOS_MATRIX_MASTER"] + "/version
   });
 
   needsRoot("start an engine with routes of its own").it(
-    "names the failed container despite a catch-all VPN, no log driver and no user name",
+    "names the failed container even if a VPN is active, logging is off and the user has no name",
     async () => {
       using scratch = new Scratch();
       await using engine = await OwnEngine.start({ flags: ["--log-driver=none"] });

@@ -6,7 +6,7 @@ export class ZookeeperWriter implements Disposable {
   readonly #client: Client;
   #over = false;
 
-  /** @param servers `host:port,host:port` */
+  /** @param servers the ZooKeeper servers, as a comma-separated list of `host:port` */
   constructor(servers: string) {
     this.#client = createClient(servers, { sessionTimeout: 30_000, spinDelay: 200, retries: 0 });
     this.#client.on("connected", () => undefined);
@@ -18,9 +18,9 @@ export class ZookeeperWriter implements Disposable {
   lost(): Promise<string[]> {
     return new Promise((resolve, reject) => {
       this.#client.getChildren("/written", (error, children = []) => {
-        const there = new Set(children);
+        const existing = new Set(children);
         if (error instanceof Error) reject(error);
-        else resolve(this.acknowledged.filter((name) => !there.has(name)));
+        else resolve(this.acknowledged.filter((name) => !existing.has(name)));
       });
     });
   }

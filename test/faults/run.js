@@ -26,7 +26,7 @@ function copyTree(copy) {
 }
 
 /**
- * Runs the tests that should catch these faults. A fault that has `grep` must be passed on its own.
+ * Runs the tests that should catch these faults. A fault with a `grep` filter must be tested alone.
  * @param {string} copy @param {Fault[]} faults
  */
 async function test(copy, faults) {
@@ -72,7 +72,8 @@ async function main() {
   const copy = fs.mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-faults-"));
   try {
     copyTree(copy);
-    // Run the tests without faults first, because a test that already fails proves nothing.
+    // Run the tests without faults first, because a test that already fails cannot show that a fault was
+    // caught.
     const parts = faults.filter(({ grep }) => grep !== undefined).map((fault) => [fault]);
     for (const some of [faults.filter(({ grep }) => grep === undefined), ...parts]) {
       if (some.length === 0) continue;
@@ -85,8 +86,8 @@ async function main() {
     for (const fault of faults) {
       const wrong = await judge(copy, fault);
       if (wrong !== undefined) missed += 1;
-      const said = `${fault.file}: ${fault.what}`;
-      console.log(wrong === undefined ? `✓ ${said}` : `✗ ${said}: ${wrong}`);
+      const label = `${fault.file}: ${fault.what}`;
+      console.log(wrong === undefined ? `✓ ${label}` : `✗ ${label}: ${wrong}`);
     }
     console.log(`${faults.length - missed} of ${faults.length} faults were noticed`);
     return missed === 0 && faults.length > 0 ? 0 : 1;

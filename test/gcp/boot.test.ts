@@ -94,7 +94,7 @@ describe("the startup script in a Debian 12 virtual machine", function () {
     const boot = await must("cat /proc/sys/kernel/random/boot_id");
     await ssh("sudo reboot");
     await until(`! grep -q ${boot} /proc/sys/kernel/random/boot_id && test -s /run/mesos-matrix-startup`);
-    // The script's last step reloads sshd, which refuses connections for a moment.
+    // Wait for the startup script to finish. Its last step reloads sshd, which briefly refuses connections.
     await until("systemctl show --value -p ActiveState startup-script | grep -qx inactive");
 
     assert.equal(boots(), 3, "the startup script did not reboot again");

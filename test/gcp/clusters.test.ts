@@ -79,7 +79,7 @@ describe("pulumi up with target: gcp", () => {
       assert.equal((await host.exec(["test", "-e", "/var/lib/mesos-matrix-rebooted"])).code, 1);
   });
 
-  it("allows only SSH connections from the sshFrom ranges", async () => {
+  it("allows only SSH connections, and only from the sshFrom ranges", async () => {
     const [address = ""] = rig.instances.map(externalAddress);
     const { user: own, stranger } = addresses;
     assert.deepEqual(
@@ -173,9 +173,9 @@ describe("a matrix with target: gcp", () => {
       ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix", cluster: { target, agents: [{ count: 1 }] } },
       ...{ axes: { mesos: ["1.8.1", "1.11.0"] }, test: { command: ["sh", user.file("check.sh", check)] } },
     });
-    const said = await exits(0, user.start(["bin/mesos-matrix", "run", file], { cwd: user.folder }).ended);
-    assert.match(said, /2 of 2 cells ran a real Mesos/);
-    assert.match(said, /Google bills 1 e2-standard-2 machine/);
+    const output = await exits(0, user.start(["bin/mesos-matrix", "run", file], { cwd: user.folder }).ended);
+    assert.match(output, /2 of 2 cells ran a real Mesos/);
+    assert.match(output, /Google bills 1 e2-standard-2 machine/);
     assert.equal(rig.api.writes.filter((write) => write.startsWith("compute.instances.insert")).length, 1);
     assert.deepEqual(await rig.inventory(), []);
   });

@@ -9,8 +9,8 @@ import { gateway, type Port, rigFolder, type Vpc } from "./vpc";
 let machines = 0;
 
 /**
- * A fake Compute Engine instance: an emulated host with bare Debian 12 and only cgroup v2, attached to a VPC
- * network.
+ * A fake Compute Engine instance. It is an emulated host on a VPC network, and runs a minimal Debian 12 with
+ * only cgroup v2.
  */
 export class Machine {
   readonly port: Port;

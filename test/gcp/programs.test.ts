@@ -58,7 +58,7 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
   const rig = new Rig();
   const now = ["--yes", "--skip-preview"];
 
-  it(`keeps a machine from release 0.1 (${release}) when another user has a stack of the same name`, async () => {
+  it(`keeps a machine created by release 0.1 (${release}), even if another user reuses the stack name`, async () => {
     const [ann, bob] = [rig.user(), rig.user()];
     const [asAnn, asBob] = [await project(ann), await project(bob)];
     // Adapt the machine image to release 0.1, which fails if Debian backports are enabled and always runs
@@ -93,9 +93,9 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
     const settings = JSON.stringify({ ...target, kind: undefined, count: 2 });
     rig.api.project.restrictions = { cpuQuota: 2 };
     rig.api.writes.length = 0;
-    const said = await pulumi(`new (require(${library}).GcpHosts)("pool", ${settings});`, 1, "up", ...now);
+    const output = await pulumi(`new (require(${library}).GcpHosts)("pool", ${settings});`, 1, "up", ...now);
     assert.match(
-      said,
+      output,
       /^ +error: Project my-project has a CPUS quota of 2 in europe-west1, and would need 4\.$/m,
     );
     assert.deepEqual(rig.api.writes, []);

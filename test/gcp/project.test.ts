@@ -40,9 +40,9 @@ describe("a Google Cloud project that rejects requests", () => {
   for (const [cause, [restrictions, sentence]] of Object.entries(refusals)) {
     it(`reports ${cause} before creating anything`, async () => {
       rig.api.project.restrictions = restrictions;
-      const said = await exits(3, user.start(up).ended);
-      assert.match(said, sentence);
-      assert.doesNotMatch(said, /^\s+at |dummy-token/m);
+      const output = await exits(3, user.start(up).ended);
+      assert.match(output, sentence);
+      assert.doesNotMatch(output, /^\s+at |dummy-token/m);
       assert.deepEqual(rig.api.writes, []);
     });
 
@@ -55,14 +55,14 @@ describe("a Google Cloud project that rejects requests", () => {
 
   it("lists the leftovers and a removal command if deletion is denied", async () => {
     rig.api.project.restrictions = { cpuQuota: 1, deniedPermissions: ["compute.networks.delete"] };
-    const said = await exits(3, user.start(up, { env: { [checkVariable]: "off" } }).ended);
+    const output = await exits(3, user.start(up, { env: { [checkVariable]: "off" } }).ended);
     const [network, ...others] = await rig.inventory();
     assert.deepEqual(others, []);
     assert.match(
-      said,
+      output,
       new RegExp(`could not be removed: .*${network?.replace("networks/", "network ") ?? ""}`),
     );
-    assert.match(said, /mesos-matrix down refused/);
+    assert.match(output, /mesos-matrix down refused/);
     rig.api.project.restrictions = {};
     await exits(0, user.cli("down", "refused"));
   });

@@ -146,8 +146,8 @@ export function probe(
 }
 
 /**
- * Creates a PULUMI_HOME with this repository's plugins and our own builds of the Google Cloud and TLS
- * providers. Returns the environment variables that point Pulumi at it.
+ * Creates a PULUMI_HOME that contains this repository's plugins and locally built Google Cloud and TLS
+ * providers. Returns the environment variables that make Pulumi use it.
  */
 function pluginVariables(): Record<string, string> {
   const home = mkdtempSync(path.join(rigFolder(), "pulumi-"));

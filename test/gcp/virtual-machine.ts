@@ -6,7 +6,10 @@ import { installGuest } from "./guest";
 import { labBase, tools } from "./tools";
 import { gateway, type Port, rigFolder, type Vpc } from "./vpc";
 
-/** Debian 12 in QEMU, with its own kernel, GRUB and systemd. Emulated in software, so it needs no KVM. */
+/**
+ * A Debian 12 virtual machine with its own kernel, GRUB and systemd. QEMU emulates it in software, so KVM is
+ * not required.
+ */
 export class VirtualMachine {
   readonly #folder = path.join(rigFolder(), "vm");
   #qemu: ChildProcess | undefined;
@@ -38,8 +41,8 @@ export class VirtualMachine {
   }
 
   /**
-   * Starts QEMU, and restarts it whenever the guest reboots. QEMU's built-in reset hung when GRUB was loaded
-   * as the kernel.
+   * Starts QEMU, and restarts it whenever the guest reboots, because QEMU's built-in reset hangs when GRUB is
+   * loaded as the kernel.
    */
   #boot(): void {
     const qemu = [
@@ -107,7 +110,7 @@ function systemFiles(ip: string): Record<string, readonly string[]> {
       ...["[Match]", "Name=en*", "[Network]", `Address=${ip}/32`],
       ...["[Route]", `Gateway=${gateway}`, "GatewayOnLink=yes"],
     ],
-    // Google runs the startup script from a one-shot unit, once the network is up.
+    // Run the startup script as Google does: from a one-shot systemd unit, once the network is up.
     "etc/systemd/system/startup-script.service": [
       ...["[Unit]", "Wants=network-online.target", "After=network-online.target"],
       ...["[Service]", "Type=oneshot", "KillMode=process", "ExecStart=/etc/rc.local"],

@@ -31,8 +31,8 @@ export interface Port {
 }
 
 /**
- * Returns the run's temporary folder. Throws outside the namespaces that run.ts creates, so that no test can
- * run with internet access.
+ * Returns the run's temporary folder. Throws if it is called outside the namespaces that run.ts creates, so
+ * that no test can run with internet access.
  */
 export function rigFolder(): string {
   const { GCP_RIG_FOLDER: folder } = process.env;
@@ -53,8 +53,8 @@ let networks = 0;
 export class Vpc {
   readonly #n = ++networks;
   /**
-   * The name must be unique, because hosts name their cgroup after their namespace and cgroups are shared
-   * with other runs.
+   * The name of the router's network namespace. It must be unique, because each host's cgroup is named after
+   * its namespace, and cgroups are shared with other runs.
    */
   readonly router = `${path.basename(rigFolder())}-${this.#n}`;
   readonly #ports = new Set<Port>();

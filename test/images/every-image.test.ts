@@ -30,7 +30,7 @@ const options: ImageOptions = {
 };
 const nobody = ["--user", "65534:65534"];
 
-/** Runs a shell script in an image, without a network, and returns all that it prints. */
+/** Runs a shell script in a container that has no network, and returns all of its output. */
 function shell(image: { id: string }, script: string, flags: readonly string[] = nobody): Promise<string> {
   const run = ["run", "--rm", "--init", "--network", "none", ...flags, "--entrypoint", "bash", image.id];
   return docker([...run, "-ec", script], { timeout: 180, both: true });
@@ -60,12 +60,12 @@ describe("local image builds", function () {
    * The images that are unique to this run and are removed afterwards. All other images stay cached, as they
    * do for users.
    */
-  const made: string[] = [];
+  const createdImages: string[] = [];
   after(async () => {
-    for (const reference of made) await docker(["rmi", reference]);
+    for (const reference of createdImages) await docker(["rmi", reference]);
   });
 
-  it("builds an apache image that starts a master and has executors that any user can load", async () => {
+  it("builds an apache image with a working master and executors that any user can load", async () => {
     const image = await apache();
     assert.match(await shell(image, master), /"version":"1\.11\.0"/);
     const load =
@@ -90,7 +90,7 @@ describe("local image builds", function () {
     assert.match(await shell(image, `export SIMULATED_MESOS=1.7.1\n${master}`), /"version":"1\.7\.1"/);
   });
 
-  it("builds an image from a signed Clusterd package that starts a master", async () => {
+  it("builds a working master image from a signed Clusterd package", async () => {
     using scratch = new Scratch();
     await using repository = await PackageRepository.start();
     const release = "1.11.0-0.9.0";
@@ -104,7 +104,7 @@ describe("local image builds", function () {
     });
     const key = scratch.file("publisher.asc", repository.keyText("publisher"));
     const image = await clusterdImage({ kind: "clusterd", key, packages, base: localBase }, release, options);
-    made.push(image.reference);
+    createdImages.push(image.reference);
     assert.match(await shell(image, master), /"version":"1\.11\.0"/);
   });
 
@@ -145,7 +145,7 @@ describe("local image builds", function () {
   it("runs the `install` commands on top of the agent image", async () => {
     const install = `# ${uniqueName("install")}\napt-get update -qq && apt-get install -y -qq hello\n`;
     const image = await withSoftware({ ...(await apache()), env: {} }, install, options);
-    made.push(image.reference);
+    createdImages.push(image.reference);
     assert.match(await shell(image, "hello; mesos-agent --version"), /Hello, world!\nmesos 1\.11\.0/);
   });
 
@@ -180,7 +180,7 @@ describe("local image builds", function () {
       "1.11.0",
       options,
     );
-    made.push(image.reference);
+    createdImages.push(image.reference);
     assert.match(await shell(image, master), /"version":"1\.11\.0"/);
   });
 
@@ -195,7 +195,7 @@ describe("local image builds", function () {
       args: { NOTE: note },
     } as const;
     const image = await userBuild(source, options);
-    made.push(image.reference);
+    createdImages.push(image.reference);
     assert.equal(await shell(image, "cat /note"), `${note}\n`);
     assert.equal((await userBuild(source, { ...options, refresh: true })).id, image.id);
   });

@@ -16,7 +16,7 @@ describe("mesos-matrix installed in CI as an npm package from git", () => {
 
       writeFileSync(path.join(runner.project, "package.json"), '{ "name": "framework", "private": true }');
       await runner.shell(runner.documented("As an npm package"), env);
-      // All jobs share one folder in this test, so one `npm ci` is enough.
+      // Run `npm ci` only once, because all jobs share one folder in this test.
       for (const line of new Set(githubLines())) await runner.shell(line, env);
 
       assert.deepEqual(runner.verdicts(), ["mesos=1.11.0 passed"]);

@@ -51,11 +51,11 @@ describe("a failed build of the apache image", () => {
   });
 
   it("fails with a clear error if the disk is full", async () => {
-    const words = ["run", "--rm", "--interactive", "--tmpfs", "/tmp:size=20m", programs, "python3"];
+    const args = ["run", "--rm", "--interactive", "--tmpfs", "/tmp:size=20m", programs, "python3"];
     const ended = await new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
       const child = execFile(
         "docker",
-        [...words, "/opt/mesos-matrix/release/library.py"],
+        [...args, "/opt/mesos-matrix/release/library.py"],
         { encoding: "buffer", maxBuffer: 2 ** 28 },
         (error, stdout, stderr) =>
           resolve({ code: error?.code, stdout: stdout.toString(), stderr: stderr.toString() }),

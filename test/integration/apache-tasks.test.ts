@@ -10,7 +10,8 @@ import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
 import { addressOf } from "./mesos";
 import { runTasks, type TaskUpdate } from "./run-tasks";
 
-const of = (told: readonly TaskUpdate[], id: string): TaskUpdate[] => told.filter(({ task }) => task === id);
+const of = (updates: readonly TaskUpdate[], id: string): TaskUpdate[] =>
+  updates.filter(({ task }) => task === id);
 
 describe("task execution on real Mesos with executor authentication and domain sockets", function () {
   this.timeout(900_000);
@@ -50,7 +51,7 @@ describe("task execution on real Mesos with executor authentication and domain s
   });
 
   it("reports the same task states and messages as the Mesos executors", async () => {
-    const told = await runTasks(
+    const updates = await runTasks(
       master,
       { good: "test -S $MESOS_DOMAIN_SOCKET", bad: "echo no key >&2; exit 3" },
       { group: false },
@@ -61,18 +62,18 @@ describe("task execution on real Mesos with executor authentication and domain s
     ];
     const good = { task: "good", state: "TASK_FINISHED", message: "Command exited with status 0" };
     const bad = { task: "bad", state: "TASK_FAILED", message: "Command exited with status 3" };
-    assert.deepEqual(of(told, "good"), [...begin("good"), good]);
-    assert.deepEqual(of(told, "bad"), [...begin("bad"), bad]);
+    assert.deepEqual(of(updates, "good"), [...begin("good"), good]);
+    assert.deepEqual(of(updates, "bad"), [...begin("bad"), bad]);
   });
 
   it("kills the rest of a task group when one task fails", async () => {
-    const told = await runTasks(
+    const updates = await runTasks(
       master,
       { fails: "echo one of a group; sleep 1; exit 3", waits: "exec sleep 600" },
       { group: true },
     );
-    assert.equal(of(told, "fails").at(-1)?.state, "TASK_FAILED");
-    assert.deepEqual(of(told, "waits").at(-1), {
+    assert.equal(of(updates, "fails").at(-1)?.state, "TASK_FAILED");
+    assert.deepEqual(of(updates, "waits").at(-1), {
       task: "waits",
       state: "TASK_KILLED",
       message: "Command terminated with signal Terminated",
@@ -89,9 +90,9 @@ describe("task execution on real Mesos with executor authentication and domain s
     const cell = { plan, out: path.join(scratch.path, "cell") };
     const { cause, warnings } = await keepEvidence(cell, { kind: "ready" }, test, []);
     assert.deepEqual(warnings, []);
-    const kept = (file: string): string => readFileSync(path.join(cell.out, file), "utf8");
-    assert.match(kept("task-bad-stderr.log"), /^no key$/m);
-    assert.match(kept("task-fails-stdout.log"), /^one of a group$/m);
+    const readOutput = (file: string): string => readFileSync(path.join(cell.out, file), "utf8");
+    assert.match(readOutput("task-bad-stderr.log"), /^no key$/m);
+    assert.match(readOutput("task-fails-stdout.log"), /^one of a group$/m);
     assert.equal(cause.id, "failed-task", cause.text);
     assert.match(cause.text, /^the task (?:bad|fails) on agent-1 ended as TASK_FAILED: /);
   });

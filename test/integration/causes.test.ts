@@ -144,20 +144,20 @@ describe("likelyCause with faults injected into real containers", function () {
   it('diagnoses "hostname" for a failed name lookup and "unknown" if nothing matches', async () => {
     const failing = async (script: string): Promise<TestEvidence> => {
       const started = new Date().toISOString();
-      const said = new TestLines();
+      const testOutput = new TestLines();
       const outcome = await runChild({
         argv: [process.execPath, "-e", script],
         env: {},
         timeout: 60,
         signal: new AbortController().signal,
         log: path.join(cluster.folder, "test.log"),
-        onLine: (line) => said.add(line),
+        onLine: (line) => testOutput.add(line),
       });
       return {
         started,
         ended: new Date().toISOString(),
         outcome,
-        lines: said.lines(),
+        lines: testOutput.lines(),
       };
     };
     const healthy = only(evidence, "zookeeper-1", master, "agent-1");
@@ -171,7 +171,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.match(unknown.text, /^not known\n/);
   });
 
-  it("collects logs, state, metrics, exit codes and the ZooKeeper tree into a timeline", async () => {
+  it("collects the cluster's diagnostics and merges its events into a timeline", async () => {
     const { out } = jobOf(cluster);
     const kept = await keepEvidence(jobOf(cluster), notReady, undefined, ["out of order"]);
     assert.deepEqual(kept.warnings, []);
@@ -223,8 +223,8 @@ describe("likelyCause with faults injected into real containers", function () {
     const masters = `zk://${address("zookeeper-1")}:2181/mesos`;
     await using driver = new ForeignClient(kind, { cwd: cluster.folder, fifo: "/dev/null", masters });
     const outcome = { code: 1, signal: undefined, timedOut: true };
-    // Diagnose without the driver's own output, because the Java and Go drivers do not log their listening
-    // address.
+    // Leave the driver's output out of the diagnosis, because the Java and Go drivers do not log the address
+    // they listen on.
     const cause = await eventually("framework at 127.0.0.1", 60, async () => {
       // Ignore earlier events. On a busy machine a master may have lost its ZooKeeper session, which would
       // change the diagnosis.

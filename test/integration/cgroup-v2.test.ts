@@ -51,7 +51,7 @@ needsLab.describe("an SSH host with only cgroup v2", function () {
   it("lets an agent run a Docker task", async () => {
     const host = lab.host(1);
     assert.equal(await host.must("docker", "info", "--format", "{{.CgroupVersion}}"), "2\n");
-    // Run the framework on the host, because its firewall blocks all other machines.
+    // Run the framework on the host itself, because the host's firewall blocks all other machines.
     const onHost = ["ip", "netns", "exec", lab.network.hostNamespace(1)];
     const task = [process.execPath, `${root}/dist/test/lab/docker-task.js`, localBase];
     const masters = `MESOS_MATRIX_MASTERS=${host.address}:5050`;

@@ -46,12 +46,12 @@ describe("the Clusterd package image", function () {
     const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
     const up = await cli(["up", scratch.file("cluster.yaml", JSON.stringify(file))], { seconds: 800 });
     assert.equal(up.code, 0, up.stderr);
-    const told = await runTasks(
+    const updates = await runTasks(
       await addressOf(`${name}-master-1`, 5050),
       { task: "test -x /usr/bin/mesos-agent && docker --version" },
       { group: false },
     );
-    assert.equal(told.at(-1)?.state, "TASK_FINISHED", JSON.stringify(told));
+    assert.equal(updates.at(-1)?.state, "TASK_FINISHED", JSON.stringify(updates));
   });
 
   /** Builds the image, expects the build to fail, and returns the error message. */

@@ -44,10 +44,10 @@ describe("image delivery", function () {
     const cell: CellSpec = { coordinates: {}, displayName: "x", cluster, refused: [], warnings: [] };
     const cells = Array.from({ length: 6 }, (_, index) => ({ cell, index }));
     const test = { command: ["true"], image: undefined, timeout: 1, env: {}, junit: undefined };
-    const said: string[] = [];
+    const messages: string[] = [];
     const { images } = await prepareCells(
       { run: "r", test, cells },
-      { say: (line) => said.push(line), signal: undefined },
+      { say: (line) => messages.push(line), signal: undefined },
     );
     assert.equal(images.size, 6);
     for (const found of images.values()) {
@@ -55,9 +55,10 @@ describe("image delivery", function () {
       assert.equal(found.masters?.source, "registry");
     }
     assert.equal(
-      said.filter((line) => line.endsWith(`pulling ${registry.address}/${image.repository}:1.7.1`)).length,
+      messages.filter((line) => line.endsWith(`pulling ${registry.address}/${image.repository}:1.7.1`))
+        .length,
       1,
-      said.join("\n"),
+      messages.join("\n"),
     );
   });
 
@@ -77,15 +78,15 @@ describe("image delivery", function () {
     };
     const link = await SshLink.open({ key: "h1", login });
     try {
-      const said: string[] = [];
-      const delivery = { say: (line: string) => said.push(line), signal: undefined, registry: undefined };
+      const messages: string[] = [];
+      const delivery = { say: (line: string) => messages.push(line), signal: undefined, registry: undefined };
       const to = { key: "h1", engine: link.engine };
       assert.deepEqual(await deliver(masters, to, delivery), { how: "sent", id: masters.id });
-      assert.match(said.join("\n"), /h1: its engine cannot pull from the registry[^]*h1: sending /);
+      assert.match(messages.join("\n"), /h1: its engine cannot pull from the registry[^]*h1: sending /);
       assert.equal((await findImage(masters.id, link.engine))?.id, masters.id);
-      said.length = 0;
+      messages.length = 0;
       assert.equal((await deliver(masters, to, delivery)).how, "present");
-      assert.deepEqual(said, []);
+      assert.deepEqual(messages, []);
     } finally {
       await link.close();
     }

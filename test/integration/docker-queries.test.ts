@@ -22,8 +22,8 @@ import { withEnv } from "./with-env";
 describe("Docker engine queries", () => {
   const name = uniqueName("queried");
   const label = [`${LABEL.cluster}=${name}`];
-  // The `note` label contains separators that would be garbled if the code parsed the docker client's table
-  // output.
+  // Put separator characters in the `note` label, so that the tests fail if the code parses the docker
+  // client's table output.
   const labels = { [LABEL.cluster]: name, note: "a, b=c\td\ne" };
   const labelArgs = Object.entries(labels).flatMap(([key, value]) => ["--label", `${key}=${value}`]);
   const scratch = new Scratch();
@@ -32,15 +32,15 @@ describe("Docker engine queries", () => {
   let refuseOurs = false;
   const served = new Set<"socket" | "client">();
   /** A proxy that forwards requests to the real engine and records which client sent them. */
-  const proxy = createServer((asked, answer) => {
-    const { method, url, headers } = asked;
-    const ours = headers["user-agent"] === "mesos-matrix";
-    if (ours && refuseOurs) return void answer.writeHead(500).end();
-    served.add(ours ? "socket" : "client");
-    const call = request({ socketPath, method, path: url, headers }, (told) => {
-      told.pipe(answer.writeHead(told.statusCode ?? 500, told.headers));
+  const proxy = createServer((incoming, answer) => {
+    const { method, url, headers } = incoming;
+    const fromMesosMatrix = headers["user-agent"] === "mesos-matrix";
+    if (fromMesosMatrix && refuseOurs) return void answer.writeHead(500).end();
+    served.add(fromMesosMatrix ? "socket" : "client");
+    const call = request({ socketPath, method, path: url, headers }, (upstream) => {
+      upstream.pipe(answer.writeHead(upstream.statusCode ?? 500, upstream.headers));
     });
-    asked.pipe(call.on("error", () => answer.destroy()));
+    incoming.pipe(call.on("error", () => answer.destroy()));
   });
 
   before(async () => {

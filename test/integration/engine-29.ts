@@ -2,7 +2,10 @@ import { createServer, request, type IncomingMessage, type Server } from "node:h
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 
-/** The oldest and newest API versions of Docker Engine 29.0. A request without a version uses the newest. */
+/**
+ * The oldest and newest API versions that Docker Engine 29.0 supports. A request that names no version gets
+ * the newest.
+ */
 const [oldest, newest] = ["1.44", "1.52"];
 /** The API version used with the real engine. Every engine since 20.10 supports it. */
 const below = "1.41";
@@ -13,45 +16,48 @@ const below = "1.41";
  * daemon/server/router/image/image_routes.go.
  */
 export function engine29(real: string): Server {
-  const server = createServer((asked, answer) => {
-    const { url = "", method = "", headers } = asked;
+  const server = createServer((incoming, answer) => {
+    const { url = "", method = "", headers } = incoming;
     const [, version] = /^\/v(1\.\d+)\//.exec(url) ?? [];
     if (version !== undefined && Number(version.slice(2)) < Number(oldest.slice(2))) {
       const message = `client version ${version} is too old. Minimum supported API version is ${oldest}`;
       answer.writeHead(400, { "Content-Type": "application/json" }).end(JSON.stringify({ message }));
       return;
     }
-    const call = request({ socketPath: real, method, path: inOld(url), headers }, (told) => {
-      const head = { ...told.headers, "api-version": newest };
+    const call = request({ socketPath: real, method, path: inOld(url), headers }, (upstream) => {
+      const head = { ...upstream.headers, "api-version": newest };
       const change = changeOf(url);
-      if (change === undefined || told.statusCode !== 200) {
-        answer.writeHead(told.statusCode ?? 500, head);
+      if (change === undefined || upstream.statusCode !== 200) {
+        answer.writeHead(upstream.statusCode ?? 500, head);
         answer.flushHeaders();
-        told.pipe(answer);
+        upstream.pipe(answer);
         return;
       }
-      void changed(told, change).then((body) =>
+      void changed(upstream, change).then((body) =>
         answer.writeHead(200, { "Content-Type": "application/json" }).end(body),
       );
     });
     call.on("error", () => answer.destroy());
     answer.on("close", () => call.destroy());
-    asked.pipe(call);
+    incoming.pipe(call);
   });
   // Forward upgraded connections, which carry a container's standard streams.
-  server.on("upgrade", (asked: IncomingMessage, client, head: Buffer) => {
+  server.on("upgrade", (incoming: IncomingMessage, client, head: Buffer) => {
     const engine = connect({ path: real, allowHalfOpen: true });
-    const lines = asked.rawHeaders.flatMap((name, i, all) =>
+    const lines = incoming.rawHeaders.flatMap((name, i, all) =>
       i % 2 === 0 ? [`${name}: ${all[i + 1] ?? ""}`] : [],
     );
-    engine.write([`${asked.method ?? ""} ${inOld(asked.url ?? "")} HTTP/1.1`, ...lines, "", ""].join("\r\n"));
+    engine.write(
+      [`${incoming.method ?? ""} ${inOld(incoming.url ?? "")} HTTP/1.1`, ...lines, "", ""].join("\r\n"),
+    );
     engine.write(head);
     engine.pipe(client);
     client.pipe(engine);
     for (const socket of [engine, client]) socket.on("error", () => engine.destroy());
-    // The server does not track upgraded connections, so they must not keep the test process alive.
+    // Unreference upgraded connections so that they cannot keep the test process alive. The server does not
+    // track them.
     engine.unref();
-    asked.socket.unref();
+    incoming.socket.unref();
   });
   server.requestTimeout = 0;
   return server;
@@ -63,8 +69,8 @@ function inOld(url: string): string {
 
 type Json = Record<string, unknown>;
 
-async function changed(told: IncomingMessage, change: (body: Json) => Json): Promise<string> {
-  return JSON.stringify(change(JSON.parse(await text(told)) as Json));
+async function changed(upstream: IncomingMessage, change: (body: Json) => Json): Promise<string> {
+  return JSON.stringify(change(JSON.parse(await text(upstream)) as Json));
 }
 
 function changeOf(url: string): ((body: Json) => Json) | undefined {

@@ -36,7 +36,7 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("captures task output in sandboxes and keeps a framework running through a master failover", async () => {
+  it("keeps a framework and its tasks running through a master failover", async () => {
     const env = await environment(name);
     const framework = start(["node_modules/.bin/node", "examples/node-framework/main.js", "3", "12"], {
       env,

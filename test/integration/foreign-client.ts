@@ -116,8 +116,8 @@ export class ForeignClient implements AsyncDisposable {
   }
 
   /**
-   * Waits for a condition. Fails with the program's output on timeout, or at once if it exits or reports an
-   * error.
+   * Waits for a condition. Fails on timeout, or as soon as the client exits or reports an error. The failure
+   * message includes the client's output.
    */
   async until(what: string, ask: () => boolean, seconds = 150): Promise<void> {
     const trouble = (): boolean => this.said("error").length > 0 || this.child.exitCode !== null;
@@ -125,7 +125,7 @@ export class ForeignClient implements AsyncDisposable {
       await until(what, () => (ask() || trouble() ? true : undefined), seconds);
       if (ask() && this.said("error").length === 0) return;
     } catch {
-      // A timeout gets the same error as the other failures.
+      // Fall through, so that a timeout is reported in the same way as any other failure.
     }
     const said = [...this.lines.slice(-60), ...this.errors.split("\n").slice(-40)].join("\n");
     throw new Error(`${this.kind.name}: no ${what} (exit code ${this.child.exitCode}), it said:\n${said}`);

@@ -1,7 +1,7 @@
 import { createServer } from "node:net";
 
 /**
- * Stay below the ephemeral port range, in which another program could take the port before the test listens
+ * Use ports below the ephemeral range, so that another program does not take a port before the test listens
  * on it.
  */
 const [first, count] = [11_000, 19_000];

@@ -12,8 +12,8 @@ import { needsLab } from "../needs-root";
 import { gcpTarget } from "../unit/gcp-fixtures";
 
 /**
- * These tests run the real startup script of GcpHosts without Google Cloud. The machine is an emulated host
- * with bare Debian, and the metadata server is a fake.
+ * These tests run the real GcpHosts startup script without Google Cloud, using an emulated Debian host and a
+ * fake metadata server.
  */
 needsLab.describe("the Google Cloud startup script", () => {
   const plan = planGcp("demo", gcpTarget({ count: 1 }), ["203.0.113.7/32"], {

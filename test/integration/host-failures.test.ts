@@ -50,7 +50,7 @@ needsLab.describe("SSH host checks", () => {
    * Checks host `n` and returns the error message. The message must be one line, plus at most one line for
    * the remedy.
    */
-  const said = async (n: number, change?: Change, prepare = false): Promise<string> => {
+  const errorFor = async (n: number, change?: Change, prepare = false): Promise<string> => {
     const error: unknown = await siteOn([host(n, change)], prepare).then(
       () => assert.fail("the host can be used"),
       (reason: unknown) => reason,
@@ -67,8 +67,8 @@ needsLab.describe("SSH host checks", () => {
     );
     const { found, unreachable } = await onHosts(
       hosts,
-      ({ engine, host: asked }) =>
-        docker(["network", "inspect", "--format", "{{.Name}}", asked?.key === "h1" ? "gone" : "host"], {
+      ({ engine, host: queried }) =>
+        docker(["network", "inspect", "--format", "{{.Name}}", queried?.key === "h1" ? "gone" : "host"], {
           engine,
         }),
       false,
@@ -93,7 +93,7 @@ needsLab.describe("SSH host checks", () => {
       await eventually("agent that listens", 30, () =>
         Promise.resolve(existsSync(socket) ? true : undefined),
       );
-      assert.match(await said(1, { identity: undefined }), /accepts none of the keys in the ssh agent/);
+      assert.match(await errorFor(1, { identity: undefined }), /accepts none of the keys in the ssh agent/);
       run("ssh-add", "-q", lab.identity);
       const remote = await site(host(1, { identity: undefined }));
       assert.equal(remote.hosts[0]?.ip, lab.host(1).address);
@@ -107,7 +107,7 @@ needsLab.describe("SSH host checks", () => {
   it("reports a rejected login with the user name and key file", async () => {
     const { identity } = lab;
     assert.match(
-      await said(1, { user: "nobody-here" }),
+      await errorFor(1, { user: "nobody-here" }),
       new RegExp(`user nobody-here cannot log in with the key ${identity}\\n {2}add`),
     );
   });
@@ -116,33 +116,33 @@ needsLab.describe("SSH host checks", () => {
     const file = (name: string): string => path.join(scratch.path, name);
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", file("other"));
     assert.match(
-      await said(1, { identity: file("other") }),
+      await errorFor(1, { identity: file("other") }),
       /user root cannot log in with the key .*other\n {2}add/,
     );
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", "secret", "-f", file("locked"));
     assert.match(
-      await said(1, { identity: file("locked") }),
+      await errorFor(1, { identity: file("locked") }),
       /in with the key \S+locked, which needs a passphrase\n {2}add the key to the ssh agent \(ssh-add\)/,
     );
     assert.match(
-      await said(1, { identity: file("none") }),
+      await errorFor(1, { identity: file("none") }),
       /there is no private key .*none\n {2}set identity/,
     );
     writeFileSync(file("rubbish"), "this is no key\n", { mode: 0o600 });
     assert.match(
-      await said(1, { identity: file("rubbish") }),
+      await errorFor(1, { identity: file("rubbish") }),
       /the private key .*rubbish cannot be used \(.+\)/,
     );
     copyFileSync(lab.identity, file("open"));
     chmodSync(file("open"), 0o644);
     assert.match(
-      await said(1, { identity: file("open") }),
+      await errorFor(1, { identity: file("open") }),
       /private key .*open, because other users can read it\n.*chmod 600/,
     );
   });
 
   it("reports an unknown host key with its fingerprint and how to accept it", async () => {
-    const unknown = await said(1, { hostKey: undefined, knownHosts: scratch.file("empty", "") });
+    const unknown = await errorFor(1, { hostKey: undefined, knownHosts: scratch.file("empty", "") });
     const key = lab.host(1).hostKey;
     const fingerprint = run("ssh-keygen", "-lf", scratch.file("key.pub", `${key}\n`)).split(" ")[1] ?? "";
     assert.ok(unknown.includes("its host key is not known"), unknown);
@@ -150,13 +150,13 @@ needsLab.describe("SSH host checks", () => {
   });
 
   it("reports a host key that differs from the pinned key", async () => {
-    const changed = await said(1, { hostKey: lab.host(2).hostKey });
+    const changed = await errorFor(1, { hostKey: lab.host(2).hostKey });
     assert.match(changed, /its host key does not match the pinned one, .*; it shows SHA256:/);
   });
 
   it("reports a closed SSH port", async () => {
     assert.match(
-      await said(1, { port: 2222 }),
+      await errorFor(1, { port: 2222 }),
       /^host h1 \(root@\S+:2222\): nothing listens on its port 2222/,
     );
   });
@@ -164,22 +164,28 @@ needsLab.describe("SSH host checks", () => {
   it("reports an unreachable address or an unresolvable name", async () => {
     lab.host(1).cable("down");
     try {
-      assert.match(await said(1), /10\.77\.\d+\.1 cannot be reached from here/);
+      assert.match(await errorFor(1), /10\.77\.\d+\.1 cannot be reached from here/);
     } finally {
       lab.host(1).cable("up");
     }
-    assert.match(await said(1, { address: "no-such-host.invalid" }), /cannot resolve no-such-host\.invalid/);
+    assert.match(
+      await errorFor(1, { address: "no-such-host.invalid" }),
+      /cannot resolve no-such-host\.invalid/,
+    );
   });
 
   it("reports that Docker is missing, stopped or inaccessible to the user", async () => {
-    assert.match(await said(2), /Docker is not installed\n {2}install Docker/);
+    assert.match(await errorFor(2), /Docker is not installed\n {2}install Docker/);
     assert.match(
-      await said(1, { user: "jane" }),
+      await errorFor(1, { user: "jane" }),
       /user jane may not use Docker's socket\n.*usermod -aG docker jane/,
     );
     await lab.host(1).killEngine();
     try {
-      assert.match(await said(1), /Docker is installed, but its engine does not answer \(.+\)\n {2}start it/);
+      assert.match(
+        await errorFor(1),
+        /Docker is installed, but its engine does not answer \(.+\)\n {2}start it/,
+      );
     } finally {
       await lab.host(1).startEngine();
     }
@@ -190,7 +196,7 @@ needsLab.describe("SSH host checks", () => {
     lab.host(2).write("/etc/os-release", 'PRETTY_NAME="Alpine Linux v3.19"\nID=alpine\n');
     try {
       assert.match(
-        await said(2, {}, true),
+        await errorFor(2, {}, true),
         /Docker is not installed, and prepare: true knows only Debian, not Alpine Linux v3\.19\n {2}install Docker/,
       );
     } finally {
@@ -199,13 +205,13 @@ needsLab.describe("SSH host checks", () => {
   });
 
   it("reports too little disk space for Docker", async () => {
-    assert.match(await said(3), /the disk is full: \/var\/lib\/docker has \d+ MB left/);
+    assert.match(await errorFor(3), /the disk is full: \/var\/lib\/docker has \d+ MB left/);
   });
 
   it("reports a large clock offset", async () => {
     lab.host(1).write("/usr/local/bin/date", '#!/bin/sh\nexec /bin/date -d "+2 hours" "$@"\n', 0o755);
     try {
-      assert.match(await said(1), /the clock is 7[12]\d\d s ahead\n {2}set it/);
+      assert.match(await errorFor(1), /the clock is 7[12]\d\d s ahead\n {2}set it/);
     } finally {
       await lab.host(1).must("rm", "/usr/local/bin/date");
     }
@@ -216,7 +222,7 @@ needsLab.describe("SSH host checks", () => {
       "use IO::Socket::INET; my $s = IO::Socket::INET->new(Listen => 1, LocalPort => 5050) or die; sleep 600";
     await lab.host(1).must("sh", "-c", `perl -e '${listen}' >/dev/null 2>&1 & sleep 1; echo $! >/run/holder`);
     try {
-      assert.match(await said(1), /port 5050, which master-1 needs, is already in use/);
+      assert.match(await errorFor(1), /port 5050, which master-1 needs, is already in use/);
     } finally {
       await lab.host(1).must("sh", "-c", "kill $(cat /run/holder)");
     }

@@ -12,7 +12,9 @@ const needs: HostNeeds = { cgroupV1: false, engineBelow: undefined };
 
 needsLab.describe("the host preparation scripts", () => {
   let lab: Lab;
-  /** Host 1 is bare Debian, host 2 has a user without Docker access, and host 3 has a full disk. */
+  /**
+   * Host 1 is a minimal Debian system, host 2 has a user without Docker access, and host 3 has a full disk.
+   */
   const [bare, user, full] = [1, 2, 3];
 
   before(async () => {
@@ -135,8 +137,8 @@ needsLab.describe("the host preparation scripts", () => {
     assert.match(stderr, /^h2: Docker 20\.10\S* cannot run the images .* need an engine before 20;/);
   });
 
-  it("installs Docker on Debian, raises sshd's session limits and is idempotent", async () => {
-    // Add a dead apt source, like the old Debian backports that cloud images still list.
+  it("installs Docker and raises sshd's session limits, and can safely be run twice", async () => {
+    // Add an unreachable apt source, like the old Debian backports that cloud images still list.
     lab.host(bare).write("/etc/apt/sources.list.d/gone.list", "deb file:/nonexistent gone main\n");
     const first = await prepare(bare, "prepare");
     assert.equal(first.code, 0, first.stderr);
@@ -176,7 +178,7 @@ needsLab.describe("the host preparation scripts", () => {
     assert.match(broken.stderr, /NoSuchOption[^]*^h3: sshd does not take its configuration any more/m);
   });
 
-  it("sets the boot option for cgroup v1, reboots once, and refuses logins until then", async () => {
+  it("refuses logins until it has rebooted the host once to enable cgroup v1", async () => {
     const host = lab.host(user);
     // Simulate a kernel that booted with only cgroup v2. A lab host has no boot loader, and always boots with
     // cgroup v1.
@@ -249,7 +251,7 @@ needsLab.describe("the host preparation scripts", () => {
       return `${/inet6 ([^/]+)/.exec(shown)?.[1] ?? ""}%eth0`;
     };
 
-    it("exposes only SSH and explicitly opened ports to outsiders, and all ports to peers", async () => {
+    it("limits outside machines to SSH and explicitly opened ports, but lets peers reach every port", async () => {
       const before = await rules(user);
       const outside = lab.network.outsider();
       const { address } = lab.host(user);
@@ -296,8 +298,8 @@ needsLab.describe("the host preparation scripts", () => {
         assert.match(stderr, /^h2: ip6tables cannot close the cluster's ports, .* firewall: unmanaged$/m);
         assert.equal(await rules(user), before);
         run("ip", "netns", "exec", lab.network.hostNamespace(user), "sysctl", "-qw", `${off}=1`);
-        const { code: closed, stderr: said } = await apply();
-        assert.equal(closed, 0, said);
+        const { code: closed, stderr: errorOutput } = await apply();
+        assert.equal(closed, 0, errorOutput);
         assert.match(await host.must("iptables-save"), /^:mesos-test-bar /m);
       } finally {
         run("ip", "netns", "exec", lab.network.hostNamespace(user), "sysctl", "-qw", `${off}=0`);

@@ -7,8 +7,8 @@ import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";
 import { withEnv } from "./with-env";
 
 /**
- * Builds these Dockerfile instructions on top of Debian with our image builder, and removes the resulting
- * image.
+ * Builds a Debian-based image from the given Dockerfile instructions using our image builder, and then
+ * removes the image.
  */
 async function build(instructions: string, options = quietOptions): Promise<void> {
   using scratch = new Scratch();
@@ -19,7 +19,8 @@ async function build(instructions: string, options = quietOptions): Promise<void
   await docker(["rmi", reference]);
 }
 
-// Test with BuildKit off and on. A docker client without buildx uses the legacy builder in both cases.
+// Test with BuildKit disabled and enabled. If buildx is not installed, Docker uses the legacy builder in both
+// cases.
 for (const buildKit of ["0", "1"]) {
   describe(`an image build with DOCKER_BUILDKIT=${buildKit}`, () => {
     let environment: Disposable;

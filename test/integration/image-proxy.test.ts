@@ -44,7 +44,7 @@ describe("image builds behind an authenticated proxy on localhost", () => {
     socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n");
   });
   const argvLog = path.join(scratch.path, "argv");
-  const made: string[] = [];
+  const createdImages: string[] = [];
   const progress: string[] = [];
   const options = { ...quietOptions, say: (line: string) => void progress.push(line) };
   let tinyproxy: ChildProcess | undefined;
@@ -86,7 +86,7 @@ describe("image builds behind an authenticated proxy on localhost", () => {
     tinyproxy?.kill("SIGKILL");
     server.close();
     scratch[Symbol.dispose]();
-    for (const reference of made) await docker(["rmi", reference]);
+    for (const reference of createdImages) await docker(["rmi", reference]);
   });
 
   function assertNoPassword(text: string): void {
@@ -94,7 +94,7 @@ describe("image builds behind an authenticated proxy on localhost", () => {
   }
 
   async function assertNoProxyIn(reference: string): Promise<void> {
-    made.push(reference);
+    createdImages.push(reference);
     const stored =
       (await docker(["image", "inspect", reference])) + (await docker(["history", "--no-trunc", reference]));
     assertNoPassword(stored);

@@ -11,7 +11,7 @@ import { TestStack } from "./stack";
 describe("a stack with images from a registry @long", function () {
   const stack = new TestStack();
   let registry: LocalRegistry;
-  const made: string[] = [];
+  const createdImages: string[] = [];
 
   /**
    * Pushes Mesos 1.7.1 images to the test registry under the vendor's image names. A different `mark`
@@ -23,7 +23,7 @@ describe("a stack with images from a registry @long", function () {
     scratch.file("Dockerfile", `FROM ${id}\nENV SIMULATED_MESOS=1.7.1\nLABEL mark=${mark}\n`);
     const name = `mesos-matrix-test/${mark}`;
     await docker(["build", "--quiet", "--tag", name, scratch.path], { timeout: 120 });
-    made.push(name);
+    createdImages.push(name);
     for (const role of ["mesos-master", "mesos-slave"]) await registry.push(`mesosphere/${role}:1.7.1`, name);
   }
 
@@ -61,7 +61,7 @@ describe("a stack with images from a registry @long", function () {
   after(async () => {
     await stack[Symbol.asyncDispose]();
     await registry[Symbol.asyncDispose]();
-    for (const name of made) await docker(["rmi", "--force", name]).catch(() => undefined);
+    for (const name of createdImages) await docker(["rmi", "--force", name]).catch(() => undefined);
   });
 
   it("starts from vendor images in a registry mirror", async () => {
@@ -78,7 +78,7 @@ describe("a stack with images from a registry @long", function () {
     assert.equal(label.trim(), `${registry.address}/mesosphere/mesos-master:1.7.1`);
   });
 
-  it("detects a moved tag only when images are refreshed, and otherwise needs no registry", async () => {
+  it("contacts the registry and detects a moved tag only when images are refreshed", async () => {
     await publish(uniqueName("second"));
     // A manual pull must not affect the stack's pinned image.
     await docker(["pull", "--quiet", `${registry.address}/mesosphere/mesos-master:1.7.1`]);

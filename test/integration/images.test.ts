@@ -64,16 +64,16 @@ describe("resolveImages with a registry", function () {
     assert.equal((await resolveImages(cluster, quiet)).masters?.source, "engine");
   });
 
-  it("builds locally if the default source is unreachable, but not if a source was chosen", async () => {
+  it("falls back to a local build only if the unreachable image source is the default", async () => {
     const nowhere: RegistrySpec = { address: "127.0.0.1:1", login: undefined };
     const { masters } = await resolveImages(
       spec("1.7.1", { kind: "mesosphere", usual: true }, nowhere),
       quiet,
     );
     assert.match(masters?.reference ?? "", /^mesos-matrix\/apache:1\.7\.1-/);
-    const said = await refusal(resolveImages(spec("1.7.1", mesosphere, nowhere), quiet));
-    assert.match(said, /^no registry answers for .*\nimage: apache builds this release here\n/);
-    assert.doesNotMatch(said, /versions of mesosphere/);
+    const printed = await refusal(resolveImages(spec("1.7.1", mesosphere, nowhere), quiet));
+    assert.match(printed, /^no registry answers for .*\nimage: apache builds this release here\n/);
+    assert.doesNotMatch(printed, /versions of mesosphere/);
   });
 
   it("falls back to the vendor's tag pattern for a version that has no known tag", async () => {
@@ -108,7 +108,7 @@ describe("resolveImages with a registry", function () {
     }
   });
 
-  it("falls back to a release's custom image for its last release candidate", async () => {
+  it("uses a release's custom image for the last release candidate of that release", async () => {
     using scratch = new Scratch();
     await docker(["save", "--output", path.join(scratch.path, "1.7.1.tar"), first]);
     const custom = { repository: "mesosphere/mesos-slave", tag: "{version}" };
@@ -135,7 +135,7 @@ describe("resolveImages with a registry", function () {
     assert.deepEqual(await resolveImages(now, { ...quiet, kept }), kept);
   });
 
-  it("reports briefly that no image exists for a release candidate", async () => {
+  it("prints a short error if no image exists for a release candidate", async () => {
     const text = await refusal(
       resolveImages(spec("1.9.0-rc1", { kind: "mesosphere", usual: true }, mirror), quiet),
     );
@@ -154,13 +154,18 @@ describe("resolveImages with a registry", function () {
     // Pulling the moved tag manually does not change the pinned image either.
     await docker(["pull", "--quiet", `${registry.address}/my/mesos:${tag}`]);
     assert.deepEqual(await resolveImages(cluster, { ...quiet, kept }), kept);
-    const said: string[] = [];
-    const asked: Resolving = { say: (line) => said.push(line), signal: undefined, kept, refresh: true };
-    const { masters } = await resolveImages(cluster, asked);
+    const printed: string[] = [];
+    const refreshOptions: Resolving = {
+      say: (line) => printed.push(line),
+      signal: undefined,
+      kept,
+      refresh: true,
+    };
+    const { masters } = await resolveImages(cluster, refreshOptions);
     assert.equal(masters?.id, second);
     assert.ok(
-      said.includes(`masters: ${masters.reference} is now ${second} (it was ${first})`),
-      said.join("\n"),
+      printed.includes(`masters: ${masters.reference} is now ${second} (it was ${first})`),
+      printed.join("\n"),
     );
     assert.notEqual(masters.digest, kept.masters.digest);
     // A pinned image is ignored once the config asks for a different image.
@@ -187,7 +192,7 @@ describe("resolveImages with a registry", function () {
     await docker(["rmi", "--force", old, young]);
   });
 
-  it("resolves pinned and local images while the registry is down, and fails for other images", async () => {
+  it("resolves only pinned and local images while the registry is down", async () => {
     const cluster = spec("1.7.1", mesosphere, mirror);
     const kept = await resolveImages(cluster, quiet);
     await registry.stop();

@@ -12,7 +12,7 @@ import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
  */
 class SmallTree extends Scratch {
   readonly folder = path.join(this.path, "tree");
-  /** A folder that stands in for the system's library path. */
+  /** A folder that simulates the system's library directory. */
   readonly borrowed = path.join(this.path, "borrowed");
   readonly marker = uniqueName("tree");
 

@@ -13,7 +13,7 @@ describe("a Pulumi program that uses GcpHosts", () => {
   const name = uniqueName("lib-pool");
   const mesos = { version: "1.11.0", image: "apache" } as const;
 
-  needsLab.it("plans a cluster on the pool's machines and ties the cluster's resources to them", async () => {
+  needsLab.it("plans a cluster whose resources are deleted together with the pool's machines", async () => {
     await using lab = await Lab.start([{ user: "mesos" }]);
     using scratch = new Scratch();
     using _env = withEnv({ XDG_STATE_HOME: scratch.path });
@@ -26,8 +26,8 @@ describe("a Pulumi program that uses GcpHosts", () => {
         pool = new GcpHosts("pool", { region: "europe-west1", count: 1, sshFrom: ["192.0.2.7/32"] });
         const target = { kind: "ssh", hosts: pool, firewall: "unmanaged" } as const;
         const cluster = new MesosCluster("ci", { mesos, name, target });
-        // Await the output with `promise()`, which rejects on failure, unlike `apply`. Waiting here also
-        // keeps the mocks active until the cluster is declared.
+        // Await the output with `promise()` rather than `apply`, because only `promise()` rejects on failure.
+        // Waiting here also keeps the mocks active until the cluster is declared.
         zookeeper = await (cluster.zookeeper as unknown as { promise(): Promise<string> }).promise();
       },
       {

@@ -7,7 +7,7 @@ import { waitFor } from "../../readiness/wait";
 import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
 import { addressOf } from "./mesos";
 
-/** A Docker network on which this machine has an address that only containers can reach. */
+/** A Docker network that gives this machine an address reachable only from containers. */
 export class TestNetwork implements AsyncDisposable {
   private constructor(
     readonly name: string,
@@ -41,7 +41,9 @@ export class Task implements AsyncDisposable {
     return new Task(host, port, server);
   }
 
-  /** Shuts down gracefully, like a task: finishes open requests and accepts no more. */
+  /**
+   * Shuts down gracefully, as a real task would: open requests are completed and new requests are refused.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     if (!this.server.listening) return;
     await new Promise((resolve) => this.server.close(resolve));
@@ -90,7 +92,7 @@ export class MarathonWire implements AsyncDisposable {
     for (const stream of this.#streams) stream.write("event: status_update_event\ndata: {}\n\n");
   }
 
-  /** Stops, dropping all connections. */
+  /** Stops the server and drops all connections. */
   async stop(): Promise<void> {
     const server = this.#server;
     if (server === undefined) return;
@@ -119,7 +121,10 @@ export const taskOf = (task: Task, appId = "/web"): object => ({
   state: "TASK_RUNNING",
 });
 
-/** Generates load with four clients, which send requests until they are stopped or have sent 20,000. */
+/**
+ * Generates load from four clients. They keep sending requests until they are stopped or have sent 20,000 in
+ * total.
+ */
 export class Load {
   count = 0;
   readonly failures: string[] = [];
@@ -159,7 +164,7 @@ interface Status {
   readonly refused: readonly { readonly app: string; readonly why: string }[];
 }
 
-/** The real load balancer image, in its own container. */
+/** A container that runs the real load balancer image. */
 export class Balancer implements AsyncDisposable {
   private constructor(
     readonly container: string,
@@ -198,16 +203,16 @@ export class Balancer implements AsyncDisposable {
    * container log.
    */
   async until(what: string, holds: (status: Status) => boolean, seconds = 60): Promise<Status> {
-    const waited = await waitFor(
+    const result = await waitFor(
       async () => {
         const value = await this.status().catch((error: unknown) => error);
         return { state: isStatus(value) && holds(value) ? "ready" : "waiting", value };
       },
       { timeoutSeconds: seconds, pauseMilliseconds: 50 },
     );
-    if (waited.ended === "ready" && isStatus(waited.value)) return waited.value;
-    const said = await docker(["logs", "--tail", "20", this.container], { both: true });
-    throw new Error(`not in time: ${what}; ${JSON.stringify(waited.value)}\n${said}`);
+    if (result.ended === "ready" && isStatus(result.value)) return result.value;
+    const logTail = await docker(["logs", "--tail", "20", this.container], { both: true });
+    throw new Error(`not in time: ${what}; ${JSON.stringify(result.value)}\n${logTail}`);
   }
 
   /** Sends one request to a virtual host on a new connection. */

@@ -81,7 +81,7 @@ describe("the load balancer", () => {
     );
   });
 
-  it("balances virtual host and service port requests across all tasks", async () => {
+  it("balances requests across all tasks, whether they use a virtual host or a service port", async () => {
     assert.deepEqual(await scene.answering(6), ports(scene.tasks));
     assert.equal((await scene.balancer.ask("web.example", 10_000)).status, 200);
     assert.equal((await scene.balancer.ask("WEB.example:80")).status, 200);
@@ -106,7 +106,7 @@ describe("the load balancer", () => {
         // killed.
         await Promise.all([first[Symbol.asyncDispose](), second[Symbol.asyncDispose]()]);
         scene.say([webApp()], [stays]);
-        // Wait for HAProxy to reload, or this change could be applied together with the next one.
+        // Wait for HAProxy to reload, so that this change is not applied together with the next change.
         await scene.balancer.until(
           "one task is served",
           ({ services, reloads }) => services[0]?.servers.length === 1 && reloads >= before + 2 * (round + 1),
@@ -171,7 +171,7 @@ describe("the load balancer", () => {
     assert.deepEqual(await scene.answering(6), ports(scene.tasks));
   });
 
-  it("keeps the last known routes across a restart while Marathon is down, and marks them stale", async () => {
+  it("serves the last known routes, marked as stale, if it restarts while Marathon is down", async () => {
     await Promise.all(scene.marathons.map((marathon) => marathon.stop()));
     try {
       const stale = await scene.balancer.until("the routes are stale", (status) => status.stale);

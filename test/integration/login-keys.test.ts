@@ -36,7 +36,10 @@ describe("SSH key selection for Pulumi", () => {
     run("ssh-keygen", "-q", "-t", "ed25519", "-N", passphrase, "-C", name, "-f", file);
     return file;
   };
-  /** Adds a passphrase-protected key to ssh-agent. It uses a decrypted copy, because ssh-add would prompt. */
+  /**
+   * Adds a passphrase-protected key to ssh-agent. A decrypted copy is used, because ssh-add would otherwise
+   * prompt for the passphrase.
+   */
   const hold = (file: string): void => {
     const open = `${file}-open`;
     run("cp", file, open);
@@ -50,7 +53,7 @@ describe("SSH key selection for Pulumi", () => {
     return (await remoteShell(host)).privateKey as string | undefined;
   };
 
-  it("prefers ssh-agent, and uses the default key file if ssh-agent is empty or dead", async () => {
+  it("prefers ssh-agent, but uses the default key file if ssh-agent has no keys or is not running", async () => {
     const usual = key("id_ed25519");
     assert.equal(await chosen(), readFileSync(usual, "utf8"));
     run("ssh-add", "-q", usual);

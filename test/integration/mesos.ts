@@ -19,12 +19,13 @@ export async function addressOf(container: string, port: number): Promise<string
   return `${ip.trim()}:${port}`;
 }
 
-/** The state of the leader among these masters, or undefined if there is none. */
+/** Returns the state of the leading master, or undefined if none of these masters is the leader. */
 export async function leadingState(
   masters: readonly string[],
 ): Promise<(MasterState & { address: string }) | undefined> {
   for (const address of masters) {
-    // Mesos can crash if its metrics are requested before /health responds: see readiness/observe.ts.
+    // Query /health first, because Mesos can crash if its metrics are requested earlier (see
+    // readiness/observe.ts).
     if ((await get(`http://${address}/health`).catch(() => undefined))?.status !== 200) continue;
     const metrics = await getJson(`http://${address}/metrics/snapshot`);
     if ((metrics as Record<string, number> | undefined)?.["master/elected"] !== 1) continue;

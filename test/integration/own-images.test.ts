@@ -19,7 +19,7 @@ const commit = "acefa90695a3";
 class Sources extends Scratch {
   readonly #made = new Set<string>();
 
-  /** Builds an image of this version, tagged for the duration of the test. */
+  /** Builds an image of the given Mesos version, and tags it for the duration of the test. */
   async image(version: string): Promise<string> {
     const { id } = await simulatorImage(version, quietOptions);
     const name = `mesos-matrix-test/${uniqueName("own")}`;
@@ -50,12 +50,12 @@ class Sources extends Scratch {
 }
 
 /** Resolves the masters' image from this source, and returns the result or the error. */
-async function resolved(image: ImageSource, said: string[] = []): Promise<string> {
+async function resolved(image: ImageSource, messages: string[] = []): Promise<string> {
   const spec = clusterSpec({
     masters: { count: 1, version: "1.8.0", image, flags: {}, env: {} },
     agents: [agentGroup()],
   });
-  const say = (line: string): void => void said.push(line);
+  const say = (line: string): void => void messages.push(line);
   return resolveImages(spec, { say, signal: undefined }).then(
     ({ masters }) => masters?.id ?? "",
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
@@ -170,8 +170,8 @@ describe("custom images", function () {
     mkdirSync(path.join(sources.path, "empty"));
     assert.match(await resolved(build(path.join(sources.path, "empty"))), /there is no .*empty\/Dockerfile/);
     const failing = sources.context("failing", `FROM ${base}\nRUN echo made-up-reason >&2 && exit 7\n`);
-    const said: string[] = [];
-    const text = await resolved(build(failing), said);
+    const messages: string[] = [];
+    const text = await resolved(build(failing), messages);
     const commands = await docker(["container", "ls", "--all", "--no-trunc", "--format", "{{.Command}}"]);
     assert.doesNotMatch(commands, /made-up-reason/, "the container of the step that failed is gone");
     assert.match(
@@ -179,8 +179,8 @@ describe("custom images", function () {
       /cannot be built:\n {2}step 2\/2 failed with exit code 7: RUN echo .*\n {4}made-up-reason$/,
     );
     assert.ok(
-      said.some((line) => line.includes("step 2/2")),
-      said.join("\n"),
+      messages.some((line) => line.includes("step 2/2")),
+      messages.join("\n"),
     );
   });
 });

@@ -24,7 +24,10 @@ interface Published {
   readonly signedBy: string;
 }
 
-/** A signed Debian repository on loopback, laid out like Clusterd's, and its signing keys. */
+/**
+ * A signed Debian repository that is served on loopback and has the same layout as Clusterd's. This class
+ * also manages the signing keys.
+ */
 export class PackageRepository implements AsyncDisposable {
   readonly #folder = new Scratch();
   readonly #home = path.join(this.#folder.path, "gnupg");
@@ -50,7 +53,7 @@ export class PackageRepository implements AsyncDisposable {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Creates a signing key and serves it as `/NAME.asc`. @param expired whether it expired long ago */
+  /** Creates a signing key and serves it as `/NAME.asc`. @param expired whether the key has already expired */
   async key(name: string, { expired = false } = {}): Promise<void> {
     await this.#gpg(
       expired,
@@ -64,7 +67,7 @@ export class PackageRepository implements AsyncDisposable {
     this.#serve(`${name}.asc`, stdout);
   }
 
-  /** The public key, as a user would download it. */
+  /** Returns the public key in the form that a user would download. */
   keyText(name: string): string {
     return readFileSync(path.join(this.#folder.path, "served", `${name}.asc`), "utf8");
   }
@@ -109,11 +112,11 @@ export class PackageRepository implements AsyncDisposable {
     this.#folder[Symbol.dispose]();
   }
 
-  /** @param then true to run gpg with its clock set to 2020 */
-  #gpg(then: boolean, ...words: readonly string[]): Promise<{ stdout: string }> {
-    const clock = then ? ["--faked-system-time", "20200101T000000!"] : [];
+  /** @param backdated whether to run gpg with its clock set to 2020 */
+  #gpg(backdated: boolean, ...args: readonly string[]): Promise<{ stdout: string }> {
+    const clock = backdated ? ["--faked-system-time", "20200101T000000!"] : [];
     const quiet = ["--batch", "--yes", "--quiet", "--pinentry-mode", "loopback", "--passphrase", ""];
-    return run("gpg", ["--homedir", this.#home, ...quiet, ...clock, ...words]);
+    return run("gpg", ["--homedir", this.#home, ...quiet, ...clock, ...args]);
   }
 
   #serve(name: string, content: string | Buffer): string {
@@ -151,7 +154,7 @@ export async function clusterdPackage(image: string, release: string, folder: st
     ...["Depends: python3", "Description: Clusterd", ""],
   ];
   writeFileSync(path.join(root, "DEBIAN/control"), about.join("\n"));
-  // dpkg-deb rejects the permissions that a strict umask gives.
+  // Make the files world-readable, because dpkg-deb rejects the permissions that a strict umask produces.
   await run("chmod", ["-R", "a+rX", root]);
   const deb = path.join(folder, "clusterd.deb");
   await run("dpkg-deb", ["--root-owner-group", "-Znone", "--build", root, deb]);

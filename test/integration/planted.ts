@@ -16,9 +16,9 @@ export interface Fault {
   readonly entrypoint?: string;
   /** Options for `docker create`. */
   readonly options?: readonly string[];
-  /** A Docker network to join instead of using the cluster's network and the planned address. */
+  /** A Docker network to join. If set, the cluster's network and the planned address are not used. */
   readonly network?: string;
-  /** The key of another node. If it is set, this container mounts that node's volume instead of its own. */
+  /** The key of another node whose volume this container mounts instead of its own volume. */
   readonly volumeOf?: string;
 }
 
@@ -47,9 +47,9 @@ export class PlantedCluster implements AsyncDisposable {
     });
     const cluster = new PlantedCluster(spec, plan);
     const { network, labels } = plan;
-    const words =
+    const args =
       network === undefined ? [] : ["--subnet", network.subnet, "--gateway", network.gateway, network.name];
-    await docker(["network", "create", ...labelWords(labels), ...words]);
+    await docker(["network", "create", ...labelWords(labels), ...args]);
     return cluster;
   }
 
@@ -63,15 +63,15 @@ export class PlantedCluster implements AsyncDisposable {
       `${k}=${v}`,
     ]);
     const program = fault.entrypoint === undefined ? container.entrypoint : [fault.entrypoint];
-    const [entrypoint, ...words] = program;
+    const [entrypoint, ...args] = program;
     await docker([
       "create",
       "--name",
       name,
       ...(fault.network === undefined ? [...own, "--hostname", key] : ["--network", fault.network]),
       "--restart",
-      // Limit the restarts of a faulty container, or it would use so much CPU that the masters lose their
-      // ZooKeeper sessions.
+      // Limit how often a faulty container restarts. Endless restarts would use so much CPU that the masters
+      // would lose their ZooKeeper sessions.
       Object.keys(fault).length === 0 ? "on-failure" : "on-failure:3",
       ...labelWords(container.labels),
       ...env,
@@ -83,7 +83,7 @@ export class PlantedCluster implements AsyncDisposable {
       ...(entrypoint === undefined ? [] : ["--entrypoint", entrypoint]),
       ...(fault.options ?? []),
       fault.image ?? container.image,
-      ...words,
+      ...args,
       ...(fault.argv?.(container.argv) ?? container.argv),
     ]);
     for (const upload of container.uploads) {
@@ -95,13 +95,13 @@ export class PlantedCluster implements AsyncDisposable {
   }
 
   async #mounts({ key, mounts }: ContainerPlan, { volumeOf }: Fault): Promise<string[]> {
-    const words: string[] = [];
+    const args: string[] = [];
     for (const { path: target } of mounts) {
       const volume = `${this.spec.name}-${volumeOf ?? key}-planted`;
       await docker(["volume", "create", ...labelWords(this.plan.labels), volume]);
-      words.push("--volume", `${volume}:${target}`);
+      args.push("--volume", `${volume}:${target}`);
     }
-    return words;
+    return args;
   }
 
   #container(key: string): ContainerPlan {

@@ -48,13 +48,13 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
   it("reports a host's missing prerequisites and their remedies in the preview", async () => {
     const { code, stdout, stderr } = await stack.pulumi("preview");
     assert.notEqual(code, 0);
-    const said = `${stdout}${stderr}`;
+    const output = `${stdout}${stderr}`;
     assert.match(
-      said,
+      output,
       /host h1 \(root@\S+\): Docker is not installed\s+install Docker .* or write prepare: true/,
     );
-    assert.match(said, /host h3 \(jane@\S+\): the user jane may not use Docker's socket\n.* prepare: true/);
-    assert.doesNotMatch(said, /host h2 .*: /);
+    assert.match(output, /host h3 \(jane@\S+\): the user jane may not use Docker's socket\n.* prepare: true/);
+    assert.doesNotMatch(output, /host h2 .*: /);
   });
 
   it("shows in the preview what will be done to the hosts", async () => {

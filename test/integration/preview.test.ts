@@ -21,8 +21,8 @@ import {
 } from "../unit/plan/change-scenes";
 
 /**
- * Maps the Mesos versions in the test scenarios to releases whose images other tests already build. The
- * mapping preserves their order, so that an upgrade stays an upgrade.
+ * Maps the Mesos versions in the scenarios to releases whose images are already built for other tests. The
+ * mapping preserves the version order, so an upgrade is still an upgrade.
  */
 const releases: Readonly<Record<string, string>> = {
   "1.6.2": "1.4.3",
@@ -49,7 +49,10 @@ function text(name: string, scene: Config): string {
 const specOf = (name: string, cluster: Config): ClusterSpec =>
   parseCluster(text(name, cluster), "test.yaml", { defaultName: name });
 
-/** Throws if Pulumi's preview and ours disagree about any creation, replacement or deletion. */
+/**
+ * Throws if Pulumi's preview and the mesos-matrix preview disagree about any creation, replacement or
+ * deletion.
+ */
 const compare = (spec: ClusterSpec): Promise<ClusterComparison> =>
   againstDeployed(spec, {
     file: "cluster.yaml",
@@ -104,7 +107,7 @@ function needed(base: Config, scenes: readonly ChangeScene[]): ChangeScene[] {
  * Declares a suite that compares our preview with Pulumi's for changes to one cluster.
  * @param applied the titles of the scenarios to apply in sequence at the end
  */
-function held(
+function describeComparison(
   title: string,
   base: Config,
   scenes: readonly ChangeScene[],
@@ -138,7 +141,7 @@ function held(
     }
 
     if (applied.length > 0)
-      it("reports nothing left to do after a change has been applied @long", async () => {
+      it("reports no pending changes after a change has been applied @long", async () => {
         using scratch = new Scratch();
         let cluster = base;
         for (const one of applied) {
@@ -155,11 +158,19 @@ function held(
   });
 }
 
-held("preview compared with pulumi preview for a small cluster", small, smallScenes, [
+describeComparison("preview compared with pulumi preview for a small cluster", small, smallScenes, [
   "replaces agents when an attribute value changes",
   "replaces masters and agents for a minor upgrade, and lists what changes",
   "replaces agents when two groups swap places",
 ]);
-held("preview compared with pulumi preview for a cluster with three masters", large, largeScenes);
+describeComparison(
+  "preview compared with pulumi preview for a cluster with three masters",
+  large,
+  largeScenes,
+);
 
-held("preview compared with pulumi preview for a cluster with services", services, servicesScenes);
+describeComparison(
+  "preview compared with pulumi preview for a cluster with services",
+  services,
+  servicesScenes,
+);

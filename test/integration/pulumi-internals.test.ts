@@ -89,7 +89,7 @@ describe("Pulumi behaviour that mesos-matrix depends on", () => {
     assert.equal(lockHolder(name), undefined);
   });
 
-  it("stores the same resources in the state file as `pulumi stack export` prints", async () => {
+  it("stores the same resources in the state file that `pulumi stack export` prints", async () => {
     const { resources = [] } = (await stack.exportStack()).deployment as StackState;
     assert.ok(resources.length > 2);
     assert.equal(isKnown(name), true);

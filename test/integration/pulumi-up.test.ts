@@ -52,9 +52,9 @@ describe("pulumi up", function () {
   it("changes nothing on a second run and shows no drift on refresh", async () => {
     const events = await stack.must("up", "--yes", "--skip-preview", "--json");
     assert.deepEqual(Object.keys(changes(events)), ["same"]);
-    // The Pulumi SDK's debug log includes RPC responses with their secrets, so no such response may be
-    // logged. The exception is the root stack resource, which is registered before our program runs and has
-    // no secrets yet.
+    // Check that no RPC responses were logged, because the Pulumi SDK's debug log would include their
+    // secrets. The root stack resource is exempt, because it is registered before our program runs and has no
+    // secrets yet.
     const logged = events.split("\n").filter((line) => line.includes("RPC finished"));
     assert.deepEqual(
       logged.filter((line) => !/RegisterResource RPC finished: [^;]*\[pulumi:pulumi:Stack\]/.test(line)),
@@ -70,18 +70,18 @@ describe("pulumi up", function () {
   });
 
   it("creates a stack that `mesos-matrix preview --stack` can inspect", async () => {
-    const asked = ["preview", "--stack", stack.name, "--detailed-exitcode"];
-    const none = await cli(asked);
+    const previewArgs = ["preview", "--stack", stack.name, "--detailed-exitcode"];
+    const none = await cli(previewArgs);
     assert.equal(none.code, 0, none.stdout + none.stderr);
     assert.match(none.stdout, /against what is deployed: no change$/m);
     stack.configure(await cluster("1.4.3", 3));
-    const { code, stdout, stderr } = await cli(asked);
+    const { code, stdout, stderr } = await cli(previewArgs);
     assert.equal(code, 10, stdout + stderr);
     assert.match(stdout, /count 2 -> 3 +\(agents\[0\]\.count\)/);
     assert.match(stdout, /^ {2}\+ agent-3$/m);
   });
 
-  it("warns in the preview that information is incomplete if an old state has no stored plan", async () => {
+  it("warns that the preview is incomplete if the stack's state has no stored plan", async () => {
     stack.configure(await cluster("1.4.3", 2));
     using scratch = new Scratch();
     const state = await stack.must("stack", "export");
@@ -160,7 +160,7 @@ describe("pulumi up", function () {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${stack.name}`), []);
   });
 
-  it("reports every config error at once, with its position, and starts nothing", async () => {
+  it("reports all config errors with their positions before starting anything", async () => {
     stack.configureText(
       [
         "config:",

@@ -1,4 +1,6 @@
-/** Parses a RecordIO stream of Mesos' v1 API, in which each record follows a line with its length. */
+/**
+ * Parses a RecordIO stream from the Mesos v1 API. Each record is preceded by a line that gives its length.
+ */
 export async function* recordsOf<Record>(body: ReadableStream<Uint8Array>): AsyncGenerator<Record> {
   let text = "";
   for await (const chunk of body) {

@@ -10,10 +10,10 @@ import { eventually } from "./mesos";
 
 /** The credentials that a test registry accepts when it requires a login. */
 export const robot = { username: "robot", password: "not-so-secret-17" };
-/** The htpasswd entry for those credentials, hashed with bcrypt. */
+/** The htpasswd entry for the test registry's credentials, hashed with bcrypt. */
 const robotLine = "robot:$2b$05$ksnL2spdnD7D0dmWH6Jgs.AiGSc4IZgxD61VyGIJLMlQ8x.VMZOx6";
 
-/** A real registry (Debian's docker-registry) on loopback. */
+/** A real Docker registry (Debian's docker-registry package) that listens on loopback. */
 export class LocalRegistry implements AsyncDisposable {
   readonly #folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-registry-"));
   #process: ChildProcess | undefined;
@@ -75,14 +75,17 @@ export class LocalRegistry implements AsyncDisposable {
     };
   }
 
-  /** Replaces a pushed image's manifest with the signed schema 1 manifest that the registry generates for old clients. */
+  /**
+   * Replaces a pushed image's manifest with the signed schema 1 version that the registry generates for old
+   * clients.
+   */
   async downgrade(name: string): Promise<void> {
     const type = "application/vnd.docker.distribution.manifest.v1+prettyjws";
     const body = await this.#manifest(name, { headers: { accept: type } });
     await this.#manifest(name, { method: "PUT", headers: { "content-type": type }, body });
   }
 
-  /** The file in which the registry stores the largest layer of an image. */
+  /** Returns the file in which the registry stores the largest layer of an image. */
   async layerFile(name: string): Promise<string> {
     const { fsLayers } = JSON.parse(await this.#manifest(name, { headers: {} })) as {
       fsLayers: { blobSum: string }[];
@@ -115,8 +118,8 @@ export class LocalRegistry implements AsyncDisposable {
   }
 
   /**
-   * Pushes an image to the registry, and removes that name from the engine.
-   * @param name without the registry: `mesosphere/mesos-master:1.7.1`
+   * Pushes an image to the registry, and then removes the pushed tag from the local engine.
+   * @param name the image name without the registry, such as `mesosphere/mesos-master:1.7.1`
    * @param image the id or name of a local image
    */
   async push(name: string, image: string): Promise<void> {
@@ -147,8 +150,8 @@ export class LocalRegistry implements AsyncDisposable {
   }
 
   /**
-   * Lists the local images that came from this registry. An image that a newer pull has untagged is listed by
-   * digest.
+   * Lists the local images that came from this registry. An image that lost its tag to a newer pull is listed
+   * by digest.
    */
   async #onEngine(): Promise<string[]> {
     const format = "{{.Repository}} {{.Tag}} {{.Digest}}";

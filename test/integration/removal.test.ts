@@ -10,15 +10,15 @@ import { LABEL } from "../../plan/labels";
 import { labelled, Scratch, uniqueName } from "../e2e/harness";
 
 /**
- * Docker sometimes miscounts a network's containers, but too rarely to reproduce. These tests check that
- * removal avoids the trigger for that bug, and simulate the bug to check the error message.
+ * Docker occasionally miscounts the containers on a network, but the bug is too rare to reproduce. These
+ * tests check that removal avoids triggering the bug. They also simulate the bug to check the error message.
  */
 describe("container and network removal", () => {
   const name = uniqueName("removal");
   const label = `${LABEL.cluster}=${name}`;
   const guest = `${name}-guest`;
-  const run = (...words: readonly string[]): Promise<string> =>
-    docker(["run", "--detach", "--network", name, ...words, localBase, "sleep", "600"]);
+  const run = (...args: readonly string[]): Promise<string> =>
+    docker(["run", "--detach", "--network", name, ...args, localBase, "sleep", "600"]);
 
   /**
    * Removes the test's containers and network through a proxy that fakes the engine version and can refuse to
@@ -27,8 +27,8 @@ describe("container and network removal", () => {
   async function removeAs(version: string, lostCount = false): Promise<{ left: string[]; atOnce: number }> {
     let [removing, atOnce] = [0, 0];
     using scratch = new Scratch();
-    await using proxy = createServer((asked, answer) => {
-      const { method, url = "", headers } = asked;
+    await using proxy = createServer((incoming, answer) => {
+      const { method, url = "", headers } = incoming;
       const reply = (status: number, body: object): void => {
         answer.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(body));
       };
@@ -42,11 +42,11 @@ describe("container and network removal", () => {
         return;
       }
       if (removes("containers")) atOnce = Math.max(atOnce, ++removing);
-      const call = request({ socketPath: usualSocket, method, path: url, headers }, (told) => {
+      const call = request({ socketPath: usualSocket, method, path: url, headers }, (upstream) => {
         if (removes("containers")) removing--;
-        told.pipe(answer.writeHead(told.statusCode ?? 500, told.headers));
+        upstream.pipe(answer.writeHead(upstream.statusCode ?? 500, upstream.headers));
       });
-      asked.pipe(call.on("error", () => answer.destroy()));
+      incoming.pipe(call.on("error", () => answer.destroy()));
     });
     const socket = path.join(scratch.path, "docker.sock");
     await once(proxy.listen(socket), "listening");
@@ -73,8 +73,8 @@ describe("container and network removal", () => {
 
   it("does not suggest restarting Docker if a container is still attached to the network", async () => {
     await run("--name", guest);
-    const said = (await removeLeftovers(name)).join("\n");
-    assert.match(said, /has active endpoints/);
-    assert.doesNotMatch(said, /restart Docker/);
+    const problems = (await removeLeftovers(name)).join("\n");
+    assert.match(problems, /has active endpoints/);
+    assert.doesNotMatch(problems, /restart Docker/);
   });
 });

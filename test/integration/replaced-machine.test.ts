@@ -7,8 +7,8 @@ import { forgetStack } from "../../automation/pulumi/stack-folder";
 import { Scratch, uniqueName } from "../e2e/harness";
 
 /**
- * Command resources stand in for a machine and its contents, with the same options as in
- * components/hosts/gcp-hosts.ts.
+ * These tests use command resources to simulate a machine and its contents. The resources have the same
+ * options as those in components/hosts/gcp-hosts.ts.
  */
 describe("replacing a machine in Pulumi", () => {
   const scratch = new Scratch();

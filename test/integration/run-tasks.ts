@@ -60,7 +60,7 @@ export async function runTasks(
   const answer = await call({ type: "SUBSCRIBE", subscribe: { framework_info: info } });
   stream = answer.headers.get("Mesos-Stream-Id") ?? "";
   const running = new Set(Object.keys(commands));
-  const told: TaskUpdate[] = [];
+  const updates: TaskUpdate[] = [];
   let launched = false;
   for await (const event of events(answer)) {
     framework ??= event.subscribed?.framework_id;
@@ -88,15 +88,15 @@ export async function runTasks(
     if (event.update === undefined) continue;
     const { task_id, state, message, uuid, agent_id } = event.update.status;
     if (uuid !== undefined) await call({ type: "ACKNOWLEDGE", acknowledge: { agent_id, task_id, uuid } });
-    told.push({ task: task_id.value, state, ...(message === undefined ? {} : { message }) });
+    updates.push({ task: task_id.value, state, ...(message === undefined ? {} : { message }) });
     if (!["TASK_STARTING", "TASK_RUNNING"].includes(state)) running.delete(task_id.value);
     if (running.size === 0) break;
   }
   // Closing the event stream removes the framework, because it has no failover timeout.
-  return told;
+  return updates;
 }
 
-/** Parses a stream in which each event follows its length in bytes and a line feed. */
+/** Parses an event stream in which each event is preceded by its length in bytes and a newline. */
 async function* events({ body }: Response): AsyncGenerator<Event> {
   let waiting = Buffer.alloc(0);
   for await (const chunk of body ?? []) {

@@ -29,7 +29,7 @@ export interface TaskStatus {
   readonly reason?: string;
   readonly agent_id?: { readonly value: string };
   readonly executor_id?: { readonly value: string };
-  /** Seconds since 1970. */
+  /** The time of the update, in seconds since the Unix epoch. */
   readonly timestamp: number;
   /** The update's id in base64. An update without a uuid needs no acknowledgement. */
   readonly uuid?: string;
@@ -50,11 +50,11 @@ export interface SchedulerEvent {
   readonly update?: { readonly status: TaskStatus };
 }
 
-/** A framework on the v1 scheduler API, in JSON. Acknowledges status updates by default. */
+/** A test framework that uses the v1 scheduler API with JSON. It acknowledges status updates by default. */
 export class TestScheduler implements Disposable {
   readonly updates: TaskStatus[] = [];
   readonly offers: Offer[] = [];
-  /** Whether the event stream has been closed by the master or has broken. */
+  /** Whether the master has closed the event stream or the connection has failed. */
   ended = false;
 
   private constructor(
@@ -150,7 +150,7 @@ export class TestScheduler implements Disposable {
   }
 }
 
-/** Splits a RecordIO stream: a length in bytes, a newline, then the record. */
+/** Splits a RecordIO stream into records. Each record is preceded by its length in bytes and a newline. */
 export function readRecords(response: IncomingMessage, take: (record: string) => void): void {
   let pending: Buffer = Buffer.alloc(0);
   response.on("data", (chunk: Buffer) => {

@@ -12,8 +12,8 @@ import { outside } from "../e2e/outside";
 const server = "get.pulumi.com";
 
 /**
- * A fake Pulumi install script. The CLI that it installs claims to have all plugins, so that nothing else is
- * downloaded.
+ * A fake Pulumi install script. It installs a fake CLI that reports all plugins as present, so that nothing
+ * else is downloaded.
  */
 const installScript = `
   while [ "$1" != --install-root ]; do shift; done
@@ -21,8 +21,8 @@ const installScript = `
   printf '#!/bin/sh\\necho "$PLUGINS"\\n' > pulumi && chmod +x pulumi`;
 
 /**
- * A preload script that disables direct downloads, so that an installer that ignores the proxy cannot reach
- * the real server.
+ * A preload script that disables direct downloads. It keeps the installer from reaching the real server if
+ * the installer ignores the proxy.
  */
 const noDirectFetch = 'globalThis.fetch = () => Promise.reject(new Error("fetch ignored the proxy"));';
 

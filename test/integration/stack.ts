@@ -3,8 +3,8 @@ import * as path from "node:path";
 import { type Ended, root, start, uniqueName } from "../e2e/harness";
 
 /**
- * A Pulumi stack in this repository, driven through `bin/pulumi` as a user would. Disposing of it removes its
- * config file.
+ * A Pulumi stack in this repository that tests operate through `bin/pulumi`, as a user would. Disposing of
+ * the object removes the stack's config file.
  */
 export class TestStack {
   readonly name = uniqueName("it");

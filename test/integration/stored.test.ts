@@ -23,8 +23,8 @@ async function operationsOn(state: Deployment, { spec, madeBy, component }: Stor
     projectSettings: { name: project, runtime: "nodejs" },
     envVars: { PULUMI_BACKEND_URL: `file://${scratch.path}` },
     program: async () => {
-      // Read the deployed state as the stack's creator would. The mesos-matrix CLI reads it before starting
-      // Pulumi, whereas other programs get it from the Pulumi engine.
+      // Read the deployed state in the same way as the program that created the stack. The mesos-matrix CLI
+      // reads the state before starting Pulumi, whereas other programs get it from the Pulumi engine.
       const deployed = madeBy.startsWith("mesos-matrix")
         ? reconcile(stored, undefined)
         : await readDeployed(spec().name, "program");

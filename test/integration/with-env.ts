@@ -1,4 +1,6 @@
-/** Sets environment variables of this process until the scope ends; undefined removes one. */
+/**
+ * Sets this process's environment variables until the scope ends. A value of undefined unsets the variable.
+ */
 export function withEnv(variables: Readonly<Record<string, string | undefined>>): Disposable {
   const apply = (values: typeof variables): void => {
     for (const [name, value] of Object.entries(values)) {

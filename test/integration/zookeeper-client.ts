@@ -9,7 +9,7 @@ export function writeNode(server: string, path: string, content: string): Promis
   });
 }
 
-/** Reads a znode. Rejects after `ms`. */
+/** Reads a znode. Rejects if there is no result within `ms` milliseconds. */
 export function readNode(server: string, path: string, ms = 90_000): Promise<string> {
   return withClient(
     server,

@@ -34,8 +34,8 @@ export class ZookeeperServer implements AsyncDisposable {
   }
 
   /**
-   * The root znode always exists, so reading it shows that the server is up. A client that connects too early
-   * may hang, hence the retries.
+   * Waits for the server by reading the root znode, which always exists. The read is retried, because a
+   * client that connects too early may hang.
    */
   private async serves(): Promise<void> {
     const deadline = Date.now() + 90_000;

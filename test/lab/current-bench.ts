@@ -7,7 +7,7 @@ import { inProject, loadSlowImages, startWithClone } from "./project";
 import { run } from "./run";
 
 async function main(args: readonly string[]): Promise<number> {
-  // Without a handler, Ctrl-C would end this process before it has removed the machine.
+  // Handle Ctrl-C, so that this process can remove the emulated host before it exits.
   const interrupted = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupted.abort());
   process.stderr.write("booting the lab's current machine\n");

@@ -87,14 +87,14 @@ export class CurrentMachine {
     const { code, stderr } = await this.host.exec(["docker", "load", "--input", archive], { seconds: 600 });
     if (code !== 0) throw new Error(`docker load exited with ${code}: ${stderr}`);
     await this.host.must("rm", archive);
-    for (const [here, there] of Object.entries(names)) {
-      if (here === there) continue;
-      await this.host.must("docker", "tag", here, there);
-      await this.host.must("docker", "image", "rm", here);
+    for (const [localName, labName] of Object.entries(names)) {
+      if (localName === labName) continue;
+      await this.host.must("docker", "tag", localName, labName);
+      await this.host.must("docker", "image", "rm", localName);
     }
   }
 
-  /** Returns the machine's Docker version, and its actual user, buildx, image store and cgroup properties. */
+  /** Returns the machine's Docker version and the observed values of the properties in `currentFacts`. */
   async facts(): Promise<{ readonly docker: string; readonly facts: object }> {
     const info = JSON.parse(await this.must("docker info --format '{{json .}}'")) as {
       ServerVersion: string;

@@ -32,7 +32,7 @@ async function main(args: readonly string[]): Promise<number> {
     report(`There is no part "${unknown}".\nChoose from: ${Object.keys(parts).join(", ")}`);
     return 2;
   }
-  // Without a handler, Ctrl-C would end this process before it has removed the machine.
+  // Handle Ctrl-C, so that this process can remove the emulated host before it exits.
   const interrupted = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => interrupted.abort());
 

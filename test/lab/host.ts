@@ -24,13 +24,13 @@ export interface HostOptions {
   /** Whether Docker is installed and running. Defaults to true. */
   readonly docker?: boolean;
   /**
-   * Use a recent Debian instead of Debian 12. Its Docker has buildx and containerd's image store, and it has
+   * A recent Debian release to use instead of Debian 12. Such a host has buildx, containerd's image store and
    * only cgroup v2.
    */
   readonly current?: Release;
   /** Whether a Debian 12 host mounts only cgroup v2. Defaults to false. */
   readonly cgroupV2?: boolean;
-  /** An additional user, with no supplementary groups. */
+  /** The name of an additional user to create. The user has no supplementary groups. */
   readonly user?: string;
   /**
    * The size of the host's /var/lib/docker file system in MiB. By default the host uses the real machine's
@@ -102,8 +102,8 @@ export class LabHost {
   }
 
   /**
-   * Creates the host's file system and network. `key` is the public key file that is authorised for its
-   * users.
+   * Creates the host's file system and network. `key` is the public key file that may log in as any of the
+   * host's users.
    */
   async build(key: string): Promise<void> {
     for (const part of ["upper", "work", "root", "docker"])
@@ -115,9 +115,9 @@ export class LabHost {
     const [upper, work] = [path.join(this.folder, "upper"), path.join(this.folder, "work")];
     const layers = `lowerdir=${lower},upperdir=${upper},workdir=${work}`;
     run("mount", "-t", "overlay", "overlay", "-o", layers, this.root);
-    for (const [there, here] of Object.entries(shared)) {
-      mkdirSync(path.join(this.root, there), { recursive: true });
-      run("mount", "--bind", "--read-only", here, path.join(this.root, there));
+    for (const [hostPath, localPath] of Object.entries(shared)) {
+      mkdirSync(path.join(this.root, hostPath), { recursive: true });
+      run("mount", "--bind", "--read-only", localPath, path.join(this.root, hostPath));
     }
     const data = path.join(this.root, "var/lib/docker");
     mkdirSync(data, { recursive: true });
@@ -214,7 +214,7 @@ export class LabHost {
     return stdout;
   }
 
-  /** Kills the host's Docker daemon, but not its containers, which stay as they are until the next boot. */
+  /** Kills the host's Docker daemon. Its containers are left as they are until the next boot. */
   async killEngine(): Promise<void> {
     await this.must("pkill", "-KILL", "-x", "dockerd");
   }
@@ -244,8 +244,8 @@ export class LabHost {
   }
 
   /**
-   * Unmounts the host's file systems and removes its cgroups. The host must be off. Missing parts are
-   * ignored.
+   * Unmounts the host's file systems and removes its cgroups, skipping any that do not exist. The host must
+   * be powered off.
    */
   dismantle(): void {
     const containers = path.join(this.folder, "docker", "containers");
@@ -293,8 +293,8 @@ export class LabHost {
   }
 
   /**
-   * Waits for Docker. It checks the socket first, because starting a client ten times a second would slow the
-   * engine down.
+   * Waits for Docker to respond. The socket is checked first, because starting a docker client ten times a
+   * second would slow the engine down.
    */
   #engineAnswers(): Promise<void> {
     const look = "[ -S /run/docker.sock ] && exec docker version";

@@ -13,13 +13,13 @@ export const machinesVariable = "LAB_MACHINES";
 /** The contents of the file that LAB_MACHINES points to. */
 export interface LabMachines {
   readonly hosts: readonly PoolHost[];
-  /** A file that gets a line for every machine created or deleted. */
+  /** A log file with one line for each machine that is created or deleted. */
   readonly log: string;
 }
 
 /**
- * A test replacement for creating Google Cloud machines. It returns existing hosts, and only logs each
- * creation and deletion.
+ * A test double for the function that creates Google Cloud machines. It returns existing hosts, and only logs
+ * each creation and deletion.
  */
 export const makeHosts: MakeHosts = ({ name, target }) => {
   const { hosts, log } = JSON.parse(readFileSync(process.env[machinesVariable] ?? "", "utf8")) as LabMachines;

@@ -20,7 +20,10 @@ const { cacheDir } = createRequire(__filename)(path.join(packageRoot, "launch", 
   cacheDir: string;
 };
 
-/** The real Mesos releases that are preloaded on lab hosts: the oldest, a middle one and the newest. */
+/**
+ * The real Mesos releases that are preloaded on lab hosts: the oldest, an intermediate release and the
+ * newest.
+ */
 export const labReleases = ["1.4.3", "1.7.3", "1.11.0"];
 
 /**
@@ -66,8 +69,8 @@ export async function imageStore(references: readonly string[]): Promise<string>
 }
 
 /**
- * Fills a stopped engine's data folder from a preloaded one (`store`). Layers are hard-linked, and mutable
- * files are copied.
+ * Copies the preloaded data folder `store` into a stopped engine's data folder. Layers are hard-linked, and
+ * mutable files are copied.
  */
 export function stock(data: string, store: string): void {
   for (const part of readdirSync(store)) {

@@ -13,9 +13,9 @@ const home = "/var/tmp/mesos-matrix-lab";
 
 /**
  * A lab is a group of emulated hosts that look like real machines to ssh and Docker. Each host has its own
- * root file system, processes, hostname, address, sshd with Debian's settings and, optionally, Docker engine.
- * Several labs can run at once, and a new lab removes the remains of killed ones. A lab needs root on Linux
- * and the set-up step `lab-base`.
+ * root file system, processes, hostname, address and sshd (with Debian's settings), and can have its own
+ * Docker engine. Several labs can run at once. Starting a lab cleans up any labs whose process was killed. A
+ * lab needs root on Linux and the set-up step `lab-base`.
  */
 export class Lab {
   readonly hosts: readonly LabHost[];

@@ -21,7 +21,7 @@ export class LabNetwork {
     return `10.77.${this.n}.${station}`;
   }
 
-  /** This machine's address, as the hosts see it. */
+  /** This machine's IP address on the lab network. */
   get caller(): string {
     return this.address(254);
   }
@@ -86,8 +86,8 @@ export class LabNetwork {
   }
 
   /**
-   * Returns the iptables rules that let hosts download packages. Docker otherwise blocks forwarding on this
-   * machine.
+   * Returns the iptables rules that let hosts download packages. They are needed because Docker blocks packet
+   * forwarding on this machine.
    */
   #rules(): { table: string; words: string[] }[] {
     const net = `10.77.${this.n}.0/24`;

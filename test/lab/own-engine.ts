@@ -9,7 +9,7 @@ import { clusterImages, imageStore, stock } from "./images";
 import { finish, type Finished } from "./run";
 
 export interface OwnEngineOptions {
-  /** More flags for dockerd, such as `--log-driver=none`. */
+  /** Extra flags for dockerd, such as `--log-driver=none`. */
   readonly flags?: readonly string[];
   /** The engine's socket path, under /run or /run/user/1000. Defaults to Docker's standard socket. */
   readonly socket?: string;

@@ -7,7 +7,7 @@ const net = require("node:net");
 const { setImmediate } = require("node:timers");
 const { setTimeout: pause } = require("node:timers/promises");
 
-const [what, ...words] = process.argv.slice(2);
+const [what, ...args] = process.argv.slice(2);
 const atOnce = 4000;
 /**
  * The connection timeout in milliseconds. A local connection is instant, but a filtered port never responds.
@@ -35,14 +35,15 @@ function connectError(host, port) {
       socket.destroy();
       resolve(why);
     };
-    // On a busy machine the timer may fire first, so let a pending connect event win.
+    // Defer the timeout so that a pending connect event is handled first. On a busy machine the timer can
+    // fire even though the connection succeeded.
     socket.setTimeout(connectTimeout, () => setImmediate(end, "no answer"));
     socket.once("connect", () => end(undefined));
     socket.once("error", (error) => end(error.message));
   });
 }
 
-/** @param {string} host @param {number[]} ports empty for all ports */
+/** @param {string} host @param {number[]} ports the ports to scan, or an empty list to scan all ports */
 async function scan(host, ports) {
   const left = ports.length > 0 ? [...ports] : Array.from({ length: 65535 }, (_, i) => 65535 - i);
   /** @type {number[]} */
@@ -72,6 +73,6 @@ async function knock(host, ports) {
   console.log(JSON.stringify(last.flat()));
 }
 
-if (what === "listen") void listen(words.map(Number));
-else if (what === "scan") void scan(words[0] ?? "", words.slice(1).map(Number));
-else void knock(words[0] ?? "", words.slice(1).map(Number));
+if (what === "listen") void listen(args.map(Number));
+else if (what === "scan") void scan(args[0] ?? "", args.slice(1).map(Number));
+else void knock(args[0] ?? "", args.slice(1).map(Number));

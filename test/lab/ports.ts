@@ -7,7 +7,8 @@ import { finish } from "./run";
 const program = path.join(packageRoot, "test", "lab", "ports.js");
 
 /**
- * Listens on these ports at every address in a network namespace, until the returned object is disposed of.
+ * Listens on the given ports on all addresses of a network namespace, until the returned object is disposed
+ * of.
  */
 export async function listeners(namespace: string, ports: readonly number[]): Promise<AsyncDisposable> {
   const argv = ["netns", "exec", namespace, process.execPath, program, "listen", ...ports.map(String)];
@@ -33,7 +34,7 @@ export function openPorts(
   return answer(namespace, ["scan", address, ...ports.map(String)]);
 }
 
-/** All listening TCP ports in the namespace. */
+/** Returns all listening TCP ports in the namespace. */
 export async function listeningPorts(namespace: string): Promise<number[]> {
   const { code, stdout, stderr } = await finish(["ip", "netns", "exec", namespace, "ss", "-Htln"]);
   if (code !== 0) throw new Error(stderr);
@@ -42,14 +43,15 @@ export async function listeningPorts(namespace: string): Promise<number[]> {
 }
 
 /**
- * Tries each port from the namespace for half a minute, and returns the unreachable ones with their errors.
+ * Tries for up to 30 seconds to connect to each port from the namespace. Returns the unreachable ports with
+ * their errors.
  */
 export function closedPorts(namespace: string, address: string, ports: readonly number[]): Promise<string[]> {
   return answer(namespace, ["knock", address, ...ports.map(String)]);
 }
 
-async function answer<T>(namespace: string, words: readonly string[]): Promise<T> {
-  const argv = ["ip", "netns", "exec", namespace, process.execPath, program, ...words];
+async function answer<T>(namespace: string, args: readonly string[]): Promise<T> {
+  const argv = ["ip", "netns", "exec", namespace, process.execPath, program, ...args];
   const { code, stdout, stderr } = await finish(argv, { seconds: 280 });
   if (code !== 0) throw new Error(stderr);
   return JSON.parse(stdout) as T;

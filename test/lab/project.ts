@@ -66,8 +66,8 @@ export async function loadSlowImages(machine: CurrentMachine, version: string): 
     zookeeperImage({ version: undefined }, quietOptions),
   ]);
   const names = await machine.must(`${inProject} node dist/test/lab/image-names.js ${version}`);
-  const there = JSON.parse(names) as Record<"mesos" | "zookeeper", string>;
-  await machine.load({ [mesos.reference]: there.mesos, [zookeeper.reference]: there.zookeeper });
+  const labNames = JSON.parse(names) as Record<"mesos" | "zookeeper", string>;
+  await machine.load({ [mesos.reference]: labNames.mesos, [zookeeper.reference]: labNames.zookeeper });
 }
 
 async function startWith(release: Release, fill: (project: string) => void): Promise<CurrentMachine> {

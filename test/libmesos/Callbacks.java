@@ -3,10 +3,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Records a driver's callbacks, so that a check can wait for them in sequential code. */
+/** Records a driver's callbacks, so that a test can wait for them one at a time. */
 class Callbacks {
   record Callback(String name, Object[] arguments) {
-    /** Argument 0 is the driver. */
+    /** Returns one of the callback's arguments. Argument 0 is the driver. */
     @SuppressWarnings("unchecked")
     <T> T get(int index) {
       return (T) arguments[index];

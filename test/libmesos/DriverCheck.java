@@ -3,7 +3,7 @@ import java.util.*;
 import org.apache.mesos.*;
 import org.apache.mesos.Protos.*;
 
-/** Tests both drivers against a master with two agents. Usage: DriverCheck ZK_URL RELEASE */
+/** Tests the scheduler and executor drivers on a cluster with two agents. Usage: DriverCheck ZK_URL RELEASE */
 @SuppressWarnings("deprecation") // The old forms of a call must work too.
 public class DriverCheck {
   static final Filters AT_ONCE = Filters.newBuilder().setRefuseSeconds(0).build();
@@ -40,7 +40,7 @@ public class DriverCheck {
 
   static void launch() throws Exception {
     List<Offer> offers;
-    // Wait for a list of two offers, which proves that the JNI binding has the right object sizes for this
+    // Wait for two offers in one list. This checks that the JNI binding uses the right object sizes for this
     // release.
     while ((offers = callbacks.take("resourceOffers").get(1)).size() < 2)
       driver.declineOffer(offers.get(0).getId(), AT_ONCE);
@@ -104,7 +104,7 @@ public class DriverCheck {
   }
 
   static void end() throws Exception {
-    // An executor must not report TASK_STAGING. That aborts its driver, and it exits with code 7.
+    // Make the executor send TASK_STAGING, which is illegal. Its driver aborts, and it exits with code 7.
     driver.sendFrameworkMessage(EXECUTOR, agent, "staging".getBytes());
     int ended = callbacks.take("executorLost", lost -> lost.get(1).equals(EXECUTOR)).get(3);
     Callbacks.expect(ended == 7 << 8 || ended == -1, "the executor's end is reported");
@@ -180,7 +180,7 @@ public class DriverCheck {
   }
 
   static TaskInfo echoTask(String name) {
-    // The agent must set MESOS_NATIVE_JAVA_LIBRARY without being told to.
+    // Check that the agent sets MESOS_NATIVE_JAVA_LIBRARY by default.
     String command = "test -f \"$MESOS_NATIVE_JAVA_LIBRARY\" && exec java -Xcheck:jni -cp '/checks:/checks/*' EchoExecutor";
     return task(name, agent)
         .setExecutor(

@@ -2,7 +2,7 @@ import java.util.List;
 import org.apache.mesos.*;
 import org.apache.mesos.Protos.*;
 
-/** Prints the driver's release and runs one command as a task. Usage: RunTask MASTER COMMAND [SECRET_OF_ANN] */
+/** Prints the driver's release and runs one command as a task. Usage: RunTask MASTER COMMAND [SECRET] */
 public class RunTask {
   public static void main(String... arguments) throws Exception {
     Callbacks callbacks = new Callbacks();

@@ -4,7 +4,7 @@ import org.apache.mesos.v1.scheduler.*;
 import org.apache.mesos.v1.scheduler.Protos.Call;
 import org.apache.mesos.v1.scheduler.Protos.Event;
 
-/** Runs and kills a task with the calls of the v1 API. Usage: V0Check MASTER */
+/** Runs and kills a task using v1 API calls. Usage: V0Check MASTER */
 public class V0Check {
   static final Callbacks callbacks = new Callbacks();
   static final TaskID TASK = TaskID.newBuilder().setValue("v0").build();

@@ -39,7 +39,7 @@ describe("schema 1 image conversion", function () {
   this.timeout(900_000);
   let open: LocalRegistry;
   let closed: LocalRegistry;
-  const made: string[] = [];
+  const createdImages: string[] = [];
 
   /** Pushes a new image, and returns its name without the registry. */
   async function published(registry: LocalRegistry): Promise<string> {
@@ -53,7 +53,7 @@ describe("schema 1 image conversion", function () {
   }
 
   async function outcome(reference: string, engine = loopback, options = quietOptions): Promise<string> {
-    made.push(reference);
+    createdImages.push(reference);
     const failure = await convert(reference, engine, options);
     assert.equal((await namesOf(reference)).length, failure === undefined ? 2 : 0, failure?.said);
     if (failure !== undefined) process.stderr.write(`      ${failure.said}\n`);
@@ -64,7 +64,7 @@ describe("schema 1 image conversion", function () {
     [open, closed] = await Promise.all([LocalRegistry.start(), LocalRegistry.start({ login: true })]);
   });
   afterEach(async () => {
-    for (const reference of made.splice(0)) {
+    for (const reference of createdImages.splice(0)) {
       for (const name of await namesOf(reference)) await docker(["rmi", name]);
     }
   });

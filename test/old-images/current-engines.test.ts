@@ -63,7 +63,7 @@ for (const release of ["stable", "testing"] as const) {
       );
     }
 
-    it("converts an image that the engine rejects, and restores it by digest after its tag moves", async () => {
+    it("converts an image that the engine rejects, and pulls it again by digest if its tag has moved", async () => {
       await pushTiny("my/moving:1");
       const refused = await machine.shell(`docker pull ${registry.address}/my/moving:1`);
       assert.match(refused.stderr, /schema 1|prettyjws/);
@@ -134,9 +134,9 @@ for (const release of ["stable", "testing"] as const) {
     });
 
     // Tests cannot pull the published images, so this test uses substitutes with the same names and the same
-    // schema 1 format. They contain the Mesos simulator, Debian's ZooKeeper 3.8 and the real Mesos-DNS 0.6.0,
-    // whose image has no /tmp, like the original. The Marathon image is checked but not started, because the
-    // simulated Marathon needs the HTTP scheduler API, which Mesos 0.22.1 lacks.
+    // schema 1 format. They contain the Mesos simulator, Debian's ZooKeeper 3.8 and the real Mesos-DNS 0.6.0.
+    // Like the original, the Mesos-DNS image has no /tmp. The Marathon image is checked but not started,
+    // because the simulated Marathon needs the HTTP scheduler API, which Mesos 0.22.1 lacks.
     it("starts the cluster in examples/google-cloud.yaml using substitute images", async () => {
       using scratch = new Scratch();
       cpSync(realpathSync(path.join(root, "dist", "mesos-dns")), path.join(scratch.path, "mesos-dns"));

@@ -14,7 +14,7 @@ export interface Status {
   readonly healthy?: boolean;
   readonly source?: string;
   readonly executor_id?: { readonly value: string };
-  /** Seconds since the epoch. */
+  /** The time of the update, in seconds since the Unix epoch. */
   readonly timestamp?: number;
   /** The status update's data, encoded in base64. */
   readonly data?: string;
@@ -72,8 +72,8 @@ export class Framework {
   }
 
   /**
-   * Applies `operation` to the next offer that covers most of an agent. Small offers of resources that
-   * finished tasks released are skipped.
+   * Applies `operation` to the next offer that contains most of an agent's resources. Smaller offers, which
+   * appear when a task finishes, are skipped.
    */
   async launch(operation: (offer: Offer) => Json): Promise<Offer> {
     const isLarge = ({ resources }: Offer): boolean =>
@@ -146,10 +146,11 @@ export class Framework {
     });
   }
 
-  /** Events are RecordIO: a decimal length, a newline, and that many bytes. */
+  /** Reads events in RecordIO format: each event is preceded by its length in bytes and a newline. */
   #read(answer: IncomingMessage): void {
     let rest = Buffer.alloc(0);
-    // A killed master closes the connection. Callers that need the next leader subscribe again.
+    // Ignore the connection error that occurs when a master is killed. Callers resubscribe if they need the
+    // new leader.
     answer.on("error", () => undefined);
     answer.on("data", (data: Buffer) => {
       rest = Buffer.concat([rest, data]);

@@ -10,8 +10,9 @@ const { values, positionals } = parseArgs({ options: { only: { type: "string" } 
 const only = values.only === undefined ? [] : ["--only", values.only];
 
 /**
- * Frameworks that fail on every release, with the reason that docs/frameworks.md explains. Any other result means
- * that the page is out of date. @type {Record<string, RegExp>}
+ * The frameworks that fail on every release, each with its expected error. docs/frameworks.md explains these
+ * failures, so any other result means that the page is out of date.
+ * @type {Record<string, RegExp>}
  */
 const knownFailures = { "mesos-rust": /the master answers 400/ };
 

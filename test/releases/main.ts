@@ -11,7 +11,7 @@ import { docker, scenes, type Place } from "./scenes";
 async function main(): Promise<number> {
   const { MESOS_MATRIX_MASTERS = "", MESOS_MATRIX_CLUSTER = "", MESOS_MATRIX_OUT = "." } = process.env;
   const masters = MESOS_MATRIX_MASTERS.split(",");
-  // Tasks fetch files from this server. Only the cluster's network can reach its address.
+  // Start the server from which tasks fetch files. It is reachable only from the cluster's network.
   const server = createServer((_, answer) => answer.end("fetched\n"));
   await new Promise<void>((resolve) => server.listen(0, process.env.MESOS_MATRIX_HOST_IP, resolve));
   const { address, port } = server.address() as AddressInfo;

@@ -8,7 +8,7 @@ export interface Place {
   readonly masters: readonly string[];
   /** The cluster's name, which prefixes its container names. */
   readonly cluster: string;
-  /** A Docker image on the engine that includes Python. */
+  /** A Docker image that contains Python and is already on the Docker engine. */
   readonly image: string;
   /** The URL of a file for tasks to download. The file contains the text `fetched`. */
   readonly uri: string;
@@ -135,8 +135,8 @@ function some(): Json[] {
   return Object.entries(amounts).map(([name, value]) => ({ name, type: "SCALAR", scalar: { value } }));
 }
 
-export function docker(...words: readonly string[]): string {
-  return execFileSync("docker", words, {
+export function docker(...args: readonly string[]): string {
+  return execFileSync("docker", args, {
     encoding: "utf8",
     timeout: 60_000,
     stdio: ["ignore", "pipe", "pipe"],

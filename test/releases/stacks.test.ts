@@ -82,8 +82,8 @@ describe(`updating a stack created by release 0.1 (${release})`, function () {
   it("keeps its containers, volumes, network and apps", async () => {
     const apps = [{ id: "/sleeper", cmd: "sleep 3600", cpus: 0.1, mem: 32 }];
     const marathon = { version: "1.8.222", image: "simulator" };
-    // Set readyTimeout explicitly. Its default with Marathon has grown since the earlier release, which would
-    // show as a change.
+    // Set readyTimeout explicitly. The default for Marathon clusters has increased since the earlier release,
+    // and the difference would show up as a change.
     const settings = { mesos: { version: "1.11.0", image: "apache" }, marathon, apps, readyTimeout: "5m" };
     assert.deepEqual(await growWithCli(settings, { containerizers: "docker,mesos" }), []);
   });

@@ -10,7 +10,7 @@ const { buildTests } = require("../../launch/build");
 
 /** @typedef {{name: string, why?: string}} Scene `why` is set if it failed */
 
-/** @param {string} folder of a cell @returns {Scene[]} */
+/** @param {string} folder the output folder of a matrix cell @returns {Scene[]} */
 function scenesOf(folder) {
   const file = path.join(folder, "scenes.json");
   return fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, "utf8")) : [];

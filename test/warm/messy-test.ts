@@ -103,7 +103,7 @@ async function main(): Promise<void> {
   assert.ok(await mentions(`${marathon}/v2/tasks`, '"/from-the-file"'), "the file's app has no task");
   if (process.argv[2] === "look") return;
   await makeMess();
-  // Confirm that every leftover is detected, which proves that each check can fail.
+  // Confirm that every leftover is detected, to make sure that none of the checks always passes.
   let missing: string[] = [];
   await until("every kind of leftover", async () => {
     const seen = await found();

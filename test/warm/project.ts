@@ -8,8 +8,8 @@ import { matrixFile } from "../e2e/matrix-file";
 import { until } from "../integration/until";
 
 /**
- * Settings for a cluster with every component in which a test can leave state behind (see messy-test.ts).
- * Marathon is simulated.
+ * Settings for a cluster that includes every component in which a test can leave state behind (see
+ * messy-test.ts). Marathon is simulated.
  */
 export const fullCluster = {
   masters: { flags: patient },
@@ -71,8 +71,9 @@ export class Project implements AsyncDisposable {
   }
 
   /**
-   * Returns a pid for a reusable cluster: that of the process that is using it ("claim"), or that of the
-   * background process that resets and eventually removes it ("caretaker").
+   * Returns the pid of a process that belongs to a reusable cluster. "claim" selects the process that is
+   * using the cluster. "caretaker" selects the background process that resets the cluster and eventually
+   * removes it.
    */
   pid(cluster: string | undefined, of: "claim" | "caretaker"): number {
     return Number(this.read(`${cluster}.${of}`).pid);

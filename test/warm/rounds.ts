@@ -10,7 +10,10 @@ import { labelled } from "../e2e/harness";
 import { fullCluster, messyTest, Project } from "./project";
 
 const rounds = Number(process.argv[2] ?? 50);
-/** Growth is measured from this round on, because a process needs a few rounds to reach its steady size. */
+/**
+ * The round from which memory and disk growth is measured. A process needs a few rounds to reach a steady
+ * size.
+ */
 const settled = Math.ceil(rounds / 5);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);

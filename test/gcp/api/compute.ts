@@ -23,7 +23,8 @@ export function computeHandlers(project: Project): Handlers {
   const operations = new Map<string, { readonly started: Resource; readonly done: Promise<Resource> }>();
 
   /**
-   * Starts a long-running operation. A failure of `work` is reported in the operation, not in the response.
+   * Starts a long-running operation. If `work` fails, the error is reported in the operation rather than in
+   * the HTTP response.
    */
   const operation = (target: string, work: () => unknown): Resource => {
     const scope = parentOf(parentOf(target));
@@ -46,8 +47,9 @@ export function computeHandlers(project: Project): Handlers {
     operations.set(path, { started, done });
     return started;
   };
-  // Handles a poll for an operation. The provider polls only every ten seconds, so the response waits until
-  // the operation is done, unless a test simulates slow instance creation.
+  // Handles a request for an operation's status. Delay the response until the operation is done, because the
+  // provider polls only every ten seconds. Tests that simulate slow instance creation get an immediate
+  // response.
   const poll = ({ path }: Call): Resource | Promise<Resource> => {
     const found = operations.get(path);
     if (found === undefined) throw notFound(path);

@@ -51,7 +51,7 @@ export class Discovery {
     }));
   }
 
-  /** Finds the method that a request calls, and lists the ways in which the request violates the document. */
+  /** Finds the API method for a request, and lists the request's violations of the discovery document. */
   match(verb: string, url: URL, body: unknown): { method: Method; problems: string[] } | undefined {
     const route = this.#routes.find(
       (one) => one.method.httpMethod === verb && one.pattern.test(url.pathname),
@@ -95,7 +95,7 @@ export class Discovery {
 }
 
 function fits(value: unknown, { type, format, pattern, enum: values }: Schema): boolean {
-  // Google's JSON takes a 64-bit integer as a number or as a string.
+  // Google's APIs accept a 64-bit integer as either a JSON number or a string.
   if (format?.endsWith("int64") === true) return /^-?\d+$/.test(JSON.stringify(value).replaceAll('"', ""));
   if (type === "integer") return Number.isInteger(value);
   if (typeof value !== type) return false;

@@ -26,7 +26,7 @@ export const cpusOf = (machineType: string): number => Number(machineType.split(
 export const cpusInUse = (project: Project): number =>
   (project.all("instances") as Instance[]).reduce((sum, { machineType }) => sum + cpusOf(machineType), 0);
 
-/** Creates the instance and its boot disk, and boots it. */
+/** Creates an instance with a boot disk, and starts the instance. */
 export async function createInstance(project: Project, path: string, asked: Instance): Promise<void> {
   await project.slowInstances;
   const { cpuQuota = Infinity } = project.restrictions;
@@ -71,7 +71,9 @@ export async function createInstance(project: Project, path: string, asked: Inst
   await machine.start(project.beforeBoot);
 }
 
-/** Deletes an instance, as Google also does when it reclaims a spot machine or a machine's run time ends. */
+/**
+ * Deletes an instance. This also simulates Google reclaiming a spot machine or deleting an expired machine.
+ */
 export async function deleteInstance(project: Project, path: string): Promise<void> {
   const machine = project.machines.get(path);
   project.machines.delete(path);

@@ -8,7 +8,10 @@ export const region = "europe-west1";
 
 export type Resource = Readonly<Record<string, unknown>>;
 
-/** A method call. `path` is the part after the API version, such as `projects/p/global/networks`. */
+/**
+ * A call to an API method. `path` is the part of the URL after the API version, such as
+ * `projects/p/global/networks`.
+ */
 export interface Call {
   readonly path: string;
   readonly query: URLSearchParams;
@@ -45,7 +48,7 @@ export class Project {
     return found;
   }
 
-  /** The resources of a collection such as `instances`, in all zones. */
+  /** Returns the resources of a collection such as `instances`, across all zones. */
   all(collection: string): Resource[] {
     return [...this.resources]
       .filter(([path]) => path.split("/").at(-2) === collection)

@@ -14,8 +14,8 @@ const token = "dummy-token-of-the-test";
 export class LocalApi extends EventEmitter {
   readonly project = new Project();
   /**
-   * Requests and responses that violate Google's discovery documents, and methods that are not implemented
-   * here.
+   * The problems found so far: requests and responses that violate Google's discovery documents, and calls to
+   * unimplemented methods.
    */
   readonly violations: string[] = [];
   /** A log of the calls that modify the project, as `METHOD-ID NAME`. */
