@@ -31,7 +31,7 @@ export interface ClusterOverrides {
   readonly name?: string | undefined;
 }
 
-/** Parses a `kind: Cluster` file. Throws ConfigError with every problem. */
+/** Parses a `kind: Cluster` file. Throws a ConfigError that lists every problem. */
 export function parseCluster(
   text: string,
   file: string,
@@ -64,7 +64,7 @@ export function parseCluster(
   return spec;
 }
 
-/** A file's name without folder and extension: `examples/small.yaml` -> `small`. */
+/** Returns a file's name without its folder and extension: `examples/small.yaml` -> `small`. */
 export function stemOf(file: string): string {
   const base = posix.basename(win32.basename(file));
   return base.replace(/\.[A-Za-z]+$/, "");

@@ -44,7 +44,7 @@ const zookeeperVersion = field(ruled(z.string(), zookeeperVersionRule), {
   editor: { pattern: "^3\\.\\d{1,2}(?:\\.\\d{1,2})?$" },
 });
 
-const few = { minimum: 1, maximum: 5 };
+const countLimits = { minimum: 1, maximum: 5 };
 
 /** The schema for master flags, agent flags or both. flag-check.ts checks names and values for each version. */
 const mesosFlags = (...roles: readonly MesosRole[]): typeof flagsSchema =>
@@ -114,7 +114,7 @@ export const clusterSchema = field(
       z.union([
         zookeeperVersion,
         z.strictObject({
-          count: countSchema(zookeeperCountRule, "1", few).optional(),
+          count: countSchema(zookeeperCountRule, "1", countLimits).optional(),
           version: zookeeperVersion.optional(),
           image: ownImageSchema("zookeeper").optional(),
         }),
@@ -127,7 +127,7 @@ export const clusterSchema = field(
     ).optional(),
     masters: field(
       z.strictObject({
-        count: countSchema(mastersCountRule, "3", few).optional(),
+        count: countSchema(mastersCountRule, "3", countLimits).optional(),
         version: version.optional(),
         image: mesosImageSchema.optional(),
         flags: mesosFlags("master").optional(),

@@ -27,7 +27,7 @@ import { isMapping, valueAt } from "./problems/document-part";
 import { viewAt, type View } from "./problems/document-part";
 
 const READY_TIMEOUT = 120;
-/** Two real Marathons took 113 s to start on a busy machine. */
+/** Marathon needs a longer timeout: two real Marathon instances took 113 s to start on a busy machine. */
 const READY_TIMEOUT_WITH_MARATHON = 300;
 
 /** The result of validating a cluster. */
@@ -45,7 +45,7 @@ export interface ClusterCheck {
 /** Looks up the decrypted secret at a path in the cluster config. Such secrets are only available at run time. */
 export type SecretAt = (path: Path) => string | undefined;
 
-/** Validates a raw cluster config. `home` is the schema of the enclosing document. */
+/** Validates a raw cluster config. `home` is the schema of the document that contains the config. */
 export function checkCluster(written: View, home: z.ZodType): ClusterCheck {
   const view = withCoercedValues(withoutTagPrefixes(written), clusterSchema);
   const { output, faults: schemaFaults } = checkSchema(clusterSchema, view, home);
@@ -133,8 +133,7 @@ export function buildCluster(
   const { libmesos = false } = input;
   return {
     name,
-    // The default machine count is large enough that no two agents, masters or ZooKeeper servers share a machine with
-    // another node of the same role.
+    // By default, create as many machines as there are agents, masters or ZooKeeper servers, whichever is largest.
     target: buildTarget(
       input.target,
       Math.max(

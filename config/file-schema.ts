@@ -127,13 +127,13 @@ const matrixFileHint: Hint = {
 
 const matrixParts = { include: cells.optional(), exclude: cells.optional(), test: testSchema };
 
-/** A file of `kind: Cluster`. */
+/** The schema for a `kind: Cluster` file. */
 export const clusterFileSchema = field(
   z.strictObject({ ...header("Cluster"), cluster: clusterSchema }),
   clusterFileHint,
 );
 
-/** A file of `kind: Matrix`. */
+/** The schema for a `kind: Matrix` file. */
 export const matrixFileSchema = field(
   z.strictObject({
     ...header("Matrix"),
@@ -170,7 +170,9 @@ function kindRule(kind: string): Rule<string> {
       : { message: `${show(given)} is not a known kind of file`, cure: `write kind: ${kind}` };
 }
 
-/** JUnit files must be in the cell's own output folder, or concurrent cells would mix them up. */
+/**
+ * Checks that a JUnit glob stays inside the cell's output folder, so that concurrent cells do not mix their results.
+ */
 function junitGlobRule(glob: string): Finding | undefined {
   if (glob !== "" && !/^(?:\/|[A-Za-z]:)|\\|\0/.test(glob) && !glob.split("/").includes(".."))
     return undefined;

@@ -2,8 +2,8 @@ import { isAbsolute, join } from "node:path";
 import type { AppSpec, ClusterSpec, EnvValue, FlagValue, MountSpec } from "./spec";
 
 /**
- * Resolves a path from a config: relative to the config file if the file exists at that location, and otherwise
- * relative to the working directory.
+ * Resolves a path that appears in a config file. It is taken relative to the config file's folder if it exists there,
+ * and relative to the working directory otherwise.
  */
 export type Locate = (path: string) => string;
 
@@ -23,7 +23,7 @@ export function withLocatedFiles(spec: ClusterSpec, locate: Locate): ClusterSpec
     part: T,
   ): T => ({
     ...part,
-    // Mount sources on remote hosts are not resolved locally.
+    // Leave mount sources unchanged for a remote target, because they are paths on the remote hosts.
     ...(part.mounts === undefined || spec.target.kind !== "local"
       ? {}
       : { mounts: locatedMounts(part.mounts, locate) }),
@@ -76,7 +76,7 @@ export function locatedValues<T extends FlagValue | EnvValue>(
   );
 }
 
-/** Resolves the sources of mounts. */
+/** Resolves the source path of each mount. */
 export function locatedMounts(mounts: readonly MountSpec[], locate: Locate): MountSpec[] {
   return mounts.map((mount) => ({ ...mount, source: locate(mount.source) }));
 }

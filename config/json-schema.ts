@@ -6,8 +6,8 @@ import { wordsOf } from "./one-meaning";
 const MOST_WORDS = 10;
 
 /**
- * The JSON Schema of a Cluster or Matrix file, for editors. It covers keys, types and enums. Only
- * `mesos-matrix check` knows the rules that depend on versions, counts or other keys.
+ * Returns the JSON Schema of a Cluster or Matrix file, for editors. It covers keys, types and enums. Rules that depend
+ * on versions, counts or other keys are only checked by `mesos-matrix check`.
  */
 export function fileJsonSchema(kind: "cluster" | "matrix"): object {
   const schema = kind === "cluster" ? clusterFileSchema : matrixFileSchema;

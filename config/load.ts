@@ -47,24 +47,24 @@ export interface StackFile extends Omit<StackOptions, "key"> {
   readonly projectKey: string;
 }
 
-/** Reads and checks a file of `kind: Matrix`. Throws ConfigError with every problem. */
+/** Reads and validates a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function loadMatrixFile(path: string): MatrixSpec {
   return matrixOf(readText(path), path, path);
 }
 
-/** Reads and checks a file of `kind: Cluster`. Throws ConfigError with every problem. */
+/** Reads and validates a `kind: Cluster` file. Throws a ConfigError that lists every problem. */
 export function loadClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
   return withFiles(parseCluster(readText(path), path, { defaultName: stemOf(path), overrides }), path);
 }
 
-/** A parsed file of either kind. */
+/** A parsed config file, which describes either a cluster or a matrix. */
 export type AnyFile =
   | { readonly kind: "Cluster"; readonly cluster: ClusterSpec }
   | { readonly kind: "Matrix"; readonly matrix: MatrixSpec };
 
 /**
- * Reads and checks a file of either kind, or a `Pulumi.<stack>.yaml` without decrypting its secrets. Throws
- * ConfigError with every problem.
+ * Reads and validates a Cluster file, a Matrix file or a `Pulumi.<stack>.yaml`. Stack secrets are not decrypted. Throws
+ * a ConfigError that lists every problem.
  */
 export function loadAnyFile(path: string): AnyFile {
   return parseAny(readText(path), path);
@@ -90,9 +90,7 @@ export function parseAny(text: string, path: string, shown = path): AnyFile {
   return { kind: "Matrix", matrix: matrixOf(text, shown, path) };
 }
 
-/**
- * Whether a file describes one cluster, judging by its `kind`, or by its keys if that is missing or invalid.
- */
+/** Whether a file describes a single cluster. If its `kind` is missing or invalid, the top-level keys decide. */
 function isCluster(document: unknown): boolean {
   const kind = kindOf(document);
   if (kind !== undefined) return kind === "Cluster";
@@ -100,7 +98,7 @@ function isCluster(document: unknown): boolean {
   return has("cluster") && !has("axes") && !has("test");
 }
 
-/** The config key of a stack that holds its cluster. */
+/** The stack config key that holds the cluster definition. */
 export const stackKey = "mesos-matrix:cluster";
 
 /** Returns the stack name for a file named `Pulumi.<stack>.yaml`, and undefined for any other file. */
@@ -119,7 +117,7 @@ export interface ClusterSize {
   readonly agents?: number | undefined;
 }
 
-/** Builds a cluster from command-line options alone. Throws ConfigError with every problem. */
+/** Builds a cluster from command-line options alone. Throws a ConfigError that lists every problem. */
 export function defaultCluster(
   overrides: ClusterOverrides,
   { masters = 1, agents = 1 }: ClusterSize = {},
@@ -137,23 +135,28 @@ export function defaultCluster(
   }
 }
 
-/** Reads and checks the cluster in a stack's config. Throws ConfigError with every problem. */
+/** Reads and validates the cluster in a stack's config. Throws a ConfigError that lists every problem. */
 export function loadStackConfig({ file, projectKey, ...options }: StackFile): ClusterSpec {
   return withFiles(parseStackConfig(readText(file), file, { ...options, key: projectKey }), file);
 }
 
-/** Checks the settings that a program passes. Relative paths start at the working directory. Throws ConfigError. */
+/**
+ * Validates cluster settings that are passed in by a Pulumi program. Relative paths are resolved against the working
+ * directory. Throws a ConfigError if the settings are invalid.
+ */
 export function loadSettings(settings: Settings): ClusterSpec {
   return withFiles(parseSettings(settings), "settings", settings.shown);
 }
 
-/** Resolves paths, and inlines app and resource files. Relative paths are tried next to `config` first. */
+/**
+ * Resolves paths and inlines app and resource files. Relative paths are first looked up in the config file's folder.
+ */
 function withFiles(spec: ClusterSpec, config: string, shown = config): ClusterSpec {
   const located = withLocatedFiles(spec, beside(dirname(config), existsSync));
   return withMountedPaths(withResourceFiles(withAppFiles(located, readText), readText), shown, inspectPath);
 }
 
-/** Inspects a local path. Undefined if it is missing or inaccessible. */
+/** Inspects a local path. Returns undefined if it is missing or inaccessible. */
 export function inspectPath(path: string): MountedPath | undefined {
   try {
     const real = realpathSync(path);
@@ -239,7 +242,7 @@ function open(file: string): number {
   }
 }
 
-/** The remedy for a missing file, suggesting a similar name in its folder. */
+/** Builds the hint for a missing file, which suggests a similarly named file in the same folder. */
 function similarFileHint(file: string): string {
   const found = nearest(basename(file), neighbours(dirname(file)));
   return found === undefined

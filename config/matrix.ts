@@ -29,7 +29,7 @@ import { wrongKind } from "./problems/wrong-kind";
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
 
-/** Parses a `kind: Matrix` file. Throws ConfigError with every problem. */
+/** Parses a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function parseMatrix(text: string, file: string): MatrixSpec {
   const typed = readSource(text, file, (other) => parseMatrix(other, file));
   const source = withCoercedValues(typed, matrixFileSchema);

@@ -10,7 +10,7 @@ export interface MountedPath {
   readonly kind: "folder" | "file" | "other";
 }
 
-/** Inspects a local path; undefined if it does not exist. */
+/** Inspects a local path. Returns undefined if it does not exist. */
 export type Look = (path: string) => MountedPath | undefined;
 
 const sockets = ["/run/docker.sock", "/var/run/docker.sock"];
@@ -41,7 +41,7 @@ export function mountFinding(source: string, found: MountedPath | undefined): Fi
  * Checks a cluster's local mounts and makes their paths absolute. Mounts on remote hosts are checked by
  * automation/hosts/mounts.ts.
  * @param file the config file's name in messages
- * @throws ConfigError with every invalid mount
+ * @throws ConfigError listing every invalid mount
  */
 export function withMountedPaths(spec: ClusterSpec, file: string, look: Look): ClusterSpec {
   const { masters, agents, target } = spec;

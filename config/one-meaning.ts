@@ -7,15 +7,15 @@ import { alternativesOf, schemasAt } from "./problems/schema-walk";
 
 /**
  * Coerces values that have the wrong type or letter case but are unambiguous: `count: "3"`, `rack: 1`, `kind: matrix`.
- * Everything else is left for the schema to refuse, so messages quote what the user wrote.
+ * All other values are left unchanged, so that schema errors quote what the user actually wrote.
  */
 export function withCoercedValues<V extends View>(view: V, schema: z.ZodType): V {
   const value = mapScalars(view.value, (scalar, path) => {
     if (path.at(-3) === "mesosDns" && path.at(-2) === "config") return dnsValue(scalar, path, view);
     const wanted = schemasAt(schema, path).flatMap(alternativesOf);
     if (typeof scalar === "string") return fromText(scalar, wanted);
-    // Convert a number to text only if it reads back exactly as written. `1.10` and `010` do not, so they are
-    // ambiguous.
+    // Convert a number to a string only if the result matches what the user wrote. `1.10` and `010`
+    // would change, so they are ambiguous.
     const text = String(scalar);
     const isText = !accepts(wanted, scalar) && view.textAt(path) === text && accepts(wanted, text);
     return isText ? text : scalar;

@@ -32,8 +32,8 @@ export function buildServices(
 }
 
 /**
- * Checks the services of a raw cluster config, for example that apps have a Marathon to run on. The faults have paths
- * relative to the document.
+ * Checks the services in a raw cluster config, for example that there is a Marathon if there are apps. Error paths are
+ * relative to the whole document.
  */
 export function serviceFaults(view: View): Fault[] {
   const cluster = view.value;
@@ -65,7 +65,7 @@ export function serviceFaults(view: View): Fault[] {
   ];
 }
 
-/** Reports services without a version, for which there is no default. */
+/** Reports services that have no version and no default version. */
 export function serviceVersionsMissing(view: View): Fault[] {
   const examples = { marathon: ["Marathon", "1.8.222"], mesosDns: ["Mesos-DNS", "0.6.0"] } as const;
   return Object.entries(examples).flatMap(([key, [name, version]]): Fault[] => {

@@ -9,18 +9,18 @@ import type { ClusterSpec } from "./spec";
 import { mayBeEncrypted, withoutEncrypted } from "./stack/encrypted-values";
 import { readSource } from "./yaml/source";
 
-/** The keys of a cluster as a program passes them, with every Pulumi input resolved. */
+/** The cluster settings that a Pulumi program passes in, with every Pulumi input resolved. */
 export interface Settings {
   readonly value: unknown;
   /** Paths of the values that Pulumi marks as secret. */
   readonly secrets: readonly Path[];
   /** The name that error messages use for the settings, instead of a file name. */
   readonly shown: string;
-  /** The cluster's name if the settings give none. */
+  /** The cluster name to use if the settings do not specify one. */
   readonly defaultName: string;
 }
 
-/** Validates settings like a cluster file. @throws ConfigError with every problem */
+/** Validates settings by the same rules as a cluster file. Throws a ConfigError that lists every problem. */
 export function parseSettings({ value, secrets, shown, defaultName }: Settings): ClusterSpec {
   // Remove the secrets before parsing, so that no error message can quote a secret.
   const source = readSource(JSON.stringify(withoutEncrypted(value, secrets), null, 2), shown);

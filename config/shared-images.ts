@@ -30,8 +30,8 @@ export function imageUses(input: ClusterInput, view: View): ImageUse[] {
   const use = (path: Path, program: string, version: string | undefined): ImageUse[] => {
     const source = at(path);
     // A `clusterd` source needs no `{version}` placeholder, because its package repository contains every version.
-    const isOne = isMapping(source) && source.clusterd === undefined;
-    return isOne ? [{ path: view.toDocument(path), source, program, version }] : [];
+    const isCustom = isMapping(source) && source.clusterd === undefined;
+    return isCustom ? [{ path: view.toDocument(path), source, program, version }] : [];
   };
   const node = (path: Path, version: string | undefined): ImageUse[] => {
     const own = at([...path, "image"]) !== undefined;

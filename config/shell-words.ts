@@ -1,7 +1,7 @@
 import { testValueRule } from "./fields/test-variables";
 import { show } from "./problems/wording";
 
-/** Shell operators, which are almost never meant as arguments. */
+/** Shell operators. Users almost never intend to pass these as literal arguments. */
 const shellOperators = ["&&", "||", ";", "|&", "2>&1"];
 const shells = /(?:^|\/)(?:ba|da|z|k)?sh$/;
 

@@ -2,13 +2,13 @@ import type { ImageVendor } from "../mesos/images/images";
 import type { DrillSpec } from "./drills/drill-spec";
 
 /**
- * The validated form of a config, with all defaults filled in. Plain data: the same file always gives the
- * same spec.
+ * The types in this file describe a validated config with all defaults filled in, which we call a spec. A spec is plain
+ * data, and the same config file always produces the same spec.
  */
 
 /**
- * A value that must never be printed. Holds where to read the secret from or, for a stack's `secure:` entry, the value
- * itself.
+ * A value that must never be printed. It usually names the variable or file that holds the secret. For a stack's
+ * `secure:` entry, it contains the secret itself.
  */
 export interface SecretValue {
   readonly secret: { readonly env: string } | { readonly file: string } | { readonly value: string };
@@ -21,13 +21,13 @@ export interface FileValue {
   readonly file: string;
 }
 
-/** A flag's value as Mesos reads it, or the file that the flag names. */
+/** A flag's value: a literal string, a file or a secret. */
 export type FlagValue = string | FileValue | SecretValue;
 
-/** Flags of Mesos by name, without `--`. */
+/** Mesos flags, keyed by name without the leading `--`. */
 export type Flags = Readonly<Record<string, FlagValue>>;
 
-/** A custom image. `{version}` is already substituted; paths are as the user wrote them. */
+/** A custom image. The `{version}` placeholder has been replaced, but paths are still as the user wrote them. */
 export type OwnImage =
   | { readonly kind: "custom"; readonly repository: string; readonly tag: string }
   /** An archive from `docker save`. */
@@ -66,7 +66,7 @@ export type ImageSource =
   | OwnImage
   | {
       readonly kind: "installTree";
-      /** The output of `make install`. */
+      /** The folder that contains the output of `make install`. */
       readonly folder: string;
       /** The base image. Default: Debian. */
       readonly base: string | undefined;
@@ -95,7 +95,7 @@ export interface ZookeeperSpec {
   readonly count: number;
   /** A ZooKeeper release such as `3.8` or `3.9.5`. If undefined, any available version is used. */
   readonly version: string | undefined;
-  /** Default: the official image, or one built from Debian's package. */
+  /** A custom ZooKeeper image. Defaults to the official image, or to an image built from Debian's package. */
   readonly image?: OwnImage | undefined;
 }
 
@@ -108,8 +108,8 @@ export interface MountSpec {
 }
 
 /**
- * A fallback image for a commit that has two version tags: the user's image source with the other tag as `{version}`.
- * It is used if there is no image for the first tag.
+ * A fallback image for a commit that has two version tags. If there is no image for the requested tag, the user's image
+ * source is tried again with the other tag as `{version}`.
  */
 export interface TwinImage {
   readonly version: string;
@@ -124,7 +124,7 @@ export interface MastersSpec {
   readonly commit?: string | undefined;
   readonly image: ImageSource;
   readonly twin?: TwinImage;
-  /** Master flags, which override the cluster's. */
+  /** Flags for the masters only. They override the cluster-wide flags. */
   readonly flags: Flags;
   readonly env: Readonly<Record<string, EnvValue>>;
   readonly mounts?: readonly MountSpec[];
@@ -143,7 +143,7 @@ export interface AgentGroupSpec {
   readonly java?: true;
   /** Shell commands that install extra software into the image. */
   readonly install?: string;
-  /** This group's flags, which override the cluster's. */
+  /** Flags for this agent group only. They override the cluster-wide flags. */
   readonly flags: Flags;
   readonly env: Readonly<Record<string, EnvValue>>;
   readonly mounts?: readonly MountSpec[];
@@ -152,10 +152,10 @@ export interface AgentGroupSpec {
 export interface MarathonSpec {
   /** The number of Marathon instances. One is the leader and the others are standbys. */
   readonly count: number;
-  /** A release such as `1.8.222`, or a candidate: `1.4.0-RC8`. */
+  /** The Marathon version: a release such as `1.8.222`, or a release candidate such as `1.4.0-RC8`. */
   readonly version: string;
   readonly image: { readonly kind: "simulator" | "mesosphere" } | OwnImage;
-  /** Flags of Marathon by name, without `--`. */
+  /** Marathon flags, keyed by name without the leading `--`. */
   readonly flags: Flags;
   readonly env: Readonly<Record<string, EnvValue>>;
 }
@@ -175,7 +175,7 @@ export interface LoadBalancerSpec {
   readonly version: string | undefined;
   /** The image source. `haproxy` is plain HAProxy plus our own program that configures it from Marathon. */
   readonly image: { readonly kind: "haproxy" | "marathon-lb" } | OwnImage;
-  /** Values of the label HAPROXY_GROUP whose apps are served. */
+  /** The load balancer serves the apps whose HAPROXY_GROUP label has one of these values. */
   readonly groups: readonly string[];
   /** How the load balancer detects changes: from Marathon's event stream, or by polling. */
   readonly mode: "events" | "poll";
@@ -183,7 +183,7 @@ export interface LoadBalancerSpec {
   readonly command?: readonly string[];
 }
 
-/** An app or group definition in Marathon's format, or a local JSON file with one. */
+/** An app or group definition in Marathon's format, or a local JSON file that contains such a definition. */
 export type AppSpec = { readonly definition: JsonObject } | FileValue;
 
 /** Any JSON value. */
@@ -200,9 +200,9 @@ export interface SshLogin {
   readonly user: string;
   /** The path of a private key. Default: ssh's own keys and agent. */
   readonly identity: string | undefined;
-  /** `ssh-ed25519 AAAA...`: the only accepted host key. If undefined, the key is checked against known_hosts. */
+  /** The only host key to accept, such as `ssh-ed25519 AAAA...`. If undefined, known_hosts is used instead. */
   readonly hostKey: string | undefined;
-  /** The path of a known_hosts file. Default: ssh's own. */
+  /** The path of a known_hosts file. If undefined, ssh uses its default file. */
   readonly knownHosts: string | undefined;
 }
 
@@ -211,10 +211,7 @@ export interface SshHostSpec {
   /** The host's name, unique in the cluster, such as `h1`. */
   readonly name: string;
   readonly login: SshLogin;
-  /**
-   * The IPv4 address at which the other hosts reach this host. Default: the IP address that the SSH address resolves
-   * to.
-   */
+  /** The IPv4 address that the other hosts use to reach this host. Defaults to the resolved SSH address. */
   readonly privateAddress: string | undefined;
   /** The roles that may run on this host. */
   readonly roles: readonly Placement[];
@@ -242,11 +239,10 @@ export interface SshTarget {
   readonly hosts: readonly SshHostSpec[];
   /** The name of another stack whose machines this cluster uses. If undefined, the machines are listed in `hosts`. */
   readonly hostsFrom: string | undefined;
-  /** Whether to install what a host lacks, rather than just report it. */
+  /** Whether to install missing prerequisites on a host, rather than just report them. */
   readonly prepare: boolean;
   /**
-   * Whether to close the cluster's ports to everyone but its own hosts. If false, the user manages the
-   * firewall.
+   * Whether to block access to the cluster's ports from outside the cluster. If false, the user manages the firewall.
    */
   readonly firewall: boolean;
 }
@@ -265,14 +261,14 @@ export interface ClusterSpec {
   readonly marathon: MarathonSpec | undefined;
   readonly mesosDns: MesosDnsSpec | undefined;
   readonly loadBalancer: LoadBalancerSpec | undefined;
-  /** Deployed once Marathon is ready. */
+  /** The apps to deploy once Marathon is ready. */
   readonly apps: readonly AppSpec[];
-  /** Deadline for all apps to be healthy, in seconds. */
+  /** How long to wait for all apps to become healthy, in seconds. */
   readonly appsTimeout: number;
   /** Flags for both masters and agents. Each node gets only the flags that its Mesos version supports. */
   readonly flags: Flags;
   readonly timings: "default" | "fast";
-  /** Ids of rules whose findings are waived. */
+  /** The ids of the compatibility rules that the user has chosen to waive. */
   readonly allow: readonly string[];
   /** Ids of the dangerous changes that the user has agreed to apply to a running cluster. */
   readonly confirm: readonly string[];
@@ -296,9 +292,9 @@ export interface TestSpec {
   readonly env: Readonly<Record<string, EnvValue>>;
   /** Extra mounts for the test's container. */
   readonly mounts?: readonly MountSpec[];
-  /** Glob of JUnit files below the cell's output folder. */
+  /** A glob that matches the JUnit files, relative to the cell's output folder. */
   readonly junit: string | undefined;
-  /** False if the test is not meant to register a framework; absent otherwise. */
+  /** Set to false if the test is not expected to register a framework. */
   readonly framework?: false;
   /**
    * If set, the cluster is upgraded while the test runs. `to` is the new Mesos release, and `after` is the delay in
@@ -311,7 +307,10 @@ export interface TestSpec {
 export interface RuleNote {
   /** The rule's id, as accepted by the `explain` command. */
   readonly rule: string;
-  /** `refuse`: known not to work. `warn`: works poorly, or not as written. `unknown`: not known to work. */
+  /**
+   * `refuse` means that the configuration is known not to work, `warn` that it works poorly or differently than
+   * expected, and `unknown` that it is not known to work.
+   */
   readonly verdict: "refuse" | "warn" | "unknown";
   /** The location of the offending value in the cluster spec, such as `agents[0].version`. */
   readonly path: string;
@@ -330,7 +329,7 @@ export interface CellSpec {
   readonly displayName: string;
   /** The cell's cluster. Its `name` is set later, when the run assigns each cell a unique one. */
   readonly cluster: ClusterSpec;
-  /** The fault to cause while the test runs. */
+  /** The fault to inject while the test runs. */
   readonly drill?: DrillSpec;
   /** The compatibility violations that prevent this cell from being started. Empty if the cell can run. */
   readonly refused: readonly RuleNote[];
@@ -341,14 +340,14 @@ export interface MatrixSpec {
   readonly name: string;
   readonly cells: readonly CellSpec[];
   readonly test: TestSpec;
-  /** Versions that the file's ranges skip because they have no image, one line per range. */
+  /** Notes about versions that were skipped because they have no image. There is one note per version range. */
   readonly notes?: readonly string[];
 }
 
 /** Google Cloud machines, created for one cluster or for all cells of a run. */
 export interface GcpTargetSpec {
   readonly kind: "gcp";
-  /** Default: GOOGLE_PROJECT or gcp:project. */
+  /** The Google Cloud project. Defaults to GOOGLE_PROJECT or the `gcp:project` setting. */
   readonly project: string | undefined;
   readonly region: string;
   /**
@@ -366,17 +365,14 @@ export interface GcpTargetSpec {
     readonly size: number;
     readonly type: string;
   };
-  /** Cheaper machines that Google may preempt at any time. */
+  /** Whether to use Spot VMs, which are cheaper but can be preempted at any time. */
   readonly spot: boolean;
   /** Labels to add to the machines, besides those that mesos-matrix sets. */
   readonly labels: Readonly<Record<string, string>>;
-  /** CIDR ranges that may reach ssh. Default: this machine's public address. */
+  /** The CIDR ranges that may connect over SSH. Defaults to this machine's public address. */
   readonly sshFrom: readonly string[] | undefined;
-  /**
-   * Whether to also close the cluster's ports on the machines themselves, in addition to the network's
-   * firewall.
-   */
+  /** Whether to run a firewall on each machine, in addition to the network firewall, to protect the cluster's ports. */
   readonly firewall: boolean;
-  /** Seconds until Google deletes every machine, even if we have crashed. */
+  /** The machines' lifetime in seconds. Google deletes them after this time, even if mesos-matrix has crashed. */
   readonly ttl: number;
 }

@@ -5,7 +5,7 @@ import type { View } from "./problems/document-part";
 import { show } from "./problems/wording";
 import type { CellSpec, ClusterSpec } from "./spec";
 
-/** Validates the release that `test.upgrade` moves to. */
+/** Validates the Mesos version that `test.upgrade` upgrades the cluster to. */
 export function upgradeRule(version: string): Finding | undefined {
   if (apacheLibrary(version) !== undefined) return undefined;
   const message =
@@ -36,7 +36,7 @@ export function upgradeFaults(cells: readonly CellSpec[], document: View): Fault
   return [{ path: document.toDocument(["test", "upgrade"]), at: "key", message, cure }];
 }
 
-/** Returns a note that lists the cells which already run the release that `test.upgrade` would upgrade them to. */
+/** Returns a note listing the cells that already run the target version of `test.upgrade`. */
 export function upgradeNotes(cells: readonly CellSpec[], to: string): string[] {
   const same = cells.filter(({ cluster: { masters, agents } }) =>
     [masters, ...agents].every(({ version }) => version === to),

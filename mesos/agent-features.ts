@@ -15,7 +15,7 @@ export interface UsedFeature extends AgentFeature {
   readonly setting: string;
 }
 
-/** The entries of a flag such as `isolation`. */
+/** Splits the value of a list flag, such as `isolation`, into its entries. */
 export function listed({ value }: AgentFlags, flag: string): string[] {
   return (value(flag) ?? "")
     .split(",")
@@ -23,7 +23,7 @@ export function listed({ value }: AgentFlags, flag: string): string[] {
     .filter((name) => name !== "");
 }
 
-/** Whether the agent has the Mesos containerizer, without which it ignores its launcher and isolators. */
+/** Whether the agent uses the Mesos containerizer. If it does not, its launcher and isolators are ignored. */
 export function usesMesosContainerizer(agent: AgentFlags): boolean {
   return agent.value("containerizers") === undefined || listed(agent, "containerizers").includes("mesos");
 }
@@ -43,8 +43,8 @@ export function featuresOf(agent: AgentFlags): UsedFeature[] {
   if (providers !== "")
     features.push({ ...otherFeatures.imageProviders, setting: `image_providers ${providers}` });
   const cni = otherFeatures.cniNetworks.flags.find((flag) => agent.value(flag) !== undefined);
-  // Clusterd's Docker executor requires the CNI flags even if the agent has no CNI network, so in that case they do not
-  // mean that CNI is in use.
+  // Clusterd's Docker executor requires the CNI flags even if the agent has no CNI network. For such an agent, the
+  // flags do not imply that CNI is in use.
   const forDocker = docker && wantsCniFolders(agent.version) && agent.value("launcher") !== "linux";
   if (cni !== undefined && !forDocker) features.push({ ...otherFeatures.cniNetworks, setting: cni });
   // Before 0.25 there is no `launcher` flag: the agent uses the Linux launcher if an isolator needs cgroups

@@ -36,8 +36,8 @@ export const hostNeeds = {
 export const cgroupFolder = "/sys/fs/cgroup";
 
 /**
- * Boot options that restore cgroup v1. Source: systemd/systemd NEWS, 256 (both are needed) and 258 (v1
- * removed).
+ * Kernel boot options that restore cgroup v1. systemd 256 needs both options, and systemd 258 removed v1 altogether.
+ * Source: systemd/systemd NEWS.
  */
 export const cgroupV1Boot = {
   options: "systemd.unified_cgroup_hierarchy=0 SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1",
@@ -86,7 +86,7 @@ export function dockerOnCgroupV2(version: string): "starts" | "with enable_cgrou
 }
 
 /**
- * Whether the Docker executor exits unless its agent has the CNI plugin and config folders set. Source:
+ * Whether the Docker executor requires its agent to set the CNI plugin and config folders, and exits otherwise. Source:
  * m3scluster/clusterd src/launcher/docker_executor.cpp.
  */
 export function wantsCniFolders(version: string): boolean {

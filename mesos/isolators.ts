@@ -15,7 +15,7 @@ export interface AgentFeature {
   readonly linuxLauncher?: true;
   /** Other isolators that this feature requires, each with the first release that requires it. */
   readonly isolators?: Readonly<Record<string, string>>;
-  /** Flags without which the agent exits. */
+  /** The flags that this feature requires. The agent exits if any of them is missing. */
   readonly flags?: readonly string[];
   /** The Mesos configure option that enables this feature, if it is not built by default. */
   readonly buildOption?: string;
@@ -172,7 +172,8 @@ export const otherFeatures = {
 } as const satisfies Record<string, AgentFeature>;
 
 /**
- * A Mesos crash on kernels with more capabilities than it knows. Seen with 1.11.0, and fixed on Apache's master branch.
+ * Mesos crashes if the kernel has more capabilities than Mesos knows about. This was seen with 1.11.0, and is fixed on
+ * Apache's master branch.
  */
 export const tooManyCapabilities = {
   fact: "Mesos up to 1.11.0 knows 38 capabilities, and aborts on the 40 or more of Linux 5.8 and newer",
@@ -191,7 +192,7 @@ export function isolatorSince(name: string): string | undefined {
   return findIsolator(name)?.since;
 }
 
-/** The isolators that a release such as 1.0.0 added. */
+/** Lists the isolators that were added in a given release, such as 1.0.0. */
 export function isolatorsOf(release: string): readonly string[] {
   return Object.keys(isolators).filter((name) => isolatorSince(name) === release);
 }

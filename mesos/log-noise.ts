@@ -1,6 +1,6 @@
 /**
- * The first and last lines of the advice that an agent prints after "Failed to perform recovery". It is the same for every
- * cause, and from 1.5 on it suggests removing all containers and images of the host.
+ * Match the first and last lines of the advice that an agent prints after "Failed to perform recovery". The advice is
+ * the same whatever the cause, and from 1.5 on it suggests removing all of the host's containers and images.
  * Source: apache/mesos src/slave/slave.cpp.
  */
 const adviceStart = /^(?:To remedy this do as follows:|If recovery failed due to a change in configuration)/;
@@ -9,13 +9,13 @@ const adviceEnd = /^(?:Step 2: Restart the (?:agent|slave)|Finally, restart the 
 /** A line of the stack trace that glog prints after a failed check or a signal. */
 const stackFrame = /^\s+@\s+(?:0x[0-9a-f]+|\(nil\))\s|^\*\*\* Check failure stack trace: \*\*\*/;
 
-/** A line of a Java stack trace, or of the chain of injections that Guice adds to it. */
+/** Matches a line of a Java stack trace, including the dependency injection chain that Guice appends. */
 const javaFrame =
   /^\s+(?:at [\w$.<>/-]+\(|\.\.\. \d+ (?:more|common frames omitted)|while locating |for (?:the \w+ )?parameter )/;
 
 /**
- * Strips the boilerplate that Mesos or a JVM prints after a fatal error, which would push the error out of an
- * excerpt.
+ * Strips the boilerplate that Mesos or a JVM prints after a fatal error. Otherwise a short excerpt from the end of the
+ * log would not include the error itself.
  */
 export function withoutLogNoise(lines: readonly string[]): string[] {
   // The excerpt may begin in the middle of the agent's recovery advice.

@@ -7,11 +7,11 @@ export interface RangeOptions {
    * Whether to include the releases of the Clusterd fork. They are always included if a bound is a Clusterd version.
    */
   readonly clusterd?: boolean;
-  /** Restricts the range to available versions. Default: all. */
+  /** Tests whether a version is available. If omitted, all versions count as available. */
   readonly has?: (tag: string) => boolean;
 }
 
-/** A parsed range, or its first invalid word. */
+/** The result of parsing a version range: either its bounds, or the first token that is invalid. */
 export type VersionRange =
   | {
       readonly bounds: readonly Bound[];
@@ -39,14 +39,15 @@ const MAX_LENGTH = 200;
 
 const versions = allVersions();
 
-/** Whether a text is meant as a range rather than as a version. */
+/** Whether the text looks like a version range rather than a single version. */
 export function looksLikeRange(text: string): boolean {
   return /[<>=\s]|latest/.test(text.trim());
 }
 
 /**
- * Parses `>=1.4 <1.8 latest-patch`. A two-part bound covers the whole line, including candidates: `>=1.4`
- * starts at 1.4.0-rc1, and `<1.8` ends before 1.8.0-rc1. A full version means exactly that tag.
+ * Parses a version range such as `>=1.4 <1.8 latest-patch`. A major.minor bound covers all of its
+ * patch releases and release candidates: `>=1.4` starts at 1.4.0-rc1, and `<1.8` ends before
+ * 1.8.0-rc1. A full version matches only itself.
  */
 export function parseRange(text: string): VersionRange {
   if (text.length > MAX_LENGTH) return { wrong: text };

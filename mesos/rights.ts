@@ -6,7 +6,10 @@ export interface RightRow {
   readonly securityOption?: string;
 }
 
-/** Source of the defaults: https://docs.docker.com/engine/containers/run/#runtime-privilege-and-linux-capabilities */
+/**
+ * The privileges that an agent may need. Docker's defaults are documented at
+ * https://docs.docker.com/engine/containers/run/#runtime-privilege-and-linux-capabilities
+ */
 export const rights = {
   engine: { to: "use the Docker engine's socket and see the host's processes" },
   cgroups: { to: "change the host's cgroups" },

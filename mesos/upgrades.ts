@@ -152,7 +152,10 @@ const downgrades: readonly DowngradeRule[] = [
   },
 ];
 
-/** A registry feature that older masters reject, or silently drop (before 1.7.3). */
+/**
+ * A feature of the master's registry that older masters do not support. They reject it or, before
+ * 1.7.3, silently drop it.
+ */
 export interface RegistryFeature extends Fact {
   /** The capability's name in the master's registry. */
   readonly capability: string;
@@ -193,12 +196,12 @@ export function upgradeRules(): readonly UpgradeRule[] {
   return rows;
 }
 
-/** The rules for an upgrade, in order; none for a downgrade. Throws on an unknown version. */
+/** Lists the rules that apply to an upgrade, in order. Empty for a downgrade. Throws if a version is unknown. */
 export function upgradesBetween(from: string, to: string): readonly UpgradeRule[] {
   return rows.filter((rule) => !atLeast(from, firstTagOf(rule.to)) && atLeast(to, firstTagOf(rule.to)));
 }
 
-/** The intermediate release that an upgrade needs, and why. Undefined if it can be done in one step. */
+/** Returns the intermediate release that an upgrade must go through, and why. Undefined if a direct upgrade works. */
 export function releaseBetween(
   from: string,
   to: string,
@@ -213,7 +216,7 @@ export function releaseBetween(
   return found === undefined ? undefined : { release: found.tag, rule };
 }
 
-/** The obstacles to a downgrade, newest first; none for an upgrade. */
+/** Lists the problems that a downgrade would cause, newest first. Empty for an upgrade. */
 export function downgradesBetween(from: string, to: string): readonly DowngradeRule[] {
   return downgrades.filter(
     (rule) => atLeast(from, firstTagOf(rule.from)) && !atLeast(to, firstTagOf(rule.from)),
@@ -224,7 +227,7 @@ export function downgradeRules(): readonly DowngradeRule[] {
   return downgrades;
 }
 
-/** The first candidate of a release, or the release itself if it had none. */
+/** Returns a release's first release candidate, or the release itself if it had no candidates. */
 function firstTagOf(release: string): string {
   return findVersion(`${release}-rc1`) === undefined ? release : `${release}-rc1`;
 }

@@ -13,7 +13,7 @@ export interface MesosVersion {
   readonly kind: "release" | "candidate" | "clusterd" | "master";
   /** All 40 hex digits of the commit. */
   readonly commit: string;
-  /** Day of the commit, `YYYY-MM-DD`. */
+  /** The date of the commit, as `YYYY-MM-DD`. */
   readonly date: string;
   /**
    * The version that the binary reports. Release candidates and Clusterd releases report only the part of their tag
@@ -27,7 +27,10 @@ export interface MesosVersion {
   readonly alsoReports?: string;
 }
 
-/** `master` of 2024-08-23 calls itself 1.12.0; it was never released. Source: CMakeLists.txt at c1b42f79d157. */
+/**
+ * The master branch of 2024-08-23 reports version 1.12.0, which was never released. Source:
+ * CMakeLists.txt at c1b42f79d157.
+ */
 const MASTER_REPORTS = "1.12.0";
 
 const table = flagFile.versions as Readonly<
@@ -78,14 +81,16 @@ export function inRange(tag: string, [first, last]: readonly [string, string]): 
 }
 
 /**
- * Whether `tag` is `first` or newer, in tag order. Apache's versions never count as newer than Clusterd's,
- * since they lack its changes.
+ * Whether `tag` is the same as or newer than `first`. An Apache version never counts as newer than a Clusterd version,
+ * because it lacks Clusterd's changes.
  */
 export function atLeast(tag: string, first: string): boolean {
   return positionOf(tag) >= positionOf(first) && (kindOf(first) !== "clusterd" || kindOf(tag) === "clusterd");
 }
 
-/** Suggestions for an unknown tag: the same minor version first, then its neighbours. */
+/**
+ * Suggests known versions for an unknown tag. Those with the same minor version come first, then the nearest others.
+ */
 export function nearestVersions(wrong: string, count = 3): string[] {
   const [, release] = /^v?\d+\.\d+\.\d+-\d+\.(\d+)/.exec(wrong) ?? [];
   if (release !== undefined) return nearestClusterd(Number(release), count);

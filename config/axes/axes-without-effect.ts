@@ -27,7 +27,7 @@ export function whyWithoutEffect(cluster: unknown, [head, key = ""]: Path): stri
 }
 
 /**
- * Finds axes that have no effect. Such an axis would name cells after a value that they do not actually use.
+ * Finds axes that have no effect. Such an axis would label cells with a value that their clusters never use.
  * @param cluster the cluster config of any one cell; all cells have the same keys
  */
 export function idleAxes(axes: readonly Axis[], cluster: unknown, document: View): Fault[] {
@@ -47,13 +47,13 @@ export function alikeValues(axes: readonly Axis[], cells: readonly CellSpec[]): 
   return axes.flatMap(({ name, values }): Fault[] => {
     const first = new Map<string, string>();
     return values.flatMap(({ text, path }): Fault[] => {
-      const made = cells.flatMap(({ coordinates }, i) =>
+      const results = cells.flatMap(({ coordinates }, i) =>
         coordinates[name] === text ? [{ ...coordinates, [name]: clusters[i] }] : [],
       );
-      const key = JSON.stringify(made);
+      const key = JSON.stringify(results);
       const twin = first.get(key);
       if (twin === undefined) first.set(key, text);
-      if (twin === undefined || made.length === 0) return [];
+      if (twin === undefined || results.length === 0) return [];
       const message = `${show(text)} produces the same cluster as ${show(twin)} on this axis`;
       return [{ path, at: "value", message, cure: "keep one of the two" }];
     });

@@ -29,10 +29,7 @@ export interface Axes {
   readonly notes: readonly string[];
 }
 
-/**
- * Reads the axes in file order. The valid part of a faulty axis is kept, so that its uses can still be
- * checked.
- */
+/** Reads the axes in file order. If an axis has errors, its valid values are kept so that they can still be checked. */
 export function readAxes(view: View, cluster: unknown): Axes {
   if (!isMapping(view.value)) return { axes: [], faults: [], notes: [] };
   const notes: string[] = [];
@@ -170,7 +167,7 @@ function readValues(
   return [...values.values()];
 }
 
-/** The items of a list with their paths. A single range counts as a one-item list. */
+/** Returns the items of a list with their paths. A single version range is treated as a one-item list. */
 function itemsOf(
   name: string,
   listed: unknown,

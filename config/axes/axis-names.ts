@@ -17,7 +17,7 @@ const SHORT: Readonly<Record<string, Path>> = {
 /** The name of the axis that selects a drill (an injected fault). Every other axis sets a field of the cluster. */
 export const drillAxis = "drill";
 
-/** Fields that all cells of a matrix share, so they cannot be axes. */
+/** Fields that cannot be used as axes, because all cells of a matrix share them. */
 const FIXED = ["name", "target"];
 
 /**
@@ -61,15 +61,15 @@ export function axisTargets(name: string, cluster: unknown): readonly Path[] | F
 export function withValue(cluster: unknown, path: Path, value: unknown): unknown {
   const [head, ...rest] = path;
   if (head === undefined) return value;
-  const there = cluster ?? (typeof head === "number" ? [{}] : {});
+  const parent = cluster ?? (typeof head === "number" ? [{}] : {});
   if (typeof head === "number") {
-    if (!Array.isArray(there)) return there;
-    return there.map((item: unknown, i) => (i === head ? withValue(item, rest, value) : item));
+    if (!Array.isArray(parent)) return parent;
+    return parent.map((item: unknown, i) => (i === head ? withValue(item, rest, value) : item));
   }
-  if (!isMapping(there)) return there;
-  const child = there[head];
+  if (!isMapping(parent)) return parent;
+  const child = parent[head];
   const written = rest.length > 0 && isShort(head, child) ? { version: child } : child;
-  return { ...there, [head]: withValue(written, rest, value) };
+  return { ...parent, [head]: withValue(written, rest, value) };
 }
 
 /** Undoes shorthand expansion in a path: if the user wrote `mesos: 1.11.0`, `mesos.version` maps back to `mesos`. */

@@ -8,7 +8,7 @@ import { oneOf, show } from "../problems/wording";
 
 const EXAMPLE = '">=1.4 <1.8 latest-patch"';
 
-/** Matches a version, or text that looks like one. */
+/** Matches any text that looks like a version number, whether or not that version exists. */
 const VERSION = /\d+\.\d+(?:\.\d+)?(?:-rc\d+|-\d+(?:\.\d+)*)?/;
 
 /** The versions that a range expands to, and the range's location within its axis. */
@@ -36,7 +36,7 @@ export function takesVersions(targets: readonly Path[]): boolean {
   );
 }
 
-/** Whether a value is meant as a range: `">=1.4 <1.8"`, or a mapping. */
+/** Whether an axis value is a version range, written either as a string such as `">=1.4 <1.8"` or as a mapping. */
 export function isRange(value: unknown): boolean {
   if (isMapping(value)) return "range" in value || "rc" in value || "clusterd" in value;
   return typeof value === "string" && looksLikeRange(value);

@@ -3,7 +3,7 @@ import type { Path } from "../problems/fault";
 import { sourceName } from "../images/image-source";
 import { isMapping, startsWith, valueAt } from "../problems/document-part";
 
-/** The image source used by an axis's nodes. Version ranges skip the versions that it does not provide. */
+/** The image source for the nodes whose version an axis sets. Ranges skip versions that have no image there. */
 export interface AxisSource {
   /** The source's name, as it appears at the start of a message. */
   readonly name: string;

@@ -17,9 +17,8 @@ export interface Cells {
 }
 
 /**
- * Expands the axes into their product (the first axis varies slowest), removes excluded cells and appends
- * included ones. If an axis is faulty or the matrix too large, returns just enough cells to check every
- * value.
+ * Builds a cell for every combination of axis values (the first axis varies slowest), then applies `exclude` and
+ * `include`. If an axis is invalid or the matrix is too large, returns only enough cells to validate each value.
  */
 export function readCells(axes: readonly Axis[], axesAreSound: boolean, document: View): Cells {
   const excluded = readEntries("exclude", axes, document);
@@ -116,7 +115,7 @@ function everyValueOnce(axes: readonly Axis[]): Coordinates[] {
   );
 }
 
-/** Reports an `include` entry that is incomplete or a duplicate. */
+/** Reports an `include` entry that omits an axis or duplicates an existing cell. */
 function misfit(
   cell: Coordinates,
   cells: readonly Coordinates[],

@@ -66,7 +66,7 @@ function roomFor(field: string, operator: string, value: string, agents: Cluster
   const groups = isHost ? agents.reduce((sum, { count }) => sum + count, 0) : new Set(values).size;
   if (operator === "UNIQUE") return groups;
   if (operator === "MAX_PER") return groups * (Number(value) || Infinity);
-  // Host names are only chosen when the cluster starts.
+  // Assume no limit, because host names are not known until the cluster starts.
   if (isHost) return Infinity;
   const meets: Readonly<Record<string, (own: string) => boolean>> = {
     CLUSTER: (own) => value === "" || own === value,
@@ -78,7 +78,10 @@ function roomFor(field: string, operator: string, value: string, agents: Cluster
   return test === undefined || values.some(test) ? Infinity : 0;
 }
 
-/** Matches the whole text, like Java's `matches`. Undefined for syntax that only Java supports. */
+/**
+ * Tests whether a regular expression matches the whole text, like Java's `String.matches`. Returns undefined if
+ * JavaScript cannot parse the expression.
+ */
 function matches(text: string, expression: string): boolean | undefined {
   try {
     return new RegExp(`^(?:${expression})$`, "s").test(text);
@@ -100,8 +103,8 @@ function missingPorts({ path, id, app }: PlacedApp, spec: ClusterSpec): Hit[] {
 }
 
 /**
- * Returns the ports that an agent offers. Without a `ports` resource, this is Mesos' default range (apache/mesos
- * src/slave/constants.hpp) or, on a shared host, a slice of the range in plan/ports.ts.
+ * Returns the ports that an agent offers. If it has no `ports` resource, it offers Mesos' default range (apache/mesos
+ * src/slave/constants.hpp) or, on a shared host, part of the range defined in plan/ports.ts.
  */
 function portsOf(group: AgentGroupSpec, spec: ClusterSpec): readonly Range[] {
   const resources = resourcesOf(spec, group);

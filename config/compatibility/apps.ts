@@ -6,7 +6,7 @@ import { scalar } from "./port-ranges";
 import type { ClusterRule, Hit } from "./rule";
 import { resourcesOf, usesDocker } from "./settings";
 
-/** Ports that our load balancers reserve for shared use (plan/containers/load-balancer.ts). */
+/** Ports that our load balancers reserve, each with its purpose (see plan/containers/load-balancer.ts). */
 const BALANCER_PORTS: Readonly<Record<number, string>> = {
   80: "apps with a virtual host",
   443: "apps with a virtual host and TLS",
@@ -80,8 +80,8 @@ export const appRules: readonly ClusterRule[] = [
 ];
 
 /**
- * Reports an app that is too large for every agent, or has more instances than fit. Agents without
- * `resources` offer their whole machine, and are not checked.
+ * Reports an app that is too large for any agent, or has more instances than the agents can hold. Agents that do not
+ * set `resources` are not checked, because they offer their whole machine.
  */
 function shortage({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): Hit[] {
   const offers = spec.agents.map((group) => resourcesOf(spec, group));
@@ -91,10 +91,10 @@ function shortage({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): H
     return isNamed && typeof asked === "number" && asked > 0 ? [{ name, unit, asked }] : [];
   });
   const tooLarge = wants.flatMap(({ name, unit, asked }): Hit[] => {
-    const most = Math.max(...offers.map((text) => scalar(text, name)));
-    const why = `the app ${id} asks for ${asked} ${unit}, but no agent offers more than ${most}`;
-    const cure = `write ${name}: ${most} or less, or give the agents more resources`;
-    return asked > most ? [{ path: [...path, ...(name in app ? [name] : [])], why, cure }] : [];
+    const largest = Math.max(...offers.map((text) => scalar(text, name)));
+    const why = `the app ${id} asks for ${asked} ${unit}, but no agent offers more than ${largest}`;
+    const cure = `write ${name}: ${largest} or less, or give the agents more resources`;
+    return asked > largest ? [{ path: [...path, ...(name in app ? [name] : [])], why, cure }] : [];
   });
   if (tooLarge.length > 0 || wants.length === 0) return tooLarge;
   // The epsilon lets three tasks of 0.1 CPUs fit into 0.3, despite floating-point error.

@@ -107,14 +107,14 @@ function flags(spec: ClusterSpec): Variable[] {
   return nodesOf(spec).flatMap((node) => variablesOf(node, "MESOS"));
 }
 
-/** `MESOS_NO-FOO=` turns a boolean flag off, although few shells can set such a name. */
+/** Whether a variable has the form `MESOS_NO-FOO`, which turns a boolean flag off. Few shells allow such a name. */
 function isNegated({ node, flag }: Variable): boolean {
   return flag.startsWith("no-") && acceptsFlag(node.role, node.version, flag.slice("no-".length));
 }
 
 /**
- * Validates a MESOS_ variable's value against the flag's type. Skips secrets (unknown here), `file://` values (read by
- * Mesos) and empty booleans (which mean true).
+ * Validates a MESOS_ variable's value against the flag's type. Secrets and `file://` values are skipped because their
+ * content is not known yet. An empty boolean is accepted, because Mesos reads it as true.
  */
 function valueFault({ node, flag, value }: Variable): ReturnType<typeof flagValueFault> {
   const type = flagType(node.role, node.version, flag);

@@ -21,7 +21,7 @@ const agentResources = {
   source: "apache/mesos src/slave/containerizer/containerizer.cpp, docs/attributes-resources.md",
 };
 
-/** Rules about the host, and about agents that share one. */
+/** Compatibility rules for the host machine, and for agents that run on the same host. */
 export const hostRules: readonly ClusterRule[] = [
   {
     id: "docker-cgroup-v2",

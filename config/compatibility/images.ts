@@ -12,7 +12,7 @@ import { usesDocker } from "./settings";
 const otherSources =
   "your own image (custom, archive, build, installTree), or image: simulator (not a real Mesos)";
 
-/** Rules about a cluster's images that need no registry lookup. */
+/** Compatibility rules for a cluster's images that can be checked without querying a registry. */
 export const imageRules: readonly ClusterRule[] = [
   {
     id: "image-unknown",

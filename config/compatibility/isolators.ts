@@ -33,8 +33,8 @@ const killsOrphans = {
 const capabilityCrash = { fact: tooManyCapabilities.fact, source: tooManyCapabilities.source };
 
 /**
- * Rules against combinations of isolators, launchers and image providers that cannot work. The facts are in
- * mesos/isolators.ts.
+ * Rules that reject unworkable combinations of isolators, launchers and image providers. They are based on the tables
+ * in mesos/isolators.ts.
  */
 export const isolatorRules: readonly ClusterRule[] = [
   {
@@ -199,7 +199,8 @@ function eachFeature(
 }
 
 /**
- * Lists the features that a group uses. Omits isolators that its Mesos version lacks, which `isolator-too-new` reports.
+ * Lists the features that an agent group uses. Isolators that its Mesos version lacks are left out, because the
+ * `isolator-too-new` rule reports them.
  */
 function features(spec: ClusterSpec, group: AgentGroupSpec): UsedFeature[] {
   if (group.image.kind === "simulator") return [];
@@ -227,8 +228,8 @@ function isImageProvider({ setting }: UsedFeature): boolean {
 }
 
 /**
- * Finds agent groups that need the Linux launcher but use another one. With `forImages`, it reports only groups that
- * have image providers, and otherwise only the remaining groups, so that no group is reported twice.
+ * Finds agent groups that need the Linux launcher but use a different launcher. To avoid reporting a group twice,
+ * `forImages` selects either the groups that have image providers (true) or all other groups (false).
  */
 function withoutLinuxLauncher(spec: ClusterSpec, { forImages }: { readonly forImages: boolean }): Hit[] {
   return judgedGroups(spec, (group) => {
@@ -269,7 +270,7 @@ function givenRoot(spec: ClusterSpec, group: AgentGroupSpec): string | undefined
   return usesCgroupRoot(agentFlags(spec, group)) ? agentSetting(spec, group, "cgroups_root") : undefined;
 }
 
-/** The largest number of agents that share this group's cgroups_root on one of its machines. */
+/** Returns the largest number of agents on any one machine that use the same `cgroups_root` as this group. */
 function agentsOnRoot(spec: ClusterSpec, group: AgentGroupSpec): number {
   const roots = spec.agents.map((one) => givenRoot(spec, one));
   const own = spec.agents.indexOf(group);

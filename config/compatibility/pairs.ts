@@ -195,8 +195,8 @@ export function loadBalancerMarathon(name: string, mode: "events" | "poll", mara
 }
 
 /**
- * Whether a version is older than a release. A release's candidates count as that release, since they share
- * most of its code.
+ * Whether `version` is older than `release`. A release candidate is treated as its final release,
+ * because the two share most of their code.
  */
 function isOlder(version: string, release: string): boolean {
   const candidate = `${release}-rc1`;

@@ -41,7 +41,7 @@ export interface NamedPort {
   readonly port: number;
 }
 
-/** The host ports of an app, from `ports` (old) or `portDefinitions` (new). */
+/** Returns an app's host ports, which are listed under `portDefinitions` or the older `ports` key. */
 export function ownPorts(app: JsonObject): NamedPort[] {
   return [...numbers(app.ports, ["ports"]), ...numbers(app.portDefinitions, ["portDefinitions"], "port")];
 }

@@ -22,9 +22,7 @@ export interface Review {
  */
 const OWN_VERSION = ["zookeeper", "marathon", "mesosDns", "loadBalancer"];
 
-/**
- * Checks a cluster against every rule. Rules about the machine only apply if `host` has the facts they need.
- */
+/** Checks a cluster against every rule. A rule about the host machine is skipped if `host` lacks the data it needs. */
 export function reviewCluster(spec: ClusterSpec, host: HostFacts = {}): Review {
   const notes = findings(spec, host).map(({ rule, hit }) => noteOf(rule, hit, spec));
   return {

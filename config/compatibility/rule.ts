@@ -3,8 +3,8 @@ import type { Path } from "../problems/fault";
 import type { ClusterSpec } from "../spec";
 
 /**
- * A rule's verdict on a combination. `refuse`: known not to work. `warn`: works poorly, or not as written.
- * `unknown`: not known to work.
+ * A rule's verdict on a configuration. `refuse` means that it is known not to work, `warn` that it works poorly or
+ * differently than expected, and `unknown` that it is not known to work.
  */
 export type Verdict = "refuse" | "warn" | "unknown";
 
@@ -41,13 +41,13 @@ export interface ClusterRule extends RuleInfo {
 export interface HostFacts {
   /** The cgroup version of the Docker engine's machine. */
   readonly cgroup?: "v1" | "v2" | undefined;
-  /** Version of the Docker engine, `28.2.1`. */
+  /** The version of the Docker engine, such as `28.2.1`. */
   readonly engine?: string | undefined;
   /** The oldest API version that the engine supports, such as `1.24`. */
   readonly oldestApi?: string | undefined;
   /** The CPU architecture, as the engine reports it: `x86_64`, `aarch64`. */
   readonly architecture?: string | undefined;
-  /** The kernel of the engine's machine, `6.1.0-18-amd64`. */
+  /** The kernel version of the Docker host, such as `6.1.0-18-amd64`. */
   readonly kernel?: string | undefined;
   readonly cpus?: number | undefined;
   /** The machine's memory in megabytes. */
@@ -61,5 +61,5 @@ export interface HostFacts {
   readonly coveringRoute?: string | undefined;
 }
 
-/** The prefix that reports put before a finding that is waived by `allow`. */
+/** The prefix that marks a finding in a report as waived by `allow`. */
 export const ALLOWED = "allowed: ";

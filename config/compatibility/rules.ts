@@ -38,7 +38,7 @@ export const clusterRules: readonly ClusterRule[] = [
   ...appPlacementRules,
 ];
 
-/** All rules, including pair rules and retired ones, sorted by id. */
+/** Returns all rules sorted by id, including retired rules and those that concern two components. */
 export function allRules(): readonly RuleInfo[] {
   const checked = new Set(clusterRules.map(({ id }) => id));
   const others = pairRules.filter(({ id }) => !checked.has(id));
@@ -50,7 +50,7 @@ export function findRule(id: string): RuleInfo | undefined {
   return allRules().find((rule) => rule.id === id);
 }
 
-/** An entry of `allow` must be the id of a rule. */
+/** Checks that an entry under `allow` is the id of a known rule. */
 export function ruleIdRule(id: string): Finding | undefined {
   if (findRule(id) !== undefined) return undefined;
   const near = nearest(

@@ -6,7 +6,7 @@ import type { PairFinding } from "./pairs";
 import type { ClusterRule, Hit } from "./rule";
 import { masterSetting } from "./settings";
 
-/** Compatibility of Marathon, Mesos-DNS and load balancers with the cluster's Mesos. */
+/** Rules that check Marathon, Mesos-DNS and load balancers against the cluster's Mesos version. */
 export const serviceRules: readonly ClusterRule[] = [
   ...servicePairRules.map((rule): ClusterRule => ({
     ...rule,

@@ -28,7 +28,7 @@ export interface Variable {
   readonly path: Path;
 }
 
-/** The masters, then every group of agents. */
+/** Returns the settings of the masters, followed by those of each agent group. */
 export function nodesOf(spec: ClusterSpec): Node[] {
   return [masterNode(spec), ...spec.agents.map((group, i) => agentNode(group, i))];
 }
@@ -58,10 +58,7 @@ export function variablesOf(node: Node, prefix: "MESOS" | "LIBPROCESS"): Variabl
   });
 }
 
-/**
- * The value of an agent group's flag, from `flags` or the environment, under any name that its version
- * accepts.
- */
+/** Looks up an agent group's flag in `flags` or in its environment. Any alias that its Mesos version accepts counts. */
 export function agentSetting(spec: ClusterSpec, group: AgentGroupSpec, flag: string): string | undefined {
   return settingOf(agentNode(group, 0), { ...spec.flags, ...group.flags }, flag);
 }
@@ -72,8 +69,7 @@ export function agentFlags(spec: ClusterSpec, group: AgentGroupSpec): AgentFlags
 }
 
 /**
- * Returns the value of a master flag, from `flags` or the environment, under any name that the masters' version
- * accepts.
+ * Looks up a master flag in `flags` or in the masters' environment. Any alias that their Mesos version accepts counts.
  */
 export function masterSetting(spec: ClusterSpec, flag: string): string | undefined {
   return settingOf(masterNode(spec), { ...spec.flags, ...spec.masters.flags }, flag);
@@ -88,7 +84,7 @@ function settingOf(node: Node, flags: Flags, flag: string): string | undefined {
   return variablesOf(node, "MESOS").find((variable) => means(variable.flag))?.value;
 }
 
-/** A group's resources, from its `resources` key or flag. */
+/** Returns an agent group's resources, which are set by either the `resources` key or the `--resources` flag. */
 export function resourcesOf(spec: ClusterSpec, group: AgentGroupSpec): string | undefined {
   return group.resources ?? agentSetting(spec, group, "resources");
 }

@@ -88,7 +88,8 @@ export const skewRules: readonly ClusterRule[] = [
 ];
 
 /**
- * Runs a version check on each agent group against the masters, and reports a violation if it returns a remedy.
+ * Runs a check that compares each agent group's version with the masters'. If the check returns a remedy, the group is
+ * reported as a violation.
  * @param relation the words between "agents of Mesos X" and "masters" in the message
  */
 function pairs(

@@ -7,7 +7,7 @@ import {
 import type { ClusterRule } from "./rule";
 
 /**
- * Compatibility of ZooKeeper with Mesos' bundled client. Only checked if the user chose a ZooKeeper version.
+ * Rules that check the ZooKeeper version against Mesos' bundled client. They apply only if the user chose a version.
  */
 export const zookeeperRules: readonly ClusterRule[] = [
   {

@@ -10,7 +10,8 @@ import type { DrillSpec } from "./drill-spec";
 import { drillObstacle, factsOfSpec, timeObstacle } from "./obstacles";
 
 /**
- * Builds a cell's drill. The name comes from the `drill` axis if the matrix has one, and the timing from `test.drill`.
+ * Builds a cell's drill (an injected fault). Its name comes from the `drill` axis if there is one,
+ * and its timing comes from `test.drill`.
  */
 export function cellDrill(
   coordinates: CellSpec["coordinates"],

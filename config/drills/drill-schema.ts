@@ -11,7 +11,7 @@ const defaultRecovery = 90;
 /** The axis value for cells that run the test without a drill. */
 export const noDrill = "none";
 
-/** @param others additional names to accept besides the drill names */
+/** Checks that `name` is the name of a drill, or one of the additional names in `others`. */
 export function drillNameRule(name: string, others: readonly string[] = []): Finding | undefined {
   return choiceRule([...drillNames, ...others], "a drill")(name);
 }

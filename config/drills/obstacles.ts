@@ -51,13 +51,13 @@ export function drillObstacle(drill: DrillSpec, facts: DrillFacts): Finding | un
   return undefined;
 }
 
-/** Reports a drill that cannot finish before the test is stopped. */
+/** Reports a drill (an injected fault) that cannot finish before the test times out. */
 export function timeObstacle(drill: DrillSpec, facts: DrillFacts, timeout: number): Finding | undefined {
   const waitsForMaster = drill.for === undefined && ["agent-lost", "agent-partitioned"].includes(drill.name);
-  const least = drill.after + (waitsForMaster ? facts.agentTimeout : (drill.for ?? 0));
-  if (least < timeout) return undefined;
+  const minimum = drill.after + (waitsForMaster ? facts.agentTimeout : (drill.for ?? 0));
+  if (minimum < timeout) return undefined;
   return {
-    message: `${drill.name} takes at least ${least} s, but the test is stopped after ${timeout} s`,
+    message: `${drill.name} takes at least ${minimum} s, but the test is stopped after ${timeout} s`,
     cure: `raise test.timeout, or ${waitsForMaster ? "lower the master flag agent_ping_timeout" : "shorten after: and for:"}`,
   };
 }

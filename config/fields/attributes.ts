@@ -12,7 +12,7 @@ export const attributeNameRule: Rule<string> = (name) =>
         cure: "write it like rack or os.release",
       };
 
-/** An attribute value in `--attributes` syntax: text, a number, ranges or a set. */
+/** Checks an attribute value in `--attributes` syntax, which may be text, a number, a list of ranges or a set. */
 export const attributeValueRule: Rule<string> = (value) => {
   if (RANGES.test(value) || SET.test(value)) return undefined;
   if (/^[^\s;[\]{}\p{Cc}]+$/u.test(value)) return undefined;
@@ -26,7 +26,7 @@ export const attributeValueRule: Rule<string> = (value) => {
   };
 };
 
-/** The text form of an agent's `--attributes`: `rack:a;zone:b`. */
+/** Checks the text form of an agent's `--attributes` flag, such as `rack:a;zone:b`. */
 export const attributesRule: Rule<string> = (text) => {
   const names = new Set<string>();
   for (const [name, value] of pairs(text)) {

@@ -6,7 +6,7 @@ const DAY = 24 * 60 * 60;
 const MONTH = 30 * DAY;
 const HOW = "write it like 30s, 2m, 1m30s or 1h";
 
-/** Converts `30s`, `2m`, `1m30s` or `1h` to seconds. Undefined for anything else. */
+/** Converts `30s`, `2m`, `1m30s` or `1h` to seconds. Returns undefined for any other format. */
 export function parseDuration(text: string): number | undefined {
   const match = SYNTAX.exec(text);
   if (match === null) return undefined;
@@ -16,7 +16,7 @@ export function parseDuration(text: string): number | undefined {
   return (hours ?? 0) * 3600 + (minutes ?? 0) * 60 + (seconds ?? 0);
 }
 
-/** A timeout between one second and one day. The unit is required. */
+/** Checks that a timeout has a unit and is between one second and one day. */
 export const durationRule: Rule<string> = (text) => {
   const { fault, seconds } = read(text);
   if (fault !== undefined) return fault;
@@ -25,7 +25,7 @@ export const durationRule: Rule<string> = (text) => {
   return undefined;
 };
 
-/** A cluster lifetime between one minute and thirty days. The unit is required. */
+/** Checks that a cluster's lifetime has a unit and is between one minute and thirty days. */
 export const ttlRule: Rule<string> = (text) => {
   const { fault, seconds } = read(text);
   if (fault !== undefined) return fault;

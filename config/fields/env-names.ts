@@ -18,8 +18,8 @@ export const mesosEnvNameRule: Rule<string> = (name) =>
   envNameRule(name) ?? fatalForMesos(name, "the process");
 
 /**
- * Checks the name of an environment variable for Marathon. Flags must be passed as arguments instead, because versions
- * differ in how they map MARATHON_X to --x, and some expand the value in a shell.
+ * Checks the name of an environment variable for Marathon. Variables that set flags are rejected, because Marathon
+ * versions differ in how they map MARATHON_X to --x, and some expand the value in a shell.
  */
 export const marathonEnvNameRule: Rule<string> = (name) => {
   const flag = /^MARATHON_(?:CMD_)?(\w+)$/i.exec(name)?.[1]?.toLowerCase();

@@ -7,7 +7,7 @@ import { oneOf, show } from "../problems/wording";
 
 /** The short names of image sources. */
 export const IMAGES: readonly string[] = ["apache", "clusterd", "simulator", ...vendors];
-/** Limits of a cluster's network, which has a block of 256 addresses per agent group (plan/subnet.ts). */
+/** The numbers of agents and groups are limited because each group gets a block of 256 addresses (plan/subnet.ts). */
 export const MOST_AGENTS = 250;
 export const MOST_GROUPS = 15;
 
@@ -111,8 +111,8 @@ export const installRule: Rule<string> = (lines) =>
     : processTextRule(lines);
 
 /**
- * Checks that a count of masters or ZooKeeper servers is between 1 and 5. Even counts have their own rule
- * (compatibility/quorum.ts).
+ * Checks that the number of masters or ZooKeeper servers is between 1 and 5. A separate rule in compatibility/quorum.ts
+ * reports even numbers.
  */
 function majority(count: number, many: string): Finding | undefined {
   if (count >= 1 && count <= 5) return undefined;
@@ -143,9 +143,7 @@ export function dangerIdRule(id: string): Finding | undefined {
   };
 }
 
-/**
- * Checks a value for `--containerizers`, which lists them in the order they are tried. `external` was removed in 1.0.
- */
+/** Checks the value of `--containerizers`. The agent tries them in the order given. Mesos 1.0 removed `external`. */
 export const containerizersRule: Rule<string> = (text) =>
   /^(?:mesos|docker|docker,mesos|mesos,docker)$/.test(text)
     ? undefined

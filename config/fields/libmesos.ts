@@ -20,7 +20,7 @@ const libmesosRule: Rule<string> = (version) => {
   };
 };
 
-/** The schema for `libmesos`: `true` for the masters' release, or the version of another release. */
+/** The schema for `libmesos`, which is either a version or `true` to use the same version as the masters. */
 export const libmesosSchema = field(
   z.union([
     z.boolean(),

@@ -2,7 +2,7 @@ import type { Finding, Path, Rule } from "../problems/fault";
 import { isMapping } from "../problems/document-part";
 import { show } from "../problems/wording";
 
-/** A commit of the Mesos repository, as git prints it. */
+/** Checks that the value looks like a git commit hash. */
 export const commitRule: Rule<string> = (commit) => {
   if (/^[0-9a-f]{7,40}$/.test(commit)) return undefined;
   const lower = commit.toLowerCase();
@@ -23,8 +23,8 @@ interface MesosKeys {
 }
 
 /**
- * Checks `commit` and `base`. An untagged commit needs `base`, the release whose behaviour it is assumed to have, and
- * cannot use a vendor's image. The returned paths are relative to `mesos:`.
+ * Checks `mesos.commit` and `mesos.base`. A build from an untagged commit cannot use a vendor's image, and needs `base`
+ * to say which release it behaves like. The returned paths are relative to `mesos:`.
  */
 export function commitFaults(mesos: MesosKeys): { finding: Finding; path: string[] }[] {
   const { version, image, commit, base } = mesos;

@@ -63,10 +63,10 @@ function targetRule(target: string): ReturnType<Rule<string>> {
       message: `${show(target)} is not a valid path in a container`,
       cure: "write a path such as /shared",
     };
-  const ours = reservedPaths.find((path) => place.startsWith(`${path}/`) || `${path}/`.startsWith(place));
-  if (ours === undefined) return undefined;
+  const hidden = reservedPaths.find((path) => place.startsWith(`${path}/`) || `${path}/`.startsWith(place));
+  if (hidden === undefined) return undefined;
   return {
-    message: `${show(target)} would hide ${ours}, which mesos-matrix needs`,
+    message: `${show(target)} would hide ${hidden}, which mesos-matrix needs`,
     cure: "write another path",
   };
 }

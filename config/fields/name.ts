@@ -4,8 +4,8 @@ import { show } from "../problems/wording";
 const MAX_LENGTH = 40;
 
 /**
- * Names are used in container names, hostnames and labels. They must be valid for Docker and DNS, and leave
- * room for our suffixes (a DNS label has at most 63 characters: RFC 1035, section 2.3.4).
+ * Checks a name that will appear in container names, hostnames and labels. It must be valid for Docker and DNS, and
+ * leave room for our suffixes (a DNS label has at most 63 characters: RFC 1035, section 2.3.4).
  */
 export const nameRule: Rule<string> = (name) => {
   if (name.length <= MAX_LENGTH && /^[a-z0-9](?:[a-z0-9-]*[a-z0-9])?$/.test(name)) return undefined;

@@ -3,7 +3,7 @@ import { ConfigError } from "../problems/problem";
 import type { ClusterSpec } from "../spec";
 import { isResourceFile, resourcesRule } from "./resources";
 
-/** Inlines the files of `resources: file://...`. Throws ConfigError if one is invalid. */
+/** Replaces each `resources: file://...` with the file's content. Throws a ConfigError if a file is invalid. */
 export function withResourceFiles(spec: ClusterSpec, read: (file: string) => string): ClusterSpec {
   const agents = spec.agents.map((group, i) => {
     const { resources } = group;

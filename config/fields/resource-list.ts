@@ -21,7 +21,9 @@ const MEMBERS: Readonly<Record<string, string>> = { SCALAR: "scalar", RANGES: "r
 
 const EXAMPLE = "{ name: cpus, type: SCALAR, scalar: { value: 2 } }";
 
-/** The JSON form of `--resources`, which can also express disk sources and reservation principals. */
+/**
+ * Checks the JSON form of `--resources`. Unlike the text form, it can specify disk sources and reservation principals.
+ */
 export const resourceListRule: Rule<readonly unknown[]> = (list) => {
   if (list.length === 0)
     return { message: "the list names no resource", cure: `write [${EXAMPLE}], or leave resources out` };
@@ -76,7 +78,7 @@ export function offeredResources(text = ""): OfferedResource[] {
     });
 }
 
-/** Returns the role that a resource is reserved for. With refined reservations, this is the role of the last one. */
+/** Returns the role that a resource is reserved for. If it has several (refined) reservations, the last one counts. */
 function roleOf({ role, reservations }: Record<string, unknown>): string | undefined {
   const inner: unknown = Array.isArray(reservations) ? reservations.at(-1) : undefined;
   const reserved = isMapping(inner) ? inner.role : role;

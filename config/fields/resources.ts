@@ -24,8 +24,8 @@ const SLIPS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The text form of an agent's `--resources`: `cpus:1;mem:512;ports:[31000-31099]`. Empty parts are skipped, as in
- * Mesos' own parser. Source: apache/mesos docs/attributes-resources.md.
+ * Checks the text form of an agent's `--resources` flag, such as `cpus:1;mem:512;ports:[31000-31099]`. Empty parts are
+ * skipped, as in Mesos' own parser. Source: apache/mesos docs/attributes-resources.md.
  */
 export const resourcesRule: Rule<string> = (text) => {
   if (text.trimStart().startsWith("[")) return jsonFault(text);
@@ -48,7 +48,7 @@ export const resourcesRule: Rule<string> = (text) => {
   return undefined;
 };
 
-/** Whether the text is a `file://` URL, which the agent's flag also accepts. */
+/** Whether the text is a `file://` URL, which `--resources` accepts in place of a list of resources. */
 export function isResourceFile(text: string): boolean {
   return /^file:\/\/./.test(text);
 }

@@ -2,7 +2,7 @@ import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 import { tokenRemedy, unknownTokens } from "./tokens";
 
-/** The variables that a test gets. Some are only set if the cluster has the service, or is remote. */
+/** The environment variables passed to a test. Some are set only for a remote cluster or for a particular service. */
 const names = [
   ...["MASTER", "MASTERS", "ZK", "DNS", "LB", "MARATHON", "MESOS_VERSION", "HOST_IP", "PROXY"],
   ...["CELL", "CLUSTER", "CLUSTER_FILE", "OUT", "DRILL"],
@@ -23,9 +23,9 @@ export function testValueRule(value: string): Finding | undefined {
   const own = /\$\{(MESOS_(?!MATRIX_)\w+)\}/.exec(value)?.[1];
   const [wrong = own] = unknownTokens(value, names);
   if (wrong === undefined) return undefined;
-  const ours = wrong.replace(/^MESOS_(?!MATRIX_)/, "MESOS_MATRIX_");
+  const prefixed = wrong.replace(/^MESOS_(?!MATRIX_)/, "MESOS_MATRIX_");
   return {
     message: `${show(`\${${wrong}}`)} is not a variable that tests get`,
-    cure: names.includes(ours) ? `write \${${ours}}` : tokenRemedy(wrong, names, "names"),
+    cure: names.includes(prefixed) ? `write \${${prefixed}}` : tokenRemedy(wrong, names, "names"),
   };
 }

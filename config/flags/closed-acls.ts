@@ -30,7 +30,7 @@ export function aclFinding(role: MesosRole, version: string, text: string): Find
   try {
     acls = JSON.parse(text);
   } catch (error) {
-    // Node's message quotes the input after a comma, and the input may be a secret.
+    // Strip the quoted input from Node's error message, because the input may be a secret.
     const why = error instanceof Error ? printable(error.message.replace(/, (?:\.{3})?".*$/s, "")) : "";
     return { message: `the ACLs are not valid JSON (${why})`, cure: "fix the JSON" };
   }

@@ -261,7 +261,7 @@ function variableFaults(
   });
 }
 
-/** Reports agents without a credential if the masters require one. They would start, but never register. */
+/** Reports agents that have no credential although the masters require one. Such agents start but never register. */
 function credentialFaults(
   holders: readonly Holder[],
   common: Level,

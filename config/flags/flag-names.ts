@@ -13,7 +13,8 @@ export interface FlagTaker {
 }
 
 /**
- * Flags that mesos-matrix sets and users may not, each with a remedy. Users can override all other flags that we set.
+ * Flags that are reserved for mesos-matrix, each with advice on what to do instead. Users can
+ * override every other flag that we set.
  */
 export const RESERVED: Readonly<Record<MesosRole, Readonly<Record<string, string>>>> = {
   master: {
@@ -30,7 +31,7 @@ export const RESERVED: Readonly<Record<MesosRole, Readonly<Record<string, string
   },
 };
 
-/** Reports a flag name that is not accepted by any of the nodes that it is passed to. */
+/** Reports a flag that none of the masters or agents it is passed to would accept. */
 export function flagNameFault(
   name: string,
   takers: readonly FlagTaker[],
@@ -66,7 +67,7 @@ export function takerName({ role, version }: FlagTaker): string {
   return `${role}s of ${version}`;
 }
 
-/** Describes which nearby versions have a missing flag: `it was added in 1.5.0-rc1`. */
+/** Explains which Mesos versions have a flag that this version lacks, for example `it was added in 1.5.0-rc1`. */
 export function absenceOf({ before, after }: Extract<FlagStanding, { kind: "absent" }>): string {
   if (before === undefined) return `it was added in ${after ?? "none"}`;
   if (after === undefined) return `the last version with it is ${before}`;
@@ -94,7 +95,7 @@ function absentFinding(
       : standing.after === undefined
         ? "no longer have it"
         : "do not have it";
-  const told = [
+  const details = [
     ...new Set(parts.map(({ taker, standing, text }) => `${takerName(taker)} ${verb(standing)} (${text})`)),
   ];
   const versions = [
@@ -103,7 +104,7 @@ function absentFinding(
     ),
   ];
   return {
-    message: `--${name} is not a flag here: ${told.slice(0, 4).join(", ")}`,
+    message: `--${name} is not a flag here: ${details.slice(0, 4).join(", ")}`,
     cure: `remove it, or use a version that has it, such as ${oneOf(versions.slice(0, 4))}`,
   };
 }
@@ -139,10 +140,10 @@ function unknownFinding(name: string, takers: readonly FlagTaker[], roles: reado
 }
 
 function unknownFlagRemedy(bare: string, takers: readonly FlagTaker[], roles: readonly MesosRole[]): string {
-  const here = [...new Set(takers.flatMap(({ role, version }) => flagNames(role, version)))];
+  const available = [...new Set(takers.flatMap(({ role, version }) => flagNames(role, version)))];
   const off = /^no[-_](.+)$/i.exec(bare)?.[1]?.toLowerCase();
-  if (off !== undefined && here.includes(off)) return `write ${off}: false`;
-  const near = nearest(bare, here);
+  if (off !== undefined && available.includes(off)) return `write ${off}: false`;
+  const near = nearest(bare, available);
   if (near !== undefined) return `did you mean ${near}?`;
   const anywhere = nearest(bare, roles.flatMap(everyFlagName));
   const elsewhere = nearest(bare, everyFlagName(roles[0] === "master" ? "agent" : "master"));

@@ -12,7 +12,7 @@ import { isMapping } from "../problems/document-part";
 import { printable, show } from "../problems/wording";
 
 /**
- * Converts a YAML flag value to the string that Mesos reads. Undefined for files, secrets and invalid values.
+ * Converts a YAML flag value to the string that Mesos reads. Returns undefined for files, secrets and invalid values.
  */
 export function flagText(value: unknown): string | undefined {
   return typeof value === "string" || typeof value === "number" || typeof value === "boolean"
@@ -54,16 +54,16 @@ function textFinding(name: string, text: string, taker: FlagTaker): Finding | un
   const type = form === "path" ? "path" : (flagType(role, version, name) ?? "string");
   if (name === "whitelist" && text === "*" && flagType(role, version, name) === "string") return undefined;
   const fault = flagValueFault(type, text);
-  // If the value is invalid, run the next check on the correction that we would suggest. Otherwise we could answer
-  // `yes` with "write true", and then reject `true` as well.
-  const good = fault === undefined ? text : (fault.meant ?? fault.example);
-  if (name === "registry_strict" && /^(?:true|1|)$/.test(good) && atLeast(version, "1.0.0-rc1")) {
+  // If the value is invalid, run the next check on the correction that we would suggest. Otherwise we might tell the
+  // user to change `yes` to `true`, and then reject `true` as well.
+  const validText = fault === undefined ? text : (fault.meant ?? fault.example);
+  if (name === "registry_strict" && /^(?:true|1|)$/.test(validText) && atLeast(version, "1.0.0-rc1")) {
     return { message: `registry_strict: true makes ${takerName(taker)} exit`, cure: "remove it" };
   }
   if (fault === undefined) {
     return name === "acls" && text.trimStart().startsWith("{") ? aclFinding(role, version, text) : undefined;
   }
-  // The user may have written a password instead of its file name. Keep it out of logs.
+  // Keep the value out of the logs, because the user may have written a password instead of a file name.
   const shown = flagFileIsSecret(name) ? "the value" : show(text);
   const message = `${shown} is ${fault.why}, which --${name} requires`;
   const isName = !flagFileIsSecret(name) && /^[\w./@-]+$/.test(text);
@@ -71,7 +71,7 @@ function textFinding(name: string, text: string, taker: FlagTaker): Finding | un
     const cure = `write ${name}: { file: ${isName ? text.slice(0, 60) : "PATH"} } for a file on this machine`;
     return { message, cure };
   }
-  return { message, cure: `write ${name}: ${good}` };
+  return { message, cure: `write ${name}: ${validText}` };
 }
 
 function fileFinding(name: string, supporting: readonly FlagTaker[]): Finding | undefined {

@@ -3,7 +3,7 @@ import { acceptsFlag, flagNames } from "../../mesos/flags/flags";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { nearest } from "../problems/nearest";
 
-/** Common wrong names that are too different from the real flag for edit distance to find. */
+/** Common mistakes in flag names that are too far from the correct name to be found by edit distance. */
 export const SLIPS: Readonly<Record<string, string>> = {
   isolator: "isolation",
   isolators: "isolation",
@@ -11,7 +11,7 @@ export const SLIPS: Readonly<Record<string, string>> = {
   log_level: "logging_level",
 };
 
-/** Suggests a remedy for a flag that the role does not have at this version. */
+/** Suggests what to write instead of a flag that the master or agent does not have in this Mesos version. */
 export function meantFlag(role: MesosRole, version: string, name: string): string {
   const standing = flagStanding(role, version, name);
   if (standing.kind === "renamed") return `write ${variable(standing.to)}, as this version calls it`;

@@ -10,7 +10,9 @@ const HOST = /^(?:[A-Za-z0-9]|[A-Za-z0-9][A-Za-z0-9-]*[A-Za-z0-9])(?:\.[A-Za-z0-
 const PART = /^[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*$/;
 const TAG = /^\w[\w.-]{0,127}$/;
 
-/** A repository such as `registry.example.com:5000/team/mesos`, without a tag. May contain `{version}`. */
+/**
+ * Checks a repository name without a tag, such as `registry.example.com:5000/team/mesos`. It may contain `{version}`.
+ */
 export const repositoryRule: Rule<string> = (repository) => {
   if (isRepository(filled(repository, "1.0.0"))) return undefined;
   const [, scheme] = /^([a-z]+:\/\/)/.exec(repository) ?? [];
@@ -36,7 +38,7 @@ export const repositoryRule: Rule<string> = (repository) => {
   };
 };
 
-/** A tag, in which `{version}` stands for the Mesos version. */
+/** Checks an image tag, which may contain `{version}` as a placeholder for the Mesos version. */
 export const tagRule: Rule<string> = (tag) => {
   const unknown = /\{[^}]*\}?/.exec(tag.replaceAll("{version}", ""))?.[0];
   if (unknown !== undefined) {
@@ -52,20 +54,22 @@ export const tagRule: Rule<string> = (tag) => {
   };
 };
 
-/** A full reference such as `node:24`, `registry.example.com:5000/team/tests@sha256:...` or `sha256:...`. */
+/**
+ * Checks a full image reference such as `node:24`, `registry.example.com:5000/team/tests@sha256:...` or `sha256:...`.
+ */
 export const referenceRule: Rule<string> = (reference) => {
   const digest = /(?:^|@)sha256:[0-9a-f]{64}$/;
   const named = reference.replace(digest, "");
   const colon = named.lastIndexOf(":");
   const tagged = colon > named.lastIndexOf("/");
   const [repository, tag] = tagged ? [named.slice(0, colon), named.slice(colon + 1)] : [named, "latest"];
-  const good = named === "" ? digest.test(reference) : isRepository(repository) && TAG.test(tag);
-  return good
+  const isValid = named === "" ? digest.test(reference) : isRepository(repository) && TAG.test(tag);
+  return isValid
     ? undefined
     : { message: `${show(reference)} is not a valid image name`, cure: 'write it like "node:24"' };
 };
 
-/** Whether Docker accepts this as a repository, with or without a registry host. */
+/** Whether the text is a valid Docker repository name, with or without a registry host. */
 export function isRepository(repository: string): boolean {
   if (repository.length > 255) return false;
   const parts = repository.split("/");

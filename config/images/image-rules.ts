@@ -2,7 +2,7 @@ import type { Rule } from "../problems/fault";
 import { filePathRule, processTextRule } from "../fields/field-rules";
 import { printable, show } from "../problems/wording";
 
-/** Substitutes `{version}`. */
+/** Replaces the `{version}` placeholder in `text`. */
 export function filled(text: string, version: string): string {
   return text.replaceAll("{version}", version);
 }
@@ -17,10 +17,10 @@ export const placeholderRule: Rule<string> = (text) => {
   };
 };
 
-/** A local file or folder path, which may contain `{version}`. */
+/** Checks the path of a local file or folder. The path may contain `{version}`. */
 export const sourcePathRule: Rule<string> = (path) => filePathRule(path) ?? placeholderRule(path);
 
-/** An apt source: `URL SUITE COMPONENT`. */
+/** Checks that an apt source has the form `URL SUITE COMPONENT`. */
 export const packagesRule: Rule<string> = (text) => {
   const [url = "", suite, ...components] = text.split(" ");
   const words = [suite ?? "", ...components];
@@ -39,7 +39,7 @@ export const packagesRule: Rule<string> = (text) => {
   };
 };
 
-/** A signing key must come over https or from this machine, so that it cannot be tampered with in transit. */
+/** Checks that a signing key comes from an HTTPS URL or from this machine, so that it cannot be altered in transit. */
 export const keyRule: Rule<string> = (key) => {
   if (!key.includes("://")) return filePathRule(key);
   const address = URL.canParse(key) && /^[!-~]+$/.test(key) ? new URL(key) : undefined;
@@ -51,12 +51,12 @@ export const keyRule: Rule<string> = (key) => {
   };
 };
 
-/** Whether a URL's host is loopback, which a container can only reach with host networking. */
+/** Whether a hostname is a loopback address. A container can reach such an address only with host networking. */
 export function isLoopback(hostname: string): boolean {
   return /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
 }
 
-/** A Dockerfile ARG name. */
+/** Checks the name of a Dockerfile build argument (ARG). */
 export const buildArgNameRule: Rule<string> = (name) => {
   if (/^[A-Za-z_]\w*$/.test(name)) return undefined;
   return {

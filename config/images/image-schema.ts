@@ -93,7 +93,7 @@ const own = (program: string) => ({
   build: build.optional(),
 });
 
-/** A custom image for one component: from a registry, an archive, or a Dockerfile. */
+/** Builds the schema for a component's custom image, which comes from a registry, an archive or a Dockerfile. */
 export const ownImageSchema = (program: string) => onlyOne(z.strictObject(own(program)));
 
 const ownMesosImage = onlyOne(
@@ -104,7 +104,7 @@ const ownMesosImage = onlyOne(
   }),
 );
 
-/** The source of a Mesos image: a named source or a custom image. */
+/** The schema for a Mesos image, which is either the name of a built-in source or a custom image. */
 export const mesosImageSchema = field(
   z.union([ruled(z.string(), imageNameRule).meta({ enum: IMAGES }), ownMesosImage]),
   {

@@ -4,13 +4,16 @@ import { filled } from "./image-rules";
 import type { OwnImageInput, OwnMesosImageInput } from "./image-schema";
 import type { ImageSource, OwnImage } from "../spec";
 
-/** The name of a built-in image source, in either notation. Undefined for a custom or missing image. */
+/**
+ * Returns the name of a built-in image source, whether it is written as a string or as a mapping. Returns undefined for
+ * a custom or missing image.
+ */
 export function sourceName(image: unknown): string | undefined {
   if (typeof image === "string") return image;
   return isMapping(image) && image.clusterd !== undefined ? "clusterd" : undefined;
 }
 
-/** Resolves an `image` setting to where the Mesos image comes from, with the version filled in. */
+/** Converts an `image` setting to a Mesos image source, filling in the version. */
 export function buildImage(input: string | OwnMesosImageInput, version: string): ImageSource {
   if (typeof input === "string") return { kind: input as "apache" | "clusterd" | "simulator" | ImageVendor };
   const { clusterd, installTree } = input;

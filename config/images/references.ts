@@ -5,7 +5,7 @@ interface Mirror {
   readonly address: string;
 }
 
-/** The references to try for a name such as `zookeeper:3.9`, using the mirror if there is one. */
+/** Lists the image references to try for a name such as `zookeeper:3.9`, using the mirror if one is configured. */
 export function referencesFor(name: string, registry: Mirror | undefined): string[] {
   const [, repository = name, tag = "latest"] = /^(.+):([^:/]+)$/.exec(name) ?? [];
   return repositoriesFor(repository, registry).map((one) => `${one}:${tag}`);

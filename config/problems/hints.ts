@@ -3,7 +3,7 @@ import type { Finding, Rule } from "./fault";
 
 /** Extra information about a field, for error messages and editors. */
 export interface Hint {
-  /** The expected value, phrased to follow "... must be": `a whole number such as 3`. */
+  /** A description of the expected value that completes the sentence "... must be", such as `a whole number`. */
   readonly wanted: string;
   /** A valid value, in YAML syntax. */
   readonly example: string;
@@ -48,8 +48,8 @@ export function ruledKeys<V extends z.ZodType>(values: V, rule: Rule<string>): z
 }
 
 /**
- * Converts a finding to a Zod issue at `path`, relative to the checked value. By default it points at the
- * key.
+ * Converts a finding to a Zod issue at `path`, which is relative to the value being checked. By default, the error
+ * points at the YAML key rather than its value.
  */
 export function customIssue(
   finding: Finding,

@@ -1,13 +1,13 @@
 /**
- * The candidate that `word` is most likely a typo of, or undefined if none is close. Ignores case, `-`, `_`
- * and spaces, so `ready_timeout` matches `readyTimeout`.
+ * Returns the candidate that the user most likely meant by `word`, or undefined if none is close. Ignores case, `-`,
+ * `_` and spaces, so `ready_timeout` matches `readyTimeout`.
  */
 export function nearest(word: string, candidates: readonly string[]): string | undefined {
   return nearestOf(word, candidates, 1)[0];
 }
 
-/** Up to `most` distinct close candidates, closest first. */
-export function nearestOf(word: string, candidates: readonly string[], most: number): string[] {
+/** Returns up to `limit` distinct candidates that are similar to `word`, closest first. */
+export function nearestOf(word: string, candidates: readonly string[], limit: number): string[] {
   if (word.length > 64) return [];
   const wanted = fold(word);
   const allowed = Math.max(1, Math.floor(wanted.length / 3));
@@ -15,7 +15,7 @@ export function nearestOf(word: string, candidates: readonly string[], most: num
     .map((candidate) => ({ candidate, distance: editDistance(wanted, fold(candidate)) }))
     .filter(({ distance }) => distance <= allowed)
     .sort((a, b) => a.distance - b.distance)
-    .slice(0, most)
+    .slice(0, limit)
     .map(({ candidate }) => candidate);
 }
 

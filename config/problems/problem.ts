@@ -15,7 +15,7 @@ export interface Problem {
   readonly place: Place;
   /** The key path: `cluster.agents[0].count`, `mesos-matrix:cluster.masters` or "". */
   readonly path: string;
-  /** The value and the rule it breaks, in the user's words. */
+  /** A description of the invalid value and the rule that it breaks, in terms that the user knows. */
   readonly message: string;
   /** What to write instead. */
   readonly cure: string;
@@ -50,7 +50,7 @@ export function problemText({ path, message, cure, rule }: Problem): string {
   return withRemedy(path === "" ? message : `${path}: ${message}`, cure, ...hints);
 }
 
-/** The line that points to a rule's background and source. */
+/** Returns the hint that tells the user where to read more about a rule. */
 export function explainHint(rule: string): string {
   return `details: mesos-matrix explain ${rule}`;
 }

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Path } from "./fault";
 
-/** The schemas for the value at `path`: several in a union, or none if the path is invalid. */
+/** Returns the schemas that apply at `path`. A union yields several, and an invalid path yields none. */
 export function schemasAt(schema: z.ZodType, path: Path): z.ZodType[] {
   const bare = unwrap(schema);
   const [head, ...rest] = path;
@@ -11,7 +11,7 @@ export function schemasAt(schema: z.ZodType, path: Path): z.ZodType[] {
   return child === undefined ? [] : schemasAt(child, rest);
 }
 
-/** The keys that a mapping under `schema` may have, in the order of the schema. */
+/** Lists the keys that `schema` allows in a mapping, in the order in which they are declared. */
 export function keysOf(schema: z.ZodType): string[] {
   const bare = unwrap(schema);
   if (bare instanceof z.ZodUnion) return branches(bare).flatMap(keysOf);

@@ -2,9 +2,7 @@ import type { Fault } from "./fault";
 import { isMapping, valueAt } from "./document-part";
 import type { View } from "./document-part";
 
-/**
- * Reports a file of the wrong kind as a single fault, instead of the many schema errors that follow from it.
- */
+/** Reports a file with the wrong `kind` as a single error, instead of the many schema errors that it would cause. */
 export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault | undefined {
   if (!isMapping(value)) return undefined;
   if (wanted === "Matrix" && kindOf(value) === "Cluster") {
@@ -34,7 +32,7 @@ export function wrongKind({ value }: View, wanted: "Cluster" | "Matrix"): Fault 
   return undefined;
 }
 
-/** The `kind` of a document, in any letter case; undefined if it is neither Cluster nor Matrix. */
+/** Returns a document's `kind`, ignoring letter case, or undefined if it is neither Cluster nor Matrix. */
 export function kindOf(document: unknown): "Cluster" | "Matrix" | undefined {
   const kind = valueAt(document, ["kind"]);
   return (["Cluster", "Matrix"] as const).find(

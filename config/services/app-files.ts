@@ -8,7 +8,7 @@ import type { AppSpec, ClusterSpec, JsonObject } from "../spec";
 import { isMapping } from "../problems/document-part";
 import { show } from "../problems/wording";
 
-/** Inlines the files listed under `apps:`. Throws ConfigError with every problem of each file. */
+/** Inlines the files listed under `apps:`. Throws a ConfigError that lists the problems in all of them. */
 export function withAppFiles(spec: ClusterSpec, read: (file: string) => string): ClusterSpec {
   if (spec.apps.every((app) => "definition" in app)) return spec;
   const seen = new Map<string, string>();

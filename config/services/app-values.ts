@@ -4,7 +4,7 @@ import { asBoolean, asNumber, mapScalars } from "../problems/scalars";
 import { printable } from "../problems/wording";
 import type { JsonObject } from "../spec";
 
-// Source of the types: mesosphere/marathon docs/docs/rest-api/public/api/v2/types/.
+// The field types below come from mesosphere/marathon docs/docs/rest-api/public/api/v2/types/.
 /** Keys whose contents Marathon accepts only as strings, wherever they appear in an app. */
 const TEXTS = /^(?:labels|env|constraints|args|parameters)$/;
 const NUMBERS =

@@ -29,8 +29,7 @@ export interface AppFinding {
 }
 
 /**
- * One segment of an app id. Source: mesosphere/marathon
- * src/main/scala/mesosphere/marathon/state/PathId.scala.
+ * Matches one segment of an app id. Source: mesosphere/marathon src/main/scala/mesosphere/marathon/state/PathId.scala.
  */
 const ID_PART = /^(?:(?:[a-z0-9]|[a-z0-9][a-z0-9-]*[a-z0-9])\.)*(?:[a-z0-9]|[a-z0-9][a-z0-9-]*[a-z0-9])$/;
 

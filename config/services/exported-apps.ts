@@ -21,8 +21,8 @@ const ADDED = new Set([
 ]);
 
 /**
- * The apps in an entry: the entry itself, or the contents of a saved `GET /v2/apps/ID` or `GET /v2/apps`
- * response.
+ * Extracts the apps from an entry of `apps:`. The entry may be a plain definition, or a saved response from
+ * `GET /v2/apps/ID` or `GET /v2/apps`.
  */
 export function writtenApps(entry: Mapping): WrittenApp[] {
   const keys = Object.keys(entry);

@@ -14,7 +14,7 @@ import { isMapping, valueAt } from "../problems/document-part";
 import type { View } from "../problems/document-part";
 import { show } from "../problems/wording";
 
-/** Marathon flags that mesos-matrix sets and users may not, each with a remedy. */
+/** Marathon flags that are reserved for mesos-matrix, each with advice on what to do instead. */
 export const MARATHON_RESERVED: Readonly<Record<string, string>> = {
   master: "remove it: Marathon gets the address of the masters' ZooKeeper",
   zk: "remove it: Marathon's state is stored in the cluster's ZooKeeper, at /marathon",
@@ -25,7 +25,7 @@ export const MARATHON_RESERVED: Readonly<Record<string, string>> = {
   http_port: "remove it: mesos-matrix chooses addresses and ports",
 };
 
-/** Checks Marathon's flags and environment in a raw cluster config. The faults have paths relative to the document. */
+/** Checks Marathon's flags and environment in a raw cluster config. Error paths are relative to the whole document. */
 export function checkMarathonFlags(view: View): Fault[] {
   const marathon = valueAt(view.value, ["marathon"]);
   if (!isMapping(marathon)) return [];

@@ -36,8 +36,8 @@ const WANTED: Readonly<Record<MesosDnsKeyType, string>> = {
 const AT_LEAST_ONE = ["refreshSeconds", "timeout", "stateTimeoutSeconds"];
 
 /**
- * Checks `mesosDns.config` of a raw cluster config against the Mesos-DNS version, because Mesos-DNS silently ignores
- * unknown keys. The faults have paths relative to the document.
+ * Checks `mesosDns.config` in a raw cluster config against the Mesos-DNS version, because Mesos-DNS silently ignores
+ * unknown keys. Error paths are relative to the whole document.
  */
 export function mesosDnsFaults(view: View): Fault[] {
   const dns = valueAt(view.value, ["mesosDns"]);
@@ -115,7 +115,7 @@ function ipSourcesFinding(sources: readonly string[]): Finding | undefined {
   };
 }
 
-/** Mesos-DNS exits at startup if a resolver is invalid or listed twice. */
+/** Reports a resolver that is invalid or listed twice, because either would make Mesos-DNS exit at startup. */
 function resolversFinding(resolvers: readonly string[]): Finding | undefined {
   const wrong = resolvers.find((text) => !/^\d{1,3}(?:\.\d{1,3}){3}(?::\d{1,5})?$/.test(text));
   if (wrong === undefined && new Set(resolvers).size === resolvers.length) return undefined;
@@ -127,8 +127,8 @@ function resolversFinding(resolvers: readonly string[]): Finding | undefined {
 }
 
 /**
- * Requires explicit resolvers for the earliest Mesos-DNS releases, which always forward unknown names, by default to
- * Google's DNS servers.
+ * Requires explicit resolvers for the earliest Mesos-DNS releases. These releases always forward unknown names, and
+ * would otherwise send them to Google's DNS servers.
  */
 function resolverFaults(
   view: View,

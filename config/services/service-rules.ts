@@ -11,8 +11,8 @@ export const MESOS_DNS_IMAGES = ["go", "mesosphere"];
 export const LOAD_BALANCER_IMAGES = ["haproxy", "marathon-lb"];
 
 /**
- * Accepts releases and candidates in Marathon's format: `1.8.222`, `0.8.1.1`, `1.4.0-RC8`. A separate rule
- * checks that the release line is known.
+ * Checks the format of a Marathon version, such as `1.8.222`, `0.8.1.1` or `1.4.0-RC8`. A separate rule checks that its
+ * release line (major.minor) is known.
  */
 export const marathonVersionRule: Rule<string> = (version) => {
   if (/^\d{1,2}\.\d{1,3}\.\d{1,4}(?:\.\d{1,2})?(?:-RC\d{1,2})?$/.test(version)) return undefined;
@@ -26,7 +26,7 @@ export const marathonVersionRule: Rule<string> = (version) => {
   };
 };
 
-/** The count need not be odd: ZooKeeper elects one leader, and the others stand by. */
+/** Checks the number of Marathon instances. It need not be odd, because ZooKeeper elects the leader. */
 export const marathonCountRule: Rule<number> = (count) => {
   if (count >= 1 && count <= MOST_MARATHONS) return undefined;
   return count < 1

@@ -54,7 +54,7 @@ const loadBalancerVersion = field(ruled(z.string(), loadBalancerVersionRule), {
   example: '"2.6"',
 });
 
-/** `marathon:` is a version or a mapping. */
+/** The schema for `marathon:`, which is either a version or a mapping. */
 export const marathonSchema = field(
   z.union([
     marathonVersion,
@@ -78,7 +78,7 @@ export const marathonSchema = field(
   },
 );
 
-/** `mesosDns:` is a version or a mapping. */
+/** The schema for `mesosDns:`, which is either a version or a mapping. */
 export const mesosDnsSchema = field(
   z.union([
     mesosDnsVersion,
@@ -105,7 +105,7 @@ export const mesosDnsSchema = field(
   { wanted: "a Mesos-DNS version in quotes, or its version and domain", example: '"0.6.0"' },
 );
 
-/** `loadBalancer:` is a version or a mapping. */
+/** The schema for `loadBalancer:`, which is either a version or a mapping. */
 export const loadBalancerSchema = field(
   z.union([
     loadBalancerVersion,
@@ -147,8 +147,8 @@ export const loadBalancerSchema = field(
 );
 
 /**
- * Checks how `command:` combines with the load balancer's other keys. A load balancer with a custom command decides for
- * itself which apps it serves, and how.
+ * Checks a load balancer's `command:` against its other keys. A custom command needs a custom image, and cannot be
+ * combined with `groups` or `mode` because it overrides them.
  */
 function balancerRules<S extends z.ZodObject<Record<"image" | "groups" | "mode" | "command", z.ZodType>>>(
   schema: S,
@@ -167,7 +167,7 @@ function balancerRules<S extends z.ZodObject<Record<"image" | "groups" | "mode" 
   });
 }
 
-/** `apps:` lists Marathon's app JSON written as YAML, or files that contain it. */
+/** The schema for `apps:`. Each entry is a Marathon app definition written in YAML, or a file that contains one. */
 export const appsSchema = field(
   z.array(
     field(

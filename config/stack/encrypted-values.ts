@@ -4,8 +4,8 @@ import { isMapping, valueAt } from "../problems/document-part";
 import { show } from "../problems/wording";
 
 /**
- * Placeholder for a value that has not been decrypted. Enough to validate and plan a cluster, but not to
- * start it.
+ * The placeholder for a value that has not been decrypted. A cluster that contains it can be
+ * validated and planned, but not started.
  */
 export const STILL_ENCRYPTED = "[secret]";
 
@@ -19,9 +19,9 @@ export function encryptedPaths(value: unknown, path: Path = []): Path[] {
 }
 
 /**
- * Whether the value at a cluster path may be encrypted: a master or agent environment variable, a flag, or a
- * registry password. Marathon's variables may not, because Marathon cannot read them from a file and `docker
- * inspect` would show them.
+ * Whether the value at `path` may be encrypted. This is allowed for flags, the registry password, and environment
+ * variables of masters and agents. It is not allowed for Marathon's variables, because Marathon cannot read them from a
+ * file and `docker inspect` would show them.
  */
 export function mayBeEncrypted(path: Path): boolean {
   const [role, second] = path;

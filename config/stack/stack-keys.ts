@@ -21,8 +21,8 @@ export function stackKeys(document: unknown, key: string): StackKeys {
   const keys = Object.keys(config);
   const present = keys.includes(key);
   const misspelt = present ? undefined : (keys.find((name) => name === short) ?? nearest(key, keys));
-  const ours = keys.filter((name) => name.startsWith(`${namespace}:`) && name !== key);
-  const stray = ours.filter(
+  const namespaced = keys.filter((name) => name.startsWith(`${namespace}:`) && name !== key);
+  const stray = namespaced.filter(
     (name) => name !== misspelt && !INTERNAL_KEYS.includes(name.slice(namespace.length + 1)),
   );
   const strayFaults = stray.map((name) =>

@@ -4,9 +4,9 @@ import type { ClusterSpec, TargetSpec } from "../spec";
 export const placements = ["zookeeper", "master", "agent", "marathon", "mesos-dns", "load-balancer"] as const;
 
 /**
- * Returns an agent's round-robin index among the agent hosts; negative values count from the end. Even-numbered groups
- * fill the hosts from the end, so that two groups share no host if there are enough, and growing one group never moves
- * the other's agents.
+ * Returns an agent's round-robin index into the list of agent hosts. Negative values count from the end. Even-numbered
+ * groups start at the end of the list, so the first two groups do not share a host if there are enough hosts. Adding
+ * agents to one group never moves another group's agents.
  * @param group the group's number, starting at 1
  * @param n the agent's number within its group, starting at 1
  */
@@ -15,13 +15,13 @@ export function agentTurn(group: number, n: number): number {
   return group % 2 === 1 ? nth : -1 - nth;
 }
 
-/** An agent's group and machine, both 0-based. */
+/** The zero-based indexes of an agent's group and of its machine. */
 export interface PlacedAgent {
   readonly group: number;
   readonly machine: number;
 }
 
-/** Assigns every agent to a machine. Undefined if the machines come from another stack (`hostsFrom`). */
+/** Assigns every agent to a machine. Returns undefined if the machines come from another stack (`hostsFrom`). */
 export function placedAgents({ target, agents }: ClusterSpec): readonly PlacedAgent[] | undefined {
   const machines = machinesForAgents(target);
   if (machines === undefined || machines === 0) return undefined;

@@ -65,7 +65,7 @@ export const machineTypeRule: Rule<string> = (type) => {
   return undefined;
 };
 
-/** Checks only the format; Google checks whether the image exists. The startup script assumes Debian. */
+/** Checks the format of a machine image name; Google checks that it exists. Our startup script assumes Debian. */
 export const machineImageRule: Rule<string> = (image) =>
   /^(?:[a-z][a-z0-9-]*[a-z0-9])\/[a-z][a-z0-9-]*$/.test(image)
     ? undefined
@@ -116,7 +116,7 @@ export const labelTextRule: Rule<string> = (text) =>
         cure: "write one such as schedulers",
       };
 
-/** An IPv4 range that does not cover the whole internet. */
+/** Checks that the value is an IPv4 range and does not cover the whole internet. */
 export const sourceRangeRule: Rule<string> = (range) => {
   const match = /^((?:\d{1,3}\.){3}\d{1,3})(?:\/(\d{1,2}))?$/.exec(range);
   const parts = match?.[1]?.split(".").map(Number) ?? [];
@@ -172,10 +172,10 @@ export function placesFinding({ region, zones = [] }: Places): Finding | undefin
   if (region === undefined) {
     return { message: "target gcp names no region", cure: "write one such as region: europe-west1" };
   }
-  const far = zones.find((zone) => !zone.startsWith(`${region}-`));
-  if (far !== undefined)
+  const outside = zones.find((zone) => !zone.startsWith(`${region}-`));
+  if (outside !== undefined)
     return {
-      message: `zone ${show(far)} is not in region ${region}`,
+      message: `zone ${show(outside)} is not in region ${region}`,
       cure: `write zones of ${region}, or leave them out`,
     };
   const twice = zones.find((zone, i) => zones.indexOf(zone) !== i);

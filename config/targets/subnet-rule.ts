@@ -7,7 +7,7 @@ const shortestPrefix = 8;
 
 const example = "write a range that your network does not use, such as 10.99.0.0/16";
 
-/** `target.subnet`: the IPv4 range from which local clusters take their addresses. */
+/** Checks `target.subnet`, the IPv4 range from which local clusters get their addresses. */
 export const subnetRule: Rule<string> = (subnet) => {
   const [, address = "", length] =
     /^((?:(?:0|[1-9]\d{0,2})\.){3}(?:0|[1-9]\d{0,2}))(?:\/(0|[1-9]\d?))?$/.exec(subnet) ?? [];

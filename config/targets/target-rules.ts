@@ -25,7 +25,7 @@ export const targetRule: Rule<string> = (kind) => {
 /** Checks the short form of `target`, which is just the kind: `target: local`. */
 export const bareTargetRule: Rule<string> = (kind) => targetRule(kind) ?? missingHosts({ kind });
 
-/** Whether we or the user manage the firewall on the hosts. */
+/** Checks the `firewall` setting, which says whether mesos-matrix or the user manages the hosts' firewall. */
 export const firewallRule: Rule<string> = (word) =>
   word === "managed" || word === "unmanaged"
     ? undefined
@@ -34,7 +34,7 @@ export const firewallRule: Rule<string> = (word) =>
         cure: "write managed (the cluster's own rules) or unmanaged (yours)",
       };
 
-/** A host's address is passed to ssh as an argument, so it must not look like an option or contain shell syntax. */
+/** Checks a host's address. It is passed to ssh, so it must not look like an option or contain shell syntax. */
 export const addressRule: Rule<string> = (address) =>
   /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?$/.test(address)
     ? undefined
@@ -61,7 +61,7 @@ export const portRule: Rule<number> = (port) =>
     ? undefined
     : { message: `${port} is not a port`, cure: "write a number from 1 to 65535; ssh's own is 22" };
 
-/** A key in known_hosts format, without the host and the comment. */
+/** Checks an SSH host key, which is written as in known_hosts but without the host name and the comment. */
 export const hostKeyRule: Rule<string> = (key) =>
   /^(?:ssh|ecdsa|sk)-[a-z0-9@.-]+ [A-Za-z0-9+/]+={0,2}$/.test(key)
     ? undefined

@@ -35,7 +35,7 @@ const address = field(ruled(z.string(), addressRule), {
   example: "192.0.2.10",
 });
 
-/** SSH login settings. On the target they apply to all hosts; on a host, to that host only. */
+/** SSH login settings. They can be set on the target for all hosts, or on an individual host. */
 const login = {
   user: field(ruled(z.string(), loginUserRule), {
     wanted: "a user's name on the hosts",
@@ -77,7 +77,7 @@ export const hostSchema = field(
   { wanted: "an address, or a mapping with it", example: "{ address: 192.0.2.10, user: root }" },
 );
 
-/** Where the containers run: a kind, or a mapping with the kind and its settings. */
+/** The schema for `target`, which says where the containers run. It is either a kind or a mapping with settings. */
 export const targetSchema = field(
   z.union([
     field(ruled(z.string(), bareTargetRule), {

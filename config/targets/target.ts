@@ -42,7 +42,10 @@ export function buildTarget(input: TargetInput = "local", needed = 1): TargetSpe
   };
 }
 
-/** Builds a validated host, filling in defaults. @param common the target's settings for all hosts */
+/**
+ * Builds the spec of a validated host, filling in defaults.
+ * @param common the login settings that the target specifies for all hosts
+ */
 export function buildHost(input: HostInput, index: number, common: LoginInput = {}): SshHostSpec {
   const host = typeof input === "string" ? { address: input } : input;
   return {

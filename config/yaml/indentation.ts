@@ -11,8 +11,8 @@ export interface MovedLine {
 const MAX_TEXT_LENGTH = 50_000;
 
 /**
- * Finds the misindented line: the one that makes the text valid YAML when it is aligned with a neighbour,
- * either alone or with its block. The parser usually fails later, on a correct line. Returns undefined if no
+ * Finds a misindented line by testing whether the text becomes valid YAML when the line, or its whole block, is aligned
+ * with a neighbour. This is needed because the parser usually reports a later, correct line. Returns undefined if no
  * single line explains the error.
  * @param at the 1-based line at which the parser failed
  * @param faultsIn counts the problems left in a text; returns undefined for invalid YAML
@@ -56,7 +56,7 @@ function suspects(lines: readonly string[], at: number): number[] {
   return found.filter((i) => wellFormedLine.test(lines[i] ?? ""));
 }
 
-/** A well-formed key or list item. Any other line has a problem that indentation cannot fix. */
+/** Matches a well-formed key or list item. Any other line has a problem that indentation cannot fix. */
 const wellFormedLine =
   /^ *(?:- +)*(?:[\w.@/-]+|"[^"]*"|'[^']*'):(?: +(?:[^\s[{"'].*|\[.*\]|\{.*\}|"[^"]*"|'[^']*'))?\s*(?:#.*)?$|^ *- /;
 
@@ -66,13 +66,13 @@ function indentOf(line: string): number | undefined {
   return first === "" || first === "#" ? undefined : spaces.length;
 }
 
-/** Counts the line and the more deeply indented lines that follow it. */
+/** Counts the lines in a block, which is the starting line plus the more deeply indented lines that follow it. */
 function blockLength(lines: readonly string[], start: number, indent: number): number {
   const end = lines.findIndex((line, i) => i > start && (indentOf(line) ?? Infinity) <= indent);
   return (end < 0 ? lines.length : end) - start;
 }
 
-/** Candidate indentations, taken from the nearby non-blank lines. */
+/** Returns the indentation levels of the nearby non-blank lines, as candidates for the correct indentation. */
 function neighbours(lines: readonly string[], at: number): number[] {
   const before = lines.slice(0, at).map(indentOf);
   const after = lines.slice(at + 1).map(indentOf);

@@ -8,8 +8,8 @@ const LEAD =
   /^[ \u00A0\u2000-\u200A\u202F\u3000]*(?:-[ \u00A0\u2000-\u200A\u202F\u3000]+)*(?:[^\s:#'"]+:[ \u00A0\u2000-\u200A\u202F\u3000]+)?/gm;
 
 /**
- * Replaces Unicode spaces where YAML requires plain ones, and the lone carriage returns that some programs
- * write as line endings. Character offsets are preserved.
+ * Replaces Unicode spaces with plain spaces wherever YAML requires them. Also replaces the lone carriage returns that
+ * some programs use as line endings. Character offsets are preserved.
  */
 export function withPlainWhitespace(text: string): string {
   return text.replace(/\r(?!\n)/g, "\n").replace(LEAD, (lead) => lead.replace(OTHER_SPACES, " "));

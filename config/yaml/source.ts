@@ -17,7 +17,7 @@ const MAX_SYNTAX_ERRORS = 10;
 const parseOptions = {
   prettyErrors: false,
   schema: "core",
-  // The parser's duplicate check is quadratic (a minute for 1 MB), and readNodes has its own.
+  // Disable the parser's duplicate key check, which is quadratic (a minute for 1 MB). readNodes checks instead.
   uniqueKeys: false,
   logLevel: "error",
 } as const;
@@ -101,7 +101,7 @@ export function readSource(text: string, file: string, read?: (text: string) => 
 
 function parsed(text: string, lineCounter?: LineCounter): ReturnType<typeof parseDocument> {
   const { stackTraceLimit } = Error;
-  // The parser creates an Error per problem. Capturing their unused stack traces dominates its run time.
+  // Turn off stack traces. The parser creates an Error per problem, and capturing them dominates its run time.
   Error.stackTraceLimit = 0;
   try {
     return parseDocument(text, lineCounter === undefined ? parseOptions : { ...parseOptions, lineCounter });
@@ -146,8 +146,8 @@ function indented({ line, has, wants }: MovedLine, file: string): Problem {
 }
 
 /**
- * Matches hundreds of directly nested lists or mappings. No real file has them, and the parser takes seconds to give
- * up.
+ * Matches lists or mappings that are nested hundreds of levels deep. No real file does this, and the parser would take
+ * seconds to reject it.
  */
 const extremeNesting = /(?:[[{]\s*){200}|(?:- ){200}/;
 
@@ -176,8 +176,8 @@ function sorted(problems: readonly Problem[]): Problem[] {
 }
 
 /**
- * Drops follow-on errors: resource exhaustion is reported at every nesting level, and one tab breaks all
- * later lines.
+ * Drops errors that merely follow from an earlier one. The parser reports resource exhaustion at every nesting level,
+ * and a single tab causes errors on all later lines.
  */
 function primaryErrors(errors: readonly YAMLError[]): readonly YAMLError[] {
   const exhausted = errors.find(({ code }) => code === "RESOURCE_EXHAUSTION");

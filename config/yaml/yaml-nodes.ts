@@ -24,7 +24,7 @@ export class NodeFinder {
     private readonly anchors: ReadonlyMap<string, Node>,
   ) {}
 
-  /** The source offset of `path`. For a partly missing path, the offset of the last key that exists. */
+  /** Returns the source offset of `path`. If part of the path is missing, uses the last key that exists. */
   offset(path: Path, at: Fault["at"]): number {
     const { node, key, missing } = this.#find(path);
     const chosen = (at === "key" || missing > 0) && key !== undefined ? key : node;

@@ -63,7 +63,7 @@ const rows: readonly CallRow[] = [
   ...calls("agent", "1.8.0-rc1", ["MARK_RESOURCE_PROVIDER_GONE"]),
 ];
 
-/** The calls of all versions. */
+/** Returns every API call type that exists in any Mesos version. */
 export function everyCall(): readonly CallRow[] {
   return rows;
 }

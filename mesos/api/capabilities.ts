@@ -38,7 +38,7 @@ const masterRows: readonly Row[] = [
   ["QUOTA_V2", "1.9.0-rc1"],
 ];
 
-/** Capabilities that an agent of this version registers with, in the order it lists them. */
+/** Returns the capabilities that an agent of this version reports when it registers, in the same order. */
 export function agentCapabilities(version: string): string[] {
   return namesAt(agentRows, version);
 }
@@ -48,7 +48,7 @@ export function frameworkCapabilities(version: string): string[] {
   return namesAt(frameworkRows, version);
 }
 
-/** Capabilities in a master's MasterInfo and `/state`. */
+/** Returns the capabilities that a master of this version reports in its MasterInfo and at `/state`. */
 export function masterCapabilities(version: string): string[] {
   return namesAt(masterRows, version);
 }

@@ -114,7 +114,7 @@ const rows: readonly EndpointRow[] = [
   ]),
 ];
 
-/** The endpoints of all versions. */
+/** Returns every endpoint that exists in any Mesos version. */
 export function everyEndpoint(): readonly EndpointRow[] {
   return rows;
 }
@@ -128,8 +128,9 @@ export function servesEndpoint(role: MesosRole, version: string, path: string): 
 
 /**
  * Returns the Mesos flag that turns on authentication for a category of endpoints, or undefined if this version never
- * authenticates them. Source: apache/mesos docs/authentication.md, src/master/http.cpp at 0.26.2, 0.27.0, 1.0.0, and
- * the realms of all routes at 1.0.0-rc1 and 1.0.0-rc2, where a single flag covers both reads and writes.
+ * authenticates them. In 1.0.0-rc1 and 1.0.0-rc2, a single flag covers both reads and writes.
+ * Source: apache/mesos docs/authentication.md, src/master/http.cpp at 0.26.2, 0.27.0 and 1.0.0, and the authentication
+ * realms of all routes at 1.0.0-rc1 and 1.0.0-rc2.
  */
 export function endpointGuard(guard: Guard, version: string): string | undefined {
   const split = atLeast(version, "1.0.0-rc3");
@@ -152,7 +153,7 @@ export function endpointGuard(guard: Guard, version: string): string | undefined
   }
 }
 
-/** Endpoints that `role` serves at `from` but not at `to`. */
+/** Lists the endpoints that a master or agent serves in version `from` but not in version `to`. */
 export function endpointsLost(role: MesosRole, from: string, to: string): string[] {
   return rows
     .filter((row) => row.role === role || row.role === "both")

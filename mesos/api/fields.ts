@@ -3,7 +3,9 @@ import { inRange } from "../versions";
 
 /** A message field or enum value in the v1 scheduler and executor APIs. */
 export interface FieldRow {
-  /** The message or the enum, without `mesos.v1.`: `TaskInfo`, `scheduler.Call.Subscribe`. */
+  /**
+   * The name of the message or enum without the `mesos.v1.` prefix, such as `TaskInfo` or `scheduler.Call.Subscribe`.
+   */
   readonly of: string;
   readonly name: string;
   readonly ranges: readonly (readonly [first: string, last: string])[];
@@ -11,9 +13,9 @@ export interface FieldRow {
 }
 
 /**
- * The fields of each message, taken from the .proto files at every Apache tag; Clusterd releases count as 1.11.0. Call
- * types are in `calls.ts`. The table maps each message, then ranges such as `1.6.2-rc1..1.6.2, 1.7.1-rc1..master`, to
- * space-separated names.
+ * The fields of each message, taken from the .proto files at every Apache tag. Clusterd releases are treated as 1.11.0,
+ * and call types are in `calls.ts`. For each message, the table maps version ranges such as
+ * `1.6.2-rc1..1.6.2, 1.7.1-rc1..master` to space-separated field names.
  */
 const rows: readonly FieldRow[] = Object.entries<Readonly<Record<string, string>>>(table).flatMap(
   ([of, byRanges]) =>
@@ -26,7 +28,7 @@ const rows: readonly FieldRow[] = Object.entries<Readonly<Record<string, string>
     }),
 );
 
-/** The fields and enum values of all versions. */
+/** Returns every field and enum value that exists in any Mesos version. */
 export function everyField(): readonly FieldRow[] {
   return rows;
 }
@@ -40,7 +42,7 @@ export function fieldsAdded(older: string, newer: string): FieldRow[] {
   return rows.filter((row) => messages.has(row.of) && has(newer, row) && !has(older, row));
 }
 
-/** Whether any message or enum of this version has the name. */
+/** Whether this Mesos version has a field or enum value with the given name. */
 export function knowsField(name: string, version: string): boolean {
   return rows.some((row) => row.name === name && has(version, row));
 }

@@ -16,7 +16,7 @@ const inLog = "apache/mesos src/log/metrics.cpp, src/master/registrar.cpp";
 const inAllocator = "apache/mesos src/master/allocator/mesos/metrics.cpp";
 const inContainerizer = "apache/mesos src/slave/containerizer/mesos/containerizer.cpp, docs/monitoring.md";
 
-/** Metric names still say "slaves"; no version has an `agents` variant. */
+/** The metric names use "slaves" in every Mesos version; they were never renamed to "agents". */
 const rows: readonly MetricRow[] = [
   row("master/elected", OLDEST, "1 on the leading master", inMaster),
   row("master/uptime_secs", OLDEST, "seconds since the master started", inMaster),

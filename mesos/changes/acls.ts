@@ -67,7 +67,7 @@ const MASTER = "apache/mesos src/master/master.cpp";
 const AGENT = "apache/mesos src/slave/http.cpp";
 const LOCAL = "apache/mesos src/authorizer/local/authorizer.cpp";
 
-/** The ACLs that the simulator enforces. Read from `message ACL` at every minor release. */
+/** The ACLs that the simulator enforces, taken from the protobuf definition (`message ACL`) of every minor release. */
 const rows: readonly AclRow[] = [
   row("register_frameworks", "roles", [OLDEST, NEWEST], "which roles frameworks may have"),
   row("run_tasks", "users", [OLDEST, NEWEST], "as which users frameworks may run tasks"),
@@ -208,7 +208,7 @@ export function enforcedAcls(): readonly AclRow[] {
   return rows;
 }
 
-/** Looks up an ACL that this version reads and the simulator enforces. */
+/** Looks up an ACL by name. It is found only if this Mesos version supports it and the simulator enforces it. */
 export function aclRow(name: string, version: string): AclRow | undefined {
   return rows.find((one) => one.name === name && inRange(version, one.range));
 }

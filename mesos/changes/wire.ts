@@ -174,7 +174,8 @@ export const hasWireChange = has;
 export type MasterInfoLabel = "info" | "json.info";
 
 /**
- * The label a master writes: binary protobuf as `info_` up to 0.23.1, JSON as `json.info_` from 0.24.0.
+ * Returns the label of the znode that a master writes. Up to 0.23.1 it is `info_` and holds binary protobuf; from
+ * 0.24.0 it is `json.info_` and holds JSON.
  * Source: src/master/contender.cpp, src/master/constants.cpp at 0.23.1 and 0.24.0.
  */
 export function masterInfoLabel(version: string): MasterInfoLabel {

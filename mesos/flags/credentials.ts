@@ -5,7 +5,7 @@ export interface Credential {
   readonly secret: string;
 }
 
-/** The text is not in any Mesos credentials format. The message never contains a secret. */
+/** Thrown if credentials are not in a format that Mesos accepts. The message never contains a secret. */
 export class CredentialsError extends Error {
   override readonly name = "CredentialsError";
 }
@@ -33,8 +33,8 @@ export function hasSecretsInBase64(version: string): boolean {
 }
 
 /**
- * Converts credentials in either format to the one that `version` reads: plain text up to 1.10, and JSON from
- * 1.11 or if a principal or secret contains whitespace. Throws CredentialsError.
+ * Converts plain-text or JSON credentials to a format that `version` reads. The result is plain text up to Mesos 1.10.
+ * It is JSON from 1.11 on, or if a principal or secret contains whitespace. Throws a CredentialsError on invalid input.
  * @param count whether the file holds a list of credentials or a single one (the agent's `credential`)
  */
 export function credentialsFor(version: string, count: "list" | "one", text: string): string {
@@ -57,7 +57,10 @@ export function credentialsFor(version: string, count: "list" | "one", text: str
   return `${JSON.stringify(count === "one" ? encoded[0] : { credentials: encoded })}\n`;
 }
 
-/** Reads text lines of `principal secret`, `{"credentials": [...]}`, or one `{"principal": ..., "secret": ...}`. */
+/**
+ * Parses credentials in any of three formats: lines of `principal secret`, `{"credentials": [...]}`, or a single
+ * `{"principal": ..., "secret": ...}`.
+ */
 export function parseCredentials(text: string): Credential[] {
   const value = parsed(text);
   if (value !== undefined) {

@@ -101,7 +101,7 @@ export function readsFileUrls(version: string): boolean {
   return atLeast(version, rules.fileUrl.range[0]);
 }
 
-/** Whether LIBPROCESS_ADVERTISE_IP and _PORT are read. */
+/** Whether this Mesos version reads LIBPROCESS_ADVERTISE_IP and LIBPROCESS_ADVERTISE_PORT. */
 export function readsAdvertised(version: string): boolean {
   return atLeast(version, rules.advertise.range[0]);
 }

@@ -18,9 +18,9 @@ const SECRET = [...Object.keys(CREDENTIALS), "executor_secret_key", "jwt_secret_
 const ALWAYS_PATHS = ["credentials", "credential", "whitelist"];
 
 /**
- * How to pass a file to a flag: as a plain path, or as a `file://` URL whose content becomes the value.
- * Undefined if the flag takes no file at `version`. Source: stout flags/parse.hpp (JSON, every version),
- * src/{master,slave}/flags.cpp.
+ * Returns how to pass a file to a flag: as a plain path, or as a `file://` URL whose content becomes the value. Returns
+ * undefined if the flag does not accept a file in this version.
+ * Source: stout flags/parse.hpp (JSON, every version), src/{master,slave}/flags.cpp.
  */
 export function flagFileForm(role: MesosRole, version: string, name: string): "path" | "url" | undefined {
   const type = flagType(role, version, name);
@@ -29,10 +29,10 @@ export function flagFileForm(role: MesosRole, version: string, name: string): "p
 }
 
 /**
- * Whether a flag's environment variable may point to a file with `file://`. Variables that only other
- * versions read are harmless. libprocess's variables are excluded: those that expect a path, such as
- * LIBPROCESS_SSL_KEY_FILE, would use the file's content as the path. Source: stout flags/fetch.hpp,
- * libprocess ssl/flags.hpp, src/{master,slave}/main.cpp.
+ * Whether a flag's environment variable may point to a file with `file://`. This is allowed for a flag that exists only
+ * in other Mesos versions, because this version ignores the variable. It is not allowed for libprocess variables,
+ * because those that expect a path, such as LIBPROCESS_SSL_KEY_FILE, would use the file's content as the path.
+ * Source: stout flags/fetch.hpp, libprocess ssl/flags.hpp, src/{master,slave}/main.cpp.
  */
 export function variableMayNameFile(role: MesosRole, version: string, name: string): boolean {
   if (!acceptsFlag(role, version, name)) return flagRow(role, name) !== undefined;
@@ -44,7 +44,7 @@ export function flagFileIsSecret(name: string): boolean {
   return SECRET.includes(name);
 }
 
-/** Whether a flag's file holds credentials, and how many. */
+/** Whether a flag's file holds a list of credentials or a single one. Returns undefined for any other flag. */
 export function credentialsIn(name: string): "list" | "one" | undefined {
   return Object.hasOwn(CREDENTIALS, name) ? CREDENTIALS[name] : undefined;
 }

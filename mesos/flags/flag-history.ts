@@ -7,8 +7,8 @@ export type FlagStanding =
   /** No Mesos version has this flag for this role. */
   | { readonly kind: "unknown" }
   /**
-   * The flag is called `to` in this Mesos version. The name that was looked up is at most a deprecated alias, and Mesos
-   * exits if both are passed.
+   * The flag is called `to` in this Mesos version. The name that was looked up may still work as a deprecated alias,
+   * but Mesos exits if both names are passed.
    */
   | { readonly kind: "renamed"; readonly to: string; readonly isOld: boolean }
   /** This version lacks the flag. `before` and `after` are the nearest versions that have it. */
@@ -50,8 +50,8 @@ export function flagBuildOption(role: MesosRole, version: string, name: string):
 }
 
 /**
- * Merges sets of flags, with later sets taking precedence, and keeps only the flags that this version knows by exactly
- * that name. If both the old and the new name of a flag are given, only the one that this version uses is kept.
+ * Merges sets of flags, with later sets taking precedence, and drops unknown flags and deprecated aliases. If a renamed
+ * flag is given under both names, only the name that this Mesos version uses is kept.
  */
 export function flagsAt<T>(
   role: MesosRole,

@@ -6,7 +6,7 @@ import type { MesosRole } from "./flags";
  */
 export type GivenFlags = ReadonlyMap<string, string | undefined>;
 
-/** A flag that is set without another flag that it requires, or together with one that it excludes. */
+/** A conflict between two flags: either one requires the other and it is missing, or they are mutually exclusive. */
 export interface FlagConflict {
   /** The flag, as the user spelled it. */
   readonly name: string;
@@ -117,13 +117,13 @@ const rows: readonly Row[] = [
  */
 const WANT_AGENT_CREDENTIAL = ["authenticate_agents", "authenticate_slaves"];
 
-/** Finds missing and mutually exclusive flags of one process. */
+/** Checks one process's flags for missing required flags and for mutually exclusive flags. */
 export function flagConflicts(role: MesosRole, given: GivenFlags): FlagConflict[] {
   return rows
     .filter((row) => row.role === role)
     .flatMap((row) => {
-      const there = row.other.some((name) => given.has(name));
-      if (there === (row.kind === "needs") || usesAnother(row, given)) return [];
+      const hasOther = row.other.some((name) => given.has(name));
+      if (hasOther === (row.kind === "needs") || usesAnother(row, given)) return [];
       return row.names
         .filter((name) => given.has(name) && (!row.on || isOn(given.get(name))))
         .map((name) => ({ name, other: row.other, kind: row.kind, why: row.why }));

@@ -1,6 +1,6 @@
 /** Why a value is invalid for a flag's type, and what the user probably meant. */
 export interface ValueFault {
-  /** What is wrong with the value, phrased to follow "<value> is". */
+  /** What is wrong with the value. The text completes the sentence "<value> is ...". */
   readonly why: string;
   /** The value in Mesos' syntax, if it can be guessed. */
   readonly meant: string | undefined;
@@ -30,7 +30,7 @@ const SECONDS: Readonly<Record<string, number>> = {
   ...{ mins: 60, hrs: 3600, days: 86_400, weeks: 604_800 },
 };
 
-/** Converts a duration in Mesos' syntax, such as `15secs`, to seconds. Undefined for anything else. */
+/** Converts a duration in Mesos' syntax, such as `15secs`, to seconds. Returns undefined for any other format. */
 export function durationSeconds(text: string): number | undefined {
   const [, amount, unit = ""] = DURATION.exec(text) ?? [];
   return amount === undefined ? undefined : Number(amount) * (SECONDS[unit] ?? 1);

@@ -3,7 +3,7 @@ import { atLeast, inRange } from "../versions";
 
 export type MesosRole = "master" | "agent";
 
-/** First and last version, both inclusive. */
+/** The first and last version of a range, both inclusive. */
 export type FlagRange = readonly [string, string];
 
 /** A row of data/flags.json. The `notes` in that file describe each field. */
@@ -14,7 +14,7 @@ export interface FlagRow {
   readonly aliasOf?: string;
   readonly aliasRanges?: readonly FlagRange[];
   readonly aliases?: Readonly<Record<string, readonly FlagRange[]>>;
-  /** Versions whose flag parser refuses to start without this flag. */
+  /** The Mesos versions that refuse to start without this flag. */
   readonly required?: readonly FlagRange[];
   readonly onlyIf?: string | readonly (readonly [string, string])[];
   /** The repository that defines the flag, if it is not apache/mesos. */
@@ -23,19 +23,19 @@ export interface FlagRow {
 
 const flags = flagFile.flags as unknown as Readonly<Record<string, Readonly<Record<string, FlagRow>>>>;
 
-/** Looks up a flag. Undefined if no version of `role` has it. */
+/** Looks up a flag. Returns undefined if no Mesos version has it for this role. */
 export function flagRow(role: MesosRole | "libprocess" | "ssl", name: string): FlagRow | undefined {
   const table = flags[role] ?? {};
   return Object.hasOwn(table, name) ? table[name] : undefined;
 }
 
-/** The sorted flag names of all versions of `role`. */
+/** Lists, in sorted order, every flag name that any Mesos version has for this role. */
 export function everyFlagName(role: MesosRole): string[] {
   return Object.keys(flags[role] ?? {}).sort();
 }
 
 /**
- * Whether the binary of `role` at `version` accepts `--name`, also as a deprecated alias.
+ * Whether a master or agent of this version accepts the flag `--name`. Deprecated aliases count too.
  * Source: data/flags.json, read from src/{master,slave}/flags.cpp at each tag.
  */
 export function acceptsFlag(role: MesosRole, version: string, name: string): boolean {
@@ -44,7 +44,7 @@ export function acceptsFlag(role: MesosRole, version: string, name: string): boo
   return [...row.ranges, ...(row.aliasRanges ?? [])].some((range) => inRange(version, range));
 }
 
-/** The names that `role` accepts at `version`, aliases included, sorted. */
+/** Lists, in sorted order, the flag names and aliases that a master or agent of this version accepts. */
 export function flagNames(role: MesosRole, version: string): string[] {
   return Object.keys(flags[role] ?? {})
     .filter((name) => acceptsFlag(role, version, name))

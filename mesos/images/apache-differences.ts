@@ -9,9 +9,9 @@ const defaultExecutor = "apache/mesos src/launcher/default_executor.cpp";
 const dockerExecutor = "apache/mesos src/docker/executor.cpp";
 
 /**
- * Differences from stock Mesos that a framework can notice, because `image: apache` uses our own fetcher, executors and
- * JNI library. Each source in apache/mesos points to the code that behaves differently. test/behaviours covers the
- * behaviour that is identical.
+ * The ways in which `image: apache` behaves differently from stock Mesos, as seen by a framework. They arise because
+ * the image uses our own fetcher, executors and JNI library. Each `source` points to the original code in apache/mesos.
+ * The tests in test/behaviours cover the behaviour that is identical.
  */
 export const apacheDifferences: readonly Fact[] = [
   {

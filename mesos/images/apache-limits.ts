@@ -34,7 +34,9 @@ export const apacheLimits: readonly ApacheLimit[] = [
   { role: "agent", flag: "csi_plugin_config_dir", allowed: [] },
 ];
 
-/** The configure options that Apache's published libmesos was built with, each with the first release that has it. */
+/**
+ * The configure options of Apache's published libmesos, each with the first release that was built with that option.
+ */
 const buildOptions: Readonly<Record<string, string>> = {
   "--enable-nvidia-gpu-support": "1.4.3",
   "--enable-seccomp-isolator": "1.8.1",

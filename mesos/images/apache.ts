@@ -1,9 +1,9 @@
 import type { Fact } from "../fact";
 import { twinOf } from "../versions";
 
-/** A Mesos release whose complete libmesos the Apache Mesos project publishes inside a Python package. */
+/** A Mesos release for which Apache publishes the complete libmesos inside a Python package. */
 export interface ApacheLibrary extends Fact {
-  /** The release's version, even if the user asked for its last release candidate. */
+  /** The version of the final release, even if the user asked for the identical last release candidate. */
   readonly version: string;
   /** The checksum of the package file. */
   readonly sha256: string;

@@ -15,8 +15,8 @@ export function usualSource(version: string): "mesosphere" | "apache" | "cluster
 }
 
 /**
- * Whether a source is known to have a version. Undefined for the simulator and custom images, which may have any
- * version.
+ * Whether an image source is known to provide a Mesos version. Returns undefined for the simulator and for custom
+ * images, which may contain any version.
  * @param source the source's name, or undefined for the default
  */
 export function sourceHas(source: string | undefined, version: string): boolean | undefined {
@@ -29,7 +29,7 @@ export function sourceHas(source: string | undefined, version: string): boolean 
 /** Sources of third-party images, or of images built from third-party packages. */
 export const publishedSources: readonly string[] = [...vendors, "apache", "clusterd"];
 
-/** The sources that are known to have a real Mesos of this version. */
+/** Lists the image sources that are known to provide a real (not simulated) Mesos of this version. */
 export function realSources(version: string): string[] {
   return publishedSources.filter((source) => sourceHas(source, version) === true);
 }

@@ -11,7 +11,7 @@ export interface ImageTraits extends Fact {
   readonly cmd: readonly string[];
   /** Whether the image includes the docker client, which the Docker containerizer needs. */
   readonly dockerCli: boolean;
-  /** Whether the image was pushed with a schema-1 manifest, before Docker 1.10. */
+  /** Whether the image has a schema 1 manifest, because it was pushed with a Docker older than 1.10. */
   readonly schema1: boolean;
 }
 
@@ -23,7 +23,7 @@ const mesosphere = "mesosphere/docker-containers mesos/Makefile, mesos/dockerfil
  */
 const afterSchema1 = "0.27.0-rc1";
 
-/** Published tags that misspell their version. */
+/** Published image tags in which the version is misspelt. */
 const misspelt: readonly { readonly repository: RegExp; readonly tag: RegExp; readonly meant: string }[] = [
   { repository: /^mesosphere\/mesos/, tag: /^1\.0\.11\.0\.1-2\.0\.93/, meant: "1.0.1-2.0.93.ubuntu1404" },
   { repository: /^mesosphere\/mesos/, tag: /^1\.1\.01\.1\.0-2\.0\.107/, meant: "1.1.0-2.0.107.ubuntu1404" },

@@ -1,7 +1,7 @@
 import { atLeast, findVersion, twinOf } from "../versions";
 import type { MesosRole } from "../flags/flags";
 
-/** Registries that carry, or carried, Mesos images. */
+/** The vendors that publish, or used to publish, Mesos images. */
 export type ImageVendor = "mesosphere" | "redjack" | "mesos";
 
 export const vendors: readonly ImageVendor[] = ["mesosphere", "redjack", "mesos"];
@@ -16,9 +16,9 @@ export interface VendorImage {
 }
 
 /**
- * Tags of mesosphere/mesos-master and mesosphere/mesos-slave on Docker Hub, by Mesos version. Source: tags
- * used in public files (mesosphere/docker-containers and its users). The registry is queried to see whether a
- * tag still exists.
+ * The Docker Hub tags of mesosphere/mesos-master and mesosphere/mesos-slave, by Mesos version. They
+ * were collected from public files (mesosphere/docker-containers and projects that use it), so we
+ * still query the registry to see whether a tag exists.
  */
 const mesosphereTags: Readonly<Record<string, string>> = {
   "0.20.1": "0.20.1",
@@ -83,8 +83,8 @@ function knownTag(vendor: ImageVendor, version: string): string | undefined {
     case "redjack":
       return version === "0.21.0" ? version : undefined;
     case "mesos": {
-      // These images are built from branches, not tags (support/jenkins): 1.9.x is the newest 1.9, and there are none
-      // before 1.7.
+      // The mesos/mesos-centos images are built from branches rather than tags (see support/jenkins). The tag 1.9.x
+      // holds the newest 1.9, and there are no images before 1.7.
       if (version === "master") return version;
       if (!atLeast(version, "1.7.0-rc1") || findVersion(version)?.kind === "clusterd") return undefined;
       const [major, minor] = version.split(".");
@@ -94,8 +94,8 @@ function knownTag(vendor: ImageVendor, version: string): string | undefined {
 }
 
 /**
- * The tags to try for a version: the version's own tag first, then the tag of another version with the same commit.
- * Only the registry knows which of them exist.
+ * Lists the image tags to try for a version: first its own tag, then the tag of any other version with the same commit.
+ * The caller must query the registry to find out which of them exist.
  */
 export function vendorTags(
   vendor: ImageVendor,
@@ -103,7 +103,7 @@ export function vendorTags(
   version: string,
 ): { readonly repository: string; readonly tags: readonly string[] } {
   const known = knownTag(vendor, version);
-  // The known tags of mesos/mesos-centos name branches, so try the exact version first.
+  // The known tags of mesos/mesos-centos are branch names, so try the exact version first.
   const exact = vendor === "mesos" || known === undefined ? version : undefined;
   const tags = [exact, known, twinsTag(vendor, version)].filter((tag) => tag !== undefined);
   return { repository: repositories[vendor][role], tags: [...new Set(tags)] };

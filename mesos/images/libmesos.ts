@@ -2,7 +2,7 @@ import type { Fact } from "../fact";
 
 const source = "mesos-matrix images/mesos/jni/README.md";
 
-/** How the libmesos that JVM frameworks get differs from one built from the Mesos source. */
+/** The differences between the libmesos that we provide to JVM frameworks and a libmesos built from source. */
 export const libmesosLimits: readonly Fact[] = [
   { fact: "MesosSchedulerDriver is the release's own driver; V0Mesos is our adapter on top of it", source },
   {
@@ -16,7 +16,7 @@ export const libmesosLimits: readonly Fact[] = [
 ];
 
 /**
- * The environment for agents that use `image: apache` with `java: true`. It also forces their containers to be replaced
- * when Java is added or removed, because a different image alone is treated as an in-place upgrade.
+ * The environment for agents that use `image: apache` with `java: true`. Setting it also ensures that an agent's
+ * container is replaced when Java is added or removed. A change of image alone would be treated as an in-place upgrade.
  */
 export const javaEnvironment: Readonly<Record<string, string>> = { JAVA_HOME: "/usr/lib/jvm/default-java" };

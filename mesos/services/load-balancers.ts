@@ -3,7 +3,7 @@ export interface LoadBalancer {
   readonly name: string;
   /** How the load balancer detects changes: from Marathon's event stream, or by polling. */
   readonly modes: readonly ("events" | "poll")[];
-  /** The oldest Marathon line that each mode supports, if there is a minimum. */
+  /** The oldest Marathon release line (major.minor) that each mode supports, if there is a minimum. */
   readonly marathonSince: Readonly<Partial<Record<"events" | "poll", string>>>;
   /**
    * How many seconds the load balancer's configuration can lag behind Marathon, according to its source code. Undefined
@@ -44,7 +44,7 @@ const rows: readonly LoadBalancer[] = [
   },
 ];
 
-/** The newest image of marathon-lb that public deployments use. v1.15.0 is a git tag, but no image of it is known. */
+/** The newest marathon-lb image that public deployments use. There is a v1.15.0 git tag, but no known image for it. */
 const defaultMarathonLb = "1.14.1";
 
 export function loadBalancers(): readonly LoadBalancer[] {

@@ -9,10 +9,10 @@ const table = flagFile.flags as unknown as Readonly<Record<string, readonly Rang
 
 const newestTag = flagFile.tags.at(-1) ?? "";
 
-/** Flags that hold a secret in their value, which `docker inspect` would show. Source: docs/docs/command-line-flags.md. */
+/** Flags whose value is a secret, which `docker inspect` would reveal. Source: docs/docs/command-line-flags.md. */
 const secrets = ["http_credentials", "mesos_authentication_secret", "ssl_keystore_password"];
 
-/** Flags that name a secret file. */
+/** Flags whose value is the path of a file that contains a secret. */
 const secretFiles = ["mesos_authentication_secret_file"];
 
 /** A flag's type in a release, or undefined if the release lacks it. */
@@ -20,12 +20,12 @@ export function marathonFlagType(version: string, name: string): MarathonFlagTyp
   return rangeOf(version, name)?.[2];
 }
 
-/** Every flag of a release, sorted. */
+/** Lists all flags of a Marathon release, in sorted order. */
 export function marathonFlagNames(version: string): string[] {
   return everyMarathonFlag().filter((name) => rangeOf(version, name) !== undefined);
 }
 
-/** The sorted flags of all releases. */
+/** Lists every flag that exists in any Marathon release, in sorted order. */
 export function everyMarathonFlag(): string[] {
   return Object.keys(table).sort();
 }
@@ -53,8 +53,8 @@ export function marathonFileIsSecret(name: string): boolean {
 }
 
 /**
- * The command-line arguments for one flag. A plain boolean flag is omitted if it is `false`. Source: the scallop
- * library, whose opt[Boolean] takes no value and whose toggle has a second name.
+ * Returns the command-line arguments for one flag. A plain boolean flag is omitted if it is `false`. This follows
+ * Marathon's option parser, Scallop, in which opt[Boolean] takes no value and a toggle has a second name for false.
  */
 export function marathonFlagArguments(version: string, name: string, value: string): string[] {
   switch (marathonFlagType(version, name)) {
@@ -69,7 +69,7 @@ export function marathonFlagArguments(version: string, name: string, value: stri
   }
 }
 
-/** Compares releases and candidates. Negative if `a` is older. */
+/** Compares two Marathon versions, which may be release candidates. Returns a negative number if `a` is older. */
 export function compareMarathon(a: string, b: string): number {
   const [left, right] = [numbersOf(a), numbersOf(b)];
   const at = left.findIndex((n, i) => n !== right[i]);

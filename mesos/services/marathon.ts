@@ -1,13 +1,14 @@
-/** The Mesos versions that a Marathon release line was built with and requires. */
+/** A Marathon release line (major.minor), with the Mesos versions that it bundles and requires. */
 export interface MarathonLine {
   /** The major and minor version, such as `1.4`. */
   readonly line: string;
-  /** The bundled libmesos versions, each with the first release that has it, oldest first. */
+  /** The bundled libmesos versions, oldest first. Each is paired with the first Marathon release that bundles it. */
   readonly libmesos: readonly (readonly [since: string, version: string])[];
   /** The oldest supported master, if Marathon declares one. */
   readonly minimum: string | undefined;
   /**
-   * The oldest Mesos master that Marathon's documentation recommends, or else the version that Marathon was built for.
+   * The oldest Mesos version that Marathon's documentation recommends. If it recommends none, this is the version that
+   * Marathon was built for.
    */
   readonly recommended: string;
   /** How Marathon fails with a master older than `minimum`. */
@@ -76,8 +77,8 @@ const lines: readonly MarathonLine[] = [
   row("1.8", [["1.8.0", "1.8.0"]], "1.5.0", "1.6.0", check, crash),
   row("1.9", [["1.9.0", "1.9.0"]], "1.5.0", "1.7.0", check, crash),
   row("1.10", [["1.10.0", "1.10.0"]], "1.5.0", "1.8.0", check, crash),
-  // No 1.11 branch exists: 1.11.24 is a published image of master at 9ee9f3ceb, built with a pre-release
-  // Mesos 1.11.
+  // Marathon has no 1.11 branch. The published 1.11.24 image was built from its master branch (9ee9f3ceb) against a
+  // pre-release of Mesos 1.11.
   row("1.11", [["1.11.0", "1.11.0"]], "1.5.0", "1.9.0", check, crash),
 ];
 
@@ -95,7 +96,7 @@ const knownBad: readonly { readonly version: string; readonly why: string; reado
   },
 ];
 
-/** Every release line that is known, oldest first. Marathon 0.12, 1.0 and 1.2 never got past candidates. */
+/** Lists all known Marathon release lines, oldest first. Marathon 0.12, 1.0 and 1.2 only had release candidates. */
 export function marathonLines(): readonly MarathonLine[] {
   return lines;
 }

@@ -18,7 +18,7 @@ const releases: readonly MesosDnsRelease[] = [
   { version: "0.7.0-rc2", statePath: "/master/state", source },
 ];
 
-/** The type of a config value. A wrong type makes Mesos-DNS exit or stay silent. */
+/** The type of a Mesos-DNS config value. If a value has the wrong type, Mesos-DNS exits or does not respond. */
 export type MesosDnsKeyType = "text" | "number" | "flag" | "list" | "mapping";
 
 type Keys = Readonly<Record<string, MesosDnsKeyType>>;
@@ -65,7 +65,9 @@ const keys: readonly { since: string; until?: string; types: Keys }[] = [
   },
 ];
 
-/** Where a task's address comes from. Source: mesosphere/mesos-dns records/validation.go. */
+/**
+ * The sources from which Mesos-DNS can take a task's IP address. Source: mesosphere/mesos-dns records/validation.go.
+ */
 export const mesosDnsIpSources = ["host", "mesos", "netinfo", "docker"] as const;
 
 /**

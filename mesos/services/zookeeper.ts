@@ -4,11 +4,11 @@ import type { Fact } from "../fact";
 /** Differences between ZooKeeper releases that affect a cluster's configuration. */
 export interface ZookeeperTraits {
   /**
-   * Servers are listed in a separate file, each with its client port (`;2181`). Source: ZOOKEEPER-107, 3.5.0
-   * release notes.
+   * Whether the servers are listed in a separate file, each with its client port (`;2181`). Source: ZOOKEEPER-107,
+   * 3.5.0 release notes.
    */
   readonly dynamicConfig: boolean;
-  /** Whether the server officially supports 3.4 clients, which every Mesos uses. */
+  /** Whether the server officially supports the 3.4 client, which all Mesos versions use. */
   readonly serves34: boolean;
 }
 
@@ -30,7 +30,7 @@ const rows: readonly Row[] = [
 /** The default release line. Debian 12 ships 3.8.0, and there is an official 3.8 image. */
 export const defaultZookeeper = "3.8";
 
-/** The release lines (`3.8`) that are known, oldest first. */
+/** Lists the known ZooKeeper release lines, such as `3.8`, oldest first. */
 export function zookeeperLines(): string[] {
   return rows.map((row) => row.minor);
 }
@@ -51,12 +51,15 @@ export const zookeeperPromise: Fact = {
   source: "https://cwiki.apache.org/confluence/display/ZOOKEEPER/ReleaseManagement",
 };
 
-/** The ZooKeeper C client in masters, agents and libmesos. Source: apache/mesos 3rdparty at 0.28.3 and 1.0.0. */
+/**
+ * Returns the version of the ZooKeeper C client that is bundled with a Mesos version's masters, agents and libmesos.
+ * Source: apache/mesos 3rdparty at 0.28.3 and 1.0.0.
+ */
 export function bundledZookeeperClient(mesosVersion: string): string {
   return atLeast(mesosVersion, "1.0.0-rc1") ? "3.4.8" : "3.4.5";
 }
 
-/** Whether this server version officially supports 3.4 clients. Undefined for an unknown line. */
+/** Whether this ZooKeeper version officially supports 3.4 clients. Returns undefined if its release line is unknown. */
 export function serves34Clients(version: string): boolean | undefined {
   return zookeeperTraits(version)?.serves34;
 }
