@@ -29,7 +29,7 @@ export = async (): Promise<object> => {
     });
     return await declareCluster(after);
   } catch (error) {
-    // These messages are meant for the user, and a stack trace would only obscure them.
+    // Report expected failures without a stack trace, which would only obscure the message for the user.
     const expected = expectedFailure(error);
     throw expected === undefined ? error : new pulumi.RunError(expected.message);
   }

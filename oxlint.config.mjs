@@ -1,6 +1,6 @@
 import { defineConfig } from "oxlint";
 
-// The layers, lowest first. A layer may import only from itself and from those before it.
+// The layers, lowest first. A layer may import only from itself and from lower layers.
 const rooms = ["mesos", "config", "plan", "engine", "readiness", "components", "automation"];
 // The layers inside automation/.
 const folders = [
@@ -31,7 +31,7 @@ const processes = {
   message: "Call runProgram or startProgram: only engine/program.ts starts processes.",
 };
 
-// A later override replaces the patterns of an earlier one, so each lists all that apply.
+// A later override replaces the patterns of an earlier override, so each must list every pattern that applies.
 const never = (files, patterns, reserved = [...planning, ...reading, processes]) => ({
   files: [files].flat(),
   rules: { "no-restricted-imports": ["error", { patterns: [...patterns, ...reserved] }] },
@@ -131,7 +131,7 @@ export default defineConfig({
     },
     {
       files: ["index.ts", "automation/**/*.ts"],
-      // `down --forget-host` edits the state by export and import, and reads no plan.
+      // removal.ts is exempt because `down --forget-host` exports and imports the state without reading a plan.
       excludeFiles: ["automation/inventory/deployed.ts", "automation/cluster/removal.ts"],
       rules: {
         "no-restricted-properties": [
@@ -147,7 +147,7 @@ export default defineConfig({
       rules: { "no-undef": "error", "no-redeclare": "error" },
     },
     {
-      // This runs in a browser. The type checker catches undefined names.
+      // These scripts run in a browser. The type checker already catches undefined names in them.
       files: ["images/mesos/page/*.js"],
       rules: { "no-undef": "off" },
     },
@@ -171,8 +171,8 @@ export default defineConfig({
     never("index.ts", []),
     never("automation/cluster/*.ts", [...inside("cluster"), ...planningNextDoor]),
     never("automation/cluster/change.ts", inside("cluster"), [...reading, processes]),
-    // The expiry of a stack comes from the labels of its volumes, which exist even if it has no plan yet.
-    // So do the names and providers of its resources.
+    // These files may read the state directly. They need volume labels (for a stack's expiry) and the names and
+    // providers of resources, all of which exist even if the stack has no plan yet.
     never("automation/inventory/{deployed,planned-expiry,resource-history}.ts", inside("inventory"), [
       ...planning,
       processes,

@@ -26,8 +26,8 @@ const phases = [
 ] as const;
 
 /**
- * Measures a first `up`, a repeated `up` and `down`. Each round also times the same operations with the plain
- * docker client and with Compose, for comparison.
+ * Times creating a cluster with `up`, running `up` again, and running `down`. For comparison, each round also times the
+ * same operations with the plain docker client and with Compose.
  */
 export async function measureCluster({ rounds, name, folder, samples }: Bench): Promise<void> {
   const compose = await composeWords();

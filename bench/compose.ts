@@ -13,17 +13,17 @@ const run = promisify(execFile);
 export async function composeWords(): Promise<readonly string[] | undefined> {
   for (const words of [["docker", "compose"], ["docker-compose"]]) {
     const [command = "", ...rest] = words;
-    const there = await run(command, [...rest, "version"]).then(
+    const isInstalled = await run(command, [...rest, "version"]).then(
       () => true,
       () => false,
     );
-    if (there) return words;
+    if (isInstalled) return words;
   }
   return undefined;
 }
 
 /**
- * Measures Docker Compose on the planned containers: the time until Mesos is ready, a repeated `up`, and
+ * Times Docker Compose on the planned containers: starting them until Mesos is ready, running `up` again, and running
  * `down`.
  */
 export async function measureCompose(

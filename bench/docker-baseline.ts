@@ -22,9 +22,8 @@ export async function floorPlan(spec: ClusterSpec): Promise<ClusterPlan> {
 }
 
 /**
- * Starts the baseline cluster: creates the plan's network, volumes and containers directly with the docker
- * client, all containers in parallel, and runs the same readiness check as `up`. The plan must not contain
- * secrets.
+ * Starts the baseline cluster with the plain docker client. Creates the plan's network and volumes, starts all
+ * containers in parallel, and then runs the same readiness check as `up`. The plan must not contain secrets.
  */
 export async function bringUpByDocker(plan: ClusterPlan): Promise<void> {
   const { network } = plan;

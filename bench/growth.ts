@@ -11,8 +11,8 @@ import { cli, row, specOf, text } from "./common";
  * Planning is measured at every size. Clusters of up to AGENTS agents (default 50) are also started with real
  * Mesos, and matrices of up to CELLS cells (default 24) are run with the simulator.
  */
-const mostAgents = Number(process.argv[3] ?? 50);
-const mostCells = Number(process.argv[4] ?? 24);
+const maxAgents = Number(process.argv[3] ?? 50);
+const maxCells = Number(process.argv[4] ?? 24);
 const clusters = [10, 50, 200];
 const matrices = [8, 24, 100];
 
@@ -21,16 +21,16 @@ const name = `bench-growth-${process.pid}`;
 
 async function main(): Promise<void> {
   // Print each row right away, because the large sizes take minutes.
-  const tell = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join("\n")}\n`);
+  const print = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join("\n")}\n`);
   try {
-    tell(
+    print(
       row("Agents", "Planned, ms", "Up, s", "Processor, s", "State, kB", "Down, s"),
       row("---", "---", "---", "---", "---", "---"),
     );
-    for (const count of clusters) tell(await cluster(count));
-    tell("", row("Cells", "Planned, ms", "Run, s", "Processor, s", "Report, kB"));
-    tell(row("---", "---", "---", "---", "---"));
-    for (const count of matrices) tell(await matrix(count));
+    for (const count of clusters) print(await cluster(count));
+    print("", row("Cells", "Planned, ms", "Run, s", "Processor, s", "Report, kB"));
+    print(row("---", "---", "---", "---", "---"));
+    for (const count of matrices) print(await matrix(count));
   } finally {
     await cli("down", name).catch(() => undefined);
     rmSync(folder, { recursive: true, force: true });
@@ -45,7 +45,7 @@ async function cluster(count: number): Promise<string> {
     agents: [{ count, resources: "cpus:1;mem:64" }],
   };
   const paper = fastest(() => planned(specOf(name, content)));
-  if (count > mostAgents) return row(`${count}`, paper, "", "", "", "");
+  if (count > maxAgents) return row(`${count}`, paper, "", "", "", "");
   const file = path.join(folder, "cluster.yaml");
   writeFileSync(file, text("Cluster", { name, cluster: content }));
   const up = await costs("up", file);
@@ -61,14 +61,14 @@ async function matrix(count: number): Promise<string> {
     test: { command: ["true"] },
   });
   const paper = fastest(() => parseMatrix(content, "bench").cells.map((cell) => planned(cell.cluster)));
-  if (count > mostCells) return row(`${count}`, paper, "", "", "");
+  if (count > maxCells) return row(`${count}`, paper, "", "", "");
   const file = path.join(folder, "matrix.yaml");
   writeFileSync(file, content);
   const run = await costs("run", file, "--concurrency", "2", "--out", folder, "--json");
   return row(`${count}`, paper, run.seconds, run.processor, kilobytes(run.stdout));
 }
 
-/** Measures the cost of a mesos-matrix command, including its child processes but not the containers. */
+/** Measures the elapsed and CPU time of a mesos-matrix command and its child processes, excluding the containers. */
 async function costs(
   ...words: string[]
 ): Promise<{ readonly seconds: string; readonly processor: string; readonly stdout: string }> {

@@ -1,6 +1,6 @@
 import * as os from "node:os";
 
-/** The seconds that each measurement took, one value per round. */
+/** Collects the duration of each measurement in seconds, with one value per round. */
 export class Samples {
   readonly #seconds = new Map<string, number[]>();
 
@@ -47,7 +47,7 @@ function busySeconds(): number {
   );
 }
 
-/** A phase's measurement is named after its command and the phase, joined by this separator. */
+/** Separates the command from the phase in a measurement's name, as in `COMMAND > PHASE`. */
 export const separator = " > ";
 
 /** The context that each part of the benchmark receives. */

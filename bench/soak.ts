@@ -16,8 +16,8 @@ const cells = Number(process.argv[2] ?? 40);
 const concurrency = Number(process.argv[3] ?? 8);
 
 /**
- * The memory limits for a cell's processes, in bytes. One applies while the test runs and Pulumi has exited,
- * and the other applies to peak usage.
+ * The memory limits for a cell's processes, in bytes. `testing` applies while the test runs, after Pulumi has exited.
+ * `busy` applies to peak usage.
  */
 const limits = { testing: 150 * 2 ** 20, busy: 700 * 2 ** 20 };
 

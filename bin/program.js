@@ -8,13 +8,13 @@ const { nodeProblem } = require("../launch/node-version");
 
 const problem = nodeProblem(process.versions.node, "use bin/pulumi, or put a newer node first on PATH");
 if (problem !== undefined) throw new Error(problem);
-// Pulumi starts us in this file's folder, but the stack configs are one level up.
+// Pulumi runs this program in bin/, but the stack configs are in the parent folder.
 process.chdir(path.join(__dirname, ".."));
 try {
   ensureBuilt();
 } catch (error) {
   if (!(error instanceof CompileError)) throw error;
-  // Pulumi prints only the message of a RunError, without a stack trace.
+  // Use a RunError, because Pulumi prints its message without a stack trace.
   const { RunError } = require("@pulumi/pulumi");
   throw new RunError(error.message);
 }

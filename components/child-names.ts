@@ -24,9 +24,9 @@ export class ChildNames {
 }
 
 /**
- * Builds the aliases for a child resource whose name is derived from its parent's. Pulumi derives the same aliases, but
- * only during the update that renames the parent. Without explicit aliases, if that update failed before it reached the
- * child, the next update would replace the child.
+ * Builds the aliases for a child resource whose name is derived from its parent's. Pulumi derives these aliases too,
+ * but only during the update that renames the parent. If that update failed before reaching the child, the next update
+ * would replace the child unless the aliases are explicit.
  */
 export function aliasesFromParent(
   parent: pulumi.ResourceOptions | undefined,

@@ -8,8 +8,8 @@ import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
 
 /**
- * The Docker provider reports changes to these arguments as updates, but never applies them. A named
- * container must be deleted before it can be replaced.
+ * Replace the container when these arguments change, because the Docker provider reports an update but never applies
+ * it. Delete the old container first, because the new container has the same name.
  */
 const containerOptions: pulumi.CustomResourceOptions = {
   replaceOnChanges: ["mounts", "tmpfs", "healthcheck", "init"],
@@ -17,8 +17,8 @@ const containerOptions: pulumi.CustomResourceOptions = {
 };
 
 /**
- * A volume whose directory is bind-mounted is also mounted as a volume at this path. Otherwise `docker volume prune`
- * would consider it unused.
+ * If a volume's directory is bind-mounted, the volume itself is also mounted at this path. Otherwise `docker volume
+ * prune` would consider the volume unused.
  */
 const volumeInUse = "/var/lib/mesos-volume";
 
@@ -89,7 +89,7 @@ export function planContainer(
       })),
       restart: plan.restart,
       destroyGraceSeconds: plan.stopGraceSeconds,
-      // The readiness resource checks that the process stays up, and explains why if it does not.
+      // The readiness resource later checks that the process stays up, and reports the cause if it exits.
       mustRun: true,
     },
     host.names.options(host.key(plan.key), {
@@ -112,7 +112,9 @@ function imageName({ image, labels }: ContainerPlan): string {
   return labels[LABEL.image] ?? image;
 }
 
-/** The URL of a container's service: its published loopback port, or else its host's address. */
+/**
+ * Returns a service's URL, which uses the host's address on the host network and a published loopback port otherwise.
+ */
 export function serviceUrl(plan: ContainerPlan, container: docker.Container): pulumi.Output<string> {
   return plan.network === "host"
     ? pulumi.output(`http://${serviceAddress(plan)}`)

@@ -4,7 +4,7 @@ import type { ContainerPlan } from "../plan/types";
 import { planContainer, serviceUrl } from "./container";
 import { infrastructureOf, type OnInfrastructure } from "./infrastructure";
 
-/** Type tokens by role. They are part of the URNs in existing stacks. */
+/** The Pulumi type token for each role. Do not change these, because they are part of the URNs in existing stacks. */
 const types = {
   master: "mesos:cluster:MesosMaster",
   agent: "mesos:cluster:MesosAgent",
@@ -29,8 +29,8 @@ export type MesosAgentArgs = MesosMasterArgs & {
 };
 
 /**
- * One node in its container. Nodes retry ZooKeeper and the masters by themselves, so they do not depend on
- * each other.
+ * A cluster node and its container. Nodes do not depend on each other, because each keeps retrying its connections to
+ * ZooKeeper and the masters.
  */
 export class MesosNode extends pulumi.ComponentResource {
   readonly container: docker.Container;

@@ -11,7 +11,7 @@ import { COMMAND } from "../plan/logical-names";
 export interface ReadinessArgs {
   readonly plan: ReadinessPlan;
   readonly names: ChildNames;
-  /** Connections by host key. Hosts that are not listed are reached as the plan says. */
+  /** The connection to each host, by host key. Hosts that are not listed use the connection settings in the plan. */
   readonly hosts: Readonly<Record<string, HostConnection>>;
   /** Readiness is checked once all these containers exist, and again whenever one of them is replaced. */
   readonly containers: readonly docker.Container[];

@@ -9,7 +9,7 @@ export type ZookeeperEnsembleArgs = OnInfrastructure & {
   readonly servers: readonly ContainerPlan[];
 };
 
-/** All servers of a ZooKeeper ensemble, started at once. */
+/** A ZooKeeper ensemble. All of its servers are started in parallel. */
 export class ZookeeperEnsemble extends pulumi.ComponentResource {
   readonly servers: readonly docker.Container[];
 

@@ -10,8 +10,8 @@ const path = require("node:path");
  */
 function backendUrl(folder) {
   const escaped = (misreadFolder(folder) ?? folder).replaceAll(/[%#?\p{Cc}]/gu, encodeURIComponent);
-  // Skip the metadata file next to each stack: a killed Pulumi can leave it truncated, which breaks every later command
-  // on this backend.
+  // Tell Pulumi not to write a metadata file next to each stack. If Pulumi is killed, that file can be left truncated,
+  // which breaks every later command on this backend.
   return `file://${escaped}?metadata=skip`;
 }
 
@@ -31,7 +31,7 @@ function misreadFolder(folder) {
 }
 
 /**
- * The folder that a backend URL names.
+ * Returns the folder that a `file://` backend URL points to.
  * @param {string} url
  * @returns {string | undefined} undefined for other backends, relative paths, and URLs that Pulumi rejects
  */

@@ -38,8 +38,8 @@ const settings = [
 ];
 
 /**
- * The compiler's package name. TypeScript 7 is native, and needs a tenth of the CPU time of version 6, which is the
- * newest that Pulumi's SDK accepts.
+ * The compiler's package name. We compile with the native TypeScript 7, which needs a tenth of the CPU time of version
+ * 6. Pulumi's SDK only accepts versions up to 6.
  */
 const compiler = "typescript-native";
 
@@ -47,9 +47,9 @@ const compiler = "typescript-native";
 class CompileError extends Error {}
 
 /**
- * Compiles the product if a source has changed. Throws CompileError with the file:line of every error, on
- * every call until they are fixed.
- * @param {() => void} [begins] called before a compilation starts, since it takes a while
+ * Compiles the product if a source file has changed. Throws a CompileError that lists the file and line of each error,
+ * and keeps throwing on later calls until the errors are fixed.
+ * @param {() => void} [begins] called before a compilation starts, since compiling takes a while
  */
 function ensureBuilt(root = layout.root, begins = () => undefined) {
   const stamp = path.join(root, "dist", ".built");
@@ -68,7 +68,7 @@ function ensureBuilt(root = layout.root, begins = () => undefined) {
   });
 }
 
-/** Compiles product and tests. */
+/** Compiles the product and the tests. */
 function buildTests(root = layout.root) {
   ensureBuilt(root);
   withLock(lockFile(root), () => compile(root, ["-b", "packages/simulator/test"]));
@@ -88,7 +88,7 @@ function compile(root, args) {
   const tsc = path.join(root, "node_modules", compiler, "bin", "tsc");
   const result = node(root, [tsc, ...args, "--pretty", "false"], 300_000);
   if (result.status === 0) return;
-  // tsc prints file(line,column), but terminals and editors link file:line:column.
+  // Convert tsc's file(line,column) to file:line:column, which terminals and editors turn into links.
   const errors = result.text.replaceAll(/^(.+?)\((\d+),(\d+)\): /gm, "$1:$2:$3: ");
   const cause = packagesPresent(root)
     ? ""
@@ -96,9 +96,9 @@ function compile(root, args) {
   throw new CompileError(errors + cause);
 }
 
-/** Bundles each in-image program with its dependencies. @param {string} root */
+/** Bundles each program that runs inside an image, together with its dependencies. @param {string} root */
 function bundle(root) {
-  // Use the API: bin/esbuild is either a script or a binary, depending on whether install scripts ran.
+  // Use esbuild's API, because bin/esbuild is either a script or a binary, depending on whether install scripts ran.
   const call = `require("esbuild").buildSync(JSON.parse(process.argv[1]))`;
   const options = {
     entryPoints: Object.entries(bundles).map(([folder, name]) => ({
@@ -138,7 +138,8 @@ function fingerprint(root) {
 }
 
 /**
- * This runs before every command, so it takes entry types from `readdir` rather than calling `stat` on each.
+ * Lists source files recursively. This runs before every command, so it gets file types from `readdir` instead of
+ * calling `stat` on each file.
  * @param {string} file @param {fs.Dirent | fs.Stats} [kind] @returns {string[]}
  */
 function files(file, kind = fs.statSync(file, { throwIfNoEntry: false })) {

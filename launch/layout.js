@@ -8,10 +8,7 @@ const path = require("node:path");
 const root = path.resolve(__dirname, "..");
 const home = homeFolder();
 
-/**
- * Returns the home directory. A uid without a passwd entry and without HOME has none, so fall back to `/`, as Docker
- * does.
- */
+/** Returns the home directory. If the user has no passwd entry and HOME is unset, falls back to `/`, as Docker does. */
 function homeFolder() {
   try {
     return os.homedir();
@@ -20,15 +17,18 @@ function homeFolder() {
   }
 }
 
-/** The XDG specification says to ignore a relative path. @param {string} variable @param {string} fallback */
+/**
+ * Returns our folder in an XDG base directory. A relative path is ignored, as the XDG specification requires.
+ * @param {string} variable @param {string} fallback
+ */
 const xdg = (variable, fallback) => {
   const { [variable]: own = "" } = process.env;
   return path.join(path.isAbsolute(own) ? own : path.join(home, fallback), "mesos-matrix");
 };
 
-/** Built and downloaded tools; may be deleted at any time. */
+/** The folder for built and downloaded tools. It is safe to delete at any time. */
 const cacheDir = xdg("XDG_CACHE_HOME", ".cache");
-/** Pulumi's state of our stacks. */
+/** The folder in which Pulumi stores the state of our stacks. */
 const stateDir = path.join(xdg("XDG_STATE_HOME", ".local/state"), "pulumi");
 /** The passphrase file is stored separately from the state that it encrypts. */
 const passphraseFile = path.join(xdg("XDG_CONFIG_HOME", ".config"), "passphrase");
@@ -38,14 +38,12 @@ const decisionFile = path.join(cacheDir, "toolchain.json");
 const ownPulumiHome = path.join(cacheDir, "pulumi-home");
 
 /**
- * Versions that the set-up provides. @pulumi/command is exactly 1.2.1: the higher version on npm was published by
- * mistake.
+ * The versions that the set-up installs. @pulumi/command is pinned to 1.2.1, because the higher version on npm was
+ * published by mistake.
  */
 const versions = { pulumi: "3.259.0", docker: "5.2.0", command: "1.2.1" };
 
-/**
- * The oldest user-installed CLI that we accept: the first with `replaceWith` (pulumi/pulumi CHANGELOG.md).
- */
+/** The oldest user-installed Pulumi CLI that we accept. It introduced `replaceWith` (pulumi/pulumi CHANGELOG.md). */
 const oldestPulumi = "3.207.0";
 
 /**

@@ -36,7 +36,8 @@ function run(argv, options = {}) {
     let pipes;
     child.on("exit", () => {
       clearTimeout(timer);
-      // A background process that the command started may hold its output open forever.
+      // Close the pipes after a second, because a background process started by the command could hold them open
+      // forever.
       pipes = setTimeout(() => {
         child.stdout?.destroy();
         child.stderr?.destroy();

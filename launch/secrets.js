@@ -31,8 +31,8 @@ function makeState(say) {
 }
 
 /**
- * Creates what Pulumi expects to find in this environment: the folder of a file backend, and our own passphrase. The set-up
- * creates both, but CI jobs restore only the cache, and users move their state.
+ * Creates the file backend's folder and our passphrase file if Pulumi needs them and they are missing. The set-up
+ * creates both, but a CI job may restore only the cache, and a user may move the state.
  * @param {NodeJS.ProcessEnv} env
  * @param {(line: string) => void} say
  * @throws {Precondition} with the remedy in its message
@@ -45,7 +45,7 @@ function prepareState(env, say) {
   makePassphrase(say, folder);
 }
 
-/** @param {string} folder @param {string} purpose @param {string} variables the variables that relocate it */
+/** @param {string} folder @param {string} purpose @param {string} variables the variables that set the folder's path */
 function makeFolder(folder, purpose, variables) {
   try {
     fs.mkdirSync(folder, { recursive: true, mode: 0o700 });

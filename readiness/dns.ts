@@ -51,7 +51,7 @@ function overUdp(query: Buffer, port: number): Promise<Buffer> {
   }).finally(() => socket.close());
 }
 
-/** Over TCP, each message is prefixed with its length. */
+/** Sends a DNS query over TCP, where each message is prefixed with its length. */
 function overTcp(query: Buffer, route: Route): Promise<Buffer> {
   const length = Buffer.alloc(2);
   length.writeUInt16BE(query.length);

@@ -5,17 +5,17 @@ import { judge } from "./judge";
 import { observe } from "./observe";
 import { waitFor } from "./wait";
 
-/** Time for a restarted master to come back and for a new leader to be elected. */
+/** How long to wait for a restarted master to come back and for a new leader to be elected. */
 const waitOptions = { timeoutSeconds: 60, pauseMilliseconds: 200 };
 
 /**
- * Moves leadership to one of the remaining masters before other masters are removed. Only the leader is sure to have
- * the complete registry: it catches up when elected, and takes part in every write (apache/mesos
- * src/log/coordinator.cpp). Restarting the departing masters, the leader last, puts them at the back of the election
- * queue.
+ * Moves leadership to a master that will remain, before other masters are removed. Only the leader is guaranteed to
+ * have the complete registry, because it catches up when elected and takes part in every write (apache/mesos
+ * src/log/coordinator.cpp). The departing masters are restarted, the leader last, which moves them to the back of the
+ * election queue.
  * @param plan the plan of the running cluster
  * @param going keys of the departing masters
- * @returns whether a remaining master now leads
+ * @returns whether a remaining master is now the leader
  */
 export function handOver(
   plan: ReadinessPlan,

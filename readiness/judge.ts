@@ -7,11 +7,11 @@ import type { NodeObservation, Missing } from "./observation";
 
 export interface Judgement {
   readonly missing: readonly Missing[];
-  /** Nodes that run a different version or commit than requested. Waiting will not help. */
+  /** Nodes that run a different version or commit than requested. This is fatal, so there is no point in waiting. */
   readonly wrongVersions: readonly { readonly node: ReadinessNode; readonly reports: string }[];
   /** Nodes that report no commit, although one was requested. */
   readonly unsaidCommits: readonly ReadinessNode[];
-  /** Containers that have exited for good, or keep crashing. */
+  /** Containers that have exited permanently or keep crashing. */
   readonly dead: readonly NodeObservation[];
   readonly leader: ReadinessNode | undefined;
   /** A progress summary for display, such as `1/1 masters, 2/3 agents`. */
@@ -21,13 +21,13 @@ export interface Judgement {
 /** The services other than Mesos and Marathon. */
 const services: readonly ReadinessNode["role"][] = ["mesos-dns", "load-balancer"];
 
-/** After this many restarts a container is crashing, not just slow to start. */
+/** A container that has restarted this many times is considered to be crashing, rather than just slow to start. */
 const hopelessRestarts = 5;
 
 /**
- * Decides from observations whether a cluster is ready: all masters healthy, exactly one elected, all agents
- * registered and counted by the leader, the registrar recovered (since 1.0), and the requested versions.
- * Source: the endpoints and metric names of all releases; see mesos/api.
+ * Decides from the observations whether a cluster is ready. All masters must be healthy, with exactly one leader. All
+ * agents must be registered with the leader, and the registrar must have recovered (since Mesos 1.0). Every node must
+ * run the requested version. See mesos/api for each release's endpoints and metric names.
  */
 export function judge(seen: readonly NodeObservation[]): Judgement {
   const of = (role: ReadinessNode["role"]): NodeObservation[] => seen.filter((o) => o.node.role === role);
@@ -127,8 +127,8 @@ function answersNot({ container, healthy }: NodeObservation): boolean {
 }
 
 function isDead({ node, container }: NodeObservation): boolean {
-  // A running container does not count as dead, since its restarts may be old. If it is still crashing it will soon
-  // exit again, and only then is its exit code known.
+  // Never treat a running container as dead, because its restarts may have happened long ago. If it is still crashing,
+  // it will soon exit again, and its exit code will then be available.
   if (container === undefined || container.status === "running") return false;
   if (container.status === "exited" || container.status === "dead") return true;
   // Marathon exits at every master failover, and Docker never resets the restart count, so a high count after such an

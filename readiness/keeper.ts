@@ -11,7 +11,7 @@ import { beforeRest, type Choice, resting } from "./rollout-steps";
 export const keeperProcessFile = "/run/mesos-keeper/process";
 
 /**
- * Returns the command that the keeper (the container's supervisor) is currently running.
+ * Returns the command that the container's supervisor is currently running.
  * @param created the arguments that the container was created with
  */
 export async function currentChoice(

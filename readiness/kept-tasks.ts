@@ -8,7 +8,7 @@ import { observe } from "./observe";
 import { isLost, type OperatorState, type OperatorTask } from "./operator-state";
 import { waitFor } from "./wait";
 
-/** Tasks that must survive a restart of their agent: task key -> framework name. */
+/** The tasks that must survive a restart of their agent, as a map from task key to framework name. */
 export type KeptTasks = ReadonlyMap<string, string>;
 
 /** An agent notices an executor's exit within a second (apache/mesos 3rdparty/libprocess/src/reap.cpp). */
@@ -78,7 +78,7 @@ export function keptTasks({ get_tasks, get_frameworks }: OperatorState): KeptTas
  */
 export function lostTasks(kept: KeptTasks, { get_tasks: lists }: OperatorState): string[] {
   const { tasks = [], unreachable_tasks = [], completed_tasks = [] } = lists ?? {};
-  // A framework may reuse a task id, so the newest task wins.
+  // If a framework has reused a task id, use the newest task with that id.
   const newest = new Map(
     [...completed_tasks, ...unreachable_tasks, ...tasks].map((task) => [keyOf(task), task]),
   );

@@ -27,8 +27,8 @@ export async function askMarathon(
 }
 
 /**
- * Marathon's unmet conditions: every instance must respond, all must agree on a leader, and the framework
- * must be registered with the leading master.
+ * Returns Marathon's unmet readiness conditions. Every instance must respond, all instances must agree on a leader, and
+ * the framework must be registered with the leading master.
  */
 export function missingOfMarathons(
   marathons: readonly NodeObservation[],
@@ -41,8 +41,8 @@ export function missingOfMarathons(
   const leader = leadingMarathon(marathons);
   const known = marathons.some(({ marathon }) => marathon?.frameworkId !== undefined);
   const active = leadingMaster?.metrics["master/frameworks_active"] ?? 0;
-  // Check which master Marathon follows. After a master failover it keeps responding for a few seconds before it exits,
-  // and the active framework on the new leader may be a different one.
+  // Check which master Marathon is connected to. After a master failover, Marathon keeps responding for a few seconds
+  // before it exits, and the framework that is active on the new leader may not be this Marathon.
   const followed = masters.find(({ node }) =>
     marathons.some(
       ({ marathon }) => marathon?.master?.replace(/^\w+:\/\/|\/$/g, "") === `${node.address}:${node.port}`,
@@ -77,7 +77,7 @@ export function missingOfMarathons(
   ];
 }
 
-/** The leading Marathon, once all instances agree on it. */
+/** Returns the leading Marathon instance, or undefined until all instances agree on the leader. */
 export function leadingMarathon(marathons: readonly NodeObservation[]): ReadinessNode | undefined {
   const named = new Set(marathons.flatMap(({ marathon }) => marathon?.leader ?? []));
   if (named.size !== 1) return undefined;

@@ -30,7 +30,7 @@ export interface MarathonInfo {
   readonly master?: string | undefined;
 }
 
-/** One condition of readiness that does not hold, and the node it concerns. */
+/** An unmet readiness condition, and the node that it applies to. */
 export interface Missing {
   readonly node: ReadinessNode | undefined;
   readonly condition: string;

@@ -73,7 +73,9 @@ export async function observeNode(
       healthy: health.status === 200,
       metrics: metrics.status === 200 ? (JSON.parse(metrics.body) as Record<string, number>) : {},
       ...build,
-      unmet: closedTo(metrics.status) ? [`${node.key} shows ${METRICS} (${describe(metrics.status)})`] : [],
+      unmet: isAccessDenied(metrics.status)
+        ? [`${node.key} shows ${METRICS} (${describe(metrics.status)})`]
+        : [],
       error,
     };
   } catch (error) {
@@ -82,7 +84,7 @@ export async function observeNode(
 }
 
 /** Whether an HTTP status means that the user's authentication settings block the readiness check. */
-function closedTo(status: number): boolean {
+function isAccessDenied(status: number): boolean {
   return status === 401 || status === 403;
 }
 

@@ -47,7 +47,7 @@ async function proveOver(
   options: Parameters<typeof proveReady>[1],
 ): Promise<Proof> {
   let progress = "";
-  const waited = await waitFor(
+  const outcome = await waitFor(
     async () => {
       const seen = await observe(plan, links, options.signal);
       const judgement = judge(seen);
@@ -58,15 +58,15 @@ async function proveOver(
     },
     { timeoutSeconds: plan.timeoutSeconds, pauseMilliseconds, signal: options.signal },
   );
-  const { seen, judgement } = waited.value;
-  if (waited.ended === "ready" && judgement.leader !== undefined) {
+  const { seen, judgement } = outcome.value;
+  if (outcome.ended === "ready" && judgement.leader !== undefined) {
     for (const { key, commit = "" } of judgement.unsaidCommits)
       options.onProgress(`${key} does not report its commit, so ${commit} cannot be verified`);
     const failure = plan.task === true ? await failedTasks(plan, links, seen, options) : undefined;
-    return failure ?? { ready: true, leader: judgement.leader, seconds: waited.seconds };
+    return failure ?? { ready: true, leader: judgement.leader, seconds: outcome.seconds };
   }
   if (judgement.wrongVersions.length > 0) return wrongVersion(judgement);
-  return notReady(plan, links, seen, judgement, waited.seconds);
+  return notReady(plan, links, seen, judgement, outcome.seconds);
 }
 
 async function failedTasks(
@@ -104,7 +104,7 @@ async function notReady(
   seconds: number,
 ): Promise<NotReady> {
   const missing = judgement.missing.map((m) => m.condition);
-  const blame = await blamed(links, seen, judgement);
+  const blame = await findBlame(links, seen, judgement);
   const message = [
     `not ready after ${seconds.toFixed(1)} s (deadline ${plan.timeoutSeconds} s); missing:`,
     ...missing.map((condition) => `  - ${condition}`),
@@ -117,7 +117,7 @@ async function notReady(
  * Picks the container to report as the cause: a dead one if there is any, and otherwise the first node with an unmet
  * condition.
  */
-async function blamed(
+async function findBlame(
   links: HostLinks,
   seen: readonly NodeObservation[],
   judgement: Judgement,
@@ -146,8 +146,8 @@ async function blamed(
 export function describeBlame(blame: Blame): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
   const fate = blame.restarts > 0 ? `${state}, ${blame.restarts} restarts` : state;
-  const said = blame.lastLines.filter((line, i, all) => line !== all[i + 1]);
-  const lines = said.length > 0 ? said : ["(it wrote nothing)"];
+  const distinct = blame.lastLines.filter((line, i, all) => line !== all[i + 1]);
+  const lines = distinct.length > 0 ? distinct : ["(it wrote nothing)"];
   const why = blame.cause === undefined ? "" : `, because ${blame.cause}`;
   return [
     `container ${blame.container} ${fate}${why}; its last lines:`,

@@ -9,7 +9,7 @@ const log = "replicated_log";
 /** The copy's timeout in seconds. The registry is only a few megabytes. */
 const timeout = 300;
 
-/** Copies the registry to a master that has not started yet. The source master must be stopped meanwhile. */
+/** Copies the registry to a master that has not started yet. The source master must be stopped during the copy. */
 export async function copyRegistry(
   from: ReadinessNode & { readonly program: { readonly folder: string } },
   to: ReadinessNode & { readonly program: { readonly folder: string } },

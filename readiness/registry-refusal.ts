@@ -10,9 +10,9 @@ interface Registry {
 }
 
 /**
- * Explains why masters cannot be downgraded: their registry uses features that the older release rejects or
- * drops.
- * @param leader the leader's observation; if there is none, nothing can be checked
+ * Returns an error message if the masters cannot be downgraded because their registry uses features that the older
+ * release rejects or drops.
+ * @param leader the observed state of the leader; if undefined, the check is skipped
  * @param next the masters to be changed
  */
 export async function registryRefusal(

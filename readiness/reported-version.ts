@@ -5,9 +5,9 @@ import type { NodeObservation } from "./observation";
 const shown = 12;
 
 /**
- * Describes what a node runs if it is not the requested version, candidate or commit. Undefined if it matches
- * or cannot be determined. Candidates and Clusterd report an Apache release number, so only their commit
- * identifies them.
+ * Describes the build that a node is running if it differs from the requested version or commit. Returns undefined if
+ * the build matches or is unknown. Release candidates and Clusterd report an Apache release number, so they can only be
+ * identified by their commit.
  */
 export function versionMismatch({ node, version, commit }: NodeObservation): string | undefined {
   if (version === undefined || node.reports === undefined) return undefined;

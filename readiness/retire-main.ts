@@ -25,7 +25,8 @@ async function main(): Promise<void> {
 }
 
 /**
- * How long to wait for the cluster's network. Another resource creates it concurrently, and reports its own failure.
+ * How long to wait for the cluster's network. Another resource creates the network concurrently, and reports any
+ * failure itself.
  */
 const waitOptions = { timeoutSeconds: 20, pauseMilliseconds: 30 };
 

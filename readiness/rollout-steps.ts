@@ -8,7 +8,7 @@ import type { ReadinessNode } from "../plan/types";
  */
 export type Choice = readonly string[];
 
-/** A container whose program must change. */
+/** A container that must switch to a different Mesos release or different flags. */
 export interface ProgramChange<Node = Pick<ReadinessNode, "key" | "role">> {
   readonly node: Node;
   readonly from: Choice;
@@ -36,10 +36,10 @@ export type Act<Change> =
 export const resting: Choice = ["", "sh", "-c", "exec sleep infinity"];
 
 /**
- * Orders the steps of a rolling upgrade. Masters go before agents (apache/mesos docs/upgrades.md). The leader is the
- * last running master to change, so that there is only one election. New masters join one at a time, after the running
- * masters know the new quorum size. If the running masters are too few to form that quorum, new masters start from a
- * copy of the registry. Otherwise the registry would be lost, or no leader could be elected.
+ * Orders the steps of a rolling upgrade. Masters are upgraded before agents (apache/mesos docs/upgrades.md). The leader
+ * is the last running master to change, so that there is only one election. New masters join one at a time, after the
+ * running masters know the new quorum size. If too few masters are running to form that quorum, new masters start from
+ * a copy of the registry. Without the copy, the registry would be lost or no leader could be elected.
  * @param cluster the planned number of masters, and the current leader
  */
 export function stepsOf<Change extends ProgramChange>(
@@ -63,7 +63,7 @@ export function stepsOf<Change extends ProgramChange>(
   return [together, ...others.map(alone), ...joining.slice(copies).map(alone), ...agents];
 }
 
-/** The actions of a step, in order. A rollout can be interrupted between any two, and resumed. */
+/** Lists a step's actions in order. A rollout that is interrupted between two actions can be resumed. */
 export function actsOf<Change extends ProgramChange>({
   changes,
   copied,

@@ -43,10 +43,10 @@ interface Rollout extends RolloutOptions {
 }
 
 /**
- * The time limit for one step, in seconds. A new master leads only after the old one's ZooKeeper session
- * expires.
+ * The time limit for one step, in seconds. It allows for the old leader's ZooKeeper session to expire, which must
+ * happen before a new master can lead.
  */
-const mostSeconds = 90;
+const maxStepSeconds = 90;
 /**
  * How long to wait for a leading master, in seconds. The rollout needs to know the leader in order to change it last
  * and to inspect the registry.
@@ -54,7 +54,7 @@ const mostSeconds = 90;
 const electionSeconds = 20;
 const pauseMilliseconds = 200;
 /** A Mesos process that has been started this many times without ever responding is considered to have failed. */
-const mostLives = 5;
+const maxStarts = 5;
 const linesOfBlame = 8;
 
 /**
@@ -125,7 +125,7 @@ function tasksLost(agent: string, lost: readonly string[]): NotReady {
  * retry then sees that it is not running.
  */
 async function changeOf(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
-  for (let tries = mostLives; ; tries--) {
+  for (let tries = maxStarts; ; tries--) {
     try {
       return await changeNow(node, links);
     } catch (error) {
@@ -138,7 +138,7 @@ async function changeOf(node: KeptNode, links: HostLinks): Promise<Change | unde
 async function changeNow(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
   const { engine } = linkOf(links, node.host);
   const [made] = await inspectContainers([node.container], { engine });
-  // The readiness check reports containers that are not running.
+  // Skip a container that is not running, because the readiness check will report it.
   if (made?.State.Status !== "running") return undefined;
   const shown = await currentChoice(node.container, made.Args, engine);
   const rested = beforeRest(shown);
@@ -155,37 +155,37 @@ async function apply(step: RolloutStep<Change>, rollout: Rollout): Promise<NotRe
   const use = ({ node }: Change, choice: Choice): Promise<void> =>
     useChoice(node.container, choice, linkOf(links, node.host).engine);
   changes.forEach((change) => onProgress(newsOf(change)));
-  await Promise.all(changes.map((change) => bringLibrary(change, links)));
+  await Promise.all(changes.map((change) => copyLibrary(change, links)));
   for (const act of actsOf(step)) {
     if (act.kind === "use") await use(act.change, act.choice);
     else await copyRegistry(act.source.node, act.change.node, links);
   }
   const lives = new Map(changes.map(({ node }) => [node.key, new Set<string>()]));
-  const waited = await waitFor(
+  const outcome = await waitFor(
     async () => {
       const seen = await observe(plan, links, signal);
       const changed = seen.filter(({ node }) => lives.has(node.key));
       const others = otherVersions(changed);
       const missing = [...judge(seen).missing.map(({ condition }) => condition), ...others];
       for (const one of changed.filter(({ healthy }) => !healthy))
-        lives.get(one.node.key)?.add(await lifeOf(one, links));
-      const hopeless = others.length > 0 || [...lives.values()].some(({ size }) => size > mostLives);
+        lives.get(one.node.key)?.add(await pidOf(one, links));
+      const hopeless = others.length > 0 || [...lives.values()].some(({ size }) => size > maxStarts);
       return { state: missing.length === 0 ? "ready" : hopeless ? "hopeless" : "waiting", value: missing };
     },
     { timeoutSeconds: stepSeconds(plan), pauseMilliseconds, signal },
   );
-  if (waited.ended === "ready") return undefined;
-  const said = await Promise.all(changes.map(({ node }) => lastLines(node, links)));
+  if (outcome.ended === "ready") return undefined;
+  const logs = await Promise.all(changes.map(({ node }) => lastLines(node, links)));
   // Roll back in reverse order, so that a new master stops before the master whose registry it copied is restored.
   for (const change of changes.toReversed()) await use(change, change.from);
   const names = changes.map(({ node }) => node.key).join(" and ");
-  const what = waited.ended === "hopeless" ? "could not become ready" : "did not become ready";
+  const what = outcome.ended === "hopeless" ? "could not become ready" : "did not become ready";
   const message = [
-    `upgrade incomplete: ${names} ${what} within ${waited.seconds.toFixed(0)} s, so the change was rolled back; missing:`,
-    ...waited.value.map((condition) => `  - ${condition}`),
-    ...said.flat(),
+    `upgrade incomplete: ${names} ${what} within ${outcome.seconds.toFixed(0)} s, so the change was rolled back; missing:`,
+    ...outcome.value.map((condition) => `  - ${condition}`),
+    ...logs.flat(),
   ].join("\n");
-  return { kind: "not-ready", message, missing: waited.value, blame: undefined };
+  return { kind: "not-ready", message, missing: outcome.value, blame: undefined };
 }
 
 /**
@@ -195,11 +195,11 @@ async function apply(step: RolloutStep<Change>, rollout: Rollout): Promise<NotRe
 function stepSeconds({ nodes, timeoutSeconds }: ReadinessPlan): number {
   return nodes.some(({ role }) => role === "marathon")
     ? timeoutSeconds
-    : Math.min(timeoutSeconds, mostSeconds);
+    : Math.min(timeoutSeconds, maxStepSeconds);
 }
 
 /** Returns the pid of a node's Mesos process, which changes each time the process is restarted. */
-async function lifeOf({ node }: NodeObservation, links: HostLinks): Promise<string> {
+async function pidOf({ node }: NodeObservation, links: HostLinks): Promise<string> {
   const process = ["exec", node.container, "cat", keeperProcessFile];
   return docker(process, linkOf(links, node.host)).catch(() => "");
 }
@@ -231,7 +231,7 @@ async function lastLines(node: KeptNode, links: HostLinks): Promise<string[]> {
  * Copies the new release's libmesos into the volume of a node's container. A helper container runs the copy from the
  * release's image, which is already on the engine.
  */
-async function bringLibrary({ node, to: [folder = ""] }: Change, links: HostLinks): Promise<void> {
+async function copyLibrary({ node, to: [folder = ""] }: Change, links: HostLinks): Promise<void> {
   if (folder === "") return;
   const { container, program, host } = node;
   const script =

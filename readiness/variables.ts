@@ -1,4 +1,4 @@
-/** The environment variable that names a file to which the readiness resource also writes its failure, as JSON. */
+/** If this environment variable is set, the readiness resource also writes its failure as JSON to the named file. */
 export const reportVariable = "MESOS_MATRIX_READINESS_REPORT";
 
 /**

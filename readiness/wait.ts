@@ -18,7 +18,9 @@ export interface Waited<T> {
   readonly seconds: number;
 }
 
-/** Polls until the result is ready or hopeless, or the timeout expires. Rejects if the signal aborts. */
+/**
+ * Polls until the result is ready, a permanent failure occurs, or the timeout expires. Rejects if the signal aborts.
+ */
 export async function waitFor<T>(look: () => Promise<Look<T>>, options: WaitOptions): Promise<Waited<T>> {
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;

@@ -49,7 +49,7 @@ async function waitUntilHealthy(client: AppClient, app: AppPlan, say: (line: str
   const ids = appIds(app.definition);
   const steadiness = new Steadiness();
   const summary = (states: readonly AppState[]): string => states.map(({ text }) => text).join("; ");
-  const waited = await waitFor(
+  const outcome = await waitFor(
     async () => {
       const states = await statesOf(client, ids);
       const now = performance.now();
@@ -60,12 +60,12 @@ async function waitUntilHealthy(client: AppClient, app: AppPlan, say: (line: str
     },
     { timeoutSeconds: app.timeoutSeconds, pauseMilliseconds },
   );
-  if (waited.ended === "ready") {
+  if (outcome.ended === "ready") {
     say(`${app.id} is healthy`);
     return;
   }
-  const failure = `${app.id} is not healthy after ${waited.seconds.toFixed(1)} s (deadline ${app.timeoutSeconds} s: appsTimeout): ${summary(waited.value)}`;
-  throw new AppError([failure, ...new Set(waited.value.flatMap(({ advice }) => advice ?? []))].join("\n"));
+  const failure = `${app.id} is not healthy after ${outcome.seconds.toFixed(1)} s (deadline ${app.timeoutSeconds} s: appsTimeout): ${summary(outcome.value)}`;
+  throw new AppError([failure, ...new Set(outcome.value.flatMap(({ advice }) => advice ?? []))].join("\n"));
 }
 
 async function statesOf(client: AppClient, ids: readonly string[]): Promise<AppState[]> {
@@ -74,7 +74,7 @@ async function statesOf(client: AppClient, ids: readonly string[]): Promise<AppS
     ids.map(async (id): Promise<AppState> => {
       const answer = await tryRequest(client, "GET", `/v2/apps${id}`);
       const unseen = { healthy: false, tasks: undefined };
-      // The error keeps changing while Marathon restarts, so it is left out of the progress line.
+      // Leave the error out of the progress line, because its text keeps changing while Marathon restarts.
       if (answer instanceof Error || answer.status >= 500) {
         const advice = answer instanceof Error ? answer.message : refusal(answer);
         return { ...unseen, text: `${id}: waiting for a leading Marathon`, advice };

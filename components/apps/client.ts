@@ -9,7 +9,7 @@ export interface Answer {
   readonly body: unknown;
 }
 
-/** Marathon may hold a request open while it processes a deployment. */
+/** The request timeout is long because Marathon may hold a request open while it processes a deployment. */
 const timeoutMilliseconds = 15_000;
 
 /** Sends requests to the first Marathon instance that responds. A standby instance proxies them to the leader. */
@@ -19,7 +19,7 @@ export class MarathonClient {
     private readonly links: HostLinks,
   ) {}
 
-  /** Rejects if no Marathon responds. */
+  /** Sends a request to each Marathon instance in turn until one responds. Rejects if none does. */
   async ask(method: string, path: string, body?: unknown): Promise<Answer> {
     const refusals: string[] = [];
     for (const node of this.nodes) {
@@ -56,12 +56,12 @@ function send(route: Route, method: string, path: string, body: unknown): Promis
         signal: AbortSignal.timeout(timeoutMilliseconds),
       },
       (response) => {
-        let said = "";
+        let received = "";
         response.setEncoding("utf8");
-        response.on("data", (chunk: string) => (said += chunk));
+        response.on("data", (chunk: string) => (received += chunk));
         response.once("error", reject);
         response.once("end", () => {
-          resolve({ status: response.statusCode ?? 0, body: parsed(said) });
+          resolve({ status: response.statusCode ?? 0, body: parsed(received) });
         });
       },
     );

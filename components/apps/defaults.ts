@@ -2,9 +2,10 @@ import type { JsonObject, JsonValue } from "../../config/spec";
 import { isObject, objects } from "./json";
 
 /**
- * Marathon's default for each app setting. A setting has several values if its default depends on the release. Settings
- * that are not listed are compared only if both sides have them, so a default that a later release adds is not a
- * change. Source: mesosphere/marathon docs/docs/rest-api/public/api/v2/types/ at 1.7.216 and 1.10.26.
+ * Marathon's default for each app setting. A setting has several values if its default depends on the release. An
+ * unlisted setting is compared only if both the definition and the deployed app have it, so that a default added by a
+ * later release does not count as a change.
+ * Source: mesosphere/marathon docs/docs/rest-api/public/api/v2/types/ at 1.7.216 and 1.10.26.
  */
 export const DEFAULTS: ReadonlyMap<string, readonly JsonValue[]> = new Map(
   Object.entries({
@@ -53,7 +54,10 @@ export const DEFAULTS: ReadonlyMap<string, readonly JsonValue[]> = new Map(
   }),
 );
 
-/** An app with persistent or external volumes cannot run old and new tasks side by side, so its default differs. */
+/**
+ * Returns an app's default upgrade strategy. The default is different for apps with persistent or external volumes,
+ * because they cannot run old and new tasks side by side.
+ */
 export function defaultUpgradeStrategy({ container }: JsonObject): JsonObject {
   const volumes = isObject(container) ? objects(container.volumes) : [];
   return volumes.some((volume) => "persistent" in volume || "external" in volume)

@@ -12,7 +12,7 @@ type Value = JsonValue | undefined;
 const FREE_FORM = /(?:^|\.)(?:env|labels|secrets)$/;
 /** The app settings that Marathon stores as sets, and may therefore return in a different order. */
 const SETS = new Set(["constraints", "healthChecks", "acceptedResourceRoles"]);
-/** Ports that Marathon chooses if the app asks for 0. */
+/** Matches the port settings for which Marathon picks a port if the app specifies 0. */
 const CHOSEN_PORT = /^portDefinitions\.port$|\.servicePort$/;
 
 /** Lists the settings in which a deployed app differs from its definition, such as `container.docker.image`. */
@@ -29,8 +29,8 @@ export function changedSettings(shown: JsonObject, given: JsonObject): string[] 
 }
 
 /**
- * Returns the defaults that reset these settings. They must be sent explicitly, because before Marathon 1.4 a PUT keeps
- * every setting that it omits.
+ * Returns the default values of the given settings. To reset a setting, its default must be sent explicitly, because
+ * before Marathon 1.4 a PUT leaves omitted settings unchanged.
  */
 export function resetsFor(settings: readonly string[]): JsonObject {
   return Object.fromEntries(

@@ -28,7 +28,7 @@ export interface AppState {
   readonly text: string;
   /** What the user can do if the app does not become healthy. */
   readonly advice?: string | undefined;
-  /** The task ids of an app without health checks, whose health can only be judged by uptime. */
+  /** The app's task ids. Set only if the app has no health checks, so that its health must be judged by uptime. */
   readonly tasks: string | undefined;
 }
 
@@ -42,7 +42,7 @@ const steadyFor = 1500;
 export class Steadiness {
   readonly #since = new Map<string, { readonly tasks: string; readonly at: number }>();
 
-  /** @param now monotonic time in milliseconds */
+  /** Whether an app has been healthy for long enough. `now` is monotonic time in milliseconds. */
   isSteady(id: string, { healthy, tasks }: AppState, now: number): boolean {
     if (!healthy) this.#since.delete(id);
     if (!healthy || tasks === undefined || tasks === "") return healthy;
@@ -106,7 +106,7 @@ function lastFailure(app: ShownApp): string {
   );
 }
 
-/** Explains exit status 127, since the shell's status does not name the missing program. */
+/** Returns a hint if a task exited with status 127 (command not found), since the status does not name the program. */
 function missingProgram({ cmd, args, lastTaskFailure }: ShownApp): string {
   if (!/status 127\b/.test(lastTaskFailure?.message ?? "")) return "";
   const command = cmd ?? (args ?? []).join(" ");

@@ -8,7 +8,7 @@ export function isList(value: JsonValue | undefined): value is readonly JsonValu
   return Array.isArray(value);
 }
 
-/** The objects in a list; none if the value is not a list. */
+/** Returns the objects in a list, or an empty list if the value is not a list. */
 export function objects(value: JsonValue | undefined): JsonObject[] {
   return isList(value) ? value.filter(isObject) : [];
 }

@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from "../../config/spec";
 import { isList, isObject, objects } from "./json";
 
-/** Network modes by their old names in `container.docker.network`. */
+/** Maps the old network names in `container.docker.network` to the current network modes. */
 const MODES: Readonly<Record<string, string>> = {
   HOST: "host",
   BRIDGE: "container/bridge",

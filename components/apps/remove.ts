@@ -36,8 +36,9 @@ export async function removeStrays(
 }
 
 /**
- * Finds the apps and subgroups of a deployed group that should be removed. If a whole subgroup can go, its contents are
- * not listed. A subgroup is kept if it contains a `wanted` id, or an app from another entry of the config file.
+ * Finds the apps and subgroups of a deployed group that should be removed. If a whole subgroup is to be removed, its
+ * contents are not listed. A subgroup is kept if it contains a `wanted` id, or an app from another entry of the config
+ * file.
  */
 async function straysIn(
   client: AppClient,
@@ -66,7 +67,7 @@ async function remove(
   if (answer.status === 404) return;
   if (answer.status >= 300) throw new AppError(`Marathon did not remove ${id}: ${refusal(answer)}`);
   const { deploymentId } = answer.body as { deploymentId?: string };
-  const waited = await waitFor(
+  const outcome = await waitFor(
     async () => {
       const found = await tryRequest(client, "GET", "/v2/deployments");
       const all = found instanceof Error ? undefined : found.body;
@@ -75,9 +76,9 @@ async function remove(
     },
     { timeoutSeconds, pauseMilliseconds },
   );
-  if (waited.ended !== "ready")
+  if (outcome.ended !== "ready")
     throw new AppError(
-      `${id} is still running ${waited.seconds.toFixed(1)} s after Marathon was told to remove it`,
+      `${id} is still running ${outcome.seconds.toFixed(1)} s after Marathon was told to remove it`,
     );
   say(`${id} is removed`);
 }

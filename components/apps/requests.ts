@@ -1,7 +1,7 @@
 import { waitFor } from "../../readiness/wait";
 import type { Answer, MarathonClient } from "./client";
 
-/** An app that Marathon refuses, or that does not become healthy in time. The message is meant for the user. */
+/** Thrown if Marathon rejects an app or the app does not become healthy in time. The message is shown to the user. */
 export class AppError extends Error {
   override readonly name = "AppError";
 }
@@ -11,7 +11,7 @@ export type AppClient = Pick<MarathonClient, "ask">;
 
 export const pauseMilliseconds = 300;
 
-/** A real Marathon takes up to 55 s to respond again after a master failover, and longer on a busy machine. */
+/** How long to retry. Marathon can take 55 s to respond after a master failover, and longer on a busy machine. */
 const answerSeconds = 120;
 
 /** Sends a request, and retries while Marathon returns 5xx or does not respond, as happens during a leader election. */

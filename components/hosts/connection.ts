@@ -3,13 +3,14 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { SshLogin } from "../../config/spec";
 
 /**
- * Pulumi options that tie a resource to its machine: it is deleted with the machine, and recreated on a replacement.
+ * Pulumi options that tie a resource to its machine. The resource is deleted with the machine, and recreated if the
+ * machine is replaced.
  */
 export type OnMachine = Pick<pulumi.CustomResourceOptions, "deletedWith" | "replaceWith">;
 
 /** How Pulumi reaches one host's Docker engine. */
 export interface HostConnection {
-  /** The engine's address. Undefined for the provider's default. */
+  /** The engine's address, or undefined to use the provider's default. */
   readonly engine: pulumi.Input<string> | undefined;
   /** An existing provider for this engine, used instead of creating a new one. */
   readonly provider?: docker.Provider;

@@ -6,7 +6,10 @@ import type { ChildNames } from "../child-names";
 import type { HostConnection, OnMachine } from "./connection";
 import { ImageDelivery, type ImageDeliveryArgs } from "./image-delivery";
 
-/** By default, sshd allows ten sessions per connection and ten concurrent logins. */
+/**
+ * Limits concurrent work on a host, because by default sshd allows only ten sessions per connection and ten concurrent
+ * logins.
+ */
 const maxConcurrent = 8;
 
 /** The settings for uploading images to remote hosts. */
@@ -78,7 +81,7 @@ export class DockerHost {
   }
 }
 
-/** Labels in the form the provider takes. */
+/** Converts labels to the list format that the Docker provider expects. */
 export function labelList(labels: Readonly<Record<string, string>>): { label: string; value: string }[] {
   return Object.entries(labels).map(([label, value]) => ({ label, value }));
 }

@@ -23,7 +23,7 @@ export interface GcpHostsArgs {
   readonly check?: (hosts: pulumi.Resource) => Promise<void>;
 }
 
-/** A created machine, described with the fields that the `ssh` target expects. */
+/** A machine that has been created, with the fields that the `ssh` target expects. */
 export interface MadeHost {
   /** The machine's short name, such as `h1`. */
   readonly name: string;
@@ -37,7 +37,7 @@ export interface MadeHost {
   readonly privateAddress: string;
   /** The time at which Google Cloud deletes the machine, in ISO format. */
   readonly until: pulumi.Output<string>;
-  /** The Pulumi options that make a resource on this machine be deleted and replaced together with the machine. */
+  /** The Pulumi options that cause a resource to be deleted or replaced together with this machine. */
   readonly onMachine: OnMachine;
   /** A resource to use in `dependsOn`. It completes once the machine is fully set up and Docker responds. */
   readonly prepared: pulumi.Resource;

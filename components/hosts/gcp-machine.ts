@@ -12,13 +12,13 @@ export interface GcpMachineArgs {
   readonly subnetwork: pulumi.Input<string>;
   /** The email of the machine's service account. */
   readonly account: pulumi.Input<string>;
-  /** The public key that may log in. */
+  /** The SSH public key that is authorised to log in. */
   readonly loginKey: pulumi.Output<string>;
   /** The OpenSSH private key of the machine's sshd. Secret. */
   readonly hostKey: pulumi.Output<string>;
 }
 
-/** Declares one machine, with its disk, its service account and a lifetime that Google enforces. */
+/** Declares one machine with its disk and service account. Google Cloud deletes the machine when its lifetime ends. */
 export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulumi.Resource): Instance {
   const { plan, machine } = args;
   const { image, disk, spot } = machine;
@@ -37,7 +37,7 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
       },
       // An access config gives the machine a public address.
       networkInterfaces: [{ subnetwork: args.subnetwork, networkIp: machine.ip, accessConfigs: [{}] }],
-      // With no scopes, and no roles on the account, code on the machine can do nothing in the project.
+      // The service account has no scopes and no roles, so code on the machine has no access to the project.
       serviceAccount: { email: args.account, scopes: [] },
       scheduling: {
         provisioningModel: spot ? "SPOT" : "STANDARD",
@@ -61,10 +61,10 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
       parent,
       deleteBeforeReplace: true,
       additionalSecretOutputs: ["metadata"],
-      // A disk's labels cannot be changed, so the disk keeps its original labels and only the machine gets new ones.
+      // Ignore changes to the disk's labels, because they cannot be updated. Only the machine gets the new labels.
       ignoreChanges: ["bootDisk.initializeParams.labels"],
-      // To change the machine type in place, Google Cloud would stop the machine, which then gets a new address. The
-      // provider would resize a disk in place, but a disk cannot shrink, and its file system grows only at the next
+      // Replace the machine instead of updating it in place. Changing the machine type would stop the machine and give
+      // it a new address. A disk cannot shrink, and after it grows, its file system is not extended until the next
       // boot.
       replaceOnChanges: ["machineType", "bootDisk.initializeParams.size"],
     }),

@@ -20,9 +20,7 @@ export interface GcpNetwork {
   readonly named: (planned: string) => pulumi.Output<string>;
 }
 
-/**
- * Declares the machines' own network and its firewall rules. Google Cloud denies all other incoming traffic.
- */
+/** Declares a dedicated network for the machines, with its firewall rules. Incoming traffic is denied by default. */
 export function gcpNetwork(
   { plan, sshFrom, checked }: GcpNetworkArgs,
   names: ChildNames,

@@ -14,7 +14,7 @@ export interface ImageDeliveryArgs {
   /** The image id: `sha256:...`. */
   readonly id: string;
   readonly reference: string;
-  /** The program that uploads the image. It reads which image and which host from stdin. */
+  /** The program that uploads the image. It reads the image and the target host from stdin. */
   readonly program: string;
   /**
    * The registry that the host first tries to pull from, and its credentials. If undefined, the host pulls anonymously
@@ -27,7 +27,7 @@ export interface ImageDeliveryArgs {
 
 /** Uploads an image to a host's engine once. The image stays on the host when the cluster is removed. */
 export class ImageDelivery extends pulumi.ComponentResource {
-  /** The image's id on that engine. */
+  /** The image's id on the host's engine. */
   readonly id: pulumi.Output<string>;
 
   constructor(name: string, args: ImageDeliveryArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -37,7 +37,7 @@ export class ImageDelivery extends pulumi.ComponentResource {
     const order = pulumi
       .output(login)
       .apply((known) => JSON.stringify({ id, reference, registry, host: { key: host.key, login: known } }));
-    const brought = new command.local.Command(
+    const upload = new command.local.Command(
       name,
       {
         interpreter: [process.execPath, args.program],
@@ -52,11 +52,11 @@ export class ImageDelivery extends pulumi.ComponentResource {
         ...(dependsOn.length === 0 ? {} : { dependsOn: [...dependsOn] }),
       },
     );
-    const there = brought.stdout.apply((said) => /^sha256:[0-9a-f]{64}$/.exec(said)?.[0] ?? id);
+    const remoteId = upload.stdout.apply((stdout) => /^sha256:[0-9a-f]{64}$/.exec(stdout)?.[0] ?? id);
     // If the image's id on the host is unknown during a preview, assume that it equals the local id. Otherwise the
     // preview would show every container on the host as replaced.
-    const { isKnown } = there as unknown as { readonly isKnown: Promise<boolean> };
-    this.id = pulumi.output(isKnown).apply((known) => (known ? there : pulumi.output(id)));
+    const { isKnown } = remoteId as unknown as { readonly isKnown: Promise<boolean> };
+    this.id = pulumi.output(isKnown).apply((known) => (known ? remoteId : pulumi.output(id)));
     this.registerOutputs({});
   }
 }

@@ -16,7 +16,7 @@ export type ScriptName =
 /** The build does not copy the scripts to dist/, so they are read from the source tree. */
 const folder = path.join(__dirname, "..", "..", "..", "components", "hosts", "scripts");
 
-/** Builds the input for a shell: the variable assignments, followed by the named scripts. */
+/** Builds a shell script that consists of the variable assignments followed by the named scripts. */
 export function script(
   names: readonly [ScriptName, ...ScriptName[]],
   variables: Readonly<Record<string, string>>,

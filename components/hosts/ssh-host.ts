@@ -12,7 +12,7 @@ export interface SshHostArgs {
   readonly cluster: string;
   readonly shell: RemoteShell;
   readonly needs: HostNeeds;
-  /** Whether to install what is missing, rather than just report it. */
+  /** Whether to install missing prerequisites, rather than just report them. */
   readonly prepare: boolean;
   /** The firewall rules to install. Undefined if mesos-matrix does not manage the host's firewall. */
   readonly firewall: FirewallPlan | undefined;
@@ -82,8 +82,8 @@ export class SshHost extends pulumi.ComponentResource {
 }
 
 /**
- * SSH connection attempts. With a backoff of up to 5 s, these allow about half a minute for a brief outage, and ten
- * minutes for a reboot.
+ * The numbers of SSH connection attempts. With a backoff of up to 5 s, `dialAttempts` covers an outage of about half a
+ * minute, and `bootAttempts` covers a reboot of ten minutes.
  */
 const dialAttempts = 8;
 const bootAttempts = 120;

@@ -1,5 +1,5 @@
-# Posts the result of github-preview.yml as one pull request comment, and keeps it up to date. It has write
-# access, so it never checks out or runs the pull request's code, and treats that result as plain text.
+# Posts the result of github-preview.yml as a single pull request comment, and keeps the comment up to date. Because
+# this workflow has write access, it never checks out or runs the pull request's code, and treats the result as text.
 name: mesos-matrix preview comment
 on:
   workflow_run:

@@ -6,7 +6,7 @@ const http = require("node:http");
 const { setTimeout: pause } = require("node:timers/promises");
 const { findLeader } = require("./leader");
 
-/** Masters send a heartbeat every 15 seconds. A production framework would allow several to go missing. */
+/** Masters send a heartbeat every 15 seconds. A production framework would tolerate several missed heartbeats. */
 const silenceSeconds = 20;
 const callSeconds = 5;
 

@@ -22,8 +22,8 @@ async function findLeader(masters) {
 }
 
 /**
- * If the engine runs in a virtual machine (macOS, Windows), masters refer to each other by addresses that
- * only containers can reach. The cluster file maps each to its published address in MESOS_MATRIX_MASTERS.
+ * Translates a master's internal address to its published address, using the cluster file. If Docker runs in a virtual
+ * machine (macOS, Windows), masters redirect to addresses that only containers can reach.
  * @param {string} address `host:port` @param {string[]} masters @returns {string} `host:port`
  */
 function reachableAs(address, masters) {

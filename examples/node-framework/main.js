@@ -29,7 +29,12 @@ const { mistake } = values;
 const [tasks = 2, seconds = 0] = positionals.map(Number);
 const { MESOS_MATRIX_MASTERS: masters, MESOS_MATRIX_DRILL: drill, MESOS_MATRIX_OUT: out = "." } = process.env;
 
-/** @param {number} code @param {string} text the last line is what the verdict table shows @returns {never} */
+/**
+ * Prints a message and exits.
+ * @param {number} code
+ * @param {string} text the message, whose last line appears in the verdict table
+ * @returns {never}
+ */
 function end(code, text) {
   console.log(text);
   process.exit(code);
@@ -39,16 +44,16 @@ if (!masters) end(2, "MESOS_MATRIX_MASTERS is not set: run this through mesos-ma
 if (mistake !== undefined && !mistakes.includes(mistake))
   end(2, `--mistake must be one of ${mistakes.join(", ")}`);
 
-// Masters before 1.1 reject a capability that they do not know.
+// Masters before 1.1 reject unknown capabilities.
 const knowsPartitions = !/^(0\.|1\.0\.)/.test(process.env.MESOS_MATRIX_MESOS_VERSION ?? "");
 const frameworkInfo = {
   name: "mesos-matrix-sample",
   user: "root",
-  // Tasks survive a restart of their agent.
+  // Checkpointing lets tasks survive a restart of their agent.
   checkpoint: true,
   // Tasks survive if the scheduler is disconnected for up to an hour.
   failover_timeout: 3600,
-  // Tasks survive a network partition.
+  // PARTITION_AWARE lets tasks survive a network partition.
   capabilities: knowsPartitions ? [{ type: "PARTITION_AWARE" }] : [],
 };
 const connection = new Connection(masters.split(","), frameworkInfo, mistake);

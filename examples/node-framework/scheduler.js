@@ -75,7 +75,7 @@ class Scheduler extends EventEmitter {
     const slot = this.slots.find(({ task }) => task?.id === task_id.value);
     const description = `${task_id.value}: ${state}${message ? ` (${message})` : ""}`;
     if (slot?.task === undefined) {
-      // A task that was given up as lost may return with its agent. It has already been replaced, so kill it.
+      // A lost task may reappear when its agent reconnects. The task has already been replaced, so kill it.
       if (active.test(state) && this.mistake !== "no-kill")
         void this.connection.call("KILL", { task_id, agent_id });
       if (this.mistake === "no-acknowledgement") return;
@@ -91,8 +91,8 @@ class Scheduler extends EventEmitter {
   }
 
   /**
-   * Reconciles all tasks that the master knows, and then this scheduler's tasks, which the master may not
-   * know.
+   * Requests the state of every task that the master knows, and then of this scheduler's tasks by id, because the
+   * master may not know all of them.
    */
   #reconcile() {
     // Skip recently launched tasks, because the master does not know a task whose launch is still in transit.

@@ -13,8 +13,8 @@ function dockerdRuns({ runDir, procDir } = machine) {
 }
 
 /**
- * Removes pid files whose process is gone, is a zombie, or is now another program. dockerd would otherwise
- * refuse to start, or wait for that process forever.
+ * Removes pid files whose process has exited, is a zombie, or is now another program. Otherwise dockerd would refuse to
+ * start, or would wait for that process forever.
  */
 function removeStalePidFiles({ runDir, procDir } = machine) {
   const files = { "docker.pid": "dockerd", "docker/containerd/containerd.pid": "containerd" };

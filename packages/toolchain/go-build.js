@@ -42,13 +42,13 @@ const rarelyUsed = [
   "go.opentelemetry.io/...",
 ];
 
-/** Settings for all Go builds, including tests. Any difference would recompile hundreds of packages. */
+/** The settings shared by all Go builds and tests. Different settings would force hundreds of packages to recompile. */
 const goSettings = {
   words: [
     "-trimpath",
     "-tags=osusergo,grpcnotrace,no_compose",
-    // The last matching -gcflags wins. We need no debug info, and only the standard library and gRPC are hot
-    // enough to need inlining.
+    // The last matching -gcflags wins. Debug info is not needed, and only the standard library and gRPC are
+    // performance-critical enough to need inlining.
     "-gcflags=all=-dwarf=false",
     "-gcflags=github.com/...=-dwarf=false -l",
     ...rarelyUsed.map((packages) => `-gcflags=${packages}=-dwarf=false -l -N`),
@@ -112,7 +112,7 @@ function placeBinary(file, folder) {
   fs.renameSync(draft, path.join(folder, path.basename(file)));
 }
 
-/** A module's files, sorted, without tests and documentation. @param {string} folder @returns {string[]} */
+/** Lists a module's files in sorted order, excluding tests and docs. @param {string} folder @returns {string[]} */
 function sources(folder) {
   return fs
     .readdirSync(folder, { withFileTypes: true })

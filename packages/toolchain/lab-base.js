@@ -10,10 +10,7 @@ const { run, must } = require("../../launch/run");
 const debian = require("./debian");
 const { Precondition } = require("../../launch/precondition");
 
-/**
- * The Debian packages for emulated test hosts: those of a typical rented server, and the optional Docker
- * packages.
- */
+/** The Debian packages for emulated test hosts: the packages of a typical rented server, and optionally Docker's. */
 const packages = {
   system: ["openssh-server", "iproute2", "procps", "ca-certificates"],
   docker: ["docker.io", "iptables"],
@@ -114,7 +111,7 @@ async function aptIn(system, commands) {
  * @param {string[]} names
  */
 async function installInto(system, names) {
-  // dpkg need not sync to disk, because a partly built file system is discarded anyway.
+  // Tell dpkg not to sync to disk, because a partly built file system is discarded anyway.
   const unsynced = ["-o", "Dpkg::Options::=--force-unsafe-io"];
   await aptIn(system, [
     ["update", "-qq"],
@@ -126,7 +123,7 @@ async function installInto(system, names) {
   for (const file of fs.readdirSync(ssh)) if (file.startsWith("ssh_host_")) fs.rmSync(path.join(ssh, file));
 }
 
-/** Returns this machine's apt settings for the proxy and for accepting an outdated mirror. */
+/** Returns the apt settings of this machine that configure a proxy or allow an outdated mirror. */
 async function mirrorSettings() {
   const keys = ["http::Proxy", "Check-Valid-Until", "Check-Date"].map((key) => `Acquire::${key}`);
   return (await run(["apt-config", "dump", ...keys])).stdout;

@@ -9,7 +9,7 @@ const { reporters } = require("mocha");
 /** @typedef {{file: string, test: string, seconds: number}} Duration seconds since the previous test ended */
 
 /**
- * Why a test was skipped, as `test/needs-root.ts` recorded it on the test or on a suite around it.
+ * Returns the skip reason that `test/needs-root.ts` recorded on a test or on an enclosing suite.
  * @param {(import("mocha").Test | import("mocha").Suite) & {skipReason?: string} | undefined} node
  * @returns {string | undefined}
  */

@@ -16,8 +16,9 @@ const leftOut = [
 ];
 
 /**
- * @param {string} file the overlay file to write @param {string} folder contains parts/ and originals/, whose
- * go.mod pins the modules
+ * Writes the overlay file that tells `go build` which upstream sources to replace.
+ * @param {string} file the overlay file to write
+ * @param {string} folder the folder that contains parts/ and originals/; its go.mod pins the modules
  */
 async function writeOverlay(file, folder) {
   const { stdout } = await must(["go", "mod", "download", "-json"], {

@@ -18,9 +18,10 @@ const pluginDir = (/** @type {Plugin} */ name) =>
   path.join(ownPulumiHome, "plugins", `resource-${name}-v${versions[name]}`);
 
 /**
+ * Installs the Pulumi plugins, unless the user already has them.
  * @param {string} pulumiRoot
  * @param {(line: string) => void} say
- * @returns {Promise<string | null>} the PULUMI_HOME with the plugins, or null if the user's has them
+ * @returns {Promise<string | null>} the PULUMI_HOME that holds the plugins, or null to use the user's PULUMI_HOME
  */
 async function providePlugins(pulumiRoot, say) {
   const cli = path.join(pulumiRoot, "bin", "pulumi");
@@ -83,8 +84,8 @@ async function install(name, cli, say) {
   const env = { PULUMI_HOME: ownPulumiHome, PULUMI_SKIP_UPDATE_CHECK: "true" };
   const command = [cli, "plugin", "install", "resource", name, versions[name]];
   const { code, stderr } = await run(command, { env, timeout: 600 });
-  const there = fs.existsSync(path.join(pluginDir(name), `pulumi-resource-${name}`));
-  return code === 0 && there ? undefined : `Pulumi cannot install it (${stderr.trim().split("\n").at(-1)})`;
+  const exists = fs.existsSync(path.join(pluginDir(name), `pulumi-resource-${name}`));
+  return code === 0 && exists ? undefined : `Pulumi cannot install it (${stderr.trim().split("\n").at(-1)})`;
 }
 
 /**

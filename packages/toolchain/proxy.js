@@ -3,7 +3,7 @@
 "use strict";
 const path = require("node:path");
 
-/** Maps each proxy variable to the variables in which `npm start` exports the same setting from .npmrc. */
+/** Maps each proxy variable to the variables that `npm start` sets from the equivalent .npmrc setting. */
 const fromNpm = {
   http_proxy: ["npm_config_proxy", "npm_config_https_proxy"],
   https_proxy: ["npm_config_https_proxy", "npm_config_proxy"],
@@ -26,8 +26,8 @@ function proxyVariables(env) {
 }
 
 /**
- * Returns variables that send a Node program's `fetch` through the proxy. NODE_USE_ENV_PROXY can replace this
- * when the set-up no longer runs on Node 20.
+ * Returns the variables that make a Node program's `fetch` use the proxy. NODE_USE_ENV_PROXY can replace this once the
+ * set-up no longer has to support Node 20.
  * @param {NodeJS.ProcessEnv} env
  * @returns {Record<string, string>}
  */

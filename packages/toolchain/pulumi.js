@@ -27,7 +27,7 @@ function pulumiPresent(full = false) {
 }
 
 /**
- * Provides the CLI and the plugins, and records their location.
+ * Installs the Pulumi CLI and plugins if necessary, and records their location.
  * @param {(line: string) => void} say
  * @param {{full?: boolean}} [options] full: if the CLI has to be built, include all commands
  */

@@ -9,8 +9,8 @@ const { run, must } = require("../../launch/run");
 const debian = require("./debian");
 
 /**
- * The cache path of the environment for a requirements file.
- * @param {string} name @param {string} requirements a file
+ * Returns the cache path of the virtual environment for a requirements file.
+ * @param {string} name @param {string} requirements the path of the requirements file
  */
 function pythonPath(name, requirements) {
   const hash = crypto.createHash("sha256").update(fs.readFileSync(requirements)).digest("hex").slice(0, 16);
@@ -18,7 +18,8 @@ function pythonPath(name, requirements) {
 }
 
 /**
- * A virtual environment cannot be moved, so it is built in place and this file marks it as complete.
+ * Returns the path of the file that marks a virtual environment as complete. The marker is needed because a virtual
+ * environment cannot be built elsewhere and then moved into place.
  * @param {string} target
  */
 const completionMarker = (target) => path.join(target, "whole");
@@ -27,8 +28,10 @@ const completionMarker = (target) => path.join(target, "whole");
 const pythonPresent = (target) => fs.existsSync(completionMarker(target));
 
 /**
- * @param {string} target @param {string} requirements pip verifies any hashes in it @param {string} what the
- * tool that needs it
+ * Creates a virtual environment and installs the requirements into it, unless it already exists.
+ * @param {string} target
+ * @param {string} requirements the requirements file; pip verifies any hashes that it lists
+ * @param {string} what the name of the tool that needs the environment
  */
 async function makePython(target, requirements, what) {
   if (pythonPresent(target)) return;

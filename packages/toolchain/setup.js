@@ -28,9 +28,9 @@ const { testToolsPresent, installTestTools } = require("./test-tools");
  * @property {() => boolean | Promise<boolean>} present
  * @property {(say: (line: string) => void) => void | Promise<void>} provide
  * @property {boolean} [testsOnly]
- * @property {boolean} [byNameOnly] runs only if --only names it
- * @property {boolean} [needsRoot] only tests that need root use it, and those are skipped for other users
- * @property {"builds"} [group] builds keep the processor busy, and go on while the other steps wait for mirrors and disks
+ * @property {boolean} [byNameOnly] whether the step runs only if it is selected with --only
+ * @property {boolean} [needsRoot] whether the step is only for tests that need root, which other users skip
+ * @property {"builds"} [group] marks CPU-bound steps, which run while the other steps wait for the network or disk
  */
 
 /**
@@ -155,28 +155,28 @@ async function main(args) {
     only ? only.includes(name) : !byNameOnly && (!testsOnly || tests) && (!needsRoot || labWorks),
   );
   /** @type {Set<Step>} */
-  const there = new Set();
+  const alreadyPresent = new Set();
   const oneByOne = async (/** @type {Step[]} */ list) => {
     for (const step of list) {
-      if (await step.present()) there.add(step);
+      if (await step.present()) alreadyPresent.add(step);
       else await provide(step);
     }
   };
   // Report a failed step at once, even if steps that run in parallel need a few more minutes.
   const codes = await Promise.all(
     [undefined, "builds"].map((group) =>
-      oneByOne(wanted.filter((step) => step.group === group)).then(() => 0, tell),
+      oneByOne(wanted.filter((step) => step.group === group)).then(() => 0, reportError),
     ),
   );
-  if (there.size > 0) {
-    const names = wanted.filter((step) => there.has(step)).map(({ name }) => name);
+  if (alreadyPresent.size > 0) {
+    const names = wanted.filter((step) => alreadyPresent.has(step)).map(({ name }) => name);
     console.error(`set-up: already there: ${names.join(", ")}`);
   }
   return Math.max(...codes);
 }
 
 /** @param {unknown} error @returns {number} exit code */
-function tell(error) {
+function reportError(error) {
   if (!(error instanceof Precondition)) {
     console.error(`set-up: ${error instanceof Error ? error.message : error}`);
     return 1;
@@ -225,5 +225,5 @@ function parse(args) {
 
 main(process.argv.slice(2)).then(
   (code) => (process.exitCode = code),
-  (error) => (process.exitCode = tell(error)),
+  (error) => (process.exitCode = reportError(error)),
 );

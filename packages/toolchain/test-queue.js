@@ -20,11 +20,11 @@ const { countsLine } = require("./test-counts");
  */
 
 /**
- * Keeps starting the first job that fits. Each job's output is printed in one piece when it finishes.
+ * Runs the jobs, starting each as soon as there is capacity for it. A job's output is printed when it finishes.
  * @param {Job[]} jobs
  * @param {{cores: number, most?: number, compile: Promise<boolean>, ended: (job: Job, counts: Counts) =>
  * void, print?: (text: string) => void}} options
- *   most: the limit on concurrent jobs, however light they are; compile: whether compilation succeeded
+ * most: the maximum number of concurrent jobs; compile: whether compilation succeeded
  */
 async function runJobs(jobs, { cores, most = Infinity, compile, ended, print = console.error }) {
   /** @type {Map<Job, {since: number, end: Promise<void>}>} */

@@ -4,7 +4,7 @@ const fs = require("node:fs");
 const debian = require("./debian");
 const { checkersPresent, provideCheckers } = require("./task-programs");
 
-/** Real programs that the tests talk to, with their Debian packages. */
+/** The real programs that the tests use, and the Debian packages that provide them. */
 const tools = {
   "/usr/bin/curl": "curl",
   "/usr/bin/openssl": "openssl",

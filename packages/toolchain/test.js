@@ -22,7 +22,7 @@ const simulatorInShort = require("../simulator/test/in-short");
 
 const bin = (/** @type {string} */ name) => path.join(root, "node_modules", name);
 const node = nodeBinary();
-/** Cap the parallelism, because a small machine runs out of free networks and ports with too many clusters. */
+/** Cap the parallelism, because too many clusters at once would exhaust a small machine's networks and ports. */
 const cores = Math.min(os.availableParallelism(), 4);
 
 /** @param {string[]} argv @returns {Promise<Counts & {said: string}>} */
@@ -126,8 +126,8 @@ function inParts(phase, files, request) {
 }
 
 /**
- * The share of a core that a Docker test uses. In measurements, two cores were saturated by three Docker
- * tests, or by two and a CPU-bound job.
+ * The fraction of a core that a Docker test uses. In our measurements, it took three Docker tests, or two Docker tests
+ * and a CPU-bound job, to saturate two cores.
  */
 const withDocker = 0.5;
 const most = Math.ceil(cores * 1.5);
@@ -172,9 +172,9 @@ async function plugin() {
 /**
  * @typedef {object} Request
  * @property {string | undefined} grep
- * @property {string} file a regular expression for the names of the files that run
- * @property {boolean} long runs only the files that have long tests, but all of each: a test may build on those before it
- * @property {boolean} show whether output is shown as it comes
+ * @property {string} file a regular expression that selects test files by name
+ * @property {boolean} long selects the files with long tests; each runs in full, as a test may depend on earlier ones
+ * @property {boolean} show whether to stream the output
  */
 
 /** Runs the set-up, in parallel with the tests that do not need it. @type {Job} */
@@ -188,7 +188,9 @@ const setUp = {
   },
 };
 
-/** Libraries and some objects are deliberately kept until the process exits, hence the suppressions. */
+/**
+ * The cppcheck command. Leak warnings are suppressed because some libraries and objects are deliberately never freed.
+ */
 const cppcheck = [
   ...[
     "cppcheck",
@@ -268,7 +270,7 @@ const byNameOnly = [
 ];
 
 /**
- * Orders the jobs: CPU-bound ones get a core each, while the Docker tests run alongside, longest first.
+ * Orders the jobs so that each CPU-bound job gets a core, while the Docker tests run alongside, longest first.
  * @param {Job[]} jobs
  */
 function inOrder(jobs) {
@@ -281,7 +283,7 @@ function inOrder(jobs) {
 }
 
 /**
- * Shortens a failure for the summary at the end of the log, which is all that some CI systems keep.
+ * Shortens a failure for the summary at the end of the log, because some CI systems keep only the end.
  * @param {string} text
  */
 function inShort(text) {
@@ -293,7 +295,7 @@ function inShort(text) {
 const durationsFile = path.join(root, "dist", "test-durations.json");
 
 /** Prints the slowest tests, and saves all test durations to a file. @param {Duration[]} durations */
-function tellDurations(durations) {
+function reportDurations(durations) {
   if (durations.length === 0) return;
   const slowest = durations.toSorted((a, b) => b.seconds - a.seconds);
   fs.writeFileSync(durationsFile, JSON.stringify(slowest, undefined, 1));
@@ -357,7 +359,7 @@ async function main(args) {
   const compile = compiles(jobs, only.includes("types"), ended);
   for (let times = Number(options.repeat); times > 0; times--)
     await runJobs(jobs, { cores, most, compile, ended });
-  tellDurations(durations);
+  reportDurations(durations);
   const phaseLines = Object.entries(sums).map(([phase, counts]) => `${phase}: ${countsLine(counts)}`);
   console.error(`\n== all in ${Math.round((Date.now() - started) / 1000)} s\n  ${phaseLines.join("\n  ")}`);
   const all = total(Object.values(sums));

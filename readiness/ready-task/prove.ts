@@ -41,7 +41,7 @@ type AgentFramework = { readonly name: string } & Readonly<
 
 const stderrLines = 8;
 
-/** Runs the command `true` as a task on every agent, once per containerizer. The cluster must otherwise be ready. */
+/** Runs the command `true` as a task on every agent, once per containerizer. All other checks must have passed. */
 export async function proveByTasks(
   seen: readonly NodeObservation[],
   links: HostLinks,

@@ -10,8 +10,8 @@ export type Statuses = Map<string, TaskStatus | undefined>;
 const unfinished = /^TASK_(?:STAGING|STARTING|RUNNING|KILLING)$/;
 
 /**
- * Runs the tasks in a framework with this role, then removes the framework.
- * @param statuses updated as the tasks progress, so that the caller has it even if this throws
+ * Registers a framework with the given role, runs the tasks, and then removes the framework.
+ * @param statuses updated as the tasks progress, so that the caller has the statuses even if this function throws
  * @throws Error if the master rejects the framework, or the signal aborts
  */
 export async function runTasks(

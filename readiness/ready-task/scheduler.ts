@@ -52,7 +52,7 @@ export async function subscribe(
 ): Promise<Scheduler> {
   const open = (info: object, headers: Record<string, string>): Promise<IncomingMessage> =>
     httpPost(master.route, path, { type: "SUBSCRIBE", subscribe: { framework_info: info } }, headers, signal);
-  // ACLs apply to the principal even if the master does not authenticate frameworks.
+  // Send the principal even if the master does not authenticate frameworks, because ACLs still apply to it.
   const login = await loginOf(master);
   const headers: Record<string, string> = login === undefined ? {} : { authorization: login.authorization };
   const stream = await open({ user: "root", ...framework, principal: login?.principal }, headers);

@@ -27,17 +27,14 @@ export interface ReadyTask {
  * The minimum and maximum resources that a readiness task requests. The minimum is the smallest amount that Mesos
  * offers (apache/mesos src/master/constants.hpp).
  */
-const least = { cpus: 0.01, mem: 32 };
-const most = { cpus: 0.1, mem: 64 };
+const minimum = { cpus: 0.01, mem: 32 };
+const maximum = { cpus: 0.1, mem: 64 };
 const kinds = ["cpus", "mem"] as const;
 
-/**
- * Whether an agent's running tasks leave too little room for a readiness task. If so, those tasks already prove that
- * the agent works.
- */
+/** Whether an agent is too busy to fit a readiness task. In that case, its running tasks already show that it works. */
 export function isFull({ resources, used_resources: used = {} }: ListedAgent): boolean {
   return kinds.some(
-    (kind) => (used[kind] ?? 0) > 0 && (resources[kind] ?? 0) - (used[kind] ?? 0) < least[kind],
+    (kind) => (used[kind] ?? 0) > 0 && (resources[kind] ?? 0) - (used[kind] ?? 0) < minimum[kind],
   );
 }
 
@@ -47,7 +44,7 @@ export function roleFor({
   reserved_resources: reserved = {},
 }: ListedAgent): string {
   const suffices = ([, own]: readonly [string, Amounts]): boolean =>
-    kinds.every((kind) => Math.max(free[kind] ?? 0, own[kind] ?? 0) >= least[kind]);
+    kinds.every((kind) => Math.max(free[kind] ?? 0, own[kind] ?? 0) >= minimum[kind]);
   return [["*", {}] as const, ...Object.entries(reserved)].find(suffices)?.[0] ?? "*";
 }
 
@@ -55,12 +52,12 @@ export function roleFor({
 export function taskInfo({ id, image }: ReadyTask, offer: Offer): object | undefined {
   const resources = kinds.flatMap((kind) => {
     const offered = offer.resources.find(
-      ({ name, scalar }) => name === kind && (scalar?.value ?? 0) >= least[kind],
+      ({ name, scalar }) => name === kind && (scalar?.value ?? 0) >= minimum[kind],
     );
     // Copy the offered resource, so that its role and reservation are preserved.
     return offered === undefined
       ? []
-      : [{ ...offered, scalar: { value: Math.min(offered.scalar?.value ?? 0, most[kind]) } }];
+      : [{ ...offered, scalar: { value: Math.min(offered.scalar?.value ?? 0, maximum[kind]) } }];
   });
   if (resources.length < kinds.length) return undefined;
   return {

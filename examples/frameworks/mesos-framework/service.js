@@ -1,5 +1,5 @@
-// Keeps two tasks running through npm's mesos-framework until the drill is over. Staying connected and replacing
-// tasks is left to the library.
+// Uses npm's mesos-framework to keep two tasks running until the drill is over. The library is responsible for
+// reconnecting and for replacing tasks.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");

@@ -1,4 +1,4 @@
-"""Keeps two tasks running through pymesos until the drill is over. Staying connected is left to pymesos."""
+"""Uses pymesos to keep two tasks running until the drill is over. pymesos is responsible for reconnecting."""
 import itertools
 import logging
 import os

@@ -1,4 +1,4 @@
-"""A workflow whose jobs run on a Mesos cluster, one after another; exits with 0 if their result is correct."""
+"""Runs a chain of jobs on a Mesos cluster, and exits with 0 if the result is correct."""
 import sys
 
 from toil.common import Toil

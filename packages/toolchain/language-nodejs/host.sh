@@ -1,6 +1,6 @@
 #!/bin/sh
-# Starts the language host that we build. It is older than the CLI, and expects `typescript: false` as an
-# argument, which the CLI no longer passes. Without it, the host would load the TypeScript compiler for every
+# Starts our build of Pulumi's language host. This build is older than the CLI and expects `typescript: false` as an
+# argument, which the CLI no longer passes. Without that argument, the host would load the TypeScript compiler for every
 # program.
 set -eu
 folder=$PWD

@@ -68,7 +68,7 @@ public class PrimesScheduler implements Scheduler {
       case TASK_STAGING, TASK_STARTING, TASK_RUNNING -> {}
       case TASK_LOST -> waiting.add(launched.remove(task));
       case TASK_FINISHED -> {
-        // An update caused by reconciliation has no data, so wait for the executor's own update.
+        // A status update caused by reconciliation carries no data, so wait for the update from the executor.
         if (status.hasData()) launched.remove(task).result().complete(Long.valueOf(status.getData().toStringUtf8()));
       }
       default -> launched.remove(task).result()
