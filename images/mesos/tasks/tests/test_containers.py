@@ -1,0 +1,31 @@
+"""Tests how the agent's responses to nested container calls are interpreted."""
+
+from __future__ import annotations
+
+import signal
+import sys
+import unittest
+from pathlib import Path
+from unittest.mock import Mock
+
+sys.path.insert(0, str(Path(__file__).parent.parent))
+
+from mesos_tasks.agent import Answer
+from mesos_tasks.containers import Containers
+
+
+def is_settled(answer: Answer) -> bool:
+    return Containers(Mock(call=Mock(return_value=answer))).signal({"value": "c"}, signal.SIGTERM)
+
+
+class SignalTest(unittest.TestCase):
+    def test_retries_while_the_agent_is_starting(self) -> None:
+        self.assertFalse(is_settled(Answer(404, "")))
+        self.assertFalse(is_settled(Answer(503, "Agent has not finished recovery")))
+
+    def test_does_not_retry_if_the_container_is_gone(self) -> None:
+        self.assertTrue(is_settled(Answer(404, "Container 'c' cannot be found (or is already killed)")))
+
+
+if __name__ == "__main__":
+    unittest.main()
