@@ -69,9 +69,10 @@ function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
  * be as short as `a`.
  */
 function hasWords(line: string, text: string): boolean {
-  const at = line.indexOf(text);
-  const around = `${line[at - 1] ?? " "}${line[at + text.length] ?? " "}`;
-  return at >= 0 && !/[\w-]/.test(around);
+  for (let at = line.indexOf(text); at >= 0 && at < line.length; at = line.indexOf(text, at + 1)) {
+    if (!/[\w-]/.test(`${line[at - 1] ?? ""}${line[at + text.length] ?? ""}`)) return true;
+  }
+  return false;
 }
 
 /** The task's exit status and last line of output. */

@@ -137,6 +137,15 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
   ],
   [
     "failed-task",
+    "a task whose id first appears inside another word",
+    evidence({
+      test: { ...test, lines: logLines("no result from webserver job web") },
+      tasks: [{ id: "web", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "no key\n" }],
+    }),
+    /^the task web on agent-1 ended as TASK_FAILED/,
+  ],
+  [
+    "failed-task",
     "two failed tasks, choosing the one that printed an error",
     evidence({
       test: { ...test, lines: logLines("expected TASK_FINISHED, got TASK_FAILED") },
