@@ -10,9 +10,28 @@ import { detachOthers } from "./attached";
 import { releaseSubnet } from "./subnet";
 import { forgetStack, stackNames } from "../pulumi/stack-folder";
 import { endLeftoverProcesses } from "../system/leftover-processes";
+import { LockedError, takeLock } from "../system/lock-file";
+import { stackLock } from "../system/paths";
 
 /** Reports unexpected events during teardown. */
 export type OnProgress = (text: string) => void;
+
+type DownOptions = Partial<Pick<DownJob, "forget" | "removeAttached">>;
+
+/** Like `takeDown`, for callers that do not hold the cluster's lock yet. */
+export async function lockAndTakeDown(
+  name: string,
+  onProgress: OnProgress,
+  options?: DownOptions,
+): Promise<string[]> {
+  try {
+    const lock = takeLock(stackLock(name), `down ${name}`);
+    return await takeDown(name, onProgress, undefined, options).finally(() => lock.release());
+  } catch (error) {
+    if (error instanceof LockedError) return [`all of ${name}: ${error.message}`];
+    throw error;
+  }
+}
 
 /**
  * Removes a cluster. Stops any processes that are still working on it, destroys its stack, removes any
@@ -20,15 +39,13 @@ export type OnProgress = (text: string) => void;
  * reports success even for an interrupted destroy. A purely local cluster is removed directly through Docker,
  * which is five times faster than Pulumi.
  * @param known the stack, if the caller has already opened it
- * @param special hosts to skip because they are gone for good, and whether to remove other containers on the
- * cluster's network
  * @returns descriptions of what could not be removed
  */
 export async function takeDown(
   name: string,
   onProgress: OnProgress,
   known?: Stack,
-  { forget = [], removeAttached = false }: Partial<Pick<DownJob, "forget" | "removeAttached">> = {},
+  { forget = [], removeAttached = false }: DownOptions = {},
 ): Promise<string[]> {
   endLeftoverProcesses(name);
   const holder = lockHolder(name);

@@ -1,8 +1,6 @@
 import { addAbortListener } from "node:events";
 import { expectedFailure, failureMessage } from "../../../engine/failure";
-import { takeDown } from "../../cluster/down";
-import { LockedError, takeLock } from "../../system/lock-file";
-import { stackLock } from "../../system/paths";
+import { lockAndTakeDown } from "../../cluster/down";
 import type { DownJob } from "../../worker/protocol";
 import type { Interruption } from "../interruption";
 import { rest, warn, working } from "../messages";
@@ -25,12 +23,11 @@ export async function removeHere(
     process.kill(process.pid, "SIGINT");
   });
   try {
-    const lock = takeLock(stackLock(job.name), `down ${job.name}`);
-    const left = await takeDown(job.name, working, undefined, job).finally(() => lock.release());
+    const left = await lockAndTakeDown(job.name, working, job);
     return left.length > 0 && interruption.signal.aborted ? undefined : left;
   } catch (error) {
     if (interruption.signal.aborted) return undefined;
-    if (expectedFailure(error) === undefined && !(error instanceof LockedError)) throw error;
+    if (expectedFailure(error) === undefined) throw error;
     return [`all of ${job.name}: ${failureMessage(error)}`];
   } finally {
     onGiveUp[Symbol.dispose]();

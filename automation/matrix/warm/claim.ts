@@ -1,8 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { takeDown } from "../../cluster/down";
+import { lockAndTakeDown } from "../../cluster/down";
 import { changeWarm, readWarm, tryClaim, type ClaimWork } from "../../inventory/warm-record";
-import { LockedError, takeLock, type Lock } from "../../system/lock-file";
-import { stackLock } from "../../system/paths";
+import type { Lock } from "../../system/lock-file";
 import { lifeOf } from "../../system/process-name";
 
 /**
@@ -33,11 +32,5 @@ export async function removeClaimed(name: string): Promise<string[]> {
   if (readWarm(name) === undefined) return [];
   // Mark the cluster as busy first, so that it counts as dirty if the removal fails halfway.
   changeWarm(name, { state: "resetting" });
-  try {
-    const lock = takeLock(stackLock(name), `down ${name}`);
-    return await takeDown(name, () => undefined).finally(() => lock.release());
-  } catch (error) {
-    if (error instanceof LockedError) return [`all of ${name}: ${error.message}`];
-    throw error;
-  }
+  return lockAndTakeDown(name, () => undefined);
 }
