@@ -1,5 +1,6 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { errorMessage } from "./error-message";
 import { ConfigError } from "../config/problems/problem";
 import { DockerError } from "./docker";
 import { isPrecondition } from "./precondition";
@@ -55,5 +56,5 @@ function stateHome(): string {
 
 /** Formats any error as text for a message or a report. */
 export function failureMessage(error: unknown): string {
-  return expectedFailure(error)?.message ?? (error instanceof Error ? error.message : String(error));
+  return expectedFailure(error)?.message ?? errorMessage(error);
 }

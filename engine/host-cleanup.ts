@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
+import { errorMessage } from "./error-message";
 import { cgroupFolder } from "../mesos/host-needs";
 import { rights } from "../mesos/rights";
 import { cgroupRootOf } from "../plan/containers/agent-rights";
@@ -74,9 +75,7 @@ export async function cleanAfterAgents(
       const sharedFolder = agent.Mounts.find(({ Propagation }) => Propagation === "rshared")?.Source;
       return cleanHost(Name, { cluster, image: agent.Image, sharedFolder }, engine).then(
         () => [],
-        (error: unknown) => [
-          `cgroups or mounts of ${agent.Name.slice(1)} (${error instanceof Error ? error.message : String(error)})`,
-        ],
+        (error: unknown) => [`cgroups or mounts of ${agent.Name.slice(1)} (${errorMessage(error)})`],
       );
     }),
   );

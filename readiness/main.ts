@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
+import { errorMessage } from "../engine/error-message";
 import type { ReadinessPlan } from "../plan/types";
 import { proveReady } from "./prove";
 import { newClusterVariable, reportVariable } from "./variables";
@@ -36,7 +37,7 @@ main().then(
     process.exitCode = code;
   },
   (error: unknown) => {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`${errorMessage(error)}\n`);
     process.exitCode = 1;
   },
 );

@@ -1,4 +1,5 @@
 import { text } from "node:stream/consumers";
+import { errorMessage } from "../engine/error-message";
 import type { HostPlan, RetirementPlan } from "../plan/types";
 import { listNetworks } from "../engine/docker-queries";
 import { retire } from "../engine/retire";
@@ -40,6 +41,6 @@ async function waitForNetwork(name: string): Promise<void> {
 }
 
 main().catch((error: unknown) => {
-  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`${errorMessage(error)}\n`);
   process.exitCode = 1;
 });

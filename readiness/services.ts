@@ -1,3 +1,4 @@
+import { errorMessage } from "../engine/error-message";
 import type { ReadinessNode } from "../plan/types";
 import { countAddresses, type DnsRoute } from "./dns";
 import type { ContainerState } from "../engine/container-state";
@@ -94,6 +95,6 @@ async function holds(condition: string, prove: () => Promise<void>): Promise<str
     await prove();
     return [];
   } catch (error) {
-    return [`${condition} (${error instanceof Error ? error.message : String(error)})`];
+    return [`${condition} (${errorMessage(error)})`];
   }
 }

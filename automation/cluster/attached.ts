@@ -1,3 +1,4 @@
+import { errorMessage } from "../../engine/error-message";
 import { docker } from "../../engine/docker";
 import { containersIn } from "../../engine/networks";
 import { leftoversOf } from "../inventory/engine-labels";
@@ -25,8 +26,7 @@ export async function detachOthers(
       // If the docker command fails, the network is reported later as a leftover resource.
       const end = await docker(words).then(
         () => done,
-        (error: unknown) =>
-          `could not be disconnected (${error instanceof Error ? error.message : String(error)})`,
+        (error: unknown) => `could not be disconnected (${errorMessage(error)})`,
       );
       onProgress(`the container ${other} is not part of ${cluster}, but was in its network: it ${end}`);
     }

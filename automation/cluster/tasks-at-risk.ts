@@ -1,3 +1,4 @@
+import { errorMessage } from "../../engine/error-message";
 import { HostError } from "../../engine/ssh/link";
 import type { Deployed } from "../../plan/cluster-change";
 import { onDefaultCgroupRoot } from "../../plan/earlier-agents";
@@ -27,7 +28,7 @@ export async function tasksAtRisk({ plan, applied }: Deployed, after: ClusterPla
   } catch (error) {
     // Ignore an unreachable host here, because the update reports it later and suggests a fix.
     if (error instanceof HostError) return [];
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     return [
       `the leading master did not list its frameworks (${why}), so tasks without checkpointing may be lost`,
     ];

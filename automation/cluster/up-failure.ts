@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import { errorMessage } from "../../engine/error-message";
 import type { ClusterSpec } from "../../config/spec";
 import { engineVersion } from "../../engine/docker-queries";
 import { isPrecondition } from "../../engine/precondition";
@@ -50,7 +51,7 @@ export function failure(error: unknown, name: string, errors: readonly string[],
     return { kind: "precondition", message: error.message };
   }
   if (isLocked(error)) return { kind: "locked", message: lockedMessage(error, name) };
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   return { kind: "error", message: errors.length > 0 ? [...new Set(errors)].join("\n") : message };
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { errorMessage } from "../../engine/error-message";
 import { engineInfo, engineVersion } from "../../engine/docker-queries";
 import { runProgram } from "../../engine/program";
 import { cgroupV1Boot } from "../../mesos/host-needs";
@@ -118,7 +119,7 @@ async function engine(): Promise<Engine | string> {
       forwarding: info.IPv4Forwarding !== false,
     };
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   }
 }
 

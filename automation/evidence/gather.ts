@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { errorMessage } from "../../engine/error-message";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import { containerStates, stateOf, withSharedPorts } from "../../engine/container-state";
 import { timedLines } from "../../engine/docker";
@@ -77,7 +78,7 @@ export async function gather(
       treeOf(plan, links),
     ]),
   ).catch((error: unknown): [NodeEvidence[][], string[]] => {
-    found.warnings.push(`the containers could not be inspected: ${reason(error)}`);
+    found.warnings.push(`the containers could not be inspected: ${errorMessage(error)}`);
     return [[], []];
   });
   const { inspected, answers, warnings, remembered, tasks } = found;
@@ -128,7 +129,7 @@ async function inspectNode(
     const outputs = taskOutputs(key, state as MesosState, (address) => answerOf([address]));
     tasks.push(
       ...(await outputs.catch((error: unknown) => {
-        warnings.push(`the output of tasks on ${key} could not be saved: ${reason(error)}`);
+        warnings.push(`the output of tasks on ${key} could not be saved: ${errorMessage(error)}`);
         return [];
       })),
     );
@@ -158,7 +159,7 @@ async function describedOn(
     );
     return new Map(withSharedPorts(all).map((one) => [one.Name.replace(/^\//, ""), one]));
   } catch (error) {
-    warnings.push(`the containers could not be described: ${reason(error)}`);
+    warnings.push(`the containers could not be described: ${errorMessage(error)}`);
     return new Map();
   }
 }
@@ -167,7 +168,7 @@ async function rememberedOn(cluster: string, engine: string, warnings: string[])
   try {
     return await rememberedEvents(cluster, engine);
   } catch (error) {
-    warnings.push(`the events of an engine could not be saved: ${reason(error)}`);
+    warnings.push(`the events of an engine could not be saved: ${errorMessage(error)}`);
     return [];
   }
 }
@@ -179,7 +180,7 @@ async function logOf(container: string, { engine }: HostLink, warnings: string[]
       return { at: moment(stamp), text: line.slice(stamp.length + 1) };
     });
   } catch (error) {
-    warnings.push(`the log of ${container} could not be saved: ${reason(error)}`);
+    warnings.push(`the log of ${container} could not be saved: ${errorMessage(error)}`);
     return [];
   }
 }
@@ -216,7 +217,7 @@ async function treeOf({ containers }: ClusterPlan, links: HostLinks): Promise<st
     return await zookeeperTree(addresses.flat().join(","), treeSeconds);
   } catch (error) {
     const own = servers.map(({ address, port }) => `${address}:${port}`);
-    return [`ZooKeeper at ${own.join(",")} does not answer from here: ${reason(error)}`];
+    return [`ZooKeeper at ${own.join(",")} does not answer from here: ${errorMessage(error)}`];
   }
 }
 
@@ -226,8 +227,4 @@ function parsed(body: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-function reason(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { errorMessage } from "../../engine/error-message";
 import { redact } from "../../engine/redact";
 import { unknownCause } from "../report/summary";
 import type { CellEvent } from "../report/run-report";
@@ -37,7 +38,7 @@ export async function keepEvidence(
       mkdirSync(path.dirname(target), { recursive: true });
       writeFileSync(target, clean(text));
     } catch (error) {
-      warnings.push(`${file} could not be saved: ${error instanceof Error ? error.message : String(error)}`);
+      warnings.push(`${file} could not be saved: ${errorMessage(error)}`);
     }
   }
   return {

@@ -199,7 +199,7 @@ async function canReusePinned(
   const failure = await pullOrConvert(kept.digest, options);
   if (failure === undefined && (await findImage(kept.id)) !== undefined) return true;
   throw new PreconditionError(
-    `${owner}: the engine has lost ${kept.reference} (${kept.digest}), and no registry serves it any more` +
+    `${owner}: the engine has lost ${kept.reference} (${kept.digest}), and it could not be pulled again` +
       `${failure === undefined ? "" : ` (${failure.said})`}\npass --refresh-images to use the image that its tag points to now`,
   );
 }

@@ -1,4 +1,5 @@
 import { setTimeout } from "node:timers/promises";
+import { errorMessage } from "../../engine/error-message";
 import { LABEL } from "../../plan/labels";
 import { docker } from "../../engine/docker";
 import { listContainers, listNetworks, listVolumes, liveStates } from "../../engine/docker-queries";
@@ -101,7 +102,7 @@ export async function removeLeftovers(
   for (const { kind, name } of await leftoversOf(cluster, engine)) {
     if (kind === "network" && keepNetwork) continue;
     await removeOne(kind, name, engine).catch(async (error: unknown) => {
-      const errorText = error instanceof Error ? error.message : String(error);
+      const errorText = errorMessage(error);
       const why = kind === "network" ? await networkRemovalFailure(name, errorText, engine) : errorText;
       failures.push(`${kind} ${name} (${why})`);
     });

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../engine/error-message";
 import { LABEL } from "../../plan/labels";
 import { addAbortListener } from "node:events";
 import * as path from "node:path";
@@ -139,7 +140,7 @@ async function runChosen(
     return [await prepareCells({ run, test: matrix.test, cells: here }, how), here];
   };
   const [prepared, cells] = await prepare().catch((error: unknown) => {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     record.abandon(`not started: ${reason}`, isPrecondition(error) ? 3 : 1);
     throw error;
   });

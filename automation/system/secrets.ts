@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { errorMessage } from "../../engine/error-message";
 import { aclFinding } from "../../config/flags/closed-acls";
 import type { ClusterSpec, EnvValue, FileValue, SecretValue, TestSpec } from "../../config/spec";
 import { credentialsFor, CredentialsError } from "../../mesos/flags/credentials";
@@ -79,7 +80,7 @@ function fileText(file: string, where: string): string {
     // TextDecoder strips a byte order mark, which Mesos would treat as content.
     return new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(file));
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new PreconditionError(`${where}: the file ${file} cannot be read as text (${why})`, {
       cause: error,
     });
@@ -100,7 +101,7 @@ function secretValue({ secret }: SecretValue, where: string): string {
       .replace(/^\uFEFF/, "")
       .replace(/\r?\n$/, "");
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new PreconditionError(`${where}: the secret's file cannot be read (${why})`, { cause: error });
   }
 }

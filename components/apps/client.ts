@@ -1,4 +1,5 @@
 import { request } from "node:http";
+import { errorMessage } from "../../engine/error-message";
 import type { ReadinessNode } from "../../plan/types";
 import { containerStates } from "../../engine/container-state";
 import { type HostLinks, linkOf } from "../../engine/hosts";
@@ -28,7 +29,7 @@ export class MarathonClient {
         if (route !== undefined) return await send(route, method, path, body);
         refusals.push(`${node.key} does not run`);
       } catch (error) {
-        refusals.push(`${node.key}: ${error instanceof Error ? error.message : String(error)}`);
+        refusals.push(`${node.key}: ${errorMessage(error)}`);
       }
     }
     throw new Error(`no Marathon answers (${refusals.join("; ")})`);

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../engine/error-message";
 import { printable } from "../../config/problems/wording";
 import { getAsUser } from "../../engine/authorized-get";
 import { inspectContainers } from "../../engine/docker-queries";
@@ -81,7 +82,7 @@ export async function proveByTasks(
       await runTasks(master, role, tasks, statuses, AbortSignal.any([deadline, ...(signal ? [signal] : [])]));
     } catch (error) {
       signal?.throwIfAborted();
-      if (!deadline.aborted) stopped = error instanceof Error ? error.message : String(error);
+      if (!deadline.aborted) stopped = errorMessage(error);
     }
     for (const task of tasks.filter(({ id }) => statuses.get(id)?.state !== "TASK_FINISHED")) {
       const why = printable(stopped || outcomeOf(task, statuses, timeoutSeconds));

@@ -1,5 +1,6 @@
 import { pathToFileURL } from "node:url";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
+import { errorMessage } from "../../../engine/error-message";
 import type { MakeHosts } from "./machines";
 import { refusalOfUpdate } from "./refusals";
 import { recordPool } from "../../inventory/cluster-record";
@@ -46,7 +47,7 @@ export async function makeHostsStack(
       return { up: { kind: "locked", message: `another process is creating ${job.name}` }, stack };
     const refusal = refusalOfUpdate(job.target, errors);
     if (refusal !== undefined) return { up: { kind: "precondition", message: refusal }, stack };
-    const thrownMessage = error instanceof Error ? error.message : String(error);
+    const thrownMessage = errorMessage(error);
     const message =
       errors.length > 0 && !isPrecondition(error) ? [...new Set(errors)].join("\n") : thrownMessage;
     return { up: { kind: isPrecondition(error) ? "precondition" : "error", message }, stack };

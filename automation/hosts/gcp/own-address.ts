@@ -1,5 +1,6 @@
 import { Resolver } from "node:dns/promises";
 import { isIPv4 } from "node:net";
+import { errorMessage } from "../../../engine/error-message";
 import { PreconditionError } from "../../../engine/precondition";
 
 /** Google's name server (ns1.google.com), and a DNS name whose TXT record returns the caller's public address. */
@@ -21,7 +22,7 @@ export async function callerRange(servers: readonly string[] = [server]): Promis
     if (address !== undefined) return `${address}/32`;
     detail = texts.join(", ");
   } catch (error) {
-    detail = error instanceof Error ? error.message : String(error);
+    detail = errorMessage(error);
   }
   throw new PreconditionError(
     `target gcp allows ssh only from this machine's address, but Google did not report that address (${detail})\nwrite your public address under sshFrom:, such as [203.0.113.7/32]`,

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, renameSync } from "node:fs";
 import * as path from "node:path";
+import { errorMessage } from "../../../engine/error-message";
 import { noteLine } from "../../../config/compatibility/review";
 import type { CellSpec, ClusterSpec, TestSpec } from "../../../config/spec";
 import { upgradedCluster } from "../../../config/test-upgrade";
@@ -115,7 +116,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
       options,
     );
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     const message = `the cell could not be started (${reason})`;
     outcome = {
       ...untouched,

@@ -1,5 +1,6 @@
 import { globSync, lstatSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { errorMessage } from "../../../engine/error-message";
 import { redaction } from "../../../engine/redact";
 import type { CellTests, TestCase } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
@@ -41,7 +42,7 @@ export function collectTests(folder: string, glob: string, secrets: readonly str
       for (const one of readJunit(readFileSync(path.join(folder, file)), clean)) cases.push(one);
       files++;
     } catch (error) {
-      warnings.push(clean(`test.junit: ${file} ${error instanceof Error ? error.message : String(error)}`));
+      warnings.push(clean(`test.junit: ${file} ${errorMessage(error)}`));
     }
   }
   return { tests: files === 0 ? undefined : summed(files, cases), warnings };

@@ -1,4 +1,5 @@
 import { mkdirSync } from "node:fs";
+import { errorMessage } from "../../../engine/error-message";
 import type { BroughtUp } from "../../cluster/up";
 import { takeDown } from "../../cluster/down";
 import type { TestEvidence } from "../../evidence/evidence";
@@ -69,7 +70,7 @@ export async function runCell(
         },
       });
     } catch (error) {
-      failure = { kind: "error", message: error instanceof Error ? error.message : String(error) };
+      failure = { kind: "error", message: errorMessage(error) };
     }
     const ended = new Date().toISOString();
     upgraded = await upgrade?.end();

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { errorMessage } from "../../../engine/error-message";
 import { ConfigError, type Problem } from "../../../config/problems/problem";
 import { printable, show } from "../../../config/problems/wording";
 import { PreconditionError } from "../../../engine/precondition";
@@ -28,7 +29,7 @@ export function beginReports(report: RunReport, folder: string): void {
     keepOutOfGit(folder);
     writeData(report, folder);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw new PreconditionError(
       `reports cannot be written to ${folder} (${reason})\nmake it writable, or name another folder with --out`,
       { cause: error },
@@ -99,11 +100,7 @@ function readText(file: string, folder: string): string {
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
     if (code !== "ENOENT" && code !== "ENOTDIR")
-      throw broken(
-        file,
-        `cannot be read (${error instanceof Error ? error.message : String(error)})`,
-        "make it readable",
-      );
+      throw broken(file, `cannot be read (${errorMessage(error)})`, "make it readable");
     throw broken(file, "does not exist", runsBelow(folder));
   }
   try {
@@ -133,7 +130,7 @@ function parsed(text: string, file: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     throw broken(
       file,
       `is not valid JSON (${reason})`,

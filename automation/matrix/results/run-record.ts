@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../engine/error-message";
 import { isoTime, secondsBetween, type Clock } from "./timeline";
 import { beginReports, writeData, writeReports } from "./run-folder";
 import { unstarted, type CellBasics } from "./cell-basics";
@@ -78,7 +79,7 @@ export class RunRecord {
       write();
       this.#warnings.length = 0;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorMessage(error);
       this.#warnings.splice(0, 1, `the reports in ${this.out} are not complete: ${reason}`);
     }
   }

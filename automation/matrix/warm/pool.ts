@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../engine/error-message";
 import type { CellSpec, TestSpec } from "../../../config/spec";
 import { clientAddress } from "../../../engine/docker-address";
 import type { ClusterChange } from "../../../plan/cluster-change";
@@ -62,7 +63,10 @@ export class WarmPool {
   #creating: Promise<unknown> = Promise.resolve();
 
   static async open(options: PoolOptions): Promise<WarmPool> {
-    return new WarmPool(options, await clientAddress());
+    const pool = new WarmPool(options, await clientAddress());
+    // Restart any warm cluster's background process that is no longer running, for example after a reboot.
+    pool.#all().forEach(ensureCaretaker);
+    return pool;
   }
 
   private constructor(
@@ -70,8 +74,6 @@ export class WarmPool {
     private readonly engine: string,
   ) {
     this.memory = options.freeMemory + memoryOf(this.#idle());
-    // Restart any warm cluster's background process that is no longer running, for example after a reboot.
-    this.#all().forEach(ensureCaretaker);
   }
 
   /** The subnets of idle clusters, which could be evicted to make room for this run's cells. */
@@ -133,7 +135,7 @@ export class WarmPool {
         return this.#leased(cell, change, leader, claim);
       }
     } catch (error) {
-      why = error instanceof Error ? error.message : String(error);
+      why = errorMessage(error);
     }
     try {
       signal.throwIfAborted();
