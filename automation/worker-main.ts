@@ -1,7 +1,7 @@
 import "./system/one-pulumi";
 import {
   type LineBatch,
-  runnerGone,
+  runnerDiedReason,
   stackOf,
   untouched,
   type Answers,
@@ -86,7 +86,8 @@ async function up(job: UpJob): Promise<UpOutcome> {
   const { bringUp } = await import("./cluster/up.js");
   const outcome = await bringUp(job.change, { signal: cancel.signal, onProgress: progress });
   const { kind } = outcome.up;
-  const keep = kind === "ready" || kind === "locked" || job.keepFailed || cancel.signal.reason === runnerGone;
+  const keep =
+    kind === "ready" || kind === "locked" || job.keepFailed || cancel.signal.reason === runnerDiedReason;
   if (!keep) destroying(`removing ${stackOf(job)}`);
   const left = keep ? [] : await takeDown(stackOf(job), destroying, outcome.stack);
   for (const thing of left)
@@ -102,7 +103,7 @@ async function hosts(job: HostsJob): Promise<UpOutcome> {
   const { makeHostsStack } = await import("./hosts/gcp/machines-stack.js");
   const onProgress = (text: string): void => progress("create", text);
   const { up, stack } = await makeHostsStack(job, { signal: cancel.signal, onProgress });
-  if (up.kind === "ready" || up.kind === "locked" || cancel.signal.reason === runnerGone) return up;
+  if (up.kind === "ready" || up.kind === "locked" || cancel.signal.reason === runnerDiedReason) return up;
   const left = await takeDown(job.name, destroying, stack);
   if (left.length === 0) return up;
   return { ...up, message: `${up.message}\ncould not be removed: ${left.join(", ")}` };
@@ -131,7 +132,7 @@ process.on("unhandledRejection", (error) => {
   if (!cancel.signal.aborted) throw error;
 });
 process.once("disconnect", () => {
-  cancel.abort(runnerGone);
+  cancel.abort(runnerDiedReason);
 });
 process.once("SIGTERM", () => {
   cancel.abort();

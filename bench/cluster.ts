@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../automation/system/paths";
 import { cli, execute, limits, progress, specOf, text } from "./common";
-import { composeWords, measureCompose } from "./compose";
+import { composeCommand, measureCompose } from "./compose";
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";
 import { type Bench, type Samples, separator } from "./samples";
 
@@ -30,7 +30,7 @@ const phases = [
  * same operations with the plain docker client and with Compose.
  */
 export async function measureCluster({ rounds, name, folder, samples }: Bench): Promise<void> {
-  const compose = await composeWords();
+  const compose = await composeCommand();
   if (compose === undefined) progress("Compose is not installed, so it is not measured");
   const file = path.join(folder, "cluster.yaml");
   writeFileSync(file, text("Cluster", { name, cluster }));

@@ -10,7 +10,7 @@ import type { Samples } from "./samples";
 const run = promisify(execFile);
 
 /** Returns the command that runs Docker Compose, or undefined if Compose is not installed. */
-export async function composeWords(): Promise<readonly string[] | undefined> {
+export async function composeCommand(): Promise<readonly string[] | undefined> {
   for (const words of [["docker", "compose"], ["docker-compose"]]) {
     const [command = "", ...rest] = words;
     const isInstalled = await run(command, [...rest, "version"]).then(

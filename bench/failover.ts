@@ -8,10 +8,10 @@ import { bringUpByDocker, floorPlan } from "./docker-baseline";
 /**
  * The failover benchmark kills the leading master, and measures the time until all agents have registered
  * with a new leader. It uses a simulated cluster on local Docker with `timings: fast` and three each of
- * ZooKeeper servers, masters and agents. It exits with 1 if a failover takes {@link MOST_SECONDS} or more. It
+ * ZooKeeper servers, masters and agents. It exits with 1 if a failover takes {@link MAX_SECONDS} or more. It
  * needs Linux, where containers are reachable by address.
  */
-const MOST_SECONDS = 3;
+const MAX_SECONDS = 3;
 const AGENTS = 3;
 const runs = Number(process.argv[2] ?? 5);
 
@@ -51,7 +51,7 @@ async function main(): Promise<void> {
     `a leading master with all ${AGENTS} agents after the death of the first, ${runs} times: ` +
       `median ${middle.toFixed(2)} s, from ${fastest.toFixed(2)} to ${slowest.toFixed(2)} s\n`,
   );
-  if (slowest >= MOST_SECONDS) process.exitCode = 1;
+  if (slowest >= MAX_SECONDS) process.exitCode = 1;
 }
 
 /** Waits until one master is the leader and all agents have registered with it. */

@@ -12,7 +12,7 @@ import { type Bench, separator } from "./samples";
 
 const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
 const cells = ["1", "2", "3", "4", "5", "6", "7", "8"];
-const atOnce = 2;
+const maxConcurrency = 2;
 
 /**
  * Measures `mesos-matrix run`. Each round also times a baseline that creates the same clusters with the plain
@@ -62,7 +62,15 @@ function runArguments(bench: Bench): string[] {
     test: { command: testOf(bench) },
   };
   writeFileSync(file, text("Matrix", matrix));
-  return ["run", file, "--concurrency", `${atOnce}`, "--out", path.join(bench.folder, "runs"), "--json"];
+  return [
+    "run",
+    file,
+    "--concurrency",
+    `${maxConcurrency}`,
+    "--out",
+    path.join(bench.folder, "runs"),
+    "--json",
+  ];
 }
 
 async function timeRun(what: string, bench: Bench, ...flags: string[]): Promise<RunReport> {
@@ -88,7 +96,9 @@ async function matrixByDocker(bench: Bench): Promise<void> {
       }
     }
   };
-  await bench.samples.time("docker client: matrix", () => Promise.all(Array.from({ length: atOnce }, work)));
+  await bench.samples.time("docker client: matrix", () =>
+    Promise.all(Array.from({ length: maxConcurrency }, work)),
+  );
 }
 
 /** Measures the time from saving a file to the start of the first test. Two cells keep the rounds short. */

@@ -2,7 +2,7 @@ import { LABEL } from "../plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { serviceAddress } from "../plan/cluster";
-import { asMade } from "../plan/living-containers";
+import { asCreated } from "../plan/living-containers";
 import type { ContainerPlan, UploadPlan } from "../plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
@@ -32,7 +32,7 @@ export function planContainer(
   parent: pulumi.Resource,
   sharing?: docker.Container,
 ): docker.Container {
-  const plan = asMade(planned);
+  const plan = asCreated(planned);
   const host = infrastructure.host(plan.host);
   const turn = host.turn();
   const volumes = plan.mounts.map(({ volume, path }) => ({

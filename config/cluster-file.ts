@@ -3,7 +3,7 @@ import { withValue } from "./axes/axis-names";
 import { buildCluster, checkCluster } from "./cluster";
 import type { Fault } from "./problems/fault";
 import { clusterFileSchema, clusterFrame } from "./file-schema";
-import { whyWithoutEffect } from "./axes/axes-without-effect";
+import { noEffectReason } from "./axes/axes-without-effect";
 import { withCoercedValues } from "./one-meaning";
 import { checkSchema } from "./problems/schema-check";
 import { nearestName } from "./fields/name";
@@ -53,8 +53,8 @@ export function parseCluster(
     ...faults,
     ...wrong,
     ...missing,
-    ...twoNames(source.value),
-    ...idleOverrides(written.value, overrides),
+    ...conflictingNameFaults(source.value),
+    ...ineffectiveOverrides(written.value, overrides),
   ];
   if (all.length > 0 || input === undefined) throw new ConfigError(source.problems(all));
   const name = overrides.name ?? frame.output?.name ?? input.name ?? nearestName(defaultName);
@@ -83,9 +83,9 @@ function overridden(cluster: unknown, { version, image, name }: ClusterOverrides
 }
 
 /** Reports a version or image override that would have no effect. */
-function idleOverrides(cluster: unknown, { version, image }: ClusterOverrides): Fault[] {
+function ineffectiveOverrides(cluster: unknown, { version, image }: ClusterOverrides): Fault[] {
   return Object.entries({ version, image }).flatMap(([key, wanted]): Fault[] => {
-    const why = wanted === undefined ? undefined : whyWithoutEffect(cluster, ["mesos", key]);
+    const why = wanted === undefined ? undefined : noEffectReason(cluster, ["mesos", key]);
     if (why === undefined) return [];
     const message = `the ${key} ${show(wanted)} from the command line would change nothing: ${why}`;
     const cure = `remove these, or give no ${key} on the command line`;
@@ -93,7 +93,7 @@ function idleOverrides(cluster: unknown, { version, image }: ClusterOverrides): 
   });
 }
 
-function twoNames(document: unknown): Fault[] {
+function conflictingNameFaults(document: unknown): Fault[] {
   const outer = valueAt(document, ["name"]);
   const inner = valueAt(document, ["cluster", "name"]);
   if (outer === undefined || inner === undefined || outer === inner) return [];

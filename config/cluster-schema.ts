@@ -3,7 +3,7 @@ import { everyFlagName, type MesosRole } from "../mesos/flags/flags";
 import { allVersions } from "../mesos/versions";
 import { mesosEnvNameRule } from "./fields/env-names";
 import { countSchema, durationSchema, envSchema, flagsSchema, ttlSchema } from "./fields/field-schemas";
-import { customIssue, field, ruled, ruledKeys } from "./problems/hints";
+import { customIssue, field, withRule, recordWithKeyRule } from "./problems/hints";
 import { mesosImageSchema, ownImageSchema } from "./images/image-schema";
 import { commitFaults, commitRule } from "./fields/mesos-commit";
 import { javaSchema, libmesosSchema } from "./fields/libmesos";
@@ -24,21 +24,21 @@ import {
   installRule,
   mastersCountRule,
   mesosVersionRule,
-  MOST_AGENTS,
-  MOST_GROUPS,
+  MAX_AGENTS,
+  MAX_GROUPS,
   timingsRule,
   zookeeperCountRule,
   zookeeperVersionRule,
 } from "./fields/field-rules";
 import { appsSchema, loadBalancerSchema, marathonSchema, mesosDnsSchema } from "./services/service-schemas";
 
-const version = field(ruled(z.string(), mesosVersionRule), {
+const version = field(withRule(z.string(), mesosVersionRule), {
   wanted: "a Mesos version in quotes, such as 1.11.0 or 1.8.0-rc3",
   example: '"1.11.0"',
   editor: { enum: allVersions().map(({ tag }) => tag) },
 });
 
-const zookeeperVersion = field(ruled(z.string(), zookeeperVersionRule), {
+const zookeeperVersion = field(withRule(z.string(), zookeeperVersionRule), {
   wanted: "a ZooKeeper version in quotes, such as 3.6 or 3.6.4",
   example: '"3.6"',
   editor: { pattern: "^3\\.\\d{1,2}(?:\\.\\d{1,2})?$" },
@@ -54,7 +54,7 @@ const mesosFlags = (...roles: readonly MesosRole[]): typeof flagsSchema =>
     editor: { propertyNames: { enum: [...new Set(roles.flatMap(everyFlagName))] } },
   });
 
-export const nameSchema = field(ruled(z.string(), nameRule), {
+export const nameSchema = field(withRule(z.string(), nameRule), {
   wanted: "a name of a-z, 0-9 and hyphens",
   example: "my-cluster",
   editor: { pattern: "^[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])?$" },
@@ -62,16 +62,16 @@ export const nameSchema = field(ruled(z.string(), nameRule), {
 
 /** Accepts the same formats as the agent's `--resources` flag: text, a file path, or a JSON list. */
 const resources = field(
-  z.union([ruled(z.string(), resourcesRule), ruled(z.array(z.json()), resourceListRule)]),
+  z.union([withRule(z.string(), resourcesRule), withRule(z.array(z.json()), resourceListRule)]),
   { wanted: "the resources of each agent, in quotes", example: '"cpus:1;mem:512"' },
 );
 
 /** Accepts a mapping, or text in the format of the agent's `--attributes` flag. */
 const attributes = field(
   z.union([
-    ruled(z.string(), attributesRule),
-    ruledKeys(
-      field(ruled(z.string(), attributeValueRule), {
+    withRule(z.string(), attributesRule),
+    recordWithKeyRule(
+      field(withRule(z.string(), attributeValueRule), {
         wanted: "text, in quotes where YAML would read something else",
         example: "a",
       }),
@@ -94,7 +94,7 @@ export const clusterSchema = field(
           .strictObject({
             version: version.optional(),
             image: mesosImageSchema.optional(),
-            commit: field(ruled(z.string(), commitRule), {
+            commit: field(withRule(z.string(), commitRule), {
               wanted: "a commit of Mesos in quotes, 7 to 40 digits of its hash",
               example: '"c1b42f79d157"',
             }).optional(),
@@ -137,23 +137,23 @@ export const clusterSchema = field(
       { wanted: "a mapping with the masters' count", example: "{ count: 1 }", remedyFor: countRemedy },
     ).optional(),
     agents: field(
-      ruled(
+      withRule(
         z.array(
           field(
             z.strictObject({
-              count: countSchema(agentsCountRule, "2", { minimum: 1, maximum: MOST_AGENTS }).optional(),
+              count: countSchema(agentsCountRule, "2", { minimum: 1, maximum: MAX_AGENTS }).optional(),
               version: version.optional(),
               image: mesosImageSchema.optional(),
               resources: resources.optional(),
               attributes: attributes.optional(),
               java: javaSchema.optional(),
-              install: field(ruled(z.string(), installRule), {
+              install: field(withRule(z.string(), installRule), {
                 wanted: "shell commands, run as root once for each image",
                 example: '"apt-get update && apt-get install -y python3-venv"',
                 remedyFor: (value) =>
                   Array.isArray(value) ? "a multi-line string: install: | and the lines below" : undefined,
               }).optional(),
-              containerizers: field(ruled(z.string(), containerizersRule), {
+              containerizers: field(withRule(z.string(), containerizersRule), {
                 wanted: "the containerizers for tasks: mesos, or docker,mesos",
                 example: '"docker,mesos"',
               }).optional(),
@@ -170,7 +170,7 @@ export const clusterSchema = field(
         wanted: "a list of groups of agents",
         example: "[{ count: 2 }]",
         remedyFor: groupsRemedy,
-        editor: { minItems: 1, maxItems: MOST_GROUPS },
+        editor: { minItems: 1, maxItems: MAX_GROUPS },
       },
     ).optional(),
     libmesos: libmesosSchema.optional(),
@@ -180,14 +180,14 @@ export const clusterSchema = field(
     apps: appsSchema.optional(),
     appsTimeout: durationSchema("5m").optional(),
     flags: mesosFlags("master", "agent").optional(),
-    timings: field(ruled(z.string(), timingsRule), {
+    timings: field(withRule(z.string(), timingsRule), {
       wanted: "default or fast",
       example: "fast",
       editor: { enum: ["default", "fast"] },
     }).optional(),
     allow: field(
       z.array(
-        field(ruled(z.string(), ruleIdRule), {
+        field(withRule(z.string(), ruleIdRule), {
           wanted: "the id of a rule",
           example: "agent-newer-than-master",
           editor: { enum: allRules().map(({ id }) => id) },
@@ -201,7 +201,7 @@ export const clusterSchema = field(
     ).optional(),
     confirm: field(
       z.array(
-        field(ruled(z.string(), dangerIdRule), { wanted: "the id of a danger", example: "tasks-lost" }),
+        field(withRule(z.string(), dangerIdRule), { wanted: "the id of a danger", example: "tasks-lost" }),
       ),
       {
         wanted: "a list of dangers that you accept in a change",

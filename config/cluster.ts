@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { usualSource } from "../mesos/images/availability";
+import { defaultSource } from "../mesos/images/availability";
 import { isVendor } from "../mesos/images/images";
 import { defaultZookeeper } from "../mesos/services/zookeeper";
 import { findVersion, twinOf } from "../mesos/versions";
@@ -67,7 +67,7 @@ function imageOf(
   commit: string | undefined,
 ): ImageSource {
   if (written !== undefined) return buildImage(written, commit ?? version);
-  const kind = usualSource(version);
+  const kind = defaultSource(version);
   const isDefault = isVendor(kind) || (kind === "apache" && findVersion(version)?.kind === "candidate");
   return isDefault ? { kind, usual: true } : buildImage(kind, commit ?? version);
 }

@@ -7,7 +7,7 @@ import { referenceRule } from "./images/docker-names";
 import { testEnvNameRule } from "./fields/env-names";
 import { testValueRule } from "./fields/test-variables";
 import type { Finding, Rule } from "./problems/fault";
-import { customIssue, field, ruled } from "./problems/hints";
+import { customIssue, field, withRule } from "./problems/hints";
 import type { Hint } from "./problems/hints";
 import { upgradeRule } from "./test-upgrade";
 import { apiVersionRule, processTextRule } from "./fields/field-rules";
@@ -16,12 +16,12 @@ import { show, yamlText } from "./problems/wording";
 const anyMapping = z.record(z.string(), z.unknown());
 
 const header = (kind: "Cluster" | "Matrix") => ({
-  apiVersion: field(ruled(z.string(), apiVersionRule), {
+  apiVersion: field(withRule(z.string(), apiVersionRule), {
     wanted: "the version of this file format",
     example: "mesos-matrix/v1",
     editor: { const: "mesos-matrix/v1" },
   }),
-  kind: field(ruled(z.string(), kindRule(kind)), {
+  kind: field(withRule(z.string(), kindRule(kind)), {
     wanted: "what the file describes",
     example: kind,
     editor: { const: kind },
@@ -34,7 +34,7 @@ const cells = field(
   { wanted: "a list of mappings from axes to values", example: '[{ mesos: "1.11.0" }]' },
 );
 
-const word = field(ruled(z.string(), processTextRule), {
+const word = field(withRule(z.string(), processTextRule), {
   wanted: "text, in quotes where YAML would read something else",
   example: "node",
 });
@@ -42,22 +42,22 @@ const word = field(ruled(z.string(), processTextRule), {
 const testSchema = field(
   z
     .strictObject({
-      command: field(ruled(z.array(word), commandRule), {
+      command: field(withRule(z.array(word), commandRule), {
         wanted: "a list of strings, the program and its arguments, since no shell reads it",
         example: "[node, my-test.js]",
-        remedyFor: listOfWords,
+        remedyFor: argumentListHint,
       }),
-      build: field(ruled(z.array(word), commandRule), {
+      build: field(withRule(z.array(word), commandRule), {
         wanted: "a list of strings: a command that runs once, before any cluster is created",
         example: "[mvn, test-compile]",
-        remedyFor: listOfWords,
+        remedyFor: argumentListHint,
       }).optional(),
-      image: field(ruled(z.string(), referenceRule), {
+      image: field(withRule(z.string(), referenceRule), {
         wanted: "the name of a Docker image to run the command in",
         example: "node:24",
       }).optional(),
       timeout: durationSchema("10m").optional(),
-      junit: field(ruled(z.string(), junitGlobRule), {
+      junit: field(withRule(z.string(), junitGlobRule), {
         wanted: "a pattern of files below the folder MESOS_MATRIX_OUT",
         example: '"junit/**/*.xml"',
       }).optional(),
@@ -67,7 +67,7 @@ const testSchema = field(
       }).optional(),
       upgrade: field(
         z.strictObject({
-          to: field(ruled(z.string(), upgradeRule), { wanted: "a release of Mesos", example: '"1.11.0"' }),
+          to: field(withRule(z.string(), upgradeRule), { wanted: "a release of Mesos", example: '"1.11.0"' }),
           after: durationSchema("10s").optional(),
         }),
         {
@@ -195,7 +195,7 @@ function commandRule(command: readonly string[]): Finding | undefined {
  * Suggests an argument list for a command that was written as one string, using `sh -c` if the command contains shell
  * syntax.
  */
-function listOfWords(value: unknown): string | undefined {
+function argumentListHint(value: unknown): string | undefined {
   if (typeof value !== "string" || value.trim() === "" || value.length > 300) return undefined;
   const line = value.trim();
   const words = /[|&;<>$`"'\\*?(){}~#\n]/.test(line) ? ["sh", "-c", line] : line.split(/\s+/);
@@ -204,6 +204,6 @@ function listOfWords(value: unknown): string | undefined {
 
 function commandOnly(value: unknown): string | undefined {
   if (Array.isArray(value)) return "{ command: [...] } with this list";
-  const words = listOfWords(value);
+  const words = argumentListHint(value);
   return words === undefined ? undefined : `{ command: ${words} }`;
 }

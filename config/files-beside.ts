@@ -8,7 +8,7 @@ import type { AppSpec, ClusterSpec, EnvValue, FlagValue, MountSpec } from "./spe
 export type Locate = (path: string) => string;
 
 /** Creates a path resolver for a config file in `folder`. */
-export function beside(folder: string, exists: (path: string) => boolean): Locate {
+export function locatorFor(folder: string, exists: (path: string) => boolean): Locate {
   return (path) => {
     const near = join(folder, path);
     return path === "" || isAbsolute(path) || !exists(near) ? path : near;

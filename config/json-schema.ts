@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { clusterFileSchema, matrixFileSchema } from "./file-schema";
-import { wordsOf } from "./one-meaning";
+import { enumValuesOf } from "./one-meaning";
 
 /** Enums with more values than this, such as the list of versions, stay case-sensitive in editors. */
-const MOST_WORDS = 10;
+const MAX_ENUM_VALUES = 10;
 
 /**
  * Returns the JSON Schema of a Cluster or Matrix file, for editors. It covers keys, types and enums. Rules that depend
@@ -29,8 +29,8 @@ function allowOtherSpellings(schema: z.core.$ZodType, json: Record<string, unkno
     });
   }
   if (!(schema instanceof z.ZodString)) return;
-  const words = wordsOf(schema);
-  if (words.length > 0 && words.length <= MOST_WORDS) {
+  const words = enumValuesOf(schema);
+  if (words.length > 0 && words.length <= MAX_ENUM_VALUES) {
     delete json.enum;
     delete json.const;
     // Put the enum before the pattern, so that editors offer its values as completions.

@@ -14,7 +14,7 @@ import { withResourceFiles } from "./fields/resource-files";
 import { withAppFiles } from "./services/app-files";
 import { parseCluster, stemOf } from "./cluster-file";
 import type { ClusterOverrides } from "./cluster-file";
-import { beside, locatedMounts, locatedValues, withLocatedFiles } from "./files-beside";
+import { locatorFor, locatedMounts, locatedValues, withLocatedFiles } from "./files-beside";
 import { testMounts, withMountedPaths, type MountedPath } from "./mounted-paths";
 import { parseMatrix } from "./matrix";
 import { nearest } from "./problems/nearest";
@@ -152,7 +152,7 @@ export function loadSettings(settings: Settings): ClusterSpec {
  * Resolves paths and inlines app and resource files. Relative paths are first looked up in the config file's folder.
  */
 function withFiles(spec: ClusterSpec, config: string, shown = config): ClusterSpec {
-  const located = withLocatedFiles(spec, beside(dirname(config), existsSync));
+  const located = withLocatedFiles(spec, locatorFor(dirname(config), existsSync));
   return withMountedPaths(withResourceFiles(withAppFiles(located, readText), readText), shown, inspectPath);
 }
 
@@ -169,7 +169,7 @@ export function inspectPath(path: string): MountedPath | undefined {
 
 function matrixOf(text: string, shown: string, path: string): MatrixSpec {
   const matrix = parseMatrix(text, shown);
-  const locate = beside(dirname(path), existsSync);
+  const locate = locatorFor(dirname(path), existsSync);
   const env = locatedValues(matrix.test.env, locate);
   const { mounts } = matrix.test;
   const seen =

@@ -1,4 +1,4 @@
-import { mergeAlike } from "./problems/repeated-faults";
+import { mergeSimilar } from "./problems/repeated-faults";
 import { cellView, readAxes } from "./axes/axes";
 import type { Axis } from "./axes/axes";
 import { describe, readCells } from "./axes/cells";
@@ -11,7 +11,7 @@ import { parseDuration } from "./fields/duration";
 import type { Fault } from "./problems/fault";
 import { matrixFileSchema, matrixFrame } from "./file-schema";
 import type { TestInput } from "./file-schema";
-import { alikeValues, idleAxes } from "./axes/axes-without-effect";
+import { equivalentValues, ineffectiveAxes } from "./axes/axes-without-effect";
 import { withCoercedValues } from "./one-meaning";
 import { checkSchema } from "./problems/schema-check";
 import { nearestName } from "./fields/name";
@@ -59,11 +59,15 @@ export function parseMatrix(text: string, file: string): MatrixSpec {
     images.push(...imageUses(input, view));
   }
   const first = cellView(cluster, axes, cells[0] ?? []).value;
-  faults.push(...mergeAlike(inCells), ...unversionedImageFaults(images), ...idleAxes(axes, first, source));
+  faults.push(
+    ...mergeSimilar(inCells),
+    ...unversionedImageFaults(images),
+    ...ineffectiveAxes(axes, first, source),
+  );
   const test = frame.output?.test;
   const timeout = parseDuration(test?.timeout ?? "") ?? TEST_TIMEOUT;
   faults.push(...drillFaults({ axes, cells: specs, test, timeout }, source));
-  if (faults.length === 0) faults.push(...alikeValues(axes, specs));
+  if (faults.length === 0) faults.push(...equivalentValues(axes, specs));
   if (frame.output?.test.upgrade !== undefined) faults.push(...upgradeFaults(specs, source));
   if (faults.length > 0 || frame.output === undefined) throw new ConfigError(source.problems(faults));
   const { command, build = [], upgrade } = frame.output.test;

@@ -11,7 +11,7 @@ export interface MountedPath {
 }
 
 /** Inspects a local path. Returns undefined if it does not exist. */
-export type Look = (path: string) => MountedPath | undefined;
+export type PathInspector = (path: string) => MountedPath | undefined;
 
 const sockets = ["/run/docker.sock", "/var/run/docker.sock"];
 
@@ -43,7 +43,7 @@ export function mountFinding(source: string, found: MountedPath | undefined): Fi
  * @param file the config file's name in messages
  * @throws ConfigError listing every invalid mount
  */
-export function withMountedPaths(spec: ClusterSpec, file: string, look: Look): ClusterSpec {
+export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInspector): ClusterSpec {
   const { masters, agents, target } = spec;
   const places = [masters, ...agents].map(({ mounts }, i): [Path, typeof mounts] => [
     i === 0 ? ["masters"] : ["agents", i - 1],
@@ -76,7 +76,7 @@ export function withMountedPaths(spec: ClusterSpec, file: string, look: Look): C
 }
 
 /** Checks the mounts of the test container, which always runs locally, and makes their paths absolute. */
-export function testMounts(mounts: readonly MountSpec[], file: string, look: Look): MountSpec[] {
+export function testMounts(mounts: readonly MountSpec[], file: string, look: PathInspector): MountSpec[] {
   refuse(
     file,
     findings(["test"], mounts, (source) => mountFinding(source, look(source))),

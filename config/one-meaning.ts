@@ -24,14 +24,14 @@ export function withCoercedValues<V extends View>(view: V, schema: z.ZodType): V
 }
 
 /** Returns a field's allowed values, if it is an enum. */
-export function wordsOf(schema: z.ZodType): string[] {
+export function enumValuesOf(schema: z.ZodType): string[] {
   const { enum: words, const: word } = schema.meta() ?? {};
   return [words, word].flat().filter((one) => typeof one === "string");
 }
 
 function fromText(text: string, wanted: readonly z.ZodType[]): Scalar {
   if (wanted.some((one) => one instanceof z.ZodString)) {
-    return wanted.flatMap(wordsOf).find((word) => word.toLowerCase() === text.toLowerCase()) ?? text;
+    return wanted.flatMap(enumValuesOf).find((word) => word.toLowerCase() === text.toLowerCase()) ?? text;
   }
   if (wanted.some((one) => one instanceof z.ZodNumber)) return asNumber(text);
   return wanted.some((one) => one instanceof z.ZodBoolean) ? asBoolean(text) : text;

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { clientConfigFolder, usualSocket } from "./docker-address";
+import { clientConfigFolder, defaultSocket } from "./docker-address";
 import { inspectImages } from "./docker-queries";
 
 /**
@@ -20,7 +20,7 @@ type Proxies = Readonly<Record<string, Readonly<Record<string, unknown>> | undef
  * on. Source: docker/cli cli/config/configfile/file.go.
  */
 function clientProxies(): Record<string, string> {
-  const { DOCKER_HOST = `unix://${usualSocket}` } = process.env;
+  const { DOCKER_HOST = `unix://${defaultSocket}` } = process.env;
   let proxies: Proxies | undefined;
   try {
     ({ proxies } = JSON.parse(readFileSync(path.join(clientConfigFolder(), "config.json"), "utf8")) as {

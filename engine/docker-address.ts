@@ -5,7 +5,7 @@ import { docker } from "./docker";
 import { PreconditionError } from "./precondition";
 
 /** The Docker engine's default socket. */
-export const usualSocket = "/var/run/docker.sock";
+export const defaultSocket = "/var/run/docker.sock";
 
 export interface DockerContext {
   readonly Name: string;
@@ -37,7 +37,7 @@ export async function currentContext(): Promise<DockerContext | undefined> {
 export async function clientAddress(): Promise<string> {
   const { DOCKER_HOST = "" } = process.env;
   if (DOCKER_HOST !== "") return DOCKER_HOST;
-  return (await currentContext())?.Endpoints.docker?.Host ?? `unix://${usualSocket}`;
+  return (await currentContext())?.Endpoints.docker?.Host ?? `unix://${defaultSocket}`;
 }
 
 /**
@@ -62,7 +62,7 @@ export async function engineAddress(): Promise<string | undefined> {
         `export DOCKER_HOST=${address} DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH=${context.Storage.TLSPath}/docker`,
     );
   }
-  return address === `unix://${usualSocket}` || address === "" ? undefined : address;
+  return address === `unix://${defaultSocket}` || address === "" ? undefined : address;
 }
 
 /** The folder with the docker client's config.json. */

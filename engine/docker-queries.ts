@@ -166,8 +166,8 @@ async function inspectByClient<Kind extends keyof Kinds>(
   options: QueryOptions,
 ): Promise<Kinds[Kind][]> {
   // `docker inspect` fails if an object is missing, but still prints the other objects.
-  const despite = /no such (?:container|image|volume|network)|network \S+ not found/i;
-  return JSON.parse(await docker([kind, "inspect", ...names], { ...options, despite })) as Kinds[Kind][];
+  const ignoreError = /no such (?:container|image|volume|network)|network \S+ not found/i;
+  return JSON.parse(await docker([kind, "inspect", ...names], { ...options, ignoreError })) as Kinds[Kind][];
 }
 
 /**

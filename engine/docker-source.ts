@@ -1,6 +1,6 @@
 import { PassThrough, type Readable } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
-import { checkedApiVariable, dockerWords, type DockerOptions } from "./docker";
+import { checkedApiVariable, dockerArgs, type DockerOptions } from "./docker";
 import { startProgram } from "./program";
 
 /** A docker command, such as `docker save`, whose output is streamed to another command. */
@@ -18,7 +18,7 @@ export interface SourceFailure {
   /** The exit code, or null if the command was killed or could not be started. */
   readonly code: number | null;
   /** The tail of the command's stderr. */
-  readonly said: string;
+  readonly stderr: string;
 }
 
 /**
@@ -34,12 +34,12 @@ export function dockerSource(
   const output = new PassThrough();
   const stop = new AbortController();
   const ended = checkedApiVariable(options.engine).then(async (env): Promise<SourceFailure> => {
-    const client = startProgram("docker", dockerWords(args, options), { env, signal: stop.signal });
+    const client = startProgram("docker", dockerArgs(args, options), { env, signal: stop.signal });
     client.child.stdout?.pipe(output);
     const { code, stderr, startError } = await client.ended;
     // End the stream explicitly: piping does not end it if the docker client was killed or never started.
     if (code === undefined) output.end();
-    return { code: code ?? null, said: startError?.message ?? stderr.trim() };
+    return { code: code ?? null, stderr: startError?.message ?? stderr.trim() };
   });
   const end = (): void => stop.abort();
   return {

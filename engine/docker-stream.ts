@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { checkedApiVariable, dockerFailure, type DockerOptions, dockerWords } from "./docker";
+import { checkedApiVariable, dockerFailure, type DockerOptions, dockerArgs } from "./docker";
 import { collect, startProgram } from "./program";
 
 /** A docker command that may take minutes, and whose output is reported line by line. */
@@ -19,7 +19,7 @@ export async function dockerStream(args: readonly string[], options: StreamOptio
   const { engine, signal, stdin, timeout } = options;
   const env = { ...(await checkedApiVariable(engine)), ...options.env };
   signal?.throwIfAborted();
-  const { child, ended } = startProgram("docker", dockerWords(args, options), {
+  const { child, ended } = startProgram("docker", dockerArgs(args, options), {
     stdio: [stdin === undefined ? "ignore" : "pipe", "pipe", "pipe"],
     env,
     timeout,

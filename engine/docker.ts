@@ -43,7 +43,7 @@ export interface DockerOptions {
   readonly timeout?: number;
   readonly signal?: AbortSignal | undefined;
   /** A failure is ignored if the command's stderr matches this pattern. */
-  readonly despite?: RegExp;
+  readonly ignoreError?: RegExp;
   /** Extra variables for the client, which passes them on to a container with `--env NAME`. */
   readonly env?: Readonly<Record<string, string>>;
   /** Whether to return stderr as well as stdout. `docker logs` writes the container's stderr there. */
@@ -60,7 +60,7 @@ export async function docker(args: readonly string[], options: DockerOptions = {
   const { engine, signal, timeout = 30, detached = false } = options;
   const pinned = pinnedApis.has(engine);
   const env = { ...apiVariable(engine), ...options.env };
-  const result = await runProgram("docker", dockerWords(args, options), { timeout, signal, env, detached });
+  const result = await runProgram("docker", dockerArgs(args, options), { timeout, signal, env, detached });
   const { code, stdout, stderr } = result;
   // `docker info --format` exits with 0 even if the engine rejects the API version, so always check its stderr.
   const refused = code !== 0 || args[0] === "info" ? tooNew.exec(stderr) : null;
@@ -68,7 +68,7 @@ export async function docker(args: readonly string[], options: DockerOptions = {
     pinnedApis.set(engine, refused[1] ?? refused[2] ?? "");
     return docker(args, options);
   }
-  if (code !== 0 && options.despite?.test(stderr) !== true) throw dockerFailure(args, result, timeout);
+  if (code !== 0 && options.ignoreError?.test(stderr) !== true) throw dockerFailure(args, result, timeout);
   return options.both === true ? `${stdout}${stderr}` : stdout;
 }
 
@@ -130,7 +130,7 @@ export function stamp(line: string): string {
 }
 
 /** Prepends the `--config` and `--host` options to a docker command's arguments. */
-export function dockerWords(
+export function dockerArgs(
   args: readonly string[],
   { engine, config }: Pick<DockerOptions, "engine" | "config">,
 ): string[] {

@@ -63,15 +63,17 @@ export async function cleanAfterAgents(
 ): Promise<string[]> {
   const agents = await inspectContainers(ids, { engine });
   // Kill the agents one at a time, because some engines lose track of a network's containers if several exit at once.
-  for (const { Id, State } of agents.filter(canLeaveSomething)) {
+  for (const { Id, State } of agents.filter(mayLeaveHostState)) {
     if (liveStates.includes(State.Status))
-      await docker(["kill", Id], { engine, despite: /is not running|no such container/i }).catch(() => "");
+      await docker(["kill", Id], { engine, ignoreError: /is not running|no such container/i }).catch(
+        () => "",
+      );
   }
   const failures = await Promise.all(
     volumes.map(async ({ Name, Mountpoint }): Promise<string[]> => {
       const agent = agents.find(({ Mounts }) => Mounts.some(({ Source }) => Source === Mountpoint));
       if (agent === undefined) return cleanAfterRemoved(cluster, Name, Mountpoint, engine);
-      if (!canLeaveSomething(agent)) return [];
+      if (!mayLeaveHostState(agent)) return [];
       const sharedFolder = agent.Mounts.find(({ Propagation }) => Propagation === "rshared")?.Source;
       return cleanHost(Name, { cluster, image: agent.Image, sharedFolder }, engine).then(
         () => [],
@@ -82,7 +84,7 @@ export async function cleanAfterAgents(
   return failures.flat();
 }
 
-function canLeaveSomething({ Mounts, HostConfig }: DockerContainer): boolean {
+function mayLeaveHostState({ Mounts, HostConfig }: DockerContainer): boolean {
   if (!Mounts.some(({ Destination }) => Destination === cgroupFolder)) return false;
   // Exclude agents that mount the host's cgroups but have no cgroup root of their own. These are simulated agents with
   // Docker tasks, and agents created by earlier mesos-matrix releases.

@@ -42,7 +42,7 @@ export async function withLinks<T>(
   const tries = await Promise.allSettled(hosts.map((host) => SshLink.open(host, signal)));
   const links = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
   try {
-    throwTogether(tries.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : [])));
+    throwCombined(tries.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : [])));
     return await work(links);
   } finally {
     await Promise.all(links.map((link) => link.close()));
@@ -50,7 +50,7 @@ export async function withLinks<T>(
 }
 
 /** Throws one HostError that combines the errors of several hosts. An error of any other type takes precedence. */
-export function throwTogether(errors: readonly unknown[]): void {
+export function throwCombined(errors: readonly unknown[]): void {
   const other = errors.find((error) => !(error instanceof HostError));
   if (other !== undefined) throw other as Error;
   if (errors.length === 0) return;

@@ -5,7 +5,7 @@ import { engineVersion, inspectNetworks } from "./docker-queries";
  * to remove the empty network until Docker is restarted. The bug was fixed in Docker 28.1. Source: moby/moby
  * libnetwork/endpoint_cnt.go, libnetwork/network.go.
  */
-export async function canLoseCount(engine?: string): Promise<boolean> {
+export async function hasEndpointCountBug(engine?: string): Promise<boolean> {
   const { Version } = await engineVersion({ engine });
   const [major = 0, minor = 0] = Version.split(".").map(Number);
   return !(major > 28 || (major === 28 && minor >= 1));

@@ -19,11 +19,11 @@ const longestTakeover = 10_000;
  * @template Holder
  * @param {string} file
  * @param {string} text describes this process
- * @param {(text: string) => Holder | undefined} livingHolder parses a lock file; undefined if it is corrupt
+ * @param {(text: string) => Holder | undefined} liveHolder parses a lock file; undefined if it is corrupt
  * or stale
  * @returns {Holder | undefined} the other holder, or undefined if the lock was acquired
  */
-function tryLock(file, text, livingHolder) {
+function tryLock(file, text, liveHolder) {
   fs.mkdirSync(path.dirname(file), { recursive: true });
   const draft = `${file}.${randomBytes(4).toString("hex")}`;
   fs.writeFileSync(draft, text);
@@ -32,7 +32,7 @@ function tryLock(file, text, livingHolder) {
       const seen = lockText(file);
       // The lock has just been released, so try again.
       if (seen === undefined) continue;
-      const holder = livingHolder(seen);
+      const holder = liveHolder(seen);
       if (holder !== undefined) return holder;
       removeStale(file, seen);
     }

@@ -19,7 +19,7 @@ export type Place = Pick<ContainerPlan, "host" | "network" | "address"> & {
 type Listening = Exclude<Role, "docker-proxy">;
 
 /** The default ports of each role. The first port is used for health checks. It serves HTTP, except on ZooKeeper. */
-export const usualPorts: Readonly<Record<Listening, readonly [number, ...number[]]>> = {
+export const defaultPorts: Readonly<Record<Listening, readonly [number, ...number[]]>> = {
   zookeeper: [2181, 2888, 3888],
   master: [5050],
   agent: [5051],
@@ -106,7 +106,7 @@ function localPlaces(addresses: Addresses): Places {
     host: localHost,
     network: "cluster",
     address,
-    ports: usualPorts[role],
+    ports: defaultPorts[role],
   });
   return {
     zookeeper: (n) => at("zookeeper", addresses.zookeeper(n)),
@@ -121,7 +121,7 @@ function localPlaces(addresses: Addresses): Places {
 function remotePlaces({ hosts, ports }: RemoteInputs): Places {
   const at = (role: Listening, nth: number, key: string): Place => {
     const { name, ip } = hostFor(hosts, role, nth);
-    const { listen, tasks } = ports[key] ?? { listen: usualPorts[role], tasks: undefined };
+    const { listen, tasks } = ports[key] ?? { listen: defaultPorts[role], tasks: undefined };
     return { host: name, network: "host", address: ip, ports: listen, tasks };
   };
   return {

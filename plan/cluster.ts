@@ -102,7 +102,7 @@ function hostPlans({ target }: ClusterSpec, { remote }: PlanInputs): HostPlan[] 
 
 function zookeepers(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: Labels): Planned[] {
   const image = imageOf(inputs.images, "zookeeper");
-  const living = inputs.fixedEnsemble !== true && canChangeMembers(spec);
+  const dynamicMembers = inputs.fixedEnsemble !== true && canChangeMembers(spec);
   const all = numbers(spec.zookeeper.count).map((n) => places.zookeeper(n));
   return all.map((place, i) => {
     const key = nodeKey.zookeeper(i + 1);
@@ -110,15 +110,15 @@ function zookeepers(spec: ClusterSpec, places: Places, inputs: PlanInputs, label
     return {
       volume,
       version: undefined,
-      ...(living ? { member: memberOf(place, i + 1) } : {}),
+      ...(dynamicMembers ? { member: memberOf(place, i + 1) } : {}),
       container: {
         ...common(spec, key, "zookeeper", image, place, labels),
-        entrypoint: living ? ["sh", membersProgram] : [],
+        entrypoint: dynamicMembers ? ["sh", membersProgram] : [],
         argv: [],
         env: { ZOO_MY_ID: String(i + 1), JVMFLAGS: zookeeperJvmFlags, ...image.env },
         publish: [],
         mounts: [{ volume: volume.key, path: "/data" }],
-        uploads: zookeeperFiles(spec, all, place, living),
+        uploads: zookeeperFiles(spec, all, place, dynamicMembers),
       },
     };
   });

@@ -5,7 +5,7 @@ import { rightsOf, usesCgroupRoot } from "../mesos/agent-features";
 import { same } from "./changes/same";
 import { plannedFlags } from "./containers/agent-rights";
 import type { ClusterPlan, ContainerPlan } from "./types";
-import { stayingContainers } from "./var-run";
+import { retainedContainers } from "./var-run";
 
 // Earlier mesos-matrix releases gave agents fewer privileges, no shared mounts, and a single shared cgroup root. A
 // running container cannot gain privileges, and an agent whose cgroup root moves loses track of its tasks. Such an
@@ -23,7 +23,7 @@ export function earlierAgents(
   const agents = deployed.containers.filter(({ role }) => role === "agent");
   const current = plan([]);
   const earlier = plan(agents.map(({ key }) => key));
-  const staying = stayingContainers(earlier, deployed);
+  const staying = retainedContainers(earlier, deployed);
   return agents
     .filter((old) => {
       const next = containerOf(earlier, old.key);

@@ -1,5 +1,5 @@
 import { logToStderr } from "./containers/mesos-dns";
-import { stayingContainers } from "./var-run";
+import { retainedContainers } from "./var-run";
 import type { ClusterPlan, ContainerPlan } from "./types";
 
 // Some container settings change without the user asking: they come from a newer mesos-matrix release, or from a host's
@@ -9,7 +9,7 @@ import type { ClusterPlan, ContainerPlan } from "./types";
 export function withEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
   const containers = plan.containers.map((container) => {
     const old = deployed.containers.find(({ key }) => key === container.key);
-    return old === undefined ? container : asBefore(container, old);
+    return old === undefined ? container : withPreviousDefaults(container, old);
   });
   return { ...plan, containers };
 }
@@ -20,14 +20,14 @@ export function withEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): C
  */
 export function keepingEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
   const earlier = withEarlierSettings(plan, deployed);
-  const staying = stayingContainers(earlier, deployed);
+  const staying = retainedContainers(earlier, deployed);
   const containers = plan.containers.map((container, i) =>
     staying.includes(container.key) ? (earlier.containers[i] ?? container) : container,
   );
   return { ...plan, containers };
 }
 
-function asBefore(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
+function withPreviousDefaults(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
   const loggedToFiles = old.role === "mesos-dns" && !old.argv.includes(logToStderr);
   return {
     ...container,

@@ -80,7 +80,7 @@ export interface RemoteHost {
 
 /** The ports that a container uses when it runs with host networking. */
 export interface PortsOf {
-  /** The ports that the container listens on, in the same order as in `usualPorts`. */
+  /** The ports that the container listens on, in the same order as in `defaultPorts`. */
   readonly listen: readonly [number, ...number[]];
   /** The first and last port that an agent offers to tasks. */
   readonly tasks: readonly [from: number, to: number] | undefined;

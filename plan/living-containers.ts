@@ -22,7 +22,7 @@ export function withLivingContainers(plan: ClusterPlan, before: ClusterPlan | un
         return { ...container, madeWith: idleSettings(container) };
       // Keep the container only if its volumes are unchanged, because a new volume gives an agent a new identity.
       const stays = old !== undefined && same(volumesOf(before, old), volumesOf(plan, container));
-      return stays ? living(container, madeWith(old), old) : container;
+      return stays ? reuseInPlace(container, creationSettings(old), old) : container;
     }),
   };
 }
@@ -80,7 +80,7 @@ function joins({ role, entrypoint }: ContainerPlan, before: ClusterPlan): boolea
  * later.
  */
 function idleSettings(container: ContainerPlan): MadeWith {
-  return { ...madeWith(container), entrypoint: [keeperProgram, waiting.program], argv: waiting.argv };
+  return { ...creationSettings(container), entrypoint: [keeperProgram, waiting.program], argv: waiting.argv };
 }
 
 function hasKeeper([first]: readonly string[]): boolean {
@@ -93,13 +93,13 @@ export function changingPrograms(before: ClusterPlan, after: ClusterPlan): Reado
   const program = ({ image, entrypoint, argv }: ContainerPlan): object => ({ image, entrypoint, argv });
   const changing = after.containers.filter((now) => {
     const old = previous.get(now.key);
-    return old !== undefined && !same(program(old), program(now)) && same(asMade(old), asMade(now));
+    return old !== undefined && !same(program(old), program(now)) && same(asCreated(old), asCreated(now));
   });
   return new Set(changing.map(({ key }) => key));
 }
 
 /** Returns a container's plan as it was when the container was created, before any in-place upgrade or flag change. */
-export function asMade(container: ContainerPlan): ContainerPlan {
+export function asCreated(container: ContainerPlan): ContainerPlan {
   const { madeWith: made, ...plan } = container;
   return made === undefined ? container : { ...plan, ...made };
 }
@@ -108,12 +108,16 @@ function volumesOf({ volumes }: ClusterPlan, { mounts }: ContainerPlan): VolumeP
   return volumes.filter(({ key }) => mounts.some(({ volume }) => volume === key));
 }
 
-function madeWith({ madeWith: made, image, entrypoint, argv, labels }: ContainerPlan): MadeWith {
+function creationSettings({ madeWith: made, image, entrypoint, argv, labels }: ContainerPlan): MadeWith {
   return made ?? { image, entrypoint, argv, labels };
 }
 
-function living(container: ContainerPlan, made: MadeWith, old: ContainerPlan): ContainerPlan {
-  if (!hasKeeper(container.entrypoint) || !hasKeeper(made.entrypoint) || same(made, madeWith(container)))
+function reuseInPlace(container: ContainerPlan, made: MadeWith, old: ContainerPlan): ContainerPlan {
+  if (
+    !hasKeeper(container.entrypoint) ||
+    !hasKeeper(made.entrypoint) ||
+    same(made, creationSettings(container))
+  )
     return container;
   const rest = (one: ContainerPlan, { labels }: Pick<MadeWith, "labels">): object => ({
     ...one,

@@ -30,7 +30,7 @@ export function preparedCluster(
   inputs: PlanInputs,
   deployed?: ClusterPlan,
 ): PreparedCluster {
-  const plan = deployed === undefined ? planCluster(spec, inputs) : planOver(deployed, spec, inputs);
+  const plan = deployed === undefined ? planCluster(spec, inputs) : planUpdate(deployed, spec, inputs);
   return { spec, ownership: inputs.ownership, plan };
 }
 
@@ -38,7 +38,7 @@ export function preparedCluster(
  * Plans an update of a running cluster. Defaults from an earlier mesos-matrix release are kept if changing them would
  * replace a container.
  */
-function planOver(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
+function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
   const fixedEnsemble = hasFixedEnsemble(deployed);
   const planWith = (earlier: readonly string[]): ClusterPlan => {
     const planned = (keepVarRun: readonly string[]): ClusterPlan =>

@@ -1,6 +1,6 @@
 import { cgroupRootOf } from "./containers/agent-rights";
 import { LABEL } from "./labels";
-import { asMade } from "./living-containers";
+import { asCreated } from "./living-containers";
 import type { ClusterPlan, ContainerPlan, HostPlan, RetirementPlan, TaskRemovalPlan } from "./types";
 
 /** Lists the cluster's containers that may run on a host. */
@@ -37,7 +37,7 @@ export function taskRemoval(
     argv.includes(`--cgroups_root=${cgroupRootOf(volume)}`);
   if (!cleans) return hostProcesses ? { host, volume } : undefined;
   // On a remote host, refer to the image by name, because it may have a different id there.
-  const { image: id, labels } = asMade(container);
+  const { image: id, labels } = asCreated(container);
   const image = host.kind === "local" ? id : (labels[LABEL.image] ?? id);
   const shared = sharesMounts === true ? { sharedFolder: mounts[0]?.path } : {};
   return { host, volume, cleanup: { cluster, image, ...shared } };

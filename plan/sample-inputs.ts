@@ -22,7 +22,7 @@ export function unresolvedInputs(spec: ClusterSpec): PlanInputs {
   return {
     images: Object.fromEntries(
       Object.entries(wantedImages(spec)).map(([owner, name]) => {
-        const image = unresolved(askedFor(name, spec));
+        const image = unresolved(mirroredReference(name, spec));
         if (!hasKeeper(spec, owner)) return [owner, image];
         const hasJava = spec.agents.some(({ java }, g) => java === true && owner === `agents[${g}]`);
         return [owner, { ...image, keeper: true, env: hasJava ? javaEnvironment : {} }];
@@ -53,9 +53,9 @@ function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {
   };
   for (const [g, { image, version, java, install }] of agents.entries()) {
     const bare = wantedImage(image, "agent", version);
-    const name = java === undefined ? bare : `${askedFor(bare, spec)} with Java`;
+    const name = java === undefined ? bare : `${mirroredReference(bare, spec)} with Java`;
     wanted[`agents[${g}]`] =
-      install === undefined ? name : `${askedFor(name, spec)} with install: ${install.trim()}`;
+      install === undefined ? name : `${mirroredReference(name, spec)} with install: ${install.trim()}`;
   }
   if (agents.some((group) => wantsDockerProxy(spec, group))) wanted.dockerProxy = "docker-proxy";
   for (const owner of ["marathon", "mesosDns", "loadBalancer"] as const) {
@@ -90,7 +90,7 @@ function otherImage(source: { readonly kind: string }, version: string): string 
 }
 
 /** Rewrites an image reference to point to the cluster's registry mirror, if it has one. */
-function askedFor(name: string, { registry }: ClusterSpec): string {
+function mirroredReference(name: string, { registry }: ClusterSpec): string {
   const isReference = /^[^\s]+:[^:/\s]+$/.test(name);
   if (registry === undefined || !isReference) return name;
   return referencesFor(name, registry)[0] ?? name;

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { changesInPlace, differences } from "./changes/differences";
-import { asMade, withLivingContainers } from "./living-containers";
+import { asCreated, withLivingContainers } from "./living-containers";
 import type { PlanInputs } from "./inputs";
 import type { ClusterPlan, ContainerPlan, HostMountPlan } from "./types";
 
@@ -31,14 +31,14 @@ export function keepingVarRun(
   const candidates = deployed.containers.filter(({ hostMounts }) => hostMounts.some(passesVarRun));
   if (candidates.length === 0) return [];
   const keys = candidates.map(({ key }) => key);
-  return stayingContainers(plan(keys), deployed).filter((key) => keys.includes(key));
+  return retainedContainers(plan(keys), deployed).filter((key) => keys.includes(key));
 }
 
 /** Keys of the deployed containers that this plan does not replace. */
-export function stayingContainers(plan: ClusterPlan, deployed: ClusterPlan): string[] {
+export function retainedContainers(plan: ClusterPlan, deployed: ClusterPlan): string[] {
   const { containers } = withLivingContainers(plan, deployed);
   const unchanged = deployed.containers.filter((old) =>
-    containers.some((next) => next.key === old.key && staysAs(old, next)),
+    containers.some((next) => next.key === old.key && needsNoReplacement(old, next)),
   );
   // An agent is replaced together with the Docker proxy whose network it shares.
   return unchanged
@@ -54,6 +54,6 @@ function passesVarRun({ path }: HostMountPlan): boolean {
  * Whether a container can stay without being replaced. Published ports are ignored, because fixed ports are added to a
  * plan later.
  */
-function staysAs(old: ContainerPlan, next: ContainerPlan): boolean {
-  return differences(asMade(old), { ...asMade(next), publish: old.publish }).every(changesInPlace);
+function needsNoReplacement(old: ContainerPlan, next: ContainerPlan): boolean {
+  return differences(asCreated(old), { ...asCreated(next), publish: old.publish }).every(changesInPlace);
 }

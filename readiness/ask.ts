@@ -6,12 +6,12 @@ import type { NodeObservation } from "./observation";
 import { observe } from "./observe";
 
 /** Fetches JSON from a node. Returns undefined if the node is missing or the status is not 200. */
-export async function askNode(
+export async function queryNode(
   seen: NodeObservation | undefined,
   path: string,
   links: HostLinks,
 ): Promise<unknown> {
-  const asked = await askedNode(seen, links);
+  const asked = await queryTarget(seen, links);
   if (asked === undefined) return undefined;
   const { status, body } = await getAsUser(asked, path);
   return status === 200 ? (JSON.parse(body) as unknown) : undefined;
@@ -21,7 +21,7 @@ export async function askNode(
  * Returns the route and details needed to send requests to a node. Undefined if the node has no container or is
  * unreachable.
  */
-export async function askedNode(
+export async function queryTarget(
   seen: NodeObservation | undefined,
   links: HostLinks,
 ): Promise<Asked | undefined> {
@@ -33,11 +33,11 @@ export async function askedNode(
 }
 
 /** Fetches JSON from the leading master. Returns undefined if there is no leader. */
-export function askLeader(plan: ReadinessPlan, path: string): Promise<unknown> {
+export function queryLeader(plan: ReadinessPlan, path: string): Promise<unknown> {
   return withHosts(plan.hosts, async (links) => {
     const seen = await observe(plan, links);
     const { leader } = judge(seen);
-    return askNode(
+    return queryNode(
       seen.find(({ node }) => node.key === leader?.key),
       path,
       links,

@@ -2,7 +2,7 @@ import { isMarathonFailover } from "../mesos/services/marathon-exit-codes";
 import { atLeast, findVersion } from "../mesos/versions";
 import type { ReadinessNode } from "../plan/types";
 import { versionMismatch } from "./reported-version";
-import { missingOfMarathons } from "./marathon";
+import { unmetMarathonConditions } from "./marathon";
 import type { NodeObservation, Missing } from "./observation";
 
 export interface Judgement {
@@ -10,7 +10,7 @@ export interface Judgement {
   /** Nodes that run a different version or commit than requested. This is fatal, so there is no point in waiting. */
   readonly wrongVersions: readonly { readonly node: ReadinessNode; readonly reports: string }[];
   /** Nodes that report no commit, although one was requested. */
-  readonly unsaidCommits: readonly ReadinessNode[];
+  readonly nodesWithoutCommit: readonly ReadinessNode[];
   /** Containers that have exited permanently or keep crashing. */
   readonly dead: readonly NodeObservation[];
   readonly leader: ReadinessNode | undefined;
@@ -22,7 +22,7 @@ export interface Judgement {
 const services: readonly ReadinessNode["role"][] = ["mesos-dns", "load-balancer"];
 
 /** A container that has restarted this many times is considered to be crashing, rather than just slow to start. */
-const hopelessRestarts = 5;
+const crashLoopRestarts = 5;
 
 /**
  * Decides from the observations whether a cluster is ready. All masters must be healthy, with exactly one leader. All
@@ -41,7 +41,7 @@ export function judge(seen: readonly NodeObservation[]): Judgement {
   const active = leader?.metrics["master/slaves_active"] ?? 0;
   const missing: Missing[] = [
     ...seen.filter((o) => o.container?.status !== "running").map(down),
-    ...asked.filter(answersNot).map(({ node, error }) => ({
+    ...asked.filter(isUnresponsive).map(({ node, error }) => ({
       node,
       goal: `${node.key} answers on port ${node.port}`,
       condition: `${node.key} answers on port ${node.port}${error === undefined ? "" : ` (${error})`}`,
@@ -71,7 +71,7 @@ export function judge(seen: readonly NodeObservation[]): Judgement {
             condition: `the leading master counts ${agents.length === 1 ? "1 agent" : `${agents.length} agents`} (master/slaves_active is still ${active})`,
           },
         ]),
-    ...missingOfMarathons(marathons, leader, masters),
+    ...unmetMarathonConditions(marathons, leader, masters),
     ...[...masters, ...agents]
       .filter((o) => o.healthy && o.version === undefined)
       .map(({ node }) => ({ node, condition: `${node.key} reports its version` })),
@@ -87,7 +87,7 @@ export function judge(seen: readonly NodeObservation[]): Judgement {
       const reports = versionMismatch(o);
       return reports === undefined ? [] : [{ node: o.node, reports }];
     }),
-    unsaidCommits: asked
+    nodesWithoutCommit: asked
       .filter(
         ({ node, version, commit }) =>
           node.commit !== undefined && version !== undefined && commit === undefined,
@@ -122,7 +122,7 @@ function down({ node, container }: NodeObservation): Missing {
   return { node, goal, condition: `${goal} (${state})` };
 }
 
-function answersNot({ container, healthy }: NodeObservation): boolean {
+function isUnresponsive({ container, healthy }: NodeObservation): boolean {
   return container?.status === "running" && !healthy;
 }
 
@@ -134,7 +134,7 @@ function isDead({ node, container }: NodeObservation): boolean {
   // Marathon exits at every master failover, and Docker never resets the restart count, so a high count after such an
   // exit does not mean that Marathon is crashing.
   const isExpected = node.role === "marathon" && isMarathonFailover(node.version, container.exitCode);
-  return container.restarts >= hopelessRestarts && !isExpected;
+  return container.restarts >= crashLoopRestarts && !isExpected;
 }
 
 /** Whether a master must report the `registrar/log/recovered` metric, which exists from Mesos 1.0 on. */

@@ -2,7 +2,7 @@ import { docker } from "../engine/docker";
 import { inspectContainers } from "../engine/docker-queries";
 import { keeperProgram } from "../plan/containers/keeper";
 import type { ReadinessNode } from "../plan/types";
-import { beforeRest, type Choice, resting } from "./rollout-steps";
+import { commandBeforeIdle, type Choice, idleCommand } from "./rollout-steps";
 
 /**
  * The file in which the keeper, the container's supervisor, records the pid of the Mesos process
@@ -35,12 +35,12 @@ export async function useChoice(
 /** Kills a node's Mesos process, and keeps its container idle until `resumeProgram`. */
 export async function stopProgram({ container }: ReadinessNode, engine: string | undefined): Promise<void> {
   const choice = await currentChoice(container, await createdWith(container, engine), engine);
-  await useChoice(container, [...resting, ...(beforeRest(choice) ?? choice)], engine);
+  await useChoice(container, [...idleCommand, ...(commandBeforeIdle(choice) ?? choice)], engine);
 }
 
 /** Restarts the Mesos process that `stopProgram` stopped. Does nothing unless the container is idle. */
 export async function resumeProgram({ container }: ReadinessNode, engine: string | undefined): Promise<void> {
-  const before = beforeRest(await currentChoice(container, [], engine));
+  const before = commandBeforeIdle(await currentChoice(container, [], engine));
   if (before !== undefined) await useChoice(container, before, engine);
 }
 

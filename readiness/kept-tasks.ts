@@ -2,7 +2,7 @@ import { postAsUser } from "../engine/authorized-get";
 import { printable } from "../config/problems/wording";
 import type { HostLinks } from "../engine/hosts";
 import type { ReadinessPlan } from "../plan/types";
-import { askedNode } from "./ask";
+import { queryTarget } from "./ask";
 import { judge } from "./judge";
 import { observe } from "./observe";
 import { isLost, type OperatorState, type OperatorTask } from "./operator-state";
@@ -47,7 +47,7 @@ export async function watchTasks(
 /** The leading master's state, or undefined if it does not respond. */
 async function leaderState(plan: ReadinessPlan, links: HostLinks): Promise<OperatorState | undefined> {
   const seen = await observe({ ...plan, nodes: plan.nodes.filter(({ role }) => role === "master") }, links);
-  const leader = await askedNode(
+  const leader = await queryTarget(
     seen.find(({ node }) => node === judge(seen).leader),
     links,
   );

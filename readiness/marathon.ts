@@ -3,7 +3,7 @@ import { httpGet, type Route } from "../engine/http-get";
 import type { Missing, NodeObservation } from "./observation";
 
 /** Queries `/ping`, which any running Marathon answers, and `/v2/info`, which needs a leader. */
-export async function askMarathon(
+export async function queryMarathon(
   route: Route,
 ): Promise<Pick<NodeObservation, "healthy" | "version" | "error" | "marathon">> {
   const ping = await httpGet(route, "/ping");
@@ -30,7 +30,7 @@ export async function askMarathon(
  * Returns Marathon's unmet readiness conditions. Every instance must respond, all instances must agree on a leader, and
  * the framework must be registered with the leading master.
  */
-export function missingOfMarathons(
+export function unmetMarathonConditions(
   marathons: readonly NodeObservation[],
   leadingMaster: NodeObservation | undefined,
   masters: readonly NodeObservation[],

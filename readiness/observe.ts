@@ -5,7 +5,7 @@ import { containerStates, type ContainerState } from "../engine/container-state"
 import { unmetConditions } from "./services";
 import { type HostLink, type HostLinks, linkOf } from "../engine/hosts";
 import { httpGet, type Route } from "../engine/http-get";
-import { askMarathon } from "./marathon";
+import { queryMarathon } from "./marathon";
 import type { NodeObservation } from "./observation";
 
 /** The endpoint that shows which master leads and which agents are registered. */
@@ -55,7 +55,7 @@ export async function observeNode(
   try {
     const route = await link.route(node, container);
     if (route === undefined) return { ...silent, error: `port ${node.port} is not published` };
-    if (node.role === "marathon") return { ...silent, ...(await askMarathon(route)) };
+    if (node.role === "marathon") return { ...silent, ...(await queryMarathon(route)) };
     // Query /health first, so that a node that is not listening yet costs only one connection.
     const health = await httpGet(route, "/health");
     const error = health.status === 200 ? undefined : `/health answers ${describe(health.status)}`;

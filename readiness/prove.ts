@@ -8,7 +8,7 @@ import type { NodeObservation } from "./observation";
 import { waitFor } from "./wait";
 
 /** The container that prevents a cluster from becoming ready, with its state and last log lines. */
-export interface Blame {
+export interface Culprit {
   readonly container: string;
   readonly status: string;
   readonly exitCode: number;
@@ -23,7 +23,7 @@ export interface NotReady {
   readonly kind: "not-ready" | "wrong-version";
   readonly message: string;
   readonly missing: readonly string[];
-  readonly blame: Blame | undefined;
+  readonly blame: Culprit | undefined;
 }
 
 export type Proof =
@@ -31,17 +31,17 @@ export type Proof =
   | NotReady;
 
 const pauseMilliseconds = 200;
-const linesOfBlame = 12;
+const culpritLogLines = 12;
 
 /** Waits until the cluster is ready, can no longer become ready, or the plan's deadline passes. */
 export function proveReady(
   plan: ReadinessPlan,
   options: { onProgress: (line: string) => void; signal?: AbortSignal },
 ): Promise<Proof> {
-  return withHosts(plan.hosts, (links) => proveOver(links, plan, options), options.signal);
+  return withHosts(plan.hosts, (links) => proveOverLinks(links, plan, options), options.signal);
 }
 
-async function proveOver(
+async function proveOverLinks(
   links: HostLinks,
   plan: ReadinessPlan,
   options: Parameters<typeof proveReady>[1],
@@ -60,7 +60,7 @@ async function proveOver(
   );
   const { seen, judgement } = outcome.value;
   if (outcome.ended === "ready" && judgement.leader !== undefined) {
-    for (const { key, commit = "" } of judgement.unsaidCommits)
+    for (const { key, commit = "" } of judgement.nodesWithoutCommit)
       options.onProgress(`${key} does not report its commit, so ${commit} cannot be verified`);
     const failure = plan.task === true ? await failedTasks(plan, links, seen, options) : undefined;
     return failure ?? { ready: true, leader: judgement.leader, seconds: outcome.seconds };
@@ -104,11 +104,11 @@ async function notReady(
   seconds: number,
 ): Promise<NotReady> {
   const missing = judgement.missing.map((m) => m.condition);
-  const blame = await findBlame(links, seen, judgement);
+  const blame = await findCulprit(links, seen, judgement);
   const message = [
     `not ready after ${seconds.toFixed(1)} s (deadline ${plan.timeoutSeconds} s); missing:`,
     ...missing.map((condition) => `  - ${condition}`),
-    ...(blame === undefined ? [] : describeBlame(blame)),
+    ...(blame === undefined ? [] : describeCulprit(blame)),
   ].join("\n");
   return { kind: "not-ready", message, missing, blame };
 }
@@ -117,17 +117,17 @@ async function notReady(
  * Picks the container to report as the cause: a dead one if there is any, and otherwise the first node with an unmet
  * condition.
  */
-async function findBlame(
+async function findCulprit(
   links: HostLinks,
   seen: readonly NodeObservation[],
   judgement: Judgement,
-): Promise<Blame | undefined> {
+): Promise<Culprit | undefined> {
   const named = judgement.missing.find((m) => m.node !== undefined)?.node;
   const one = judgement.dead[0] ?? seen.find((o) => o.node === named);
   if (one?.container === undefined) return undefined;
   const { status, exitCode, restarts } = one.container;
   const { engine } = linkOf(links, one.node.host);
-  const lines = await logExcerpt(one.node, linesOfBlame, engine);
+  const lines = await logExcerpt(one.node, culpritLogLines, engine);
   const cause = one.node.role === "marathon" && status !== "running" ? marathonExit(exitCode) : undefined;
   return {
     container: one.node.container,
@@ -143,7 +143,7 @@ async function findBlame(
  * Describes the container that keeps a cluster from being ready. A line that repeats at each restart is
  * quoted once.
  */
-export function describeBlame(blame: Blame): string[] {
+export function describeCulprit(blame: Culprit): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;
   const fate = blame.restarts > 0 ? `${state}, ${blame.restarts} restarts` : state;
   const distinct = blame.lastLines.filter((line, i, all) => line !== all[i + 1]);

@@ -31,7 +31,7 @@ export async function copyRegistry(
     const failure = await source.failure();
     throw failure === undefined
       ? error
-      : new Error(`the registry of ${from.key} cannot be read: ${failure.said}`);
+      : new Error(`the registry of ${from.key} cannot be read: ${failure.stderr}`);
   } finally {
     source.end();
   }

@@ -2,7 +2,7 @@ import { registryFeatures } from "../mesos/upgrades";
 import { atLeast, findVersion } from "../mesos/versions";
 import type { ReadinessNode } from "../plan/types";
 import type { HostLinks } from "../engine/hosts";
-import { askNode } from "./ask";
+import { queryNode } from "./ask";
 import type { NodeObservation } from "./observation";
 
 interface Registry {
@@ -20,7 +20,7 @@ export async function registryRefusal(
   next: readonly ReadinessNode[],
   links: HostLinks,
 ): Promise<string | undefined> {
-  const registry = (await askNode(leader, "/registrar(1)/registry", links)) as Registry | undefined;
+  const registry = (await queryNode(leader, "/registrar(1)/registry", links)) as Registry | undefined;
   const held = new Set((registry?.minimum_capabilities ?? []).map(({ capability }) => capability));
   const lines = next.flatMap(({ version = "" }) =>
     registryFeatures

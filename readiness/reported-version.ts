@@ -16,7 +16,7 @@ export function versionMismatch({ node, version, commit }: NodeObservation): str
     return `${version} of commit ${commit.slice(0, shown)}`;
   }
   const asked = findVersion(node.version ?? "");
-  if (!sameNumber(node.reports, version) && version !== asked?.alsoReports) return version;
+  if (!matchesVersion(node.reports, version) && version !== asked?.alsoReports) return version;
   if (asked === undefined || commit === undefined || sameCommit(asked.commit, commit)) return undefined;
   // An unknown commit may be a vendor's build of the right version, so report only a commit that belongs to another
   // Mesos tag.
@@ -25,7 +25,7 @@ export function versionMismatch({ node, version, commit }: NodeObservation): str
 }
 
 /** Whether a reported version matches the requested one, ignoring a distributor's suffix as in `1.7.1-1.0`. */
-function sameNumber(asked: string, reported: string): boolean {
+function matchesVersion(asked: string, reported: string): boolean {
   return reported === asked || reported.startsWith(`${asked}-`) || reported.startsWith(`${asked}+`);
 }
 

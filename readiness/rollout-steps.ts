@@ -33,7 +33,7 @@ export type Act<Change> =
  * The command that keeps a container idle, for example while a master's registry is copied. The container's previous
  * command is appended to it, so that it can be restored.
  */
-export const resting: Choice = ["", "sh", "-c", "exec sleep infinity"];
+export const idleCommand: Choice = ["", "sh", "-c", "exec sleep infinity"];
 
 /**
  * Orders the steps of a rolling upgrade. Masters are upgraded before agents (apache/mesos docs/upgrades.md). The leader
@@ -64,7 +64,7 @@ export function stepsOf<Change extends ProgramChange>(
 }
 
 /** Lists a step's actions in order. A rollout that is interrupted between two actions can be resumed. */
-export function actsOf<Change extends ProgramChange>({
+export function actionsOf<Change extends ProgramChange>({
   changes,
   copied,
 }: RolloutStep<Change>): Act<Change>[] {
@@ -72,7 +72,7 @@ export function actsOf<Change extends ProgramChange>({
   const copies: Act<Change>[] =
     copied && source !== undefined
       ? [
-          { kind: "use", change: source, choice: [...resting, ...source.from] },
+          { kind: "use", change: source, choice: [...idleCommand, ...source.from] },
           ...joining.map((change) => ({ kind: "copy" as const, source, change })),
         ]
       : [];
@@ -80,8 +80,8 @@ export function actsOf<Change extends ProgramChange>({
 }
 
 /** Extracts the previous command from an idle container's current command. Undefined if the container is not idle. */
-export function beforeRest(shown: Choice): Choice | undefined {
-  return resting.every((word, i) => shown[i] === word) ? shown.slice(resting.length) : undefined;
+export function commandBeforeIdle(shown: Choice): Choice | undefined {
+  return idleCommand.every((word, i) => shown[i] === word) ? shown.slice(idleCommand.length) : undefined;
 }
 
 /** Whether a change is for a new master that has not started Mesos yet. */

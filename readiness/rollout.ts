@@ -15,8 +15,8 @@ import { copyRegistry } from "./registry-copy";
 import { registryRefusal } from "./registry-refusal";
 import { versionMismatch } from "./reported-version";
 import {
-  actsOf,
-  beforeRest,
+  actionsOf,
+  commandBeforeIdle,
   type Choice,
   isWaiting,
   type ProgramChange,
@@ -55,7 +55,7 @@ const electionSeconds = 20;
 const pauseMilliseconds = 200;
 /** A Mesos process that has been started this many times without ever responding is considered to have failed. */
 const maxStarts = 5;
-const linesOfBlame = 8;
+const culpritLogLines = 8;
 
 /**
  * Brings masters and agents in line with the plan, step by step and without replacing their containers. Each step waits
@@ -110,10 +110,10 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
  * more tasks.
  */
 function tasksLost(agent: string, lost: readonly string[]): NotReady {
-  const more = lost.length - linesOfBlame;
+  const more = lost.length - culpritLogLines;
   const message = [
     `upgrade incomplete: ${lost.length === 1 ? "a task" : `${lost.length} tasks`} that should have kept running ended when ${agent} restarted:`,
-    ...lost.slice(0, linesOfBlame).map((line) => `  - ${line}`),
+    ...lost.slice(0, culpritLogLines).map((line) => `  - ${line}`),
     ...(more > 0 ? [`  - and ${more} more`] : []),
     "no further agent was changed\nrun the command again to continue",
   ].join("\n");
@@ -127,7 +127,7 @@ function tasksLost(agent: string, lost: readonly string[]): NotReady {
 async function changeOf(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
   for (let tries = maxStarts; ; tries--) {
     try {
-      return await changeNow(node, links);
+      return await pendingChange(node, links);
     } catch (error) {
       if (!(error instanceof DockerError) || tries === 1) throw error;
     }
@@ -135,13 +135,13 @@ async function changeOf(node: KeptNode, links: HostLinks): Promise<Change | unde
   }
 }
 
-async function changeNow(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
+async function pendingChange(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
   const { engine } = linkOf(links, node.host);
   const [made] = await inspectContainers([node.container], { engine });
   // Skip a container that is not running, because the readiness check will report it.
   if (made?.State.Status !== "running") return undefined;
   const shown = await currentChoice(node.container, made.Args, engine);
-  const rested = beforeRest(shown);
+  const rested = commandBeforeIdle(shown);
   const from = rested ?? shown;
   const { image, words: program, folder } = node.program;
   const own = made.Config.Labels?.[LABEL.image] === image;
@@ -154,9 +154,9 @@ async function apply(step: RolloutStep<Change>, rollout: Rollout): Promise<NotRe
   const { links, plan, signal, onProgress } = rollout;
   const use = ({ node }: Change, choice: Choice): Promise<void> =>
     useChoice(node.container, choice, linkOf(links, node.host).engine);
-  changes.forEach((change) => onProgress(newsOf(change)));
+  changes.forEach((change) => onProgress(describeChange(change)));
   await Promise.all(changes.map((change) => copyLibrary(change, links)));
-  for (const act of actsOf(step)) {
+  for (const act of actionsOf(step)) {
     if (act.kind === "use") await use(act.change, act.choice);
     else await copyRegistry(act.source.node, act.change.node, links);
   }
@@ -204,7 +204,7 @@ async function pidOf({ node }: NodeObservation, links: HostLinks): Promise<strin
   return docker(process, linkOf(links, node.host)).catch(() => "");
 }
 
-function newsOf({ node: { key, version = "" }, from, to }: Change): string {
+function describeChange({ node: { key, version = "" }, from, to }: Change): string {
   if (isWaiting({ from })) return `${key} joins the masters`;
   return `${key} ${from[0] === to[0] ? "gets other flags" : `becomes Mesos ${version}`}, its container stays`;
 }
@@ -223,7 +223,7 @@ function otherVersions(changed: readonly NodeObservation[]): string[] {
 }
 
 async function lastLines(node: KeptNode, links: HostLinks): Promise<string[]> {
-  const lines = await logExcerpt(node, linesOfBlame, linkOf(links, node.host).engine);
+  const lines = await logExcerpt(node, culpritLogLines, linkOf(links, node.host).engine);
   return [`the last lines of ${node.container}:`, ...lines.map((line) => `  | ${line}`)];
 }
 
@@ -242,7 +242,7 @@ async function copyLibrary({ node, to: [folder = ""] }: Change, links: HostLinks
   // An interrupted docker client may leave the helper container behind, created but never started. The next attempt
   // removes it by name, and `down` removes it by its label.
   const name = `${container}-release`;
-  await docker(["container", "rm", "--force", name], { engine, despite: /no such container/i });
+  await docker(["container", "rm", "--force", name], { engine, ignoreError: /no such container/i });
   const own = ["--rm", "--name", name, "--label", `${LABEL.cluster}=${cluster}`];
   const reach = ["--network", "none", "--volumes-from", container];
   await docker(["run", ...own, ...reach, "--entrypoint", "sh", program.image, "-c", script, "sh", folder], {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 
 /** The result of one poll. */
-export interface Look<T> {
+export interface PollResult<T> {
   readonly state: "ready" | "waiting" | "hopeless";
   readonly value: T;
 }
@@ -12,7 +12,7 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface Waited<T> {
+export interface WaitResult<T> {
   readonly ended: "ready" | "hopeless" | "deadline";
   readonly value: T;
   readonly seconds: number;
@@ -21,7 +21,10 @@ export interface Waited<T> {
 /**
  * Polls until the result is ready, a permanent failure occurs, or the timeout expires. Rejects if the signal aborts.
  */
-export async function waitFor<T>(look: () => Promise<Look<T>>, options: WaitOptions): Promise<Waited<T>> {
+export async function waitFor<T>(
+  look: () => Promise<PollResult<T>>,
+  options: WaitOptions,
+): Promise<WaitResult<T>> {
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
   for (;;) {

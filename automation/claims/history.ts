@@ -6,7 +6,7 @@ import {
 } from "../../readiness/operator-state";
 
 /** One response from a leading master. Times are epoch milliseconds on this machine's clock. */
-export interface Sighting {
+export interface MasterObservation {
   readonly at: number;
   readonly master: string;
   /**
@@ -77,7 +77,7 @@ export const noHistory: History = { leaders: [], frameworks: new Map(), tasks: n
  * Adds a master's response to the history. Responses from a former leader are ignored, because a paused
  * master briefly answers as the leader when it resumes.
  */
-export function withSighting(history: History, sighting: Sighting): History {
+export function withObservation(history: History, sighting: MasterObservation): History {
   const { at, master, term, state } = sighting;
   const last = history.leaders.at(-1);
   if (last?.term !== term && history.leaders.some((earlier) => earlier.term === term)) return history;
@@ -100,7 +100,7 @@ export function withSighting(history: History, sighting: Sighting): History {
  * Records that a master did not respond as the leader. The history changes only if that master was the
  * current leader.
  */
-export function withSilence(history: History, master: string, at: number): History {
+export function withNoResponse(history: History, master: string, at: number): History {
   const last = history.leaders.at(-1);
   if (last?.master !== master) return history;
   const silence = { at: Math.max(at, last.at), master: undefined, term: last.term };
@@ -126,7 +126,7 @@ export function isActive(state: string): boolean {
  */
 function frameworksAfter(
   known: History["frameworks"],
-  { at, term, state }: Sighting,
+  { at, term, state }: MasterObservation,
   newTerm: number | undefined,
 ): History["frameworks"] {
   const next = new Map(known);
@@ -174,7 +174,7 @@ function settingsOf({ framework_info: info }: OperatorFramework): FrameworkHisto
   };
 }
 
-function tasksAfter(known: History["tasks"], { at, state }: Sighting): History["tasks"] {
+function tasksAfter(known: History["tasks"], { at, state }: MasterObservation): History["tasks"] {
   const { tasks = [], unreachable_tasks = [], completed_tasks = [] } = state.get_tasks ?? {};
   const listed = new Map([...completed_tasks, ...unreachable_tasks, ...tasks].map((t) => [taskKey(t), t]));
   const current = new Set(tasks);

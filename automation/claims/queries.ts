@@ -1,7 +1,7 @@
 import { type Asked, getAsUser, postAsUser } from "../../engine/authorized-get";
 import type { HostLinks } from "../../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
-import { askedNode } from "../../readiness/ask";
+import { queryTarget } from "../../readiness/ask";
 import { judge } from "../../readiness/judge";
 import { observe } from "../../readiness/observe";
 import type { OperatorState, OperatorTask } from "../../readiness/operator-state";
@@ -17,7 +17,7 @@ export async function reachMaster(
 ): Promise<Asked | undefined> {
   const hosts = plan.hosts.filter(({ key }) => key === node.host);
   const [seen] = await observe({ ...plan, hosts, nodes: [node] }, links, signal, ["master"]);
-  return seen?.container?.status === "running" ? askedNode(seen, links) : undefined;
+  return seen?.container?.status === "running" ? queryTarget(seen, links) : undefined;
 }
 
 /** Returns the master's id if it is the leader. Standby masters respond to this call with a redirect. */
@@ -55,7 +55,7 @@ export async function observeAftermath(plan: ReadinessPlan, links: HostLinks): P
   const agents = seen.filter(({ node, healthy }) => node.role === "agent" && healthy);
   const lists = await Promise.all(
     agents.map(async (agent): Promise<[string, OperatorTask[]][]> => {
-      const asked = await askedNode(agent, links);
+      const asked = await queryTarget(agent, links);
       const state = asked && (await stateOf(asked).catch(() => undefined));
       return state === undefined ? [] : [[agent.node.key, tasksOfAgent(state)]];
     }),

@@ -9,7 +9,7 @@ export function straysClaim(facts: Facts): Finding {
     tasks.filter(({ state }) => state === "TASK_RUNNING").map((task) => ({ agent, task })),
   );
   const strays = running.flatMap(({ agent, task }) => {
-    const why = whyStray(task, facts);
+    const why = strayReason(task, facts);
     return why === undefined ? [] : [`task ${shown(task.task_id.value)} still runs on ${agent}, but ${why}`];
   });
   const silent = facts.nodes.find(({ role, key }) => role === "agent" && !facts.after.agentTasks.has(key));
@@ -23,7 +23,7 @@ export function straysClaim(facts: Facts): Finding {
   );
 }
 
-function whyStray(running: OperatorTask, { before, history, nodes }: Facts): string | undefined {
+function strayReason(running: OperatorTask, { before, history, nodes }: Facts): string | undefined {
   const id = running.framework_id.value;
   const framework = history.frameworks.get(id);
   // Ignore frameworks that an earlier test abandoned, because this drill is not to blame for their tasks.

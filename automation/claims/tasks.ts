@@ -26,7 +26,9 @@ export function tasksClaim(facts: Facts): Finding {
     // in progress.
     const running = facts.before.tasks.get(key)?.changes.at(-1)?.state === "TASK_RUNNING";
     if (framework === undefined || !running) return [];
-    return [{ loss: lossOf(key, task, framework, facts), excuse: excuseFor(task, framework, facts) }];
+    return [
+      { loss: lossOf(key, task, framework, facts), excuse: expectedLossReason(task, framework, facts) },
+    ];
   });
   if (tasks.length === 0) return skipped("no task was running when the fault began");
   const lost = tasks.filter(({ loss }) => loss !== undefined);
@@ -57,7 +59,11 @@ export function updatesClaim({ history, after }: Facts): Finding {
  * Explains why this task's loss is expected in this drill, or returns undefined if the loss is unexpected.
  * Source: apache/mesos docs/agent-recovery.md.
  */
-function excuseFor(task: TaskHistory, framework: FrameworkHistory, facts: Facts): string | undefined {
+function expectedLossReason(
+  task: TaskHistory,
+  framework: FrameworkHistory,
+  facts: Facts,
+): string | undefined {
   const { name, targets } = facts.drill;
   const agent = agentOf(task, facts);
   if (agent === undefined || !targets.includes(agent)) return undefined;

@@ -8,7 +8,7 @@ import { waitFor } from "../../readiness/wait";
 import { isAboutCluster } from "../report/claims";
 import type { DrillResult } from "../report/run-report";
 import { drilledFrameworks, type Facts } from "./facts";
-import { noHistory, withSighting, withSilence } from "./history";
+import { noHistory, withObservation, withNoResponse } from "./history";
 import { judgeClaims, reportsRecovery } from "./judge";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
 import { drillResult } from "./result";
@@ -68,13 +68,13 @@ export async function watchCluster(
         if (master === undefined || term === undefined || state === undefined) term = undefined;
         else {
           drivers ??= await driverFrameworks(master);
-          history = withSighting(history, { at: Date.now(), master: node.key, term, state });
+          history = withObservation(history, { at: Date.now(), master: node.key, term, state });
         }
       } catch {
         // Ignore the error, because requests are expected to fail during a drill.
         master = term = undefined;
       }
-      if (term === undefined) history = withSilence(history, node.key, began);
+      if (term === undefined) history = withNoResponse(history, node.key, began);
       // Poll less often if the master is slow to return its state, to avoid overloading it.
       const wait = Math.max(pollMilliseconds, term === undefined ? 0 : Math.min(Date.now() - began, 1000));
       await pause(wait, undefined, { signal: stopped }).catch(() => undefined);

@@ -1,5 +1,5 @@
 import { chooseLogger, type ViewOptions, type Logger } from "./progress/choose";
-import { asTyped } from "./typed";
+import { withInvokedName } from "./typed";
 import { widthOf, wrapped } from "./wrap";
 
 /** The logger for the whole process, which only ever runs one command. */
@@ -34,17 +34,17 @@ export function answer(
 
 /** Prints human-readable text on standard output. */
 export function print(text: string): void {
-  process.stdout.write(wrapped(asTyped(text), widthOf(process.stdout)));
+  process.stdout.write(wrapped(withInvokedName(text), widthOf(process.stdout)));
 }
 
 /** Reports progress on standard error, unless --quiet is set. */
 export function say(text: string): void {
-  logger.say(asTyped(text));
+  logger.say(withInvokedName(text));
 }
 
 /** Shows the current activity on the terminal's last line, until `rest` is called. */
 export function working(text: string): void {
-  logger.working(asTyped(text));
+  logger.working(withInvokedName(text));
 }
 
 /** Clears the status line that `working` displays. */
@@ -54,5 +54,5 @@ export function rest(): void {
 
 /** Prints a warning on standard error, even with --quiet. */
 export function warn(text: string): void {
-  logger.warn(asTyped(text));
+  logger.warn(withInvokedName(text));
 }

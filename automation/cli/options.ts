@@ -30,11 +30,11 @@ export const refresh = new Option(
  * Commander then prints the usage and exits with 2.
  */
 export function positive(text: string): number {
-  return whole(text, 1);
+  return parseInteger(text, 1);
 }
 
 export function count(text: string): number {
-  return whole(text, 0);
+  return parseInteger(text, 0);
 }
 
 export function concurrency(text: string): number | "auto" {
@@ -102,7 +102,7 @@ export function collect(text: string, before: readonly string[] = []): readonly 
   return [...before, text];
 }
 
-function whole(text: string, least: number): number {
+function parseInteger(text: string, least: number): number {
   const value = Number(text);
   if (/^\d{1,6}$/.test(text) && value >= least) return value;
   throw new InvalidArgumentError(`it must be a whole number from ${least}`);

@@ -8,7 +8,7 @@ import { addHelp } from "./help";
 import { addInfoCommands } from "./info/commands";
 import { addMatrixCommands } from "./matrix/commands";
 import { type Act, backend } from "./options";
-import { asTyped } from "./typed";
+import { withInvokedName } from "./typed";
 
 /**
  * Defines the CLI's commands and options. Parsing has no side effects, because each command passes its work
@@ -36,7 +36,7 @@ export function program(act: Act): Command {
       outputError: (text, write) =>
         write(
           text.replace(/missing required argument 'name'/, (said) =>
-            asTyped(`${said}; to see the names: mesos-matrix ls`),
+            withInvokedName(`${said}; to see the names: mesos-matrix ls`),
           ),
         ),
     })

@@ -13,7 +13,7 @@ const commands =
 const command = new RegExp(`(?<![\\w/.-])mesos-matrix (?=(?:${commands})\\b)`, "g");
 
 /** Returns this process's command line with extra options added, ready to paste into a shell. */
-export function givenCommand(
+export function currentCommandLine(
   verb: string,
   options: readonly string[],
   given = process.argv.slice(2),
@@ -25,7 +25,7 @@ export function givenCommand(
 }
 
 /** Rewrites the commands in a message so that they can be pasted into the calling shell. */
-export function asTyped(message: string, name = typed): string {
+export function withInvokedName(message: string, name = typed): string {
   const word = name.startsWith("npx ") ? name : shellWord(name);
   return message.replaceAll(command, () => `${word} `);
 }

@@ -19,15 +19,15 @@ export function widthOf({ isTTY, columns = 80 }: Stream): number | undefined {
  * Matches text that must not be wrapped because users copy it: shell commands after a colon, parenthesis or
  * double space, our own commands anywhere, and lines with a prompt or a path.
  */
-const whole =
+const unbreakable =
   /(?<=^|: |\(| {2})(?:curl|docker|kill|node|unset) [^;,)]*|(?:\beval |\bnpx )?(?:'[^']*\/|\S*)mesos-matrix'? [a-z]+\b(?:'[^']*'|[^;,)])*|`[^`]*`|^(?:\$|logs:|report:) .*/g;
 
 /** A placeholder for a non-breaking space. It never occurs in human-readable text. */
-const glue = "\0";
+const nonBreakingSpace = "\0";
 
 const help = Object.assign(new Help(), {
   minWidthToWrap: 1,
-  displayWidth: (text: string) => columnsOf(stripVTControlCharacters(text).replaceAll(glue, " ")),
+  displayWidth: (text: string) => columnsOf(stripVTControlCharacters(text).replaceAll(nonBreakingSpace, " ")),
 });
 
 /**
@@ -42,8 +42,10 @@ export function wrapped(text: string, width: number | undefined): string {
     const [label = indent] = /^ *\S+(?: \S+){0,2} {2,}/.exec(line) ?? [];
     const start = label.length > width / 3 ? indent : label;
     const hanging = start === indent ? indent.length + 2 : columnsOf(start);
-    const body = line.slice(start.length).replace(whole, (command) => command.replaceAll(" ", glue));
-    const lines = help.boxWrap(body, width - hanging).replaceAll(glue, " ");
+    const body = line
+      .slice(start.length)
+      .replace(unbreakable, (command) => command.replaceAll(" ", nonBreakingSpace));
+    const lines = help.boxWrap(body, width - hanging).replaceAll(nonBreakingSpace, " ");
     return start + lines.replaceAll("\n", `\n${" ".repeat(hanging)}`);
   };
   return text.split("\n").map(wrappedLine).join("\n");

@@ -9,7 +9,7 @@ import { contentsOf } from "../../plan/contents";
 import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { isFullyRunning } from "../inventory/engine-labels";
-import { refuseHere, reviewHere } from "./engine-review";
+import { throwIfRefused, reviewForLocalEngine } from "./engine-review";
 import { findImages, prepareCluster } from "./prepare";
 import { tasksAtRisk } from "./tasks-at-risk";
 
@@ -41,9 +41,9 @@ export interface ChangeOptions extends WorkOptions {
  */
 export async function planChange(spec: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
   const { deployed: before, ownership, refresh = false, fixedPorts, say, signal } = options;
-  const review = await reviewHere(spec);
+  const review = await reviewForLocalEngine(spec);
   options.onReview?.(review);
-  if (options.reportOnly !== true) refuseHere(spec.name, review);
+  if (options.reportOnly !== true) throwIfRefused(spec.name, review);
 
   // If none of the cluster's resources exist any more, treat it as new: it has no images to keep and no data
   // to lose.

@@ -21,7 +21,7 @@ import { engineFacts } from "./engine-review";
 import { findEngineSocket } from "./engine-socket";
 
 /** The docker client's path on ssh hosts. */
-const usualClient = "/usr/bin/docker";
+const defaultClientPath = "/usr/bin/docker";
 
 /** A group of agents that runs Docker tasks. */
 interface DockerGroup {
@@ -56,10 +56,10 @@ export async function dockerInputs(
 }
 
 function remoteEngines(groups: readonly DockerGroup[], { hosts }: RemoteInputs): EngineInputs {
-  const withoutClient = groups.filter(({ group }) => !hasOwn(group));
+  const withoutClient = groups.filter(({ group }) => !hasBundledClient(group));
   return {
     roots: {},
-    clients: Object.fromEntries(withoutClient.map(({ owner }) => [owner, usualClient])),
+    clients: Object.fromEntries(withoutClient.map(({ owner }) => [owner, defaultClientPath])),
     cgroupV2Hosts: hosts.filter(({ cgroupV2 }) => cgroupV2 === true).map(({ name }) => name),
   };
 }
@@ -114,22 +114,22 @@ export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) =
  * Otherwise returns the path of this machine's client, which is then mounted into the container.
  */
 async function clientFor(group: AgentGroupSpec, owner: string, image: string): Promise<string | undefined> {
-  const expected = hasOwn(group);
+  const expected = hasBundledClient(group);
   if (expected || group.image.kind !== "simulator") {
-    const own = await runsIn(image, "docker", []);
+    const own = await probeClient(image, "docker", []);
     if (own === undefined) return undefined;
     if (expected)
       throw new PreconditionError(`the docker client in the image of ${owner} does not run: ${own}`);
   }
-  const client = clientOfThisMachine();
+  const client = findLocalClient();
   if (client === undefined) {
     throw new PreconditionError(
       `${owner} runs Docker tasks, but there is no docker client in its image or on this machine's PATH\n` +
         "install one (docker-cli, or the static client from download.docker.com), or use an image that has one",
     );
   }
-  const mount = bindMountArgs({ source: client, target: usualClient, readOnly: true });
-  const failure = await runsIn(image, usualClient, mount);
+  const mount = bindMountArgs({ source: client, target: defaultClientPath, readOnly: true });
+  const failure = await probeClient(image, defaultClientPath, mount);
   if (failure === undefined) return client;
   throw new PreconditionError(
     `${owner} runs Docker tasks, but its image has no docker client and cannot run this machine's ${client}: ${failure}\n` +
@@ -138,7 +138,7 @@ async function clientFor(group: AgentGroupSpec, owner: string, image: string): P
 }
 
 /** Whether the image is known to include a docker client. Custom images have to be probed. */
-function hasOwn({ image, version }: AgentGroupSpec): boolean {
+function hasBundledClient({ image, version }: AgentGroupSpec): boolean {
   if (image.kind === "apache" || image.kind === "clusterd") return true;
   return isVendor(image.kind) && imageTraits(image.kind, "agent", version).dockerCli;
 }
@@ -150,7 +150,11 @@ function hasOwn({ image, version }: AgentGroupSpec): boolean {
 const succeeded = new Set<string>();
 
 /** Runs the client in the image. Returns the error, or undefined on success. */
-async function runsIn(image: string, client: string, mounts: readonly string[]): Promise<string | undefined> {
+async function probeClient(
+  image: string,
+  client: string,
+  mounts: readonly string[],
+): Promise<string | undefined> {
   const words = ["run", "--rm", "--network", "none", ...mounts, "--entrypoint", client, image, "--version"];
   if (succeeded.has(words.join(" "))) return undefined;
   try {
@@ -163,7 +167,7 @@ async function runsIn(image: string, client: string, mounts: readonly string[]):
   }
 }
 
-function clientOfThisMachine(): string | undefined {
+function findLocalClient(): string | undefined {
   for (const folder of (process.env.PATH ?? "").split(path.delimiter)) {
     const file = path.join(folder, "docker");
     if (path.isAbsolute(folder) && existsSync(file)) return realpathSync(file);

@@ -67,7 +67,7 @@ export async function takeDown(
       `all of ${name}, which ${other} is using\n  wait until it finishes, or if that process has died, run: pulumi cancel organization/${project}/${name}`,
     ];
   if (machines && stack !== undefined && failure !== undefined)
-    return [await (await import("../hosts/gcp/leftovers.js")).leftAtGoogle(name, stack, failure)];
+    return [await (await import("../hosts/gcp/leftovers.js")).gcpLeftoversMessage(name, stack, failure)];
   // Deleting the machines also deleted everything on them.
   if (machines) forgetRecord(name);
   const onHosts = recordedHosts(name).length > 0;

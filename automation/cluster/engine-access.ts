@@ -42,13 +42,13 @@ export async function prepareAccess(
   const sources = [spec.masters, ...spec.agents].flatMap(({ mounts = [] }) =>
     mounts.map(({ source }) => source),
   );
-  await refuseInvisible(
+  await requireVisibleToEngine(
     [...new Set(sources)].filter((source) => !visible.has(source)),
     image,
   );
 }
 
-async function refuseInvisible(sources: readonly string[], image: string): Promise<void> {
+async function requireVisibleToEngine(sources: readonly string[], image: string): Promise<void> {
   const invisible: string[] = [];
   for (const source of sources) {
     const mount = bindMountArgs({ source, target: "/mnt/probe", readOnly: true });

@@ -18,7 +18,7 @@ let known: Promise<HostFacts> | undefined;
  * @throws PreconditionError if the engine is Podman or does not respond
  */
 export function engineFacts(): Promise<HostFacts> {
-  known ??= askEngine().catch((error: unknown) => {
+  known ??= queryEngine().catch((error: unknown) => {
     // Do not cache a failure: in watch mode, the user may start the engine and try again.
     known = undefined;
     throw error;
@@ -26,7 +26,7 @@ export function engineFacts(): Promise<HostFacts> {
   return known;
 }
 
-async function askEngine(): Promise<HostFacts> {
+async function queryEngine(): Promise<HostFacts> {
   const hung = new AbortController();
   const timer = setTimeout(() => hung.abort(), firstAnswerSeconds * 1000);
   const info = engineInfo({ signal: hung.signal });
@@ -99,7 +99,7 @@ export function factsOf({
  * Checks a cluster against the compatibility rules for the local engine. ssh hosts are checked later, when
  * they are prepared.
  */
-export async function reviewHere(spec: ClusterSpec): Promise<Review> {
+export async function reviewForLocalEngine(spec: ClusterSpec): Promise<Review> {
   const facts = spec.target.kind === "local" ? await engineFacts() : {};
   // On an engine without cgroups, `docker rm --force` cannot stop agents that run Docker tasks (seen with
   // rootless Docker 28.5).
@@ -117,13 +117,13 @@ export async function reviewHere(spec: ClusterSpec): Promise<Review> {
  * be this machine.
  * @throws PreconditionError
  */
-export function refuseHere(cluster: string, { refused }: Review): void {
+export function throwIfRefused(cluster: string, { refused }: Review): void {
   if (refused.length === 0) return;
   throw new PreconditionError(`${cluster} cannot run on this machine: ${refused.map(noteLine).join("\n")}`);
 }
 
 /** Checks matrix cells against the compatibility rules for the local engine, if the engine responds. */
-export async function cellsHere<Chosen extends { readonly cell: CellSpec }>(
+export async function reviewCellsForLocalEngine<Chosen extends { readonly cell: CellSpec }>(
   chosen: readonly Chosen[],
 ): Promise<readonly Chosen[]> {
   const startable = chosen.some(
@@ -141,7 +141,7 @@ export async function cellsHere<Chosen extends { readonly cell: CellSpec }>(
     chosen.map(async (one) =>
       one.cell.refused.length > 0
         ? one
-        : { ...one, cell: { ...one.cell, ...(await reviewHere(one.cell.cluster)) } },
+        : { ...one, cell: { ...one.cell, ...(await reviewForLocalEngine(one.cell.cluster)) } },
     ),
   );
 }

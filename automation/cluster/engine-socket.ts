@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { bindMountArgs } from "../../engine/bind-mount";
 import { docker, DockerError, NoEngineError } from "../../engine/docker";
-import { clientSocket, usualSocket } from "../../engine/docker-address";
+import { clientSocket, defaultSocket } from "../../engine/docker-address";
 import { PreconditionError } from "../../engine/precondition";
 import { packageRoot } from "../system/paths";
 
@@ -22,7 +22,7 @@ export async function findEngineSocket(nodeImage: string, signal?: AbortSignal):
   const tried = new Set<string>();
   // Try the standard path first. Running clusters already mount it, and switching to another path would
   // recreate their agents.
-  for (const candidates of [() => [usualSocket], clientSockets, () => daemonSockets(nodeImage, run)]) {
+  for (const candidates of [() => [defaultSocket], clientSockets, () => daemonSockets(nodeImage, run)]) {
     for (const socket of await candidates()) {
       if (tried.has(socket)) continue;
       tried.add(socket);
@@ -31,7 +31,7 @@ export async function findEngineSocket(nodeImage: string, signal?: AbortSignal):
   }
   throw new PreconditionError(
     `Docker tasks need the engine's Unix socket, but containers cannot reach it at ${[...tried].join(" or ")}\n` +
-      `start the engine with --host unix://${usualSocket} too, or remove docker from containerizers`,
+      `start the engine with --host unix://${defaultSocket} too, or remove docker from containerizers`,
   );
 }
 

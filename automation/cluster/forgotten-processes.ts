@@ -39,7 +39,7 @@ export async function removeOrphanedContainers(
   const here = plan.hosts.some((host) => host.kind === "local");
   const repair = async ({ engine }: { readonly engine?: string | undefined }): Promise<boolean> => {
     const removed = await removeLost(plan.cluster, lost, engine);
-    return (isStuck && (await endOn(plan.cluster, engine))) || removed;
+    return (isStuck && (await removeOrphansOn(plan.cluster, engine))) || removed;
   };
   const { found } = await onHosts(remote, repair, here);
   return found.includes(true);
@@ -54,7 +54,7 @@ async function removeLost(cluster: string, ids: ReadonlySet<string>, engine?: st
   return found.length > 0;
 }
 
-async function endOn(cluster: string, engine: string | undefined): Promise<boolean> {
+async function removeOrphansOn(cluster: string, engine: string | undefined): Promise<boolean> {
   const filters = { label: [`${LABEL.cluster}=${cluster}`], status: ["created", "exited"] };
   const stopped = await listContainers(filters, { engine });
   const ended = await Promise.all(

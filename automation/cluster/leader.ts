@@ -11,7 +11,7 @@ export async function leaderNow(plan: ReadinessPlan, links: HostLinks): Promise<
 }
 
 /** Whether the leading master reports any running tasks. */
-export async function tasksRun(plan: ReadinessPlan, links: HostLinks): Promise<boolean> {
+export async function hasRunningTasks(plan: ReadinessPlan, links: HostLinks): Promise<boolean> {
   const masters = plan.nodes.filter(({ role }) => role === "master");
   const seen = await observe({ ...plan, nodes: masters }, links);
   return seen.some(({ metrics }) => (metrics["master/tasks_running"] ?? 0) > 0);

@@ -44,7 +44,7 @@ export async function prepareLibmesos(
   if (version === undefined) return undefined;
   const own = setByUser(env);
   const setsAddress = !own.address;
-  if (setsAddress) await requireWayBack(cluster, image);
+  if (setsAddress) await requireRouteToScheduler(cluster, image);
   if (own.library) {
     say(
       `MESOS_NATIVE_JAVA_LIBRARY is already set, so the test uses that library and not libmesos ${version}`,
@@ -104,7 +104,10 @@ export function relayOnlyError(): LibmesosError {
   );
 }
 
-async function requireWayBack({ target }: LibmesosCluster, image: string | undefined): Promise<void> {
+async function requireRouteToScheduler(
+  { target }: LibmesosCluster,
+  image: string | undefined,
+): Promise<void> {
   if (target.kind !== "local") {
     throw new LibmesosError(
       `tests reach a cluster of target ${target.kind} through tunnels, so masters cannot connect back to a libmesos scheduler\n` +

@@ -15,7 +15,7 @@ import { unavailableRights } from "./engine-rights";
 import { failingNodes } from "./failing-nodes";
 import { chooseSubnet } from "./subnet";
 import { dockerInputs, keepsEngineSocket } from "./docker-client";
-import { resolveImages, type Resolving } from "../images/resolve";
+import { resolveImages, type ResolveOptions } from "../images/resolve";
 
 interface PrepareOptions extends WorkOptions {
   /** The most recent plan of the existing cluster, or undefined if the cluster is new. */
@@ -27,7 +27,10 @@ interface PrepareOptions extends WorkOptions {
 }
 
 /** Finds, pulls or builds the images of a cluster. Only `planChange` calls this. */
-export async function findImages(spec: ClusterSpec, resolving: Resolving): Promise<PlanInputs["images"]> {
+export async function findImages(
+  spec: ClusterSpec,
+  resolving: ResolveOptions,
+): Promise<PlanInputs["images"]> {
   const dockerProxy = resolving.refresh === true || !(await keepsEngineSocket(spec, resolving.say));
   return resolveImages(spec, { ...resolving, dockerProxy });
 }
@@ -54,18 +57,18 @@ export async function prepareCluster(
   const fixed = work.fixedPorts ?? (before !== undefined && hasFixedPorts(before));
   const plan = fixed ? withFixedPorts(prepared.plan) : prepared.plan;
   if (before === undefined || work.refresh) return { ...prepared, plan };
-  return { ...prepared, plan: await withoutFailing(plan, before) };
+  return { ...prepared, plan: await reuseResponsiveContainers(plan, before) };
 }
 
 /**
  * Adjusts the plan so that existing containers are reused, except containers whose Mesos process does not
  * respond.
  */
-async function withoutFailing(plan: ClusterPlan, before: ClusterPlan): Promise<ClusterPlan> {
-  const living = withLivingContainers(plan, before);
-  const changing = changingPrograms(before, living);
+async function reuseResponsiveContainers(plan: ClusterPlan, before: ClusterPlan): Promise<ClusterPlan> {
+  const reusing = withLivingContainers(plan, before);
+  const changing = changingPrograms(before, reusing);
   const failing = changing.size === 0 ? changing : await failingNodes(before, changing);
-  if (failing.size === 0) return living;
+  if (failing.size === 0) return reusing;
   const containers = before.containers.filter(({ key }) => !failing.has(key));
   return withLivingContainers(plan, { ...before, containers });
 }

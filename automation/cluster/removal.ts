@@ -49,7 +49,7 @@ export async function forgetHosts(
     const waits = keys.flatMap((key) => [COMMAND.reachable(key), COMMAND.machine(key)]);
     const deployment = without(
       (state.deployment ?? {}) as StackState,
-      ({ urn }) => addresses.some((ip) => isOn(ip, urn)) || waits.includes(typeAndName(urn)[1]),
+      ({ urn }) => addresses.some((ip) => isOnHost(ip, urn)) || waits.includes(typeAndName(urn)[1]),
     );
     await stack.importStack({ ...state, deployment });
   }
@@ -60,7 +60,7 @@ export async function forgetHosts(
  * Whether a resource is on a host. Such resources have the host's address in their name:
  * `master-1@10.0.0.11`, `h1@10.0.0.11-check`.
  */
-function isOn(ip: string, urn: string): boolean {
+function isOnHost(ip: string, urn: string): boolean {
   const [, rest] = typeAndName(urn)[1].split(`@${ip}`);
   return rest !== undefined && !/^[\d.]/.test(rest);
 }

@@ -11,7 +11,7 @@ export interface DownNode {
 }
 
 /** Lists the nodes that are down, in plan order. A node that the engine is restarting does not count. */
-export function downAmong(seen: readonly NodeObservation[]): DownNode[] {
+export function findDownNodes(seen: readonly NodeObservation[]): DownNode[] {
   return seen.flatMap(({ node, container }): DownNode[] => {
     if (container === undefined) return [{ node, state: "missing" }];
     if (container.status === "running" || container.status === "restarting") return [];
@@ -22,7 +22,7 @@ export function downAmong(seen: readonly NodeObservation[]): DownNode[] {
 /** Lists the nodes that are down, by querying Docker rather than the nodes themselves. */
 export async function downNodes(plan: ReadinessPlan, links: HostLinks): Promise<DownNode[]> {
   const everyRole = plan.nodes.map(({ role }) => role);
-  return downAmong(await observe(plan, links, undefined, everyRole));
+  return findDownNodes(await observe(plan, links, undefined, everyRole));
 }
 
 /**

@@ -34,7 +34,7 @@ export async function chooseSubnet({ name, target }: Pick<ClusterSpec, "name" | 
   const chosen = candidates(wanted === undefined ? privateRanges : [wanted], used, name).find(
     ({ subnet }) => only || reserve(reservations, subnet.replace("/", "_"), name),
   );
-  if (chosen === undefined) throw noRoom(wanted, used);
+  if (chosen === undefined) throw noFreeSubnetError(wanted, used);
   return chosen.subnet;
 }
 
@@ -58,7 +58,7 @@ export async function subnetCapacity(
   const range = target.subnet;
   const room =
     candidates([range], used, "").length + reclaimable.filter((one) => overlaps(one, range)).length;
-  if (room === 0) throw noRoom(range, used);
+  if (room === 0) throw noFreeSubnetError(range, used);
   return room;
 }
 
@@ -67,7 +67,7 @@ export function coveringRoute(): string | undefined {
   return candidates(privateRanges, machineRanges(), "")[0]?.inside?.name;
 }
 
-function noRoom(wanted: string | undefined, used: readonly UsedRange[]): PreconditionError {
+function noFreeSubnetError(wanted: string | undefined, used: readonly UsedRange[]): PreconditionError {
   // Drop overlapping ranges, because each Docker network also appears as a local route and address.
   const found = obstacles(wanted === undefined ? privateRanges : [wanted], used).filter(
     (range, i, all) => !all.slice(0, i).some(({ cidr }) => overlaps(cidr, range.cidr)),

@@ -4,7 +4,7 @@ import type { Deployed } from "../../plan/cluster-change";
 import { onDefaultCgroupRoot } from "../../plan/earlier-agents";
 import { changingPrograms } from "../../plan/living-containers";
 import type { ClusterPlan } from "../../plan/types";
-import { askLeader } from "../../readiness/ask";
+import { queryLeader } from "../../readiness/ask";
 import { located } from "../inventory/host-addresses";
 
 interface Frameworks {
@@ -24,7 +24,7 @@ export async function tasksAtRisk({ plan, applied }: Deployed, after: ClusterPla
   if (plan === undefined || ![plan, applied ?? plan].some((one) => restartsAgents(one, after))) return [];
   let answer: Frameworks | undefined;
   try {
-    answer = (await askLeader(located(plan).readiness, "/frameworks")) as Frameworks | undefined;
+    answer = (await queryLeader(located(plan).readiness, "/frameworks")) as Frameworks | undefined;
   } catch (error) {
     // Ignore an unreachable host here, because the update reports it later and suggests a fix.
     if (error instanceof HostError) return [];

@@ -7,7 +7,7 @@ import type { OnCreation } from "./prove-again";
 const deliveryType = "mesos:hosts:ImageDelivery";
 
 /** The Pulumi operations that result in a new container. */
-const made: ReadonlySet<string> = new Set(["create", "create-replacement", "replace"]);
+const creatingOperations: ReadonlySet<string> = new Set(["create", "create-replacement", "replace"]);
 
 /**
  * Converts Pulumi's engine events to progress messages: first `3/9 containers`, then the readiness check's
@@ -18,10 +18,10 @@ export function progressOf(total: number, onProgress: OnCreation): (event: Engin
   const kindAt = (urn: string): ResourceKind | undefined => kindOf(...typeAndName(urn));
   return ({ resOutputsEvent, resourcePreEvent, diagnosticEvent }) => {
     const done = resOutputsEvent?.metadata;
-    if (done !== undefined && made.has(done.op) && kindAt(done.urn) === "container")
+    if (done !== undefined && creatingOperations.has(done.op) && kindAt(done.urn) === "container")
       onProgress("create", `${++count}/${total} containers`);
     const begun = resourcePreEvent?.metadata;
-    if (begun !== undefined && made.has(begun.op) && kindAt(begun.urn) === "readiness")
+    if (begun !== undefined && creatingOperations.has(begun.op) && kindAt(begun.urn) === "readiness")
       onProgress("ready", "");
     const { urn = "", severity, message = "" } = diagnosticEvent ?? {};
     const text = message.trim();

@@ -30,7 +30,7 @@ import { failure, unreachableHostsOutcome, unreachableHostLines } from "./up-fai
 import { progressOf } from "./up-progress";
 
 /** The result of `bringUp`. The stack is undefined if it was never opened. */
-export interface BroughtUp {
+export interface BringUpResult {
   readonly up: UpOutcome;
   readonly stack: Stack | undefined;
 }
@@ -44,14 +44,14 @@ interface ClusterStack {
  * Applies a change to the cluster's stack, and waits until the cluster is ready. The caller must hold the
  * cluster's lock.
  */
-export async function bringUp(change: ClusterChange, options: Progress): Promise<BroughtUp> {
+export async function bringUp(change: ClusterChange, options: Progress): Promise<BringUpResult> {
   const { before, after } = change;
   const { spec, plan } = after;
   const { signal } = options;
   const onProgress = (line: string): void => options.onProgress("ready", line);
   const errors: string[] = [];
   let stack: Stack | undefined;
-  if (!(await isStillDeployed(spec.name, before))) return { up: overtaken(spec.name), stack };
+  if (!(await isStillDeployed(spec.name, before))) return { up: concurrentChangeOutcome(spec.name), stack };
   try {
     const opened = await open(after);
     stack = opened.stack;
@@ -79,7 +79,7 @@ export async function bringUp(change: ClusterChange, options: Progress): Promise
   }
 }
 
-function overtaken(name: string): UpOutcome {
+function concurrentChangeOutcome(name: string): UpOutcome {
   const message = `another command changed ${name} while this change was being planned\nrun this command again`;
   return { kind: "locked", message };
 }

@@ -12,7 +12,7 @@ import { LABEL } from "../../plan/labels";
 import { Addresses } from "../../plan/subnet";
 import { waitFor } from "../../readiness/wait";
 import { prepareAccess } from "../cluster/engine-access";
-import { refuseHere, reviewHere } from "../cluster/engine-review";
+import { throwIfRefused, reviewForLocalEngine } from "../cluster/engine-review";
 import { chooseSubnet } from "../cluster/subnet";
 import { baseImage } from "../images/debian-base";
 import { buildOnce } from "../images/engine-images";
@@ -60,7 +60,7 @@ export async function tryMachine(work: Work): Promise<Finding[]> {
   let image: string | undefined;
   try {
     await step("rules", "clusters are refused on this machine", async () =>
-      refuseHere("a cluster", await reviewHere(spec)),
+      throwIfRefused("a cluster", await reviewForLocalEngine(spec)),
     );
     const built = (image = await step("build", "no image can be built", () => buildTrialImage(token, work)));
     findings.push(good("build", "built a small image"));

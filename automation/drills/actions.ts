@@ -8,7 +8,7 @@ import { allowAll, dropRules } from "../../plan/drills/packet-rules";
 import { LABEL } from "../../plan/labels";
 import type { ReadinessNode } from "../../plan/types";
 import { resumeProgram, signalProgram, stopProgram } from "../../readiness/keeper";
-import { applyRules, deafenSockets, type FaultSite, runBeside } from "./network-tools";
+import { applyRules, setSocketsBlocked, type FaultSite, runHelperContainer } from "./network-tools";
 
 export async function cause(fault: NodeFault, site: FaultSite): Promise<unknown> {
   const { node } = fault;
@@ -27,7 +27,7 @@ export async function cause(fault: NodeFault, site: FaultSite): Promise<unknown>
     case "drop-packets":
       return applyRules(node, dropRules(fault.flows), site);
     case "deafen-sockets":
-      return deafenSockets(node, fault.flows, "on", site);
+      return setSocketsBlocked(node, fault.flows, "on", site);
   }
 }
 
@@ -55,7 +55,7 @@ export async function undo(fault: NodeFault, site: FaultSite): Promise<unknown> 
     case "drop-packets":
       return applyRules(node, allowAll, site);
     case "deafen-sockets":
-      return deafenSockets(node, fault.flows, "off", site);
+      return setSocketsBlocked(node, fault.flows, "off", site);
   }
 }
 
@@ -74,5 +74,5 @@ async function erase(node: ReadinessNode, volume: string, site: FaultSite): Prom
   await removeTaskContainers(volume, engine);
   const access = ["--network", "none", "--user", "0", "--volume", `${volume}:/work_dir`];
   const remove = ["--entrypoint", "rm", container?.Image ?? "", "-rf", "/work_dir/meta", "/work_dir/volumes"];
-  await runBeside(node, [...access, ...remove], site);
+  await runHelperContainer(node, [...access, ...remove], site);
 }

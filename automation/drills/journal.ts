@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { HostPlan } from "../../plan/types";
 import { stackFolder } from "../pulumi/stack-folder";
-import { lifeOf, ofAnotherBoot, ownProcess } from "../system/process-name";
+import { livenessOf, isFromAnotherBoot, ownProcess } from "../system/process-name";
 import { replaceFile } from "../system/replace-file";
 import type { FaultSite } from "./network-tools";
 
@@ -67,7 +67,7 @@ export function abandonedEntries(cluster: string): Map<string, JournalEntry> {
       const file = path.join(folder, name);
       const entry = readEntry(file);
       const abandoned =
-        entry !== undefined && (lifeOf(entry.process) === "dead" || ofAnotherBoot(entry.process));
+        entry !== undefined && (livenessOf(entry.process) === "dead" || isFromAnotherBoot(entry.process));
       return abandoned ? [[file, entry] as const] : [];
     }),
   );

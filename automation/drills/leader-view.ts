@@ -1,6 +1,6 @@
 import type { HostLinks } from "../../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
-import { askNode } from "../../readiness/ask";
+import { queryNode } from "../../readiness/ask";
 import { judge } from "../../readiness/judge";
 import { observe } from "../../readiness/observe";
 
@@ -30,7 +30,7 @@ export async function leaderView(plan: ReadinessPlan, links: HostLinks): Promise
   const seen = await observe({ ...plan, nodes: plan.nodes.filter(({ role }) => role === "master") }, links);
   const { leader } = judge(seen);
   const ask = (path: string): Promise<unknown> =>
-    askNode(
+    queryNode(
       seen.find(({ node }) => node === leader),
       path,
       links,

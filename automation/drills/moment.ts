@@ -18,11 +18,11 @@ export const momentTexts: Readonly<
   now: { awaited: "a master leads and an agent is registered", missed: "the cluster was not ready" },
 };
 
-export function presentIn(view: LeaderView | undefined): Earlier {
+export function presentIds(view: LeaderView | undefined): Earlier {
   return new Set([...(view?.frameworks ?? []), ...(view?.tasks.map(({ id }) => id) ?? [])]);
 }
 
-export function hasCome(when: DrillMoment, view: LeaderView, earlier: Earlier): boolean {
+export function isMomentReached(when: DrillMoment, view: LeaderView, earlier: Earlier): boolean {
   if (view.agents.length === 0) return false;
   if (when === "task") return view.tasks.some(({ id }) => !earlier.has(id));
   return when === "now" || view.frameworks.some((id) => !earlier.has(id));

@@ -16,11 +16,11 @@ export interface FaultSite {
 /** Applies an nftables script inside a node's own network namespace. */
 export async function applyRules(node: ReadinessNode, script: string, site: FaultSite): Promise<void> {
   const access = ["--network", `container:${node.container}`, "--cap-add", "NET_ADMIN"];
-  await runBeside(node, [...access, site.tools[node.host] ?? "", "nft", script], site);
+  await runHelperContainer(node, [...access, site.tools[node.host] ?? "", "nft", script], site);
 }
 
 /** Makes some of a node's sockets drop all incoming packets, or restores them. */
-export async function deafenSockets(
+export async function setSocketsBlocked(
   node: ReadinessNode,
   connections: readonly Connection[],
   state: "on" | "off",
@@ -28,7 +28,7 @@ export async function deafenSockets(
 ): Promise<void> {
   const sockets = connections.map(({ port, peer, peerPort }) => `${port}-${peer}:${peerPort}`);
   const command = ["perl", "/opt/mesos-matrix/deafen.pl", state, ...sockets];
-  await runBeside(
+  await runHelperContainer(
     node,
     ["--network", "none", ...processesOf(node), site.tools[node.host] ?? "", ...command],
     site,
@@ -45,7 +45,10 @@ export async function findConnections(
   const list = async (node: ReadinessNode): Promise<Connection[]> => {
     const access = ["--network", `container:${node.container}`, ...(shared ? processesOf(node) : [])];
     const ss = ["ss", "--no-header", "--tcp", "--all", "--numeric", "--processes", "--ipv4"];
-    return connectionsOf(node, await runBeside(node, [...access, site.tools[node.host] ?? "", ...ss], site));
+    return connectionsOf(
+      node,
+      await runHelperContainer(node, [...access, site.tools[node.host] ?? "", ...ss], site),
+    );
   };
   // List the leader's sockets first, so that a node that connects in the meantime is not mistaken for a
   // framework.
@@ -61,7 +64,11 @@ export async function findConnections(
  * Runs a short-lived container on a node's host. It has the cluster's label, so that `down` removes it if
  * this process is killed.
  */
-export function runBeside(node: ReadinessNode, args: readonly string[], site: FaultSite): Promise<string> {
+export function runHelperContainer(
+  node: ReadinessNode,
+  args: readonly string[],
+  site: FaultSite,
+): Promise<string> {
   const own = ["--rm", "--pull", "never", "--label", `${LABEL.cluster}=${site.cluster}`];
   return docker(["run", ...own, ...args], { engine: linkOf(site.links, node.host).engine, timeout: 60 });
 }

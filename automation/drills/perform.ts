@@ -7,7 +7,7 @@ import { watchCluster } from "../claims/watch";
 import type { DrillOutcome } from "../worker/protocol";
 import { type Effect, effectOf } from "./effects";
 import { type LeaderView, leaderView } from "./leader-view";
-import { busiestAgent, type Earlier, hasCome, momentTexts } from "./moment";
+import { busiestAgent, type Earlier, isMomentReached, momentTexts } from "./moment";
 import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
 import { withFaults } from "./with-faults";
@@ -95,7 +95,7 @@ async function awaitMoment(
     poll(
       async () => {
         const view = await leaderView(readiness, links);
-        return view !== undefined && hasCome(moment, view, earlier) ? view : undefined;
+        return view !== undefined && isMomentReached(moment, view, earlier) ? view : undefined;
       },
       seconds,
       signal,

@@ -77,7 +77,7 @@ export function readEngineEvents(file: string): EngineEvent[] {
  * engines are not recorded during the run.
  * @param engine the engine's address
  */
-export async function rememberedEvents(cluster: string, engine: string): Promise<EngineEvent[]> {
+export async function pastEngineEvents(cluster: string, engine: string): Promise<EngineEvent[]> {
   const filter = ["--filter", "type=container", "--filter", `label=${LABEL.cluster}=${cluster}`];
   // Pass an exact timestamp. The docker client rounds a relative time such as `0s` down to a whole second,
   // which would drop the latest events.

@@ -8,7 +8,7 @@ import type { DockerContainer } from "../../engine/docker-types";
 import { getAsUser, type Asked } from "../../engine/authorized-get";
 import { linkOf, withHosts, type HostLink, type HostLinks } from "../../engine/hosts";
 import type { UpOutcome } from "../worker/protocol";
-import { engineEventsFile, readEngineEvents, rememberedEvents } from "./engine-events";
+import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {
   moment,
   type EngineEvent,
@@ -19,7 +19,7 @@ import {
   type TaskOutput,
   type TestEvidence,
 } from "./evidence";
-import { fateOf } from "./inspect";
+import { containerStatusOf } from "./inspect";
 import { taskOutputs } from "./task-output";
 import { zookeeperTree } from "./zookeeper-tree";
 
@@ -65,10 +65,10 @@ export async function gather(
         plan.hosts.map(async ({ key }) => {
           const link = linkOf(links, key);
           const own = plan.containers.filter(({ host }) => host === key);
-          const described = await describedOn(link, own, found.warnings);
+          const described = await inspectContainersOn(link, own, found.warnings);
           found.inspected.push(...described.values());
           if (link.engine !== undefined) {
-            found.remembered.push(...(await rememberedOn(plan.cluster, link.engine, found.warnings)));
+            found.remembered.push(...(await pastEventsOn(plan.cluster, link.engine, found.warnings)));
           }
           return Promise.all(
             own.map((container) => inspectNode(plan, container, link, described.get(container.name), found)),
@@ -137,7 +137,7 @@ async function inspectNode(
   return {
     plan: container,
     version: about?.version,
-    fate: described === undefined ? undefined : fateOf(described),
+    fate: described === undefined ? undefined : containerStatusOf(described),
     argv: described?.Args ?? [],
     env: described?.Config.Env ?? [],
     log,
@@ -147,7 +147,7 @@ async function inspectNode(
 }
 
 /** Inspects the containers that exist on a host, keyed by name. */
-async function describedOn(
+async function inspectContainersOn(
   { engine }: HostLink,
   containers: readonly ContainerPlan[],
   warnings: string[],
@@ -164,9 +164,9 @@ async function describedOn(
   }
 }
 
-async function rememberedOn(cluster: string, engine: string, warnings: string[]): Promise<EngineEvent[]> {
+async function pastEventsOn(cluster: string, engine: string, warnings: string[]): Promise<EngineEvent[]> {
   try {
-    return await rememberedEvents(cluster, engine);
+    return await pastEngineEvents(cluster, engine);
   } catch (error) {
     warnings.push(`the events of an engine could not be saved: ${errorMessage(error)}`);
     return [];

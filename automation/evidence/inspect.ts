@@ -1,7 +1,7 @@
 import type { DockerContainer } from "../../engine/docker-types";
 import type { ContainerFate } from "./evidence";
 
-export function fateOf({ State: state, RestartCount: restarts }: DockerContainer): ContainerFate {
+export function containerStatusOf({ State: state, RestartCount: restarts }: DockerContainer): ContainerFate {
   return {
     status: state.Status,
     exitCode: state.ExitCode,

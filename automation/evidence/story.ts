@@ -106,7 +106,7 @@ export function storyOf(evidence: Evidence, secrets: readonly string[] = []): Ce
 }
 
 /** Merges two event lists by time. */
-export function inOrder(one: readonly CellEvent[], other: readonly CellEvent[]): CellEvent[] {
+export function mergeByTime(one: readonly CellEvent[], other: readonly CellEvent[]): CellEvent[] {
   return [...one, ...other].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
 }
 

@@ -6,10 +6,14 @@ const maxTasks = 10;
 const maxBytes = 64 * 1024;
 
 /** Fetches a path from an agent. Returns undefined if the path is not found. */
-type Ask = (path: string) => Promise<string | undefined>;
+type AgentFetcher = (path: string) => Promise<string | undefined>;
 
 /** Reads the output of an agent's tasks from the sandboxes that still exist. */
-export async function taskOutputs(agent: string, state: MesosState, ask: Ask): Promise<TaskOutput[]> {
+export async function taskOutputs(
+  agent: string,
+  state: MesosState,
+  ask: AgentFetcher,
+): Promise<TaskOutput[]> {
   const frameworks = [...(state.frameworks ?? []), ...(state.completed_frameworks ?? [])];
   const executors = frameworks.flatMap(({ executors: now = [], completed_executors: before = [] }) => [
     ...now,
@@ -39,7 +43,7 @@ function rank(state: string): number {
 }
 
 /** Reads the end of a sandbox file. Requesting offset -1 returns the file's size (src/files/files.cpp). */
-async function endOf(file: string, ask: Ask): Promise<string | undefined> {
+async function endOf(file: string, ask: AgentFetcher): Promise<string | undefined> {
   const read = async (offset: number): Promise<{ data?: string; offset?: number } | undefined> => {
     const query = new URLSearchParams({ path: file, offset: String(offset), length: String(maxBytes) });
     const body = await ask(`/files/read?${query.toString()}`);

@@ -1,5 +1,5 @@
 import { nearestOf } from "../../config/problems/nearest";
-import { SLIPS } from "../../config/flags/known-flags";
+import { COMMON_MISTAKES } from "../../config/flags/known-flags";
 import { callSubject, capabilitySubject, fieldSubject } from "./api-topics";
 import { flagSubject, variableSubject } from "./flag-topic";
 import { imageSubject } from "./image-topic";
@@ -50,7 +50,7 @@ export function topicsOf(word: string): Topic[] {
 /** Suggestions for an unknown search term, closest first. */
 export function nearTopics(word: string): { kind: string; name: string }[] {
   const bare = word.replace(/^-+|^MESOS_/i, "");
-  const slip = SLIPS[bare.toLowerCase()];
+  const slip = COMMON_MISTAKES[bare.toLowerCase()];
   const all = subjects.flatMap(({ kind, names }) => names().map((name) => ({ kind, name })));
   const near = nearestOf(
     bare,

@@ -2,7 +2,7 @@ import { agentDefaults } from "../../plan/containers/flags";
 import { RESERVED } from "../../config/flags/flag-names";
 import { everyEnvRule } from "../../mesos/flags/env-rules";
 import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
-import { flagBuildOption, flagStanding } from "../../mesos/flags/flag-history";
+import { flagBuildOption, flagStatus } from "../../mesos/flags/flag-history";
 import { flagValueFault } from "../../mesos/flags/flag-values";
 import { everyFlagName, flagRow, flagType, type FlagRow, type MesosRole } from "../../mesos/flags/flags";
 import { atLeast, allVersions, inRange } from "../../mesos/versions";
@@ -95,7 +95,7 @@ function roleFacts(role: MesosRole, name: string, row: FlagRow): Fact[] {
     text: `${old}, ${rangeText(ranges)} for ${role}s; both together end the process`,
     source,
   }));
-  const standing = flagStanding(role, NEWEST, name);
+  const standing = flagStatus(role, NEWEST, name);
   const renamed =
     standing.kind === "renamed" && alias.length === 0
       ? [{ label: "new name", text: `${standing.to} for ${role}s`, source }]

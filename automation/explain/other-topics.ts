@@ -10,7 +10,7 @@ import {
 } from "../../mesos/services/marathon";
 import { mesosDnsKeys, mesosDnsRelease, mesosDnsReleases } from "../../mesos/services/mesos-dns";
 import { metrics } from "../../mesos/api/metrics";
-import { zookeeperLine, zookeeperLines, zookeeperPromise } from "../../mesos/services/zookeeper";
+import { zookeeperLine, zookeeperLines, zookeeperGuarantee } from "../../mesos/services/zookeeper";
 import { allVersions, findVersion, inRange } from "../../mesos/versions";
 import { rangeText } from "./ranges";
 import type { Subject } from "./topic";
@@ -205,8 +205,8 @@ export const zookeeperSubject: Subject = {
         },
         {
           label: "clients",
-          text: `${traits.serves34 ? "covers" : "does not cover"} the 3.4 client in Mesos; ${zookeeperPromise.fact}`,
-          source: zookeeperPromise.source,
+          text: `${traits.serves34 ? "covers" : "does not cover"} the 3.4 client in Mesos; ${zookeeperGuarantee.fact}`,
+          source: zookeeperGuarantee.source,
         },
       ],
     };

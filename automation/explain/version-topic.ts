@@ -44,7 +44,7 @@ export const versionSubject: Subject = {
 };
 
 function versionOf(word: string): MesosVersion | undefined {
-  return findVersion(word) ?? newestOf(word) ?? ofCommit(word);
+  return findVersion(word) ?? newestOf(word) ?? versionOfCommit(word);
 }
 
 /** Builds the topic that lists the changes between two versions, which may be given in either order. */
@@ -70,7 +70,7 @@ function newestOf(line: string): MesosVersion | undefined {
 }
 
 /** Finds the tag for a commit. If a release and its last release candidate share the commit, returns the release. */
-function ofCommit(hash: string): MesosVersion | undefined {
+function versionOfCommit(hash: string): MesosVersion | undefined {
   if (!/^[0-9a-f]{7,40}$/.test(hash)) return undefined;
   return allVersions().findLast(({ commit }) => hash.startsWith(commit) || commit.startsWith(hash));
 }

@@ -13,7 +13,7 @@ interface Neighbour {
  * Tests that the hosts can reach each other on the required ports. Returns an error for each pair of hosts
  * with blocked traffic.
  */
-export async function closedBetween(
+export async function checkPortsBetweenHosts(
   hosts: readonly Neighbour[],
   traffic: readonly Traffic[],
 ): Promise<HostError[]> {

@@ -8,12 +8,12 @@ import { hostNeeds } from "../../plan/hosts/preparation";
 import { trafficOf } from "../../plan/hosts/traffic";
 import { choosePorts, covers, portsFrom, type PortTaken, type TakenPorts } from "../../plan/ports";
 import { listContainers } from "../../engine/docker-queries";
-import { throwTogether, withLinks } from "../../engine/hosts";
+import { throwCombined, withLinks } from "../../engine/hosts";
 import { HostError, type SshLink } from "../../engine/ssh/link";
 import { where } from "../../engine/ssh/login";
 import { reserve, reservedByOther } from "../system/reservation";
 import type { WorkOptions } from "../../engine/docker-stream";
-import { closedBetween } from "./between-hosts";
+import { checkPortsBetweenHosts } from "./between-hosts";
 import { checkHost, type HostCheck } from "./check";
 import { mountProblems } from "./mounts";
 import { usableLogin } from "./logins";
@@ -22,7 +22,7 @@ import { remoteShell } from "./provider-login";
 import { addressProblems, survey, type Survey } from "./survey";
 
 /** The result of inspecting a reachable host. */
-interface Seen {
+interface InspectedHost {
   readonly link: SshLink;
   readonly host: RemoteHost;
   readonly survey: Survey;
@@ -55,7 +55,7 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
         }),
       );
       const seen = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
-      throwTogether([
+      throwCombined([
         ...tries.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : [])),
         ...seen.flatMap(({ link, host, survey: found, check }) => [
           ...check.problems,
@@ -63,7 +63,7 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
         ]),
       ]);
       for (const { check } of seen) for (const plan of check.plans) say(plan);
-      const inputs = placed(spec, seen);
+      const inputs = reservePorts(spec, seen);
       // Do not test traffic to hosts that already run the cluster, because their firewall rules do not admit
       // new hosts yet.
       const alreadyRunning = seen.filter(({ containers }) =>
@@ -72,8 +72,8 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
       const traffic = trafficOf(wantedPorts(spec, inputs), inputs.ports).filter(({ to }) =>
         alreadyRunning.every(({ link }) => link.host.key !== to),
       );
-      throwTogether(
-        await closedBetween(
+      throwCombined(
+        await checkPortsBetweenHosts(
           seen.map(({ link, host }) => ({ link, ip: host.ip })),
           traffic,
         ),
@@ -85,13 +85,13 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
 }
 
 /** Chooses ports and reserves them, so that clusters created at the same time do not pick the same ports. */
-function placed(spec: ClusterSpec, seen: readonly Seen[]): RemoteInputs {
+function reservePorts(spec: ClusterSpec, seen: readonly InspectedHost[]): RemoteInputs {
   const machines = {
     hosts: seen.map(({ host }) => host),
     callerIp: seen[0]?.survey.caller ?? "",
   };
   const containers = wantedPorts(spec, machines);
-  const of = (key: string): Seen => {
+  const of = (key: string): InspectedHost => {
     const found = seen.find(({ link }) => link.host.key === key);
     if (found === undefined) throw new Error(`nothing is known of host ${key}`);
     return found;
@@ -99,10 +99,10 @@ function placed(spec: ClusterSpec, seen: readonly Seen[]): RemoteInputs {
   for (;;) {
     const { ports, taken } = choosePorts(
       containers,
-      (key) => takenOn(of(key), spec.name),
+      (key) => takenPortsOn(of(key), spec.name),
       (host, key) => of(host).containers.find((one) => one.cluster === spec.name && one.key === key)?.ports,
     );
-    throwTogether(taken.map((one) => portTaken(one, of(one.host))));
+    throwCombined(taken.map((one) => portTaken(one, of(one.host))));
     // If another process reserved one of the ports first, the loop runs again and picks the next ones.
     const won = containers.map(({ key, host }) => {
       const chosen = ports[key];
@@ -116,7 +116,7 @@ function placed(spec: ClusterSpec, seen: readonly Seen[]): RemoteInputs {
   }
 }
 
-function takenOn({ host, survey: found, containers }: Seen, cluster: string): TakenPorts {
+function takenPortsOn({ host, survey: found, containers }: InspectedHost, cluster: string): TakenPorts {
   const others = containers.filter((one) => one.cluster !== cluster);
   const folder = reservations(host.ip);
   return {
@@ -130,7 +130,7 @@ function reservations(ip: string): string {
   return `ports-${ip}`;
 }
 
-function portTaken({ container, port }: PortTaken, { link }: Seen): HostError {
+function portTaken({ container, port }: PortTaken, { link }: InspectedHost): HostError {
   return new HostError(
     `${where(link.host)}: port ${port}, which ${container} needs, is already in use\n  stop the process that listens on it, or run ${container} on another host (roles:)`,
   );
@@ -140,7 +140,7 @@ async function inspectHost(
   link: SshLink,
   spec: ClusterSpec,
   { name, roles, privateAddress }: SshHostSpec,
-): Promise<Seen> {
+): Promise<InspectedHost> {
   const [found, lacks, unmounted] = await Promise.all([
     survey(link),
     checkHost(link, spec),

@@ -25,7 +25,9 @@ export async function connections(plan: ClusterPlan): Promise<Record<string, Hos
   );
   const prepared = new Set(plan.setups.filter(({ prepare }) => prepare).map(({ host }) => host));
   await Promise.all(
-    remote.map(({ key, login }) => (prepared.has(key) ? leaveMaster : openMaster)(login, plan.cluster)),
+    remote.map(({ key, login }) =>
+      (prepared.has(key) ? stopSharingConnection : openMaster)(login, plan.cluster),
+    ),
   );
   return Object.fromEntries(entries);
 }
@@ -54,7 +56,7 @@ function openMaster(login: SshLogin, cluster: string): Promise<void> {
  * its user to the docker group, but an existing connection keeps the old groups. The provider opens a new
  * connection after the preparation, when sshd's limits have been raised.
  */
-function leaveMaster(login: SshLogin, cluster: string): Promise<void> {
+function stopSharingConnection(login: SshLogin, cluster: string): Promise<void> {
   return ssh(["-Ostop", ...providerOptions(login, cluster), ...sshDestination(login)]);
 }
 

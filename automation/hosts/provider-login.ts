@@ -31,7 +31,8 @@ async function privateKey(host: Reachable): Promise<string | undefined> {
   const { keys } = await sshAgent();
   if (identity === undefined) {
     if (keys.length > 0) return undefined;
-    for (const file of usualKeys()) if (await needsNoPassphrase(file)) return readFileSync(file, "utf8");
+    for (const file of defaultKeyFiles())
+      if (await needsNoPassphrase(file)) return readFileSync(file, "utf8");
     throw new HostError(
       `${where(host)}: Pulumi has no key for it: the ssh agent has none, and no default key in ~/.ssh works without a passphrase\n  set identity: to the key's file, or add the key to the agent (ssh-add)`,
     );
@@ -44,7 +45,7 @@ async function privateKey(host: Reachable): Promise<string | undefined> {
 }
 
 /** Lists ssh's default private key files. Keys in the ssh agent take precedence over them. */
-function usualKeys(): string[] {
+function defaultKeyFiles(): string[] {
   const names = ["id_ed25519", "id_ecdsa", "id_rsa"];
   return names.map((name) => path.join(os.homedir(), ".ssh", name)).filter((file) => existsSync(file));
 }

@@ -67,7 +67,7 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
     const failure = await pull(digest, delivery.registry, { ...delivery, say }, host.engine);
     const pulled = failure === undefined ? await idOnHost([digest]) : undefined;
     if (pulled !== undefined) return { how: "pulled", id: pulled };
-    say(`its engine cannot pull from the registry (${failure?.said ?? "it got a different image"})`);
+    say(`its engine cannot pull from the registry (${failure?.engineMessage ?? "it got a different image"})`);
   }
   say(`sending ${reference}`);
   const sent = await idOnHost(await send(image, host, { ...delivery, say }));
@@ -100,7 +100,7 @@ async function send(image: Deliverable, { engine }: ImageHost, delivery: Deliver
     return loadedImages(await dockerStream(["load"], { engine, timeout: sendTimeout, signal, stdin }));
   } catch (error) {
     const failure = await saved.failure();
-    throw failure === undefined ? error : new Error(`docker save ${name}: ${failure.said}`);
+    throw failure === undefined ? error : new Error(`docker save ${name}: ${failure.stderr}`);
   } finally {
     saved.end();
   }

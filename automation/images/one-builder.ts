@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { WorkOptions } from "../../engine/docker-stream";
 import { LockedError, takeLock, type Lock } from "../system/lock-file";
 import { stateDir } from "../system/paths";
-import { lifeOf } from "../system/process-name";
+import { livenessOf } from "../system/process-name";
 
 /** Milliseconds between attempts to take a lock. */
 const retryDelay = 300;
@@ -39,7 +39,7 @@ async function waitForLock(reference: string, { say, signal }: WorkOptions): Pro
       return takeLock(file, `builds ${reference}`);
     } catch (error) {
       if (!(error instanceof LockedError)) throw error;
-      if (lifeOf(error.holder.process) !== "lives") return undefined;
+      if (livenessOf(error.holder.process) !== "lives") return undefined;
       // Print nothing if another cell of this run holds the lock, because the user already sees that cell's progress.
       if (!reported && error.holder.pid !== process.pid)
         say(`waiting for process ${error.holder.pid}, which builds ${reference}`);

@@ -16,7 +16,7 @@ import { mesosImage } from "./sources/mesos";
 import { hasFiles, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 
-export interface Resolving extends WorkOptions {
+export interface ResolveOptions extends WorkOptions {
   /**
    * The images that were resolved earlier. Each is reused as long as the settings that requested it are
    * unchanged.
@@ -43,7 +43,7 @@ interface ImageRequest {
    * The request key that earlier mesos-matrix releases stored for the same config, if it differs from the
    * current key.
    */
-  readonly formerlyAsked?: string | undefined;
+  readonly legacyKey?: string | undefined;
   readonly find: (options: ImageOptions) => Promise<Answer>;
 }
 
@@ -52,7 +52,10 @@ interface ImageRequest {
  * registry, unless it is built from the user's files or `refresh` is set.
  * @throws PreconditionError if an image is unavailable
  */
-export async function resolveImages(spec: ClusterSpec, resolving: Resolving): Promise<PlanInputs["images"]> {
+export async function resolveImages(
+  spec: ClusterSpec,
+  resolving: ResolveOptions,
+): Promise<PlanInputs["images"]> {
   const { say, signal, refresh = false } = resolving;
   const options = { say, signal, refresh, registry: registryOf(spec.registry) };
   const inTurn = async (some: readonly ImageRequest[]): Promise<PlanInputs["images"]> => {
@@ -115,8 +118,7 @@ function requests(spec: ClusterSpec): ImageRequest[] {
       // Omit the `usual` flag, which marks a default image source, so that a cluster keeps the image it was created
       // with.
       asked: text(question({ ...image, usual: undefined })),
-      formerlyAsked:
-        image.kind === "apache" && image.usual ? text(question({ kind: "mesosphere" })) : undefined,
+      legacyKey: image.kind === "apache" && image.usual ? text(question({ kind: "mesosphere" })) : undefined,
       source: image,
       twinSource: twin?.image,
       find: async (options) => {
@@ -170,9 +172,13 @@ function explained(error: unknown, { owner }: ImageRequest): unknown {
   return new PreconditionError(`${owner}: the image cannot be prepared: ${error.message}`, { cause: error });
 }
 
-async function resolve(request: ImageRequest, options: ImageOptions, resolving: Resolving): Promise<Answer> {
+async function resolve(
+  request: ImageRequest,
+  options: ImageOptions,
+  resolving: ResolveOptions,
+): Promise<Answer> {
   const kept = resolving.kept?.[request.owner];
-  if (kept !== undefined && [request.asked, request.formerlyAsked].includes(kept.asked) && !options.refresh) {
+  if (kept !== undefined && [request.asked, request.legacyKey].includes(kept.asked) && !options.refresh) {
     const reusable = await canReusePinned(kept, request, options);
     if (reusable) return kept;
   }
@@ -200,6 +206,6 @@ async function canReusePinned(
   if (failure === undefined && (await findImage(kept.id)) !== undefined) return true;
   throw new PreconditionError(
     `${owner}: the engine has lost ${kept.reference} (${kept.digest}), and it could not be pulled again` +
-      `${failure === undefined ? "" : ` (${failure.said})`}\npass --refresh-images to use the image that its tag points to now`,
+      `${failure === undefined ? "" : ` (${failure.engineMessage})`}\npass --refresh-images to use the image that its tag points to now`,
   );
 }

@@ -11,7 +11,7 @@ export interface Engine {
 }
 
 /** The results from the Docker engines that responded, and the errors from those that did not. */
-export interface Everywhere<T> {
+export interface AllEnginesResult<T> {
   readonly found: readonly T[];
   readonly unreachable: readonly { readonly host: SshHostPlan; readonly why: string }[];
 }
@@ -20,7 +20,10 @@ export interface Everywhere<T> {
  * Queries the local Docker engine and the engine on each of the cluster's hosts. An unreachable host does not
  * affect the other queries.
  */
-export function onEngines<T>(cluster: string, ask: (engine: Engine) => Promise<T>): Promise<Everywhere<T>> {
+export function onEngines<T>(
+  cluster: string,
+  ask: (engine: Engine) => Promise<T>,
+): Promise<AllEnginesResult<T>> {
   return onHosts(recordedHosts(cluster), ask, true);
 }
 
@@ -29,7 +32,7 @@ export async function onHosts<T>(
   hosts: readonly SshHostPlan[],
   ask: (engine: Engine) => Promise<T>,
   here: boolean,
-): Promise<Everywhere<T>> {
+): Promise<AllEnginesResult<T>> {
   const unreachable: { host: SshHostPlan; why: string }[] = [];
   const [own, ...others] = await Promise.all([
     here ? ask({ engine: undefined, host: undefined }).then((one) => [one]) : [],

@@ -4,7 +4,7 @@ import { LABEL } from "../../plan/labels";
 import { docker } from "../../engine/docker";
 import { listContainers, listNetworks, listVolumes, liveStates } from "../../engine/docker-queries";
 import type { Labels } from "../../engine/docker-types";
-import { canLoseCount, networkRemovalFailure } from "../../engine/networks";
+import { hasEndpointCountBug, networkRemovalFailure } from "../../engine/networks";
 import { type AgentObjects, cleanAfterAgents } from "../../engine/host-cleanup";
 import { taskContainers } from "../../engine/task-containers";
 import type { ClusterPlan } from "../../plan/types";
@@ -21,7 +21,10 @@ export interface Leftover {
  * first.
  */
 export async function leftoversOf(cluster: string, engine?: string): Promise<Leftover[]> {
-  const [tasks, own] = await Promise.all([taskContainers(cluster, engine), ownThings(cluster, engine)]);
+  const [tasks, own] = await Promise.all([
+    taskContainers(cluster, engine),
+    listClusterObjects(cluster, engine),
+  ]);
   const all: readonly (readonly [Leftover["kind"], readonly string[]])[] = [
     ["container", [...new Set([...tasks, ...own.container])]],
     ["network", own.network],
@@ -34,11 +37,11 @@ export async function leftoversOf(cluster: string, engine?: string): Promise<Lef
  * The names of all Docker objects with a cluster's label, grouped by kind, with the agent containers listed
  * separately.
  */
-interface OwnThings extends Readonly<Record<Leftover["kind"], readonly string[]>> {
+interface ClusterObjects extends Readonly<Record<Leftover["kind"], readonly string[]>> {
   readonly agents: AgentObjects;
 }
 
-async function ownThings(cluster: string, engine: string | undefined): Promise<OwnThings> {
+async function listClusterObjects(cluster: string, engine: string | undefined): Promise<ClusterObjects> {
   const filters = { label: [`${LABEL.cluster}=${cluster}`] };
   const [containers, networks, volumes] = await Promise.all([
     listContainers(filters, { engine }),
@@ -74,7 +77,7 @@ export async function isFullyRunning({
   volumes,
 }: ClusterPlan): Promise<boolean> {
   const [own, running] = await Promise.all([
-    ownThings(cluster, undefined),
+    listClusterObjects(cluster, undefined),
     listContainers({ label: [`${LABEL.cluster}=${cluster}`], status: liveStates }),
   ]);
   const lacks = (there: readonly string[], wanted: readonly { readonly name: string }[]): boolean =>
@@ -95,7 +98,7 @@ export async function removeLeftovers(
   engine?: string,
   { keepNetwork = false } = {},
 ): Promise<string[]> {
-  const own = await ownThings(cluster, engine);
+  const own = await listClusterObjects(cluster, engine);
   const failures = await cleanAfterAgents(cluster, own.agents, engine);
   await removeByKind(cluster, own, engine, keepNetwork);
   // Retry the remaining objects one by one, to get an error message for each.
@@ -118,7 +121,10 @@ async function removeOne(kind: Leftover["kind"], name: string, engine: string | 
   const started = performance.now();
   for (;;) {
     try {
-      await docker([kind, "rm", ...forced[kind], name], { engine, despite: /no such (?:container|volume)/i });
+      await docker([kind, "rm", ...forced[kind], name], {
+        engine,
+        ignoreError: /no such (?:container|volume)/i,
+      });
       return;
     } catch (error) {
       const removing = String(error).includes("already in progress");
@@ -134,7 +140,7 @@ async function removeOne(kind: Leftover["kind"], name: string, engine: string | 
  */
 async function removeByKind(
   cluster: string,
-  own: OwnThings,
+  own: ClusterObjects,
   engine: string | undefined,
   keepNetwork: boolean,
 ): Promise<void> {
@@ -154,7 +160,7 @@ async function removeByKind(
       // Ignore the error. The caller retries each remaining object, and reports any that still cannot be removed.
     }
   };
-  await remove("container", own.container, own.network.length > 0 && (await canLoseCount(engine)));
+  await remove("container", own.container, own.network.length > 0 && (await hasEndpointCountBug(engine)));
   await remove("container", await taskContainers(cluster, engine));
   await Promise.all([remove("network", keepNetwork ? [] : own.network), remove("volume", own.volume)]);
 }

@@ -1,7 +1,7 @@
 import { stackLock } from "../system/paths";
 import type { KnownCluster } from "./known-clusters";
 import { holderText } from "../system/lock-file";
-import { lifeOf, pidOf, type Life } from "../system/process-name";
+import { livenessOf, pidOf, type Liveness } from "../system/process-name";
 
 /** Whether to remove a cluster, and why. */
 export interface Decision {
@@ -19,7 +19,7 @@ export interface Decision {
 export function judgeGarbage(
   cluster: KnownCluster,
   now: Date,
-  life: (process: string) => Life = lifeOf,
+  life: (process: string) => Liveness = livenessOf,
 ): Decision {
   const { name, expires, owner, kept, extended, worker, run, stack } = cluster;
   if (worker !== undefined) {

@@ -49,7 +49,7 @@ export async function extendCluster(name: string, wished: string): Promise<strin
   if (cluster === undefined) {
     throw new PreconditionError(`there is no cluster ${name} on this machine\nsee mesos-matrix ls`);
   }
-  const end = machinesEnd(name);
+  const end = machinesExpiry(name);
   if (end !== undefined && wished > end) {
     throw new PreconditionError(
       `Google deletes the machines of ${name} at ${end}, and this cannot be changed\nchoose an earlier time, or create a cluster with a longer target.ttl`,
@@ -69,7 +69,7 @@ export async function extendCluster(name: string, wished: string): Promise<strin
 /**
  * The ISO time at which Google deletes the first of the cluster's machines. Undefined if they do not expire.
  */
-function machinesEnd(name: string): string | undefined {
+function machinesExpiry(name: string): string | undefined {
   const stack = readRecord(name)?.hostsFrom ?? name;
   const record = readRecord(stack);
   if (isPool(record)) return record?.ownership.expires;

@@ -1,6 +1,6 @@
 import { same } from "../../plan/changes/same";
 import type { Deployed } from "../../plan/cluster-change";
-import { asMade } from "../../plan/living-containers";
+import { asCreated } from "../../plan/living-containers";
 import { kindOf, logicalName, typeAndName } from "../../plan/logical-names";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import type { StackState } from "../pulumi/state";
@@ -42,7 +42,7 @@ export function checkState(state: StackState, plan: ClusterPlan | "unreadable" |
     // Compare the state with each container's original settings, because an in-place upgrade does not update
     // the Pulumi resource.
     ...containers
-      .filter((container) => !agrees(asMade(container), inputsOf(id("container", container)), delivered))
+      .filter((container) => !agrees(asCreated(container), inputsOf(id("container", container)), delivered))
       .map((container) => id("container", container)),
     ...volumes
       .filter((volume) => inputsOf(id("volume", volume)).name !== volume.name)

@@ -14,7 +14,7 @@ import { located } from "../inventory/host-addresses";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import type { DrillResult } from "../report/run-report";
 import type { UpOutcome } from "../worker/protocol";
-import { startWorker, underSignals } from "../worker/spawn";
+import { startWorker, withSignalForwarding } from "../worker/spawn";
 import type { DrillConfig } from "./drill";
 
 /** A cluster that is ready. */
@@ -83,7 +83,7 @@ export async function withCluster<Result>(
   });
   const signals = { signal, giveUp: new AbortController().signal };
   const job = { kind: "up" as const, change, keepFailed: false };
-  const up = await underSignals(startWorker(job, undefined, reportTo(onProgress)), signals);
+  const up = await withSignalForwarding(startWorker(job, undefined, reportTo(onProgress)), signals);
   if ("died" in up) throw new ClusterError("error", `the worker process ended unexpectedly (${up.died})`);
   signal.throwIfAborted();
   if (up.answer.kind !== "ready") throw new ClusterError(up.answer.kind, up.answer.message);

@@ -5,7 +5,7 @@ import { after } from "../inventory/expiry";
 import { keepCluster } from "../inventory/lease";
 import { ownProcess } from "../system/process-name";
 import { cellName } from "../system/names";
-import { startWorker, underSignals } from "../worker/spawn";
+import { startWorker, withSignalForwarding } from "../worker/spawn";
 
 /** The module that creates the machines, unless a test substitutes its own. */
 export const hostsProgram = path.join(__dirname, "..", "hosts", "gcp", "machines.js");
@@ -80,7 +80,7 @@ export async function removePools(
       const worker = startWorker({ kind: "down", name, forget: [] }, undefined, ({ text }) => {
         if (text !== "") say(text);
       });
-      const end = await underSignals(worker, { signal: new AbortController().signal, giveUp });
+      const end = await withSignalForwarding(worker, { signal: new AbortController().signal, giveUp });
       return "answer" in end
         ? [...end.answer.left]
         : [`the machines of ${name} (${end.died}; remove them with: mesos-matrix down ${name})`];
@@ -103,7 +103,7 @@ async function makePool(
   const worker = startWorker(job, undefined, ({ text }) => {
     if (text !== "") say(text);
   });
-  const end = await underSignals(worker, { signal, giveUp });
+  const end = await withSignalForwarding(worker, { signal, giveUp });
   if ("died" in end) return { name, target, failure: end.died, made: true };
   const ready = end.answer.kind === "ready";
   return {

@@ -8,7 +8,7 @@ import { impliedEnvironment } from "../../engine/container-environment";
 import { LibmesosError, prepareLibmesos } from "../cluster/libmesos";
 import { type Answer, registryOf } from "../images/registry/look-up";
 import { drillToolsImage } from "../images/sources/drill-tools";
-import { resolveImages, type Resolving } from "../images/resolve";
+import { resolveImages, type ResolveOptions } from "../images/resolve";
 import { PreconditionError } from "../../engine/precondition";
 import { readContents } from "../system/secrets";
 import type { ChosenCell } from "./selection";
@@ -16,7 +16,7 @@ import { prepareTest } from "./test-program";
 import { contentsOf, secretVariables } from "../../plan/contents";
 
 /** How many cells resolve their images at once. A higher number would not help, because they share the bandwidth. */
-const atOnce = 3;
+const maxConcurrency = 3;
 
 /** A cell's images, or a message saying why they are unavailable. */
 export type Prepared = PlanInputs["images"] | string;
@@ -39,7 +39,7 @@ export interface Preparation {
  */
 export async function prepareCells(
   { run, test, cells }: { run: string; test: TestSpec; cells: readonly ChosenCell[] },
-  options: WorkOptions & Pick<Resolving, "refresh">,
+  options: WorkOptions & Pick<ResolveOptions, "refresh">,
 ): Promise<Preparation> {
   const images = new Map<number, Prepared>();
   const libmesos = new Map<number, TestLibmesos | undefined>();
@@ -74,7 +74,7 @@ export async function prepareCells(
   const drain = async (): Promise<void> => {
     for (const cell of queue) await prepare(cell);
   };
-  const ends = await Promise.allSettled(Array.from({ length: atOnce }, drain));
+  const ends = await Promise.allSettled(Array.from({ length: maxConcurrency }, drain));
   for (const end of ends) if (end.status === "rejected") throw end.reason;
   return { images, testImage, libmesos };
 }

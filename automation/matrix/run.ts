@@ -4,7 +4,7 @@ import { addAbortListener } from "node:events";
 import * as path from "node:path";
 import type { CellSpec, MatrixSpec } from "../../config/spec";
 import type { PlanInputs } from "../../plan/inputs";
-import { cellsHere } from "../cluster/engine-review";
+import { reviewCellsForLocalEngine } from "../cluster/engine-review";
 import { steadyClock } from "./results/timeline";
 import { fingerprint, type CellBasics } from "./results/cell-basics";
 import { subnetCapacity } from "../cluster/subnet";
@@ -16,7 +16,7 @@ import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import { judgeMissing, judgeRefused } from "./results/verdicts";
 import { RunRecord } from "./results/run-record";
 import type { RunReport } from "../report/run-report";
-import { attemptCell, setAside } from "./cell/attempt";
+import { attemptCell, archivePreviousAttempt } from "./cell/attempt";
 import { runCells, type Attempt, type QueuedCell } from "./schedule";
 import { longestFirst, type Timings } from "./order";
 import { hostsProgram, makePools, onPool, removePools, type Pool } from "./machines";
@@ -119,7 +119,7 @@ async function runChosen(
   let subnets = Infinity;
   let warm: WarmPool | undefined;
   const prepare = async (): Promise<readonly [Preparation, readonly (typeof chosen)[number][]]> => {
-    const here = await cellsHere(chosen);
+    const here = await reviewCellsForLocalEngine(chosen);
     for (const text of [...(matrix.notes ?? []), ...cellNotes(here.map(({ cell }) => cell))])
       onEvent({ kind: "note", text });
     // Take the target from the first cell that will run, because all cells have the same target.
@@ -162,14 +162,14 @@ async function runChosen(
   onEvent({ kind: "started", run, total: cells.length, slots: room.slots });
   const turns = longestFirst(
     // Do not assign machines after an interruption. No cell will start, so missing machines are not an error.
-    signal.aborted ? decided : decided.map((turn) => placed(turn, pools)),
+    signal.aborted ? decided : decided.map((turn) => assignToPool(turn, pools)),
     timings ?? new Map<string, number>(),
     first,
   );
   const attempt: Attempt<QueuedMatrixCell> = async ({ cell, about, images }, n, onCleanup) => {
     if (n > 1) onEvent({ kind: "retry", cell: about.displayName, attempt: n });
     const folder = path.join(out, about.name);
-    setAside(folder, n);
+    archivePreviousAttempt(folder, n);
     const testStop = new AbortController();
     let onSuperseded: Disposable | undefined;
     const onProgress = (news: Progress): void => {
@@ -189,7 +189,7 @@ async function runChosen(
         testImage: prepared.testImage,
         libmesos: prepared.libmesos.get(about.index),
         folder,
-        keep: keptOf(keep, n > retries),
+        keep: keepForAttempt(keep, n > retries),
         warm,
       },
       { signal: AbortSignal.any([signal, testStop.signal]), giveUp, onProgress },
@@ -230,7 +230,7 @@ function lockFolder(folder: string, work: string): Lock | undefined {
  * Decides whether to keep an attempt's cluster. A failed attempt that will be retried never keeps its
  * cluster, because the retry needs the cluster's resources.
  */
-function keptOf(keep: NonNullable<RunOptions["keep"]>, lastAttempt: boolean): Keep {
+function keepForAttempt(keep: NonNullable<RunOptions["keep"]>, lastAttempt: boolean): Keep {
   return { passed: keep === "always", failed: keep !== "never" && lastAttempt };
 }
 
@@ -273,7 +273,7 @@ function turnOf(
 }
 
 /** Assigns a cell to the machines that were created for the run. */
-function placed(turn: QueuedMatrixCell, pools: readonly Pool[]): QueuedMatrixCell {
+function assignToPool(turn: QueuedMatrixCell, pools: readonly Pool[]): QueuedMatrixCell {
   if (turn.decided !== undefined) return turn;
   const cell = onPool(turn.cell, pools);
   return typeof cell === "string" ? { ...turn, decided: judgeMissing(cell) } : { ...turn, cell };

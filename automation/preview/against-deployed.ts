@@ -15,7 +15,7 @@ import { refreshVariable } from "../cluster/change-in-program";
 import { readDeployed } from "../inventory/deployed";
 import { newOwnership } from "../inventory/find-cluster";
 import { located } from "../inventory/host-addresses";
-import { refusable } from "../pulumi/program-refusal";
+import { catchRefusal } from "../pulumi/program-refusal";
 import { configuredOwnership, findStack, projectStack } from "../pulumi/stack";
 import { compare } from "./agreement";
 import { type PulumiOperation, pulumiPreview } from "./pulumi";
@@ -32,7 +32,7 @@ export interface ClusterComparison {
 }
 
 /** The label of a preview's default baseline, the deployed cluster. */
-export const whatIsDeployed = "what is deployed";
+export const deployedLabel = "what is deployed";
 
 interface Asked {
   readonly file: string;
@@ -58,12 +58,12 @@ export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<
     : await ownershipInProject(spec, stack, deployed);
   const change = await planChange(spec, { ...asked, deployed, ownership, reportOnly: true });
   const { changes, steps, operations } = change.diff;
-  const compared = { against: whatIsDeployed, steps, review: change.review };
+  const compared = { against: deployedLabel, steps, review: change.review };
   if (stack === undefined) {
     const remarks = [`there is no stack ${spec.name} yet: everything will be created`];
     return { ...compared, doubts: [], changes, remarks, pulumi: undefined };
   }
-  if (own) stack.workspace.program = refusable(async () => ({ ...(await declareCluster(change.after)) }));
+  if (own) stack.workspace.program = catchRefusal(async () => ({ ...(await declareCluster(change.after)) }));
   if (asked.refresh === true)
     stack.workspace.envVars = { ...stack.workspace.envVars, [refreshVariable]: "true" };
   const pulumi = await pulumiPreview(stack, { refresh: !own || change.needsRefresh, signal: asked.signal });

@@ -36,7 +36,7 @@ export function compare(
   let touched = false;
   for (const [id, found] of theirs) {
     const our = ours.get(id);
-    if (our?.operation === found.operation || (our === undefined && onlyMoved(found))) continue;
+    if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
     const change = explanation(found, uncertain, circumstances);
     if (change !== undefined) {
       more.push(change);
@@ -60,7 +60,7 @@ export function compare(
  * Whether an update changes only the path of a helper program. That path varies with the release, the
  * checkout and the Node binary. Such an update reruns the program, but does not change the cluster.
  */
-function onlyMoved({ operation, properties }: PulumiOperation): boolean {
+function onlyPathChanged({ operation, properties }: PulumiOperation): boolean {
   return operation === "update" && properties.length === 1 && properties[0] === "interpreter";
 }
 

@@ -1,5 +1,5 @@
 /** How long a program may take to exit by itself after an uncaught error. */
-const secondsToEnd = 10;
+const exitGraceSeconds = 10;
 
 /**
  * Runs a Pulumi operation, and aborts it if its program has an uncaught error. The SDK may otherwise wait
@@ -9,7 +9,7 @@ const secondsToEnd = 10;
 export async function abortOnUncaughtError<T>(
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
-  seconds = secondsToEnd,
+  seconds = exitGraceSeconds,
 ): Promise<T> {
   const lost = new AbortController();
   let timer: NodeJS.Timeout | undefined;

@@ -8,7 +8,7 @@ const refusals = new Map<string, Error>();
  * Wraps an inline program that may throw a PreconditionError. Pulumi's SDK would print the error with a stack
  * trace and return only its text, so the error is saved for `takeRefusal`.
  */
-export function refusable<Outputs>(program: () => Promise<Outputs>): () => Promise<Outputs> {
+export function catchRefusal<Outputs>(program: () => Promise<Outputs>): () => Promise<Outputs> {
   return async () => {
     try {
       return await program();
@@ -20,7 +20,7 @@ export function refusable<Outputs>(program: () => Promise<Outputs>): () => Promi
   };
 }
 
-/** Returns the error that `refusable` saved for the stack named in these Pulumi arguments, if any. */
+/** Returns the error that `catchRefusal` saved for the stack named in these Pulumi arguments, if any. */
 export function takeRefusal(args: readonly string[]): Error | undefined {
   const stack = args[args.indexOf("--stack") + 1] ?? "";
   const refusal = refusals.get(stack);

@@ -19,7 +19,7 @@ export function lockHolder(stack: string): number | undefined {
   if (folder === undefined) return undefined;
   for (const file of filesIn(folder)) {
     const lock = readLock(path.join(folder, file));
-    if (lock?.pid !== undefined && lock.hostname === os.hostname() && lives(lock.pid)) return lock.pid;
+    if (lock?.pid !== undefined && lock.hostname === os.hostname() && isLivePulumi(lock.pid)) return lock.pid;
   }
   return undefined;
 }
@@ -34,7 +34,7 @@ export function otherHolder(error: unknown): string | undefined {
   const locks = [...fullOutput(error).matchAll(/created by (.+)@(\S+) \(pid (\d+)\) at (\S+)/g)];
   // Pulumi Cloud does not name the holder, and expires stale locks itself.
   if (locks.length === 0) return "another update";
-  const held = locks.find(([, , host, pid]) => host !== os.hostname() || lives(Number(pid)));
+  const held = locks.find(([, , host, pid]) => host !== os.hostname() || isLivePulumi(Number(pid)));
   if (held === undefined) return undefined;
   const [, user = "", host = "", pid = "", since = ""] = held;
   return `${user} on ${host} (process ${pid}, since ${since})`;
@@ -57,7 +57,7 @@ function readLock(file: string): LockFile | undefined {
   }
 }
 
-function lives(pid: number): boolean {
+function isLivePulumi(pid: number): boolean {
   return processExists(pid) && mayBePulumi(pid);
 }
 

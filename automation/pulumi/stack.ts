@@ -20,7 +20,7 @@ import { silenceDebugLog } from "./debug-log";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
 import { PreconditionError } from "../../engine/precondition";
-import { refusable, takeRefusal } from "./program-refusal";
+import { catchRefusal, takeRefusal } from "./program-refusal";
 import { withoutDeadAgent } from "./ssh-agent";
 import { stackFolder } from "./stack-folder";
 
@@ -82,7 +82,7 @@ export async function openStack(
   silenceDebugLog();
   const workspace = await LocalWorkspace.create({
     ...(await options(name, env)),
-    program: refusable(program),
+    program: catchRefusal(program),
   });
   try {
     if (isKnown(name) !== true) return { stack: await Stack.create(name, workspace), existed: false };

@@ -146,7 +146,7 @@ function unexplained(cells: readonly CellResult[]): string[] {
 /**
  * Builds the instructions for a cluster that was left running, with one command per line for easy pasting.
  */
-export function keptLines(name: string): string[] {
+export function keptClusterLines(name: string): string[] {
   return [
     `the cluster ${name} is kept`,
     `  addresses: mesos-matrix env ${name}`,

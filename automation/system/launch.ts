@@ -17,7 +17,7 @@ export interface Scripts<Decision = unknown> {
     readonly tryLock: <Holder>(
       file: string,
       text: string,
-      livingHolder: (text: string) => Holder | undefined,
+      liveHolder: (text: string) => Holder | undefined,
     ) => Holder | undefined;
     readonly lockText: (file: string) => string | undefined;
     readonly processExists: (pid: number) => boolean;

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import * as os from "node:os";
 import { launchScript } from "./launch";
-import { lifeOf, ofAnotherBoot, ownProcess, pidOf } from "./process-name";
+import { livenessOf, isFromAnotherBoot, ownProcess, pidOf } from "./process-name";
 
 /** The contents of a lock file. */
 export interface LockHolder {
@@ -47,7 +47,7 @@ export function takeLock(file: string, work: string): Lock {
     work,
   };
   const text = `${JSON.stringify(holder)}\n`;
-  const other = tryLock(file, text, livingHolder);
+  const other = tryLock(file, text, liveHolder);
   if (other !== undefined) throw new LockedError(other, file);
   return {
     release: () => {
@@ -59,10 +59,10 @@ export function takeLock(file: string, work: string): Lock {
 
 /** The current holder, or undefined if the lock is free or stale. */
 export function lockHolderOf(file: string): LockHolder | undefined {
-  return livingHolder(lockText(file) ?? "");
+  return liveHolder(lockText(file) ?? "");
 }
 
-function livingHolder(text: string): LockHolder | undefined {
+function liveHolder(text: string): LockHolder | undefined {
   const holder = parseHolder(text);
   return holder === undefined || isDead(holder) ? undefined : holder;
 }
@@ -74,8 +74,8 @@ function livingHolder(text: string): LockHolder | undefined {
  */
 function isDead({ process: name, host, since }: LockHolder): boolean {
   const booted = Date.now() - os.uptime() * 1000;
-  const before = host === os.hostname() && ofAnotherBoot(name) && Date.parse(since) < booted;
-  return before || lifeOf(name) === "dead";
+  const before = host === os.hostname() && isFromAnotherBoot(name) && Date.parse(since) < booted;
+  return before || livenessOf(name) === "dead";
 }
 
 /** Returns undefined for a corrupt lock file. */
@@ -91,7 +91,7 @@ function parseHolder(text: string): LockHolder | undefined {
 
 /** Describes the holder, with a remedy if we cannot tell whether it is still alive. */
 export function holderText({ process: name, pid, host, since, work }: LockHolder, file: string): string {
-  const here = lifeOf(name) === "lives";
+  const here = livenessOf(name) === "lives";
   const who = here ? `process ${pid}` : `process ${pid} on ${host}, which cannot be seen from here,`;
   const remedy = here ? "" : `\nif that process is gone, remove ${file}`;
   return `${who} has held the lock since ${since} (${work})${remedy}`;

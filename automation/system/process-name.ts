@@ -16,25 +16,25 @@ export function ownProcess(): string {
  * Whether a process is running. `elsewhere` means that it belongs to another machine, boot or container, so
  * its state is unknown.
  */
-export type Life = "lives" | "dead" | "elsewhere";
+export type Liveness = "lives" | "dead" | "elsewhere";
 
 /** Checks whether the process with this id (see `ownProcess`) is still running. */
-export function lifeOf(name: string): Life {
+export function livenessOf(name: string): Liveness {
   const [, pid = "", start = "", where = ""] = /^(\d+)\.(\d+)@(\S+)$/.exec(name) ?? [];
   if (where !== place()) return "elsewhere";
   return processExists(Number(pid)) && startOf(Number(pid)) === start ? "lives" : "dead";
 }
 
 /** Whether the process was started on another machine, or on this machine before its last reboot. */
-export function ofAnotherBoot(name: string): boolean {
-  return bootIn(name.replace(/^.*@/, "")) !== bootIn(place());
+export function isFromAnotherBoot(name: string): boolean {
+  return bootIdOf(name.replace(/^.*@/, "")) !== bootIdOf(place());
 }
 
 export function pidOf(name: string): number {
   return Number.parseInt(name, 10);
 }
 
-function bootIn(place: string): string {
+function bootIdOf(place: string): string {
   return place.replace(/-\d+$/, "");
 }
 

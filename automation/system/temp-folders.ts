@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { lifeOf, ownProcess } from "./process-name";
+import { livenessOf, ownProcess } from "./process-name";
 
 const prefix = "mesos-matrix-";
 /**
@@ -25,7 +25,7 @@ export function abandonedTempFolders(): string[] {
     .map(({ name }) => path.join(os.tmpdir(), name))
     .filter((folder) => {
       const owner = ownerOf(folder);
-      return owner !== undefined && lifeOf(owner) === "dead";
+      return owner !== undefined && livenessOf(owner) === "dead";
     })
     .sort();
 }

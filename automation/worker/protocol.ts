@@ -78,7 +78,7 @@ export interface Abort {
  * The abort reason that is used if the parent process has died. The worker then exits without removing the
  * cluster. `ls` still lists the cluster, and `down` can remove it.
  */
-export const runnerGone = "the runner is gone";
+export const runnerDiedReason = "the runner is gone";
 
 /**
  * The phases of a job. `images` uploads images to the cluster's hosts, `create` creates the containers, and

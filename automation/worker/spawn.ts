@@ -86,7 +86,7 @@ export function startWorker<J extends Job>(
 }
 
 /** Forwards the user's signals to a worker while it runs. */
-export async function underSignals<J extends Job>(
+export async function withSignalForwarding<J extends Job>(
   worker: Worker<J>,
   signals: { readonly signal: AbortSignal; readonly giveUp: AbortSignal },
 ): Promise<WorkerEnd<J>> {

@@ -16,7 +16,7 @@ const OWN = new Map<string | number, "version" | "image">([
  * Explains why a setting under `mesos:` has no effect, which is the case if the masters and all agent groups override
  * it. Returns undefined if the setting may have an effect.
  */
-export function whyWithoutEffect(cluster: unknown, [head, key = ""]: Path): string | undefined {
+export function noEffectReason(cluster: unknown, [head, key = ""]: Path): string | undefined {
   const own = head === "mesos" ? OWN.get(key) : undefined;
   if (own === undefined) return undefined;
   const agents = valueAt(cluster, ["agents"]);
@@ -30,9 +30,9 @@ export function whyWithoutEffect(cluster: unknown, [head, key = ""]: Path): stri
  * Finds axes that have no effect. Such an axis would label cells with a value that their clusters never use.
  * @param cluster the cluster config of any one cell; all cells have the same keys
  */
-export function idleAxes(axes: readonly Axis[], cluster: unknown, document: View): Fault[] {
+export function ineffectiveAxes(axes: readonly Axis[], cluster: unknown, document: View): Fault[] {
   return axes.flatMap(({ name, targets }): Fault[] => {
-    const why = targets.map((target) => whyWithoutEffect(cluster, target)).find((one) => one !== undefined);
+    const why = targets.map((target) => noEffectReason(cluster, target)).find((one) => one !== undefined);
     if (why === undefined) return [];
     const message = `this axis changes nothing: ${why}`;
     const path = document.toDocument(["axes", name]);
@@ -41,7 +41,7 @@ export function idleAxes(axes: readonly Axis[], cluster: unknown, document: View
 }
 
 /** Finds equivalent values on an axis, such as `60s` and `1m`, which always produce identical clusters. */
-export function alikeValues(axes: readonly Axis[], cells: readonly CellSpec[]): Fault[] {
+export function equivalentValues(axes: readonly Axis[], cells: readonly CellSpec[]): Fault[] {
   const clusters = cells.map(({ cluster, drill }) => JSON.stringify([cluster, drill]));
   if (new Set(clusters).size === clusters.length) return [];
   return axes.flatMap(({ name, values }): Fault[] => {

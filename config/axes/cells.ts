@@ -29,7 +29,7 @@ export function readCells(axes: readonly Axis[], axesAreSound: boolean, document
   const size = axes.reduce((product, { values }) => product * values.length, 1) + includedCells.length;
   if (size > MAX_CELLS) faults.push(tooMany(size, document));
   if (size > MAX_CELLS || !axesAreSound) {
-    return { cells: [...everyValueOnce(axes), ...includedCells.slice(0, MAX_CELLS)], faults };
+    return { cells: [...cellsCoveringEachValue(axes), ...includedCells.slice(0, MAX_CELLS)], faults };
   }
   const all = product(axes);
   const cells = all.filter((cell) => !excluded.entries.some(({ values }) => matches(cell, values)));
@@ -43,7 +43,7 @@ export function readCells(axes: readonly Axis[], axesAreSound: boolean, document
     faults.push({ path: document.toDocument(["exclude"]), at: "key", message, cure: "exclude less" });
   }
   for (const { path, values } of included.entries) {
-    const finding = misfit(values, cells, axes);
+    const finding = includeEntryFault(values, cells, axes);
     if (finding !== undefined) faults.push({ path, at: "value", ...finding });
     cells.push(values);
   }
@@ -108,7 +108,7 @@ function product(axes: readonly Axis[]): Coordinates[] {
   );
 }
 
-function everyValueOnce(axes: readonly Axis[]): Coordinates[] {
+function cellsCoveringEachValue(axes: readonly Axis[]): Coordinates[] {
   const longest = Math.max(1, ...axes.map(({ values }) => values.length));
   return Array.from({ length: longest }, (_, i) =>
     axes.map(({ values }) => values[Math.min(i, values.length - 1)]),
@@ -116,7 +116,7 @@ function everyValueOnce(axes: readonly Axis[]): Coordinates[] {
 }
 
 /** Reports an `include` entry that omits an axis or duplicates an existing cell. */
-function misfit(
+function includeEntryFault(
   cell: Coordinates,
   cells: readonly Coordinates[],
   axes: readonly Axis[],

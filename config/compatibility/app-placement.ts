@@ -40,7 +40,7 @@ function unmetConstraints({ path, id, app, instances }: PlacedApp, spec: Cluster
   return app.constraints.flatMap((constraint: unknown, i): Hit[] => {
     if (!Array.isArray(constraint)) return [];
     const [field = "", operator = "", value = ""] = constraint.map(String);
-    const room = roomFor(field, operator, value, spec.agents);
+    const room = maxTasksFor(field, operator, value, spec.agents);
     if (room >= instances) return [];
     const words = constraint.join(" ");
     const cure = namesHost(field) ? "add agents" : `add agents with the attribute ${field}`;
@@ -59,7 +59,7 @@ function namesHost(field: string): boolean {
 }
 
 /** Returns the most tasks that a Marathon constraint allows, or Infinity if that is unknown until the cluster runs. */
-function roomFor(field: string, operator: string, value: string, agents: ClusterSpec["agents"]): number {
+function maxTasksFor(field: string, operator: string, value: string, agents: ClusterSpec["agents"]): number {
   const isHost = namesHost(field);
   if (field.startsWith("@") && !isHost) return Infinity;
   const values = agents.flatMap(({ attributes }) => attributes[field] ?? []);

@@ -4,7 +4,7 @@ import { acceptsFlag, flagType } from "../../mesos/flags/flags";
 import { atLeast } from "../../mesos/versions";
 import type { ClusterSpec } from "../spec";
 import { show } from "../problems/wording";
-import { meantFlag } from "../flags/known-flags";
+import { suggestFlag } from "../flags/known-flags";
 import type { ClusterRule } from "./rule";
 import { nodesOf, variablesOf } from "./settings";
 import type { Variable } from "./settings";
@@ -29,7 +29,7 @@ export const environmentRules: readonly ClusterRule[] = [
         if (acceptsFlag(node.role, node.version, flag) || isNegated(given) || NO_FLAGS.includes(flag))
           return [];
         const why = `${show(given.variable)} is not a flag of Mesos ${node.version} ${node.role}s, and is ignored`;
-        return [{ path: given.path, at: "key", why, cure: meantFlag(node.role, node.version, flag) }];
+        return [{ path: given.path, at: "key", why, cure: suggestFlag(node.role, node.version, flag) }];
       }),
   },
   {

@@ -38,7 +38,7 @@ export function refusals(spec: ClusterSpec, view: View): Fault[] {
     const { message, cure } = noteOf(rule, hit, spec);
     return [
       {
-        path: view.toDocument(writtenAt(view.value, hit.path)),
+        path: view.toDocument(sourcePathOf(view.value, hit.path)),
         at: hit.at ?? "value",
         message,
         cure,
@@ -80,7 +80,7 @@ function noteOf({ id, verdict }: ClusterRule, hit: Hit, spec: ClusterSpec): Rule
 }
 
 /** Maps a spec path to where the user wrote the value. A version or image may be inherited from `mesos`. */
-function writtenAt(cluster: unknown, path: Path): Path {
+function sourcePathOf(cluster: unknown, path: Path): Path {
   if (valueAt(cluster, path) !== undefined) return path;
   const last = path.at(-1);
   if (OWN_VERSION.includes(String(path[0]))) return path.slice(0, 1);

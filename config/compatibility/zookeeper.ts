@@ -2,7 +2,7 @@ import {
   bundledZookeeperClient,
   serves34Clients,
   zookeeperLines,
-  zookeeperPromise,
+  zookeeperGuarantee,
 } from "../../mesos/services/zookeeper";
 import type { ClusterRule } from "./rule";
 
@@ -14,7 +14,7 @@ export const zookeeperRules: readonly ClusterRule[] = [
     id: "zookeeper-beyond-client",
     title: "these ZooKeeper servers do not promise to support a 3.4 client",
     verdict: "unknown",
-    ...zookeeperPromise,
+    ...zookeeperGuarantee,
     check: ({ zookeeper: { version }, masters }) =>
       version === undefined || serves34Clients(version) !== false
         ? []

@@ -3,7 +3,7 @@ import { drillAxis } from "../axes/axis-names";
 import type { TestInput } from "../file-schema";
 import type { View } from "../problems/document-part";
 import type { Fault, Finding } from "../problems/fault";
-import { mergeAlike } from "../problems/repeated-faults";
+import { mergeSimilar } from "../problems/repeated-faults";
 import type { CellSpec } from "../spec";
 import { buildDrill, drillInput, drillNameRule, noDrill } from "./drill-schema";
 import type { DrillSpec } from "./drill-spec";
@@ -68,5 +68,5 @@ export function drillFaults({ axes, cells, test, timeout }: DrillMatrix, documen
       faultAt(drill.name, finding),
     );
   });
-  return [...faults, ...mergeAlike(obstacles)];
+  return [...faults, ...mergeSimilar(obstacles)];
 }

@@ -3,7 +3,7 @@ import { parseDuration } from "../fields/duration";
 import { notOneOf } from "../fields/field-rules";
 import { durationSchema } from "../fields/field-schemas";
 import type { Finding, Rule } from "../problems/fault";
-import { field, ruled } from "../problems/hints";
+import { field, withRule } from "../problems/hints";
 import { drillMoments, drillNames, type DrillMoment, type DrillName, type DrillSpec } from "./drill-spec";
 
 const defaultRecovery = 90;
@@ -17,7 +17,7 @@ export function drillNameRule(name: string, others: readonly string[] = []): Fin
 }
 
 const nameSchema = field(
-  ruled(z.string(), (name) => drillNameRule(name)),
+  withRule(z.string(), (name) => drillNameRule(name)),
   { wanted: "the name of a drill", example: "leader-dies", editor: { enum: drillNames } },
 );
 
@@ -27,7 +27,7 @@ export const drillSchema = field(
     nameSchema,
     z.strictObject({
       name: nameSchema.optional(),
-      when: field(ruled(z.string(), choiceRule(drillMoments, "a moment for a drill")), {
+      when: field(withRule(z.string(), choiceRule(drillMoments, "a moment for a drill")), {
         wanted: "what the fault waits for: task, framework or now",
         example: "task",
         editor: { enum: drillMoments },

@@ -8,8 +8,8 @@ import { oneOf, show } from "../problems/wording";
 /** The short names of image sources. */
 export const IMAGES: readonly string[] = ["apache", "clusterd", "simulator", ...vendors];
 /** The numbers of agents and groups are limited because each group gets a block of 256 addresses (plan/subnet.ts). */
-export const MOST_AGENTS = 250;
-export const MOST_GROUPS = 15;
+export const MAX_AGENTS = 250;
+export const MAX_GROUPS = 15;
 
 /** Accepts Mesos and Clusterd tags, and `master`. */
 export const mesosVersionRule: Rule<string> = (version) => {
@@ -42,16 +42,16 @@ export const mastersCountRule: Rule<number> = (count) => majority(count, "master
 export const zookeeperCountRule: Rule<number> = (count) => majority(count, "ZooKeeper servers");
 
 export const agentsCountRule: Rule<number> = (count) => {
-  if (count >= 1 && count <= MOST_AGENTS) return undefined;
+  if (count >= 1 && count <= MAX_AGENTS) return undefined;
   return {
     message:
       count < 1
         ? `a group of ${count} agents offers no resources`
-        : `${count} agents exceed the limit of ${MOST_AGENTS} addresses per group`,
+        : `${count} agents exceed the limit of ${MAX_AGENTS} addresses per group`,
     cure:
       count < 1
         ? "write 1 or more, or remove the group"
-        : `write ${MOST_AGENTS} or less, and put the rest in another group`,
+        : `write ${MAX_AGENTS} or less, and put the rest in another group`,
   };
 };
 
@@ -62,10 +62,10 @@ export const agentGroupsRule: Rule<readonly unknown[]> = (groups) => {
       cure: "write agents: [{ count: 1 }], or leave agents out for one agent",
     };
   }
-  if (groups.length <= MOST_GROUPS) return undefined;
+  if (groups.length <= MAX_GROUPS) return undefined;
   return {
-    message: `${groups.length} groups of agents exceed the network's limit of ${MOST_GROUPS}`,
-    cure: `write ${MOST_GROUPS} groups or less, by merging identical agents into one group with a count`,
+    message: `${groups.length} groups of agents exceed the network's limit of ${MAX_GROUPS}`,
+    cure: `write ${MAX_GROUPS} groups or less, by merging identical agents into one group with a count`,
   };
 };
 

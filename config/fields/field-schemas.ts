@@ -2,7 +2,7 @@ import { z } from "zod";
 import { durationRule, ttlRule } from "./duration";
 import { envNameRule } from "./env-names";
 import type { Rule } from "../problems/fault";
-import { customIssue, field, ruled, ruledKeys } from "../problems/hints";
+import { customIssue, field, withRule, recordWithKeyRule } from "../problems/hints";
 import type { Hint } from "../problems/hints";
 import { filePathRule, processTextRule } from "./field-rules";
 
@@ -10,11 +10,11 @@ import { filePathRule, processTextRule } from "./field-rules";
 export const secretSchema = field(
   z
     .strictObject({
-      env: field(ruled(z.string(), envNameRule), {
+      env: field(withRule(z.string(), envNameRule), {
         wanted: "the name of an environment variable",
         example: "MY_PASSWORD",
       }).optional(),
-      file: field(ruled(z.string(), filePathRule), {
+      file: field(withRule(z.string(), filePathRule), {
         wanted: "the path of a file",
         example: "password.txt",
       }).optional(),
@@ -29,7 +29,7 @@ export const secretSchema = field(
 );
 
 const envValue = field(
-  z.union([ruled(z.string(), processTextRule), z.strictObject({ secret: secretSchema })]),
+  z.union([withRule(z.string(), processTextRule), z.strictObject({ secret: secretSchema })]),
   {
     wanted: "text, in quotes where YAML would read something else, or { secret: { env: NAME } }",
     example: '"some text"',
@@ -38,12 +38,12 @@ const envValue = field(
 
 const flagValue = field(
   z.union([
-    ruled(z.string(), processTextRule),
+    withRule(z.string(), processTextRule),
     z.number(),
     z.boolean(),
     z
       .strictObject({
-        file: field(ruled(z.string(), filePathRule), {
+        file: field(withRule(z.string(), filePathRule), {
           wanted: "the path of a file",
           example: "acls.json",
         }).optional(),
@@ -69,25 +69,25 @@ export const flagsSchema = field(z.record(z.string(), flagValue), {
 
 /** Builds the schema for an integer field that is validated by `rule`. */
 export const countSchema = (rule: Rule<number>, example: string, editor: Hint["editor"] = {}): z.ZodInt =>
-  field(ruled(z.int(), rule), { wanted: `a whole number such as ${example}`, example, editor });
+  field(withRule(z.int(), rule), { wanted: `a whole number such as ${example}`, example, editor });
 
 /** Builds the schema for an `env` mapping. Its names are validated by `rule`, and its values are strings or secrets. */
 export const envSchema = (
   rule: Rule<string>,
   example = '{ MESOS_LOGGING_LEVEL: "WARNING" }',
 ): z.ZodRecord<z.ZodString, typeof envValue> =>
-  field(ruledKeys(envValue, rule), {
+  field(recordWithKeyRule(envValue, rule), {
     wanted: "a mapping from names to text",
     example,
   });
 
-export const ttlSchema = field(ruled(z.string(), ttlRule), {
+export const ttlSchema = field(withRule(z.string(), ttlRule), {
   wanted: "how long the cluster may live, with its unit, such as 8h",
   example: "8h",
 });
 
 export const durationSchema = (example: string): z.ZodString =>
-  field(ruled(z.string(), durationRule), {
+  field(withRule(z.string(), durationRule), {
     wanted: "a time with its unit, such as 30s, 2m or 1h",
     example,
     editor: { pattern: "^(?=\\d)(?:\\d{1,6}h)?(?:\\d{1,6}m)?(?:\\d{1,6}s)?$" },

@@ -3,7 +3,7 @@ import { apacheLibrary, apacheVersions } from "../../mesos/images/apache";
 import { nearestOf } from "../../mesos/images/availability";
 import { findVersion, twinOf } from "../../mesos/versions";
 import type { Rule } from "../problems/fault";
-import { field, ruled } from "../problems/hints";
+import { field, withRule } from "../problems/hints";
 import { oneOf, show } from "../problems/wording";
 
 const libmesosRule: Rule<string> = (version) => {
@@ -24,7 +24,7 @@ const libmesosRule: Rule<string> = (version) => {
 export const libmesosSchema = field(
   z.union([
     z.boolean(),
-    field(ruled(z.string(), libmesosRule), {
+    field(withRule(z.string(), libmesosRule), {
       wanted: "a release of Mesos in quotes",
       example: '"1.11.0"',
       editor: { enum: apacheVersions() },

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { z } from "zod";
-import { customIssue, field, ruled } from "../problems/hints";
+import { customIssue, field, withRule } from "../problems/hints";
 import type { Rule } from "../problems/fault";
 import { show } from "../problems/wording";
 import type { MountSpec } from "../spec";
@@ -15,11 +15,11 @@ export const mountsSchema = field(
     .array(
       field(
         z.strictObject({
-          source: field(ruled(z.string(), filePathRule), {
+          source: field(withRule(z.string(), filePathRule), {
             wanted: "the path of a folder or file on the machine",
             example: "shared",
           }),
-          target: field(ruled(z.string(), targetRule), {
+          target: field(withRule(z.string(), targetRule), {
             wanted: "the path at which the container sees it",
             example: "/shared",
           }),

@@ -12,7 +12,7 @@ const SET = /^\{[^{}[\];,]+(?:,[^{}[\];,]+)*\}$/;
 const NAME = /^[A-Za-z_][\w.-]*(?:\([^()]*\))?$/;
 
 /** Common misspellings of the standard resources, which an agent would treat as custom resources. */
-const SLIPS: Readonly<Record<string, string>> = {
+const COMMON_MISTAKES: Readonly<Record<string, string>> = {
   cpu: "cpus",
   core: "cpus",
   cores: "cpus",
@@ -85,11 +85,13 @@ function resourceFault(part: string): Finding | undefined {
       cure: 'write it like "cpus:1;mem:512"',
     };
   }
-  return slip(name) ?? amountFault(name, value);
+  return misspellingFinding(name) ?? amountFault(name, value);
 }
 
-function slip(name: string): Finding | undefined {
-  const meant = Object.hasOwn(SLIPS, name.toLowerCase()) ? SLIPS[name.toLowerCase()] : undefined;
+function misspellingFinding(name: string): Finding | undefined {
+  const meant = Object.hasOwn(COMMON_MISTAKES, name.toLowerCase())
+    ? COMMON_MISTAKES[name.toLowerCase()]
+    : undefined;
   if (meant === undefined) return undefined;
   return {
     message: `${show(name)} is not Mesos' name for this resource, so no task would use it`,
@@ -111,7 +113,7 @@ function amountFault(name: string, value: string): Finding | undefined {
   if (["cpus", "mem", "disk", "gpus"].includes(plain)) {
     return {
       message: `${show(value)} is not an amount of ${plain}${unitHint(plain)}`,
-      cure: amountCure(plain, value),
+      cure: amountRemedy(plain, value),
     };
   }
   if (RANGES.test(value)) return backwards(value);
@@ -133,7 +135,7 @@ function unitHint(name: string): string {
   return name === "mem" || name === "disk" ? ": Mesos counts megabytes and takes no unit" : "";
 }
 
-function amountCure(name: string, value: string): string {
+function amountRemedy(name: string, value: string): string {
   const [, digits, unit] = /^(\d+)\s*([kmgt])i?b?$/i.exec(value) ?? [];
   if (name !== "mem" && name !== "disk") return `write it like ${name}:1`;
   if (digits === undefined || unit === undefined) return `write it like ${name}:512`;

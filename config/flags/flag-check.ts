@@ -1,12 +1,12 @@
 import { agentsMustAuthenticate, flagConflicts } from "../../mesos/flags/flag-needs";
 import { variableMayNameFile } from "../../mesos/flags/flag-files";
-import { flagBuildOption, flagsAt, flagStanding } from "../../mesos/flags/flag-history";
+import { flagBuildOption, flagsAt, flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
-import { publishedSources, usualSource } from "../../mesos/images/availability";
+import { publishedSources, defaultSource } from "../../mesos/images/availability";
 import { findVersion } from "../../mesos/versions";
 import type { Fault, Finding, Path } from "../problems/fault";
-import { flagNameFault, RESERVED, takerName, type FlagTaker } from "./flag-names";
+import { flagNameFault, RESERVED, recipientName, type FlagRecipient } from "./flag-names";
 import { flagText, flagValueFinding } from "./flag-values";
 import { resourceRoleFinding } from "./role-names";
 import { sourceName } from "../images/image-source";
@@ -55,7 +55,7 @@ export function checkFlags(view: View): Fault[] {
   const faults = [
     ...[common, ...own].flatMap((one) => levelFaults(one, view)),
     ...holders.flatMap((holder, i) =>
-      togetherFaults(holder, [common, keyed(holder), ...own.slice(i, i + 1)], view),
+      combinationFaults(holder, [common, keyed(holder), ...own.slice(i, i + 1)], view),
     ),
     ...credentialFaults(holders, common, own, view),
     ...holders.flatMap((holder) => resourceFaults(holder, view.value)),
@@ -81,13 +81,13 @@ function holdersOf(cluster: Readonly<Record<string, unknown>>): Holder[] {
       role: path[0] === "masters" ? "master" : "agent",
       path,
       version: typeof version === "string" && findVersion(version) !== undefined ? version : undefined,
-      image: at([...path, "image"]) ?? at(["mesos", "image"]) ?? usualSource(String(version)),
+      image: at([...path, "image"]) ?? at(["mesos", "image"]) ?? defaultSource(String(version)),
     };
   });
 }
 
 function levelFaults({ path, flags, holders }: Level, view: View): Fault[] {
-  const takers = takersOf(holders);
+  const takers = flagRecipientsOf(holders);
   const roles = [...new Set(holders.map(({ role }) => role))];
   const count = Object.keys(flags).length;
   if (count > MAX_FLAGS) {
@@ -111,8 +111,8 @@ function levelFaults({ path, flags, holders }: Level, view: View): Fault[] {
   });
 }
 
-function takersOf(holders: readonly Holder[]): FlagTaker[] {
-  const takers = new Map<string, FlagTaker>();
+function flagRecipientsOf(holders: readonly Holder[]): FlagRecipient[] {
+  const takers = new Map<string, FlagRecipient>();
   for (const { role, version } of holders) {
     if (version !== undefined) takers.set(`${role} ${version}`, { role, version });
   }
@@ -123,8 +123,8 @@ function takersOf(holders: readonly Holder[]): FlagTaker[] {
  * Whether a flag can be ignored because the user also set it under the name that these nodes' Mesos versions use. This
  * lets one config list both the old and the new name of a renamed flag.
  */
-function hasPartner(name: string, flags: Level["flags"], takers: readonly FlagTaker[]): boolean {
-  const standings = takers.map(({ role, version }) => flagStanding(role, version, name));
+function hasPartner(name: string, flags: Level["flags"], takers: readonly FlagRecipient[]): boolean {
+  const standings = takers.map(({ role, version }) => flagStatus(role, version, name));
   const renamed = standings.filter((standing) => standing.kind === "renamed");
   return (
     renamed.length > 0 &&
@@ -133,9 +133,13 @@ function hasPartner(name: string, flags: Level["flags"], takers: readonly FlagTa
   );
 }
 
-function partnerOf(name: string, flags: Level["flags"], takers: readonly FlagTaker[]): string | undefined {
+function partnerOf(
+  name: string,
+  flags: Level["flags"],
+  takers: readonly FlagRecipient[],
+): string | undefined {
   const others = takers.flatMap(({ role, version }) => {
-    const standing = flagStanding(role, version, name);
+    const standing = flagStatus(role, version, name);
     return standing.kind === "renamed" ? [standing.to] : [];
   });
   return others.find((other) => JSON.stringify(flags[other]) !== JSON.stringify(flags[name]));
@@ -145,7 +149,7 @@ function buildFinding(name: string, holders: readonly Holder[]): Finding | undef
   for (const { role, version, image: source } of holders) {
     const image = sourceName(source);
     if (version === undefined || image === undefined || !publishedSources.includes(image)) continue;
-    if (flagStanding(role, version, name).kind !== "known") continue;
+    if (flagStatus(role, version, name).kind !== "known") continue;
     const option = flagBuildOption(role, version, name);
     if (option === undefined || (image === "apache" && apacheBuiltWith(option, version))) continue;
     if (image === "clusterd" && option === "--enable-ssl") continue;
@@ -184,7 +188,7 @@ function givenTo({ role, version, path }: Holder, levels: readonly Level[], clus
   return { values, places };
 }
 
-function togetherFaults(holder: Holder, levels: readonly Level[], view: View): Fault[] {
+function combinationFaults(holder: Holder, levels: readonly Level[], view: View): Fault[] {
   const { role, version } = holder;
   if (version === undefined) return [];
   const { values, places } = givenTo(holder, levels, view.value);
@@ -221,7 +225,7 @@ function secretFaults({ role, path }: Holder, version: string, cluster: unknown)
       {
         path: [...path, "env", variable],
         at: "value",
-        message: `${show(variable)} would hold the name of a file, not the secret: ${takerName({ role, version })} do not read it from one`,
+        message: `${show(variable)} would hold the name of a file, not the secret: ${recipientName({ role, version })} do not read it from one`,
         cure: "write the text itself, which docker inspect shows, or put the secret into the image",
       },
     ];
@@ -256,7 +260,7 @@ function variableFaults(
     const other = flags.get(canonicalFlag(role, version, flag));
     if (other === undefined) return [];
     const key = other.at(-2) === "flags" ? "flags" : String(other.at(-1));
-    const message = `${show(variable)} is the flag --${flag}, which ${takerName({ role, version })} are given by ${key}: too`;
+    const message = `${show(variable)} is the flag --${flag}, which ${recipientName({ role, version })} are given by ${key}: too`;
     return [{ ...place, message, cure: `keep the one under ${key}:` }];
   });
 }

@@ -1,12 +1,12 @@
 import { everyFlagName, flagNames, flagRow, type MesosRole } from "../../mesos/flags/flags";
-import { flagStanding, type FlagStanding } from "../../mesos/flags/flag-history";
+import { flagStatus, type FlagStatus } from "../../mesos/flags/flag-history";
 import { atLeast } from "../../mesos/versions";
 import type { Finding } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { oneOf, show } from "../problems/wording";
 
 /** The role and Mesos version of the nodes that a flag is passed to: the masters, or one agent group. */
-export interface FlagTaker {
+export interface FlagRecipient {
   readonly role: MesosRole;
   /** The nodes' Mesos version. It must be listed in mesos/versions.ts. */
   readonly version: string;
@@ -34,7 +34,7 @@ export const RESERVED: Readonly<Record<MesosRole, Readonly<Record<string, string
 /** Reports a flag that none of the masters or agents it is passed to would accept. */
 export function flagNameFault(
   name: string,
-  takers: readonly FlagTaker[],
+  takers: readonly FlagRecipient[],
   roles: readonly MesosRole[],
 ): Finding | undefined {
   const reserved = roles.map((role) => own(RESERVED[role], name)).find((cure) => cure !== undefined);
@@ -48,7 +48,7 @@ export function flagNameFault(
   }
   const standings = takers.map((taker) => ({
     taker,
-    standing: flagStanding(taker.role, taker.version, name),
+    standing: flagStatus(taker.role, taker.version, name),
   }));
   if (standings.some(({ standing }) => standing.kind === "known")) return undefined;
   const renamed = standings.flatMap(({ taker, standing }) =>
@@ -63,28 +63,28 @@ export function flagNameFault(
 }
 
 /** Describes the nodes that a flag is passed to, for an error message: `masters of 1.11.0`. */
-export function takerName({ role, version }: FlagTaker): string {
+export function recipientName({ role, version }: FlagRecipient): string {
   return `${role}s of ${version}`;
 }
 
 /** Explains which Mesos versions have a flag that this version lacks, for example `it was added in 1.5.0-rc1`. */
-export function absenceOf({ before, after }: Extract<FlagStanding, { kind: "absent" }>): string {
+export function absenceOf({ before, after }: Extract<FlagStatus, { kind: "absent" }>): string {
   if (before === undefined) return `it was added in ${after ?? "none"}`;
   if (after === undefined) return `the last version with it is ${before}`;
   return `${before} has it, and then ${after}`;
 }
 
-function renamedFinding(name: string, taker: FlagTaker, to: string, isOld: boolean): Finding {
+function renamedFinding(name: string, taker: FlagRecipient, to: string, isOld: boolean): Finding {
   const relation = isOld ? `the old name of ${to}` : `the later name of ${to}`;
   return {
-    message: `${show(name)} is ${relation}, and ${takerName(taker)} want ${to}`,
+    message: `${show(name)} is ${relation}, and ${recipientName(taker)} want ${to}`,
     cure: `write ${to}, or give both names the same value so that each version gets the one it needs`,
   };
 }
 
 function absentFinding(
   name: string,
-  missing: readonly { taker: FlagTaker; standing: FlagStanding }[],
+  missing: readonly { taker: FlagRecipient; standing: FlagStatus }[],
 ): Finding {
   const parts = missing.flatMap(({ taker, standing }) =>
     standing.kind === "absent" ? [{ taker, standing, text: absenceOf(standing) }] : [],
@@ -96,7 +96,9 @@ function absentFinding(
         ? "no longer have it"
         : "do not have it";
   const details = [
-    ...new Set(parts.map(({ taker, standing, text }) => `${takerName(taker)} ${verb(standing)} (${text})`)),
+    ...new Set(
+      parts.map(({ taker, standing, text }) => `${recipientName(taker)} ${verb(standing)} (${text})`),
+    ),
   ];
   const versions = [
     ...new Set(
@@ -109,7 +111,11 @@ function absentFinding(
   };
 }
 
-function unknownFinding(name: string, takers: readonly FlagTaker[], roles: readonly MesosRole[]): Finding {
+function unknownFinding(
+  name: string,
+  takers: readonly FlagRecipient[],
+  roles: readonly MesosRole[],
+): Finding {
   const bare = name.replace(/^-+/, "").replace(/^MESOS_/i, "");
   const other: MesosRole = roles[0] === "master" ? "agent" : "master";
   if (roles.length === 1 && flagRow(other, bare) !== undefined) {
@@ -134,12 +140,16 @@ function unknownFinding(name: string, takers: readonly FlagTaker[], roles: reado
       cure: `write it under env:, as ${wanted}`,
     };
   }
-  const who = [...new Set(takers.map(takerName))].slice(0, 3);
+  const who = [...new Set(takers.map(recipientName))].slice(0, 3);
   const message = `${show(name)} is not a flag of ${who.length === 0 ? oneOf(roles.map((role) => `${role}s`)) : oneOf(who)}`;
   return { message: `${message}, nor of any other version`, cure: unknownFlagRemedy(bare, takers, roles) };
 }
 
-function unknownFlagRemedy(bare: string, takers: readonly FlagTaker[], roles: readonly MesosRole[]): string {
+function unknownFlagRemedy(
+  bare: string,
+  takers: readonly FlagRecipient[],
+  roles: readonly MesosRole[],
+): string {
   const available = [...new Set(takers.flatMap(({ role, version }) => flagNames(role, version)))];
   const off = /^no[-_](.+)$/i.exec(bare)?.[1]?.toLowerCase();
   if (off !== undefined && available.includes(off)) return `write ${off}: false`;

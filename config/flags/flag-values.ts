@@ -1,11 +1,11 @@
 import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
-import { flagStanding } from "../../mesos/flags/flag-history";
+import { flagStatus } from "../../mesos/flags/flag-history";
 import { flagType } from "../../mesos/flags/flags";
 import { flagValueFault } from "../../mesos/flags/flag-values";
 import { atLeast } from "../../mesos/versions";
 import type { Finding } from "../problems/fault";
-import type { FlagTaker } from "./flag-names";
-import { takerName } from "./flag-names";
+import type { FlagRecipient } from "./flag-names";
+import { recipientName } from "./flag-names";
 import { aclFinding } from "./closed-acls";
 import { roleFinding } from "./role-names";
 import { isMapping } from "../problems/document-part";
@@ -28,9 +28,9 @@ export function flagValueFinding(
   name: string,
   value: unknown,
   typed: string | undefined,
-  takers: readonly FlagTaker[],
+  takers: readonly FlagRecipient[],
 ): Finding | undefined {
-  const supporting = takers.filter(({ role, version }) => flagStanding(role, version, name).kind === "known");
+  const supporting = takers.filter(({ role, version }) => flagStatus(role, version, name).kind === "known");
   const text = flagText(value);
   if (text === undefined) return isMapping(value) ? fileFinding(name, supporting) : undefined;
   if (typeof value === "number" && typed !== undefined && typed !== text) {
@@ -46,7 +46,7 @@ export function flagValueFinding(
   return undefined;
 }
 
-function textFinding(name: string, text: string, taker: FlagTaker): Finding | undefined {
+function textFinding(name: string, text: string, taker: FlagRecipient): Finding | undefined {
   const { role, version } = taker;
   const form = flagFileForm(role, version, name);
   const badRole = roleFinding(name, text, version);
@@ -58,7 +58,7 @@ function textFinding(name: string, text: string, taker: FlagTaker): Finding | un
   // user to change `yes` to `true`, and then reject `true` as well.
   const validText = fault === undefined ? text : (fault.meant ?? fault.example);
   if (name === "registry_strict" && /^(?:true|1|)$/.test(validText) && atLeast(version, "1.0.0-rc1")) {
-    return { message: `registry_strict: true makes ${takerName(taker)} exit`, cure: "remove it" };
+    return { message: `registry_strict: true makes ${recipientName(taker)} exit`, cure: "remove it" };
   }
   if (fault === undefined) {
     return name === "acls" && text.trimStart().startsWith("{") ? aclFinding(role, version, text) : undefined;
@@ -74,7 +74,7 @@ function textFinding(name: string, text: string, taker: FlagTaker): Finding | un
   return { message, cure: `write ${name}: ${validText}` };
 }
 
-function fileFinding(name: string, supporting: readonly FlagTaker[]): Finding | undefined {
+function fileFinding(name: string, supporting: readonly FlagRecipient[]): Finding | undefined {
   const withoutFileSupport = supporting.find(
     ({ role, version }) => flagFileForm(role, version, name) === undefined,
   );

@@ -1,10 +1,10 @@
-import { flagStanding } from "../../mesos/flags/flag-history";
+import { flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, flagNames } from "../../mesos/flags/flags";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { nearest } from "../problems/nearest";
 
 /** Common mistakes in flag names that are too far from the correct name to be found by edit distance. */
-export const SLIPS: Readonly<Record<string, string>> = {
+export const COMMON_MISTAKES: Readonly<Record<string, string>> = {
   isolator: "isolation",
   isolators: "isolation",
   zookeeper: "zk",
@@ -12,8 +12,8 @@ export const SLIPS: Readonly<Record<string, string>> = {
 };
 
 /** Suggests what to write instead of a flag that the master or agent does not have in this Mesos version. */
-export function meantFlag(role: MesosRole, version: string, name: string): string {
-  const standing = flagStanding(role, version, name);
+export function suggestFlag(role: MesosRole, version: string, name: string): string {
+  const standing = flagStatus(role, version, name);
   if (standing.kind === "renamed") return `write ${variable(standing.to)}, as this version calls it`;
   if (standing.kind === "absent") {
     const { before, after } = standing;
@@ -24,7 +24,7 @@ export function meantFlag(role: MesosRole, version: string, name: string): strin
   if (acceptsFlag(other, version, name)) {
     return `write it under ${other}s: --${name} is a flag of the ${other}`;
   }
-  const slip = Object.hasOwn(SLIPS, name) ? SLIPS[name] : undefined;
+  const slip = Object.hasOwn(COMMON_MISTAKES, name) ? COMMON_MISTAKES[name] : undefined;
   const near =
     slip !== undefined && acceptsFlag(role, version, slip) ? slip : nearest(name, flagNames(role, version));
   return near === undefined ? "remove it" : `did you mean ${variable(near)}?`;

@@ -1,13 +1,13 @@
 import { z } from "zod";
 import { repositoryRule, tagRule } from "./docker-names";
 import type { Finding } from "../problems/fault";
-import { customIssue, field, ruled, ruledKeys } from "../problems/hints";
+import { customIssue, field, withRule, recordWithKeyRule } from "../problems/hints";
 import { buildArgNameRule, keyRule, packagesRule, placeholderRule, sourcePathRule } from "./image-rules";
 import { imageNameRule, IMAGES } from "../fields/field-rules";
 import { oneOf } from "../problems/wording";
 
 const path = (example: string): z.ZodString =>
-  field(ruled(z.string(), sourcePathRule), {
+  field(withRule(z.string(), sourcePathRule), {
     wanted: "a path in quotes, in which {version} stands for the version",
     example,
   });
@@ -15,11 +15,11 @@ const path = (example: string): z.ZodString =>
 const custom = (program: string) =>
   field(
     z.strictObject({
-      repository: field(ruled(z.string(), repositoryRule), {
+      repository: field(withRule(z.string(), repositoryRule), {
         wanted: `a Docker repository such as my/${program}`,
         example: `my/${program}`,
       }),
-      tag: field(ruled(z.string(), tagRule), {
+      tag: field(withRule(z.string(), tagRule), {
         wanted: "a tag in quotes, in which {version} stands for the version",
         example: '"{version}"',
       }),
@@ -32,8 +32,8 @@ const build = field(
     context: path("images/mesos"),
     dockerfile: path('"Dockerfile.{version}"').optional(),
     args: field(
-      ruledKeys(
-        field(ruled(z.string(), placeholderRule), {
+      recordWithKeyRule(
+        field(withRule(z.string(), placeholderRule), {
           wanted: "text, in quotes where YAML would read something else",
           example: '"{version}"',
         }),
@@ -57,7 +57,7 @@ const installTree = field(
     path('"builds/{version}"'),
     z.strictObject({
       folder: path('"builds/{version}"'),
-      base: field(ruled(z.string(), baseImageRule), {
+      base: field(withRule(z.string(), baseImageRule), {
         wanted: "an existing base image with the system on which Mesos was built",
         example: '"ubuntu:22.04"',
       }).optional(),
@@ -68,15 +68,15 @@ const installTree = field(
 
 const clusterd = field(
   z.strictObject({
-    key: field(ruled(z.string(), keyRule), {
+    key: field(withRule(z.string(), keyRule), {
       wanted: "the file of the key with which the packages are signed, or its https address",
       example: "support_aventer.asc",
     }).optional(),
-    packages: field(ruled(z.string(), packagesRule), {
+    packages: field(withRule(z.string(), packagesRule), {
       wanted: "where the packages are, as apt expects it: URL, suite, component",
       example: '"http://mirror.example.com/Ubuntu/noble noble main"',
     }).optional(),
-    base: field(ruled(z.string(), baseImageRule), {
+    base: field(withRule(z.string(), baseImageRule), {
       wanted: "an image of the system for which the packages were built",
       example: '"ubuntu:24.04"',
     }).optional(),
@@ -106,7 +106,7 @@ const ownMesosImage = onlyOne(
 
 /** The schema for a Mesos image, which is either the name of a built-in source or a custom image. */
 export const mesosImageSchema = field(
-  z.union([ruled(z.string(), imageNameRule).meta({ enum: IMAGES }), ownMesosImage]),
+  z.union([withRule(z.string(), imageNameRule).meta({ enum: IMAGES }), ownMesosImage]),
   {
     wanted: "an image source such as simulator or mesosphere",
     example: "simulator",

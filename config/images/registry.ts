@@ -2,7 +2,7 @@ import { z } from "zod";
 import { isRepository } from "./docker-names";
 import type { Finding, Rule } from "../problems/fault";
 import { secretSchema } from "../fields/field-schemas";
-import { customIssue, field, ruled } from "../problems/hints";
+import { customIssue, field, withRule } from "../problems/hints";
 import { processTextRule } from "../fields/field-rules";
 import type { RegistrySpec } from "../spec";
 import { secretSource } from "../flags/spec-values";
@@ -26,7 +26,7 @@ export const registryRule: Rule<string> = (address) => {
   };
 };
 
-const address = field(ruled(z.string(), registryRule), {
+const address = field(withRule(z.string(), registryRule), {
   wanted: "the address of a registry, with a path if images are stored under one",
   example: "registry.example.com:5000",
 });
@@ -34,14 +34,17 @@ const address = field(ruled(z.string(), registryRule), {
 const login = z
   .strictObject({
     address,
-    username: field(ruled(z.string(), usernameRule), {
+    username: field(withRule(z.string(), usernameRule), {
       wanted: "the user name for the login",
       example: "robot",
     }).optional(),
-    password: field(z.union([ruled(z.string(), clearTextRule), z.strictObject({ secret: secretSchema })]), {
-      wanted: "a reference to a secret, since a password must not be in this file",
-      example: "{ secret: { env: REGISTRY_PASSWORD } }",
-    }).optional(),
+    password: field(
+      z.union([withRule(z.string(), clearTextRule), z.strictObject({ secret: secretSchema })]),
+      {
+        wanted: "a reference to a secret, since a password must not be in this file",
+        example: "{ secret: { env: REGISTRY_PASSWORD } }",
+      },
+    ).optional(),
   })
   .superRefine((value, context) => {
     if ((value.username === undefined) === (value.password === undefined)) return;

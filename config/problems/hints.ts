@@ -27,7 +27,7 @@ export function hintOf(schema: z.ZodType): Hint | undefined {
 }
 
 /** Adds a validation function to a Zod schema. The Zod issue carries the function's remedy (see schema-check.ts). */
-export function ruled<S extends z.ZodType>(schema: S, rule: Rule<z.output<S>>): S {
+export function withRule<S extends z.ZodType>(schema: S, rule: Rule<z.output<S>>): S {
   return schema.superRefine((value, context) => {
     const finding = rule(value);
     if (finding !== undefined) context.addIssue(customIssue(finding));
@@ -35,7 +35,10 @@ export function ruled<S extends z.ZodType>(schema: S, rule: Rule<z.output<S>>): 
 }
 
 /** Builds a Zod record schema whose keys are validated by `rule`. The keys are checked even if a value is invalid. */
-export function ruledKeys<V extends z.ZodType>(values: V, rule: Rule<string>): z.ZodRecord<z.ZodString, V> {
+export function recordWithKeyRule<V extends z.ZodType>(
+  values: V,
+  rule: Rule<string>,
+): z.ZodRecord<z.ZodString, V> {
   return z.record(z.string(), values).superRefine(
     (record, context) => {
       for (const key of Object.keys(record)) {

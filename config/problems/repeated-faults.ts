@@ -4,7 +4,7 @@ import type { Fault } from "./fault";
  * Merges errors from different matrix cells that have the same location and remedy. For example, a flag that forty
  * Mesos versions lack is reported once rather than forty times.
  */
-export function mergeAlike(faults: readonly Fault[]): Fault[] {
+export function mergeSimilar(faults: readonly Fault[]): Fault[] {
   const groups = new Map<string, { first: Fault; messages: Set<string> }>();
   for (const fault of faults) {
     const key = JSON.stringify([fault.path, fault.at, fault.cure]);

@@ -50,7 +50,7 @@ function translated(issue: Issue, schema: z.ZodType, view: View, home: z.ZodType
   // If one branch of a union accepts this type of value, report that branch's issues, because they are the most
   // precise.
   const branches = issue.code === "invalid_union" ? issue.errors : [];
-  const fitting = branches.find((issues) => issues.every((inner) => !failsAtTop(inner)));
+  const fitting = branches.find((issues) => issues.every((inner) => !isRootTypeError(inner)));
   if (fitting === undefined) return [wrongType(path, schema, view)];
   return fitting.flatMap((inner) =>
     translated({ ...inner, path: [...path, ...inner.path] }, schema, view, home),
@@ -68,7 +68,7 @@ function isMisspelt(issue: Issue, schema: z.ZodType, view: View): boolean {
   );
 }
 
-function failsAtTop(issue: Issue): boolean {
+function isRootTypeError(issue: Issue): boolean {
   return issue.path.length === 0 && issue.code === "invalid_type";
 }
 

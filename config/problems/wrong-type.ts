@@ -41,8 +41,8 @@ export function wrongType(path: Path, schema: z.ZodType, view: View): Fault {
   return {
     path,
     at,
-    message: `${said(value, typed)}, but ${wanted}`,
-    cure: cure ?? retyped(value, typed, schemas, keyed) ?? example,
+    message: `${describeValue(value, typed)}, but ${wanted}`,
+    cure: cure ?? quotingHint(value, typed, schemas, keyed) ?? example,
   };
 }
 
@@ -51,7 +51,7 @@ function labelOf(path: Path): string {
   return formatPath(path.slice(path.findLastIndex((part) => typeof part === "string")));
 }
 
-function said(value: unknown, typed: string): string {
+function describeValue(value: unknown, typed: string): string {
   if (typeof value === "number") {
     const read = typed === String(value) ? "" : `, which YAML reads as ${value}`;
     return `${printable(typed.slice(0, 60))} is a number${read}`;
@@ -60,7 +60,7 @@ function said(value: unknown, typed: string): string {
 }
 
 /** Suggests quoting a value, if it would have the right type as a string. */
-function retyped(
+function quotingHint(
   value: unknown,
   typed: string,
   schemas: readonly z.ZodType[],
@@ -70,13 +70,13 @@ function retyped(
   for (const schema of schemas) {
     const result = schema.safeParse(typed);
     if (result.success) return `put it in quotes: ${keyed(printable(JSON.stringify(typed.slice(0, 60))))}`;
-    const cure = ruleCure(result.error);
+    const cure = ruleRemedy(result.error);
     if (cure !== undefined) return cure;
   }
   return undefined;
 }
 
-function ruleCure(error: z.ZodError): string | undefined {
+function ruleRemedy(error: z.ZodError): string | undefined {
   const issue = error.issues.find(({ code }) => code === "custom");
   return issue?.code === "custom" ? (issue.params as Pick<Finding, "cure">).cure : undefined;
 }

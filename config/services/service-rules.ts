@@ -3,7 +3,7 @@ import type { Rule } from "../problems/fault";
 import { notOneOf } from "../fields/field-rules";
 import { show } from "../problems/wording";
 
-const MOST_MARATHONS = 9;
+const MAX_MARATHONS = 9;
 
 /** The image source names that each service accepts under `image`. */
 export const MARATHON_IMAGES = ["simulator", "mesosphere"];
@@ -28,12 +28,12 @@ export const marathonVersionRule: Rule<string> = (version) => {
 
 /** Checks the number of Marathon instances. It need not be odd, because ZooKeeper elects the leader. */
 export const marathonCountRule: Rule<number> = (count) => {
-  if (count >= 1 && count <= MOST_MARATHONS) return undefined;
+  if (count >= 1 && count <= MAX_MARATHONS) return undefined;
   return count < 1
     ? { message: `${count} Marathons cannot run any app`, cure: "write 1 or more, or remove marathon" }
     : {
-        message: `${count} Marathons exceed the limit of ${MOST_MARATHONS}: all but the leader only stand by`,
-        cure: `write ${MOST_MARATHONS} or less`,
+        message: `${count} Marathons exceed the limit of ${MAX_MARATHONS}: all but the leader only stand by`,
+        cure: `write ${MAX_MARATHONS} or less`,
       };
 };
 

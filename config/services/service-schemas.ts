@@ -3,7 +3,7 @@ import { appFindings } from "./apps";
 import { marathonEnvNameRule } from "../fields/env-names";
 import type { Rule } from "../problems/fault";
 import { countSchema, envSchema, flagsSchema } from "../fields/field-schemas";
-import { customIssue, field, ruled } from "../problems/hints";
+import { customIssue, field, withRule } from "../problems/hints";
 import { ownImageSchema, type OwnImageInput } from "../images/image-schema";
 import { filePathRule, processTextRule } from "../fields/field-rules";
 import {
@@ -30,7 +30,7 @@ function imageOf(
   example: string,
   program: string,
 ): z.ZodType<ImageInput> {
-  return field(z.union([ruled(z.string(), rule).meta({ enum: names }), ownImageSchema(program)]), {
+  return field(z.union([withRule(z.string(), rule).meta({ enum: names }), ownImageSchema(program)]), {
     wanted,
     example,
   });
@@ -39,17 +39,17 @@ function imageOf(
 /** An image as written in the config: a source name or a custom image. */
 export type ImageInput = string | OwnImageInput;
 
-const marathonVersion = field(ruled(z.string(), marathonVersionRule), {
+const marathonVersion = field(withRule(z.string(), marathonVersionRule), {
   wanted: "a Marathon version in quotes, such as 1.8.222",
   example: '"1.8.222"',
 });
 
-const mesosDnsVersion = field(ruled(z.string(), mesosDnsVersionRule), {
+const mesosDnsVersion = field(withRule(z.string(), mesosDnsVersionRule), {
   wanted: "a Mesos-DNS version in quotes, such as 0.6.0",
   example: '"0.6.0"',
 });
 
-const loadBalancerVersion = field(ruled(z.string(), loadBalancerVersionRule), {
+const loadBalancerVersion = field(withRule(z.string(), loadBalancerVersionRule), {
   wanted: "a version of HAProxy or marathon-lb in quotes",
   example: '"2.6"',
 });
@@ -91,7 +91,7 @@ export const mesosDnsSchema = field(
         "go",
         "mesos-dns",
       ).optional(),
-      domain: field(ruled(z.string(), domainRule), {
+      domain: field(withRule(z.string(), domainRule), {
         wanted: "the domain of the names, such as mesos",
         example: "mesos",
       }).optional(),
@@ -121,20 +121,20 @@ export const loadBalancerSchema = field(
         ).optional(),
         groups: field(
           z.array(
-            field(ruled(z.string(), groupNameRule), {
+            field(withRule(z.string(), groupNameRule), {
               wanted: "a value of the label HAPROXY_GROUP",
               example: "external",
             }),
           ),
           { wanted: "a list of values of the label HAPROXY_GROUP", example: "[external]" },
         ).optional(),
-        mode: field(ruled(z.string(), loadBalancerModeRule), {
+        mode: field(withRule(z.string(), loadBalancerModeRule), {
           wanted: "events or poll",
           example: "events",
           editor: { enum: ["events", "poll"] },
         }).optional(),
         command: field(
-          z.array(field(ruled(z.string(), processTextRule), { wanted: "a word", example: "-v" })),
+          z.array(field(withRule(z.string(), processTextRule), { wanted: "a word", example: "-v" })),
           {
             wanted: "a list of arguments for an image of your own",
             example: '["--marathon", "${MESOS_MATRIX_MARATHON}"]',
@@ -173,7 +173,7 @@ export const appsSchema = field(
     field(
       z
         .looseObject({
-          file: field(ruled(z.string(), filePathRule), {
+          file: field(withRule(z.string(), filePathRule), {
             wanted: "the path of a file with an app or a group in JSON",
             example: "apps/web.json",
           }).optional(),

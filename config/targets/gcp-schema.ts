@@ -15,38 +15,41 @@ import {
   zoneRule,
 } from "./gcp-rules";
 import type { GcpTargetSpec } from "../spec";
-import { field, ruled, ruledKeys } from "../problems/hints";
+import { field, withRule, recordWithKeyRule } from "../problems/hints";
 
 /** The keys that are specific to `target: { kind: gcp, ... }`. */
 export const gcpFields = {
-  project: field(ruled(z.string(), projectRule), {
+  project: field(withRule(z.string(), projectRule), {
     wanted: "a Google Cloud project id",
     example: "my-project",
   }).optional(),
-  region: field(ruled(z.string(), regionRule), {
+  region: field(withRule(z.string(), regionRule), {
     wanted: "a Google Cloud region",
     example: "europe-west1",
   }).optional(),
-  zones: field(z.array(field(ruled(z.string(), zoneRule), { wanted: "a zone", example: "europe-west1-b" })), {
-    wanted: "a list of zones of the region",
-    example: "[europe-west1-b, europe-west1-c]",
-  }).optional(),
-  count: field(ruled(z.int(), machineCountRule), {
+  zones: field(
+    z.array(field(withRule(z.string(), zoneRule), { wanted: "a zone", example: "europe-west1-b" })),
+    {
+      wanted: "a list of zones of the region",
+      example: "[europe-west1-b, europe-west1-c]",
+    },
+  ).optional(),
+  count: field(withRule(z.int(), machineCountRule), {
     wanted: "the number of machines",
     example: "3",
   }).optional(),
-  machineType: field(ruled(z.string(), machineTypeRule), {
+  machineType: field(withRule(z.string(), machineTypeRule), {
     wanted: "a type of machine",
     example: "e2-standard-2",
   }).optional(),
-  machineImage: field(ruled(z.string(), machineImageRule), {
+  machineImage: field(withRule(z.string(), machineImageRule), {
     wanted: "a project and a Debian image family",
     example: "debian-cloud/debian-12",
   }).optional(),
   disk: field(
     z.strictObject({
-      size: field(ruled(z.int(), diskSizeRule), { wanted: "gigabytes", example: "30" }).optional(),
-      type: field(ruled(z.string(), diskTypeRule), {
+      size: field(withRule(z.int(), diskSizeRule), { wanted: "gigabytes", example: "30" }).optional(),
+      type: field(withRule(z.string(), diskTypeRule), {
         wanted: "a type of disk",
         example: "pd-ssd",
       }).optional(),
@@ -55,8 +58,8 @@ export const gcpFields = {
   ).optional(),
   spot: field(z.boolean(), { wanted: "true or false", example: "true" }).optional(),
   labels: field(
-    ruledKeys(
-      field(ruled(z.string(), labelTextRule), {
+    recordWithKeyRule(
+      field(withRule(z.string(), labelTextRule), {
         wanted: "a Google Cloud label value",
         example: "schedulers",
       }),
@@ -66,11 +69,11 @@ export const gcpFields = {
   ).optional(),
   sshFrom: field(
     z.array(
-      field(ruled(z.string(), sourceRangeRule), { wanted: "an IPv4 range", example: "203.0.113.7/32" }),
+      field(withRule(z.string(), sourceRangeRule), { wanted: "an IPv4 range", example: "203.0.113.7/32" }),
     ),
     { wanted: "a list of IPv4 ranges that may reach ssh", example: "[203.0.113.7/32]" },
   ).optional(),
-  ttl: field(ruled(z.string(), machineTtlRule), {
+  ttl: field(withRule(z.string(), machineTtlRule), {
     wanted: "the time until Google deletes the machines, with its unit",
     example: "8h",
   }).optional(),

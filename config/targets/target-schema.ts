@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { placements } from "./agent-placement";
 import { gcpFields } from "./gcp-schema";
-import { customIssue, field, ruled } from "../problems/hints";
+import { customIssue, field, withRule } from "../problems/hints";
 import { nameRule } from "../fields/name";
 import { filePathRule } from "../fields/field-rules";
 import { subnetRule } from "./subnet-rule";
@@ -20,28 +20,28 @@ import {
 } from "./target-rules";
 
 const kinds = { enum: Object.keys(targetKeys) };
-const kind = field(ruled(z.string(), targetRule), {
+const kind = field(withRule(z.string(), targetRule), {
   wanted: "the kind of a target",
   example: "ssh",
   editor: kinds,
 });
 const name = (wanted: string, example: string): z.ZodString =>
-  field(ruled(z.string(), nameRule), { wanted, example });
+  field(withRule(z.string(), nameRule), { wanted, example });
 const file = (wanted: string, example: string): z.ZodString =>
-  field(ruled(z.string(), filePathRule), { wanted, example });
+  field(withRule(z.string(), filePathRule), { wanted, example });
 
-const address = field(ruled(z.string(), addressRule), {
+const address = field(withRule(z.string(), addressRule), {
   wanted: "the name or IPv4 address of a host",
   example: "192.0.2.10",
 });
 
 /** SSH login settings. They can be set on the target for all hosts, or on an individual host. */
 const login = {
-  user: field(ruled(z.string(), loginUserRule), {
+  user: field(withRule(z.string(), loginUserRule), {
     wanted: "a user's name on the hosts",
     example: "root",
   }).optional(),
-  port: field(ruled(z.int(), portRule), { wanted: "the port of sshd", example: "22" }).optional(),
+  port: field(withRule(z.int(), portRule), { wanted: "the port of sshd", example: "22" }).optional(),
   identity: file("the file of a private key", "~/.ssh/id_ed25519").optional(),
   knownHosts: file("a known_hosts file", "known_hosts").optional(),
 };
@@ -54,17 +54,17 @@ export const hostSchema = field(
       address,
       name: name("a name for the host in this cluster", "h1").optional(),
       ...login,
-      hostKey: field(ruled(z.string(), hostKeyRule), {
+      hostKey: field(withRule(z.string(), hostKeyRule), {
         wanted: "the host's public key",
         example: '"ssh-ed25519 AAAA..."',
       }).optional(),
-      privateAddress: field(ruled(z.string(), ipRule), {
+      privateAddress: field(withRule(z.string(), ipRule), {
         wanted: "the IPv4 address at which the other hosts reach it",
         example: "10.0.0.11",
       }).optional(),
       roles: field(
         z.array(
-          field(ruled(z.string(), placementRule), {
+          field(withRule(z.string(), placementRule), {
             wanted: "what the host may run",
             example: "agent",
             editor: { enum: placements },
@@ -80,7 +80,7 @@ export const hostSchema = field(
 /** The schema for `target`, which says where the containers run. It is either a kind or a mapping with settings. */
 export const targetSchema = field(
   z.union([
-    field(ruled(z.string(), bareTargetRule), {
+    field(withRule(z.string(), bareTargetRule), {
       wanted: "the kind of a target",
       example: "local",
       editor: kinds,
@@ -88,7 +88,7 @@ export const targetSchema = field(
     z
       .strictObject({
         kind,
-        subnet: field(ruled(z.string(), subnetRule), {
+        subnet: field(withRule(z.string(), subnetRule), {
           wanted: "an IPv4 range of /20 or larger for the addresses of local clusters",
           example: "10.99.0.0/16",
         }).optional(),
@@ -97,7 +97,7 @@ export const targetSchema = field(
         ...login,
         ...gcpFields,
         prepare: field(z.boolean(), { wanted: "true or false", example: "true" }).optional(),
-        firewall: field(ruled(z.string(), firewallRule), {
+        firewall: field(withRule(z.string(), firewallRule), {
           wanted: "managed or unmanaged",
           example: "unmanaged",
           editor: { enum: ["managed", "unmanaged"] },

@@ -5,68 +5,68 @@ import { needsNoPassphrase, output } from "./tools";
 
 /** Maps ssh's error output to an explanation and a remedy, most specific pattern first. */
 const causes: readonly {
-  readonly said: RegExp;
-  readonly tell: (host: Reachable, match: RegExpExecArray) => string | Promise<string>;
+  readonly pattern: RegExp;
+  readonly explain: (host: Reachable, match: RegExpExecArray) => string | Promise<string>;
 }[] = [
   {
-    said: /REMOTE HOST IDENTIFICATION HAS CHANGED|key .* has changed|Host key for .* has changed/i,
-    tell: async (host) =>
+    pattern: /REMOTE HOST IDENTIFICATION HAS CHANGED|key .* has changed|Host key for .* has changed/i,
+    explain: async (host) =>
       `its host key does not match the pinned one, so another machine may be impersonating it; it shows ${await offered(host)}\n  ` +
       "if the host was reinstalled, verify that key on the host, then update hostKey or known_hosts",
   },
   {
-    said: /No .* host key is known|Host key verification failed/,
-    tell: async (host) =>
+    pattern: /No .* host key is known|Host key verification failed/,
+    explain: async (host) =>
       `its host key is not known; it shows ${await offered(host)}\n  ` +
       `verify it on the host (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), then set it as hostKey: or add it to known_hosts`,
   },
   {
-    said: /WARNING: UNPROTECTED PRIVATE KEY FILE/,
-    tell: ({ login }) =>
+    pattern: /WARNING: UNPROTECTED PRIVATE KEY FILE/,
+    explain: ({ login }) =>
       `ssh refuses the private key ${login.identity ?? ""}, because other users can read it\n  run chmod 600 on it`,
   },
   {
-    said: /Load key "([^"]*)": (.*)/,
-    tell: (_, [, file = "", why = ""]) =>
+    pattern: /Load key "([^"]*)": (.*)/,
+    explain: (_, [, file = "", why = ""]) =>
       `the private key ${file} cannot be used (${why.trim()})\n  use a key without a passphrase, or one that is in the ssh agent`,
   },
   {
-    said: /No user exists for uid (\d+)/,
-    tell: (_, [, uid = ""]) =>
+    pattern: /No user exists for uid (\d+)/,
+    explain: (_, [, uid = ""]) =>
       `ssh does not run for uid ${uid}, which is not in this machine's /etc/passwd\n  add a user with that uid`,
   },
   {
-    said: /Could not resolve hostname/,
-    tell: ({ login }) => `cannot resolve ${login.address}\n  check the address for typos`,
+    pattern: /Could not resolve hostname/,
+    explain: ({ login }) => `cannot resolve ${login.address}\n  check the address for typos`,
   },
   {
-    said: /Connection refused/,
-    tell: ({ login }) =>
+    pattern: /Connection refused/,
+    explain: ({ login }) =>
       `nothing listens on its port ${login.port}\n  start sshd there, or set port: to the one that it listens on`,
   },
   {
-    said: /No route to host|Network is unreachable|Connection timed out|Operation timed out/,
-    tell: ({ login }) =>
+    pattern: /No route to host|Network is unreachable|Connection timed out|Operation timed out/,
+    explain: ({ login }) =>
       `${login.address} cannot be reached from here\n  check that it is running, that there is a route to it, and that no firewall blocks it`,
   },
   {
-    said: /Permission denied \(([^)]*)\)/,
-    tell: ({ login }) => refused(login),
+    pattern: /Permission denied \(([^)]*)\)/,
+    explain: ({ login }) => refused(login),
   },
   {
-    said: /kex_exchange_identification|Connection (?:closed|reset)/,
-    tell: () =>
+    pattern: /kex_exchange_identification|Connection (?:closed|reset)/,
+    explain: () =>
       "it closed the connection before the login\n  check whether its sshd is overloaded (MaxStartups) or blocks this machine",
   },
 ];
 
 /** Explains a failed login: `h1 (root@192.0.2.10): problem; remedy`. */
-export async function sshFailure(host: Reachable, said: string): Promise<string> {
-  for (const { said: pattern, tell } of causes) {
-    const match = pattern.exec(said);
-    if (match !== null) return `${where(host)}: ${await tell(host, match)}`;
+export async function sshFailure(host: Reachable, stderr: string): Promise<string> {
+  for (const { pattern, explain } of causes) {
+    const match = pattern.exec(stderr);
+    if (match !== null) return `${where(host)}: ${await explain(host, match)}`;
   }
-  const last = said.trim().split("\n").at(-1) ?? "";
+  const last = stderr.trim().split("\n").at(-1) ?? "";
   return `${where(host)}: ssh failed${last === "" ? "" : ` (${printable(last.trim())})`}`;
 }
 

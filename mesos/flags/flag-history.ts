@@ -2,7 +2,7 @@ import { acceptsFlag, atVersion, flagRow, type FlagRange, type MesosRole } from 
 import { allVersions, inRange } from "../versions";
 
 /** The status of a flag name for one role and version. */
-export type FlagStanding =
+export type FlagStatus =
   | { readonly kind: "known" }
   /** No Mesos version has this flag for this role. */
   | { readonly kind: "unknown" }
@@ -33,7 +33,7 @@ const BUILD_OPTIONS: Readonly<Record<string, string>> = {
 };
 
 /** Looks up a flag name for a role and version. Throws if the version is unknown. */
-export function flagStanding(role: MesosRole, version: string, name: string): FlagStanding {
+export function flagStatus(role: MesosRole, version: string, name: string): FlagStatus {
   const row = flagRow(role, name);
   if (row === undefined) return { kind: "unknown" };
   const isIn = (ranges: readonly FlagRange[] = []): boolean =>
@@ -59,7 +59,7 @@ export function flagsAt<T>(
   ...levels: readonly Readonly<Record<string, T>>[]
 ): Record<string, T> {
   const known = levels.flatMap((level) =>
-    Object.entries(level).filter(([name]) => flagStanding(role, version, name).kind === "known"),
+    Object.entries(level).filter(([name]) => flagStatus(role, version, name).kind === "known"),
   );
   return Object.fromEntries(known.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)));
 }
@@ -77,7 +77,7 @@ function otherNames(role: MesosRole, name: string): { to: string; isOld: boolean
   return [...newer.map((to) => ({ to, isOld: true })), ...older.map((to) => ({ to, isOld: false }))];
 }
 
-function absent(ranges: readonly FlagRange[], version: string): FlagStanding {
+function absent(ranges: readonly FlagRange[], version: string): FlagStatus {
   const tags = allVersions().map(({ tag }) => tag);
   const at = tags.indexOf(version);
   const ends = ranges.map(([first, last]) => [tags.indexOf(first), tags.indexOf(last)] as const);

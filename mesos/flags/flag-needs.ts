@@ -123,7 +123,7 @@ export function flagConflicts(role: MesosRole, given: GivenFlags): FlagConflict[
     .filter((row) => row.role === role)
     .flatMap((row) => {
       const hasOther = row.other.some((name) => given.has(name));
-      if (hasOther === (row.kind === "needs") || usesAnother(row, given)) return [];
+      if (hasOther === (row.kind === "needs") || usesNonDefault(row, given)) return [];
       return row.names
         .filter((name) => given.has(name) && (!row.on || isOn(given.get(name))))
         .map((name) => ({ name, other: row.other, kind: row.kind, why: row.why }));
@@ -135,7 +135,7 @@ export function agentsMustAuthenticate(masters: GivenFlags): string | undefined 
   return WANT_AGENT_CREDENTIAL.find((name) => masters.has(name) && isOn(masters.get(name)));
 }
 
-function usesAnother({ default: standard }: Row, given: GivenFlags): boolean {
+function usesNonDefault({ default: standard }: Row, given: GivenFlags): boolean {
   if (standard === undefined) return false;
   return standard.names.some(
     (name) => given.has(name) && given.get(name)?.split(",").includes(standard.value) !== true,

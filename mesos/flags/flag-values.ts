@@ -42,7 +42,7 @@ const checks: Readonly<Record<string, (text: string) => ValueFault | undefined>>
   bool: (text) =>
     /^(?:true|false|1|0)$/.test(text)
       ? undefined
-      : { why: "neither true nor false", meant: meantBoolean(text), example: "true" },
+      : { why: "neither true nor false", meant: suggestBoolean(text), example: "true" },
   int: (text) =>
     /^[+-]?\d{1,19}$/.test(text)
       ? undefined
@@ -54,7 +54,7 @@ const checks: Readonly<Record<string, (text: string) => ValueFault | undefined>>
       ? undefined
       : {
           why: "not a duration with a unit (ns, us, ms, secs, mins, hrs, days, weeks)",
-          meant: meantDuration(text),
+          meant: suggestDuration(text),
           example: "10secs",
         },
   bytes: (text) =>
@@ -62,7 +62,7 @@ const checks: Readonly<Record<string, (text: string) => ValueFault | undefined>>
       ? undefined
       : {
           why: "not a whole number with a size unit (B, KB, MB, GB, TB)",
-          meant: meantBytes(text),
+          meant: suggestBytes(text),
           example: "2GB",
         },
   "int-list": (text) =>
@@ -104,13 +104,13 @@ function isJson(text: string): boolean {
   }
 }
 
-function meantBoolean(text: string): string | undefined {
+function suggestBoolean(text: string): string | undefined {
   const word = text.toLowerCase();
   if (["true", "yes", "on", "y"].includes(word)) return "true";
   return ["false", "no", "off", "n"].includes(word) ? "false" : undefined;
 }
 
-function meantDuration(text: string): string | undefined {
+function suggestDuration(text: string): string | undefined {
   const [, amount, word = ""] = /^(\d{1,12}(?:\.\d{1,9})?)\s*([A-Za-z]*)$/.exec(text.trim()) ?? [];
   if (amount === undefined) return undefined;
   if (word === "") return `${amount}secs`;
@@ -118,7 +118,7 @@ function meantDuration(text: string): string | undefined {
   return unit === undefined ? undefined : `${amount}${unit}`;
 }
 
-function meantBytes(text: string): string | undefined {
+function suggestBytes(text: string): string | undefined {
   const [, amount, letter = ""] = /^(\d{1,9}(?:\.\d{1,3})?)\s*([KMGT]?)i?B?$/i.exec(text.trim()) ?? [];
   // A bare number is ambiguous: Mesos measures memory in MB, and most other tools use bytes.
   if (amount === undefined || /^[\d.]+$/.test(text.trim())) return undefined;

@@ -8,7 +8,7 @@ import { isVendor, vendorImage, vendors } from "./images";
  * Mesosphere image or, failing that, Apache's published library. If neither exists, Mesosphere's repository is tried
  * anyway.
  */
-export function usualSource(version: string): "mesosphere" | "apache" | "clusterd" {
+export function defaultSource(version: string): "mesosphere" | "apache" | "clusterd" {
   if (clusterdPackages(version) !== undefined) return "clusterd";
   const known = vendorImage("mesosphere", "master", version) !== undefined;
   return known || apacheLibrary(version) === undefined ? "mesosphere" : "apache";
@@ -20,7 +20,7 @@ export function usualSource(version: string): "mesosphere" | "apache" | "cluster
  * @param source the source's name, or undefined for the default
  */
 export function sourceHas(source: string | undefined, version: string): boolean | undefined {
-  if (source === undefined) return sourceHas(usualSource(version), version);
+  if (source === undefined) return sourceHas(defaultSource(version), version);
   if (source === "apache") return apacheLibrary(version) !== undefined;
   if (source === "clusterd") return clusterdPackages(version) !== undefined;
   return isVendor(source) ? vendorImage(source, "master", version) !== undefined : undefined;

@@ -46,7 +46,7 @@ export function zookeeperLine(version: string): Row | undefined {
 }
 
 /** The ZooKeeper project's compatibility guarantee between clients and servers of different releases. */
-export const zookeeperPromise: Fact = {
+export const zookeeperGuarantee: Fact = {
   fact: "Mesos carries the ZooKeeper 3.4 C client; ZooKeeper promises one minor release in either direction, and its release notes name 3.4 clients for servers up to 3.6 only",
   source: "https://cwiki.apache.org/confluence/display/ZOOKEEPER/ReleaseManagement",
 };

@@ -37,7 +37,7 @@ const slowUnits = [
 ];
 
 /** Groups of test files that share an exclusive resource and must not run at the same time. */
-const apart = {
+const exclusiveGroups = {
   // `gc` removes all abandoned resources on the engine, including leftovers that other tests expect to find.
   garbage: [
     "test/e2e/hosts.test.ts",
@@ -54,4 +54,4 @@ const apart = {
  */
 const alone = [];
 
-module.exports = { longest, slowUnits, apart, alone };
+module.exports = { longest, slowUnits, exclusiveGroups, alone };

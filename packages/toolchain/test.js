@@ -12,7 +12,7 @@ const { pulumiEnvironment } = require("../../launch/environment");
 const { goSettings } = require("./go-build");
 const { runJobs } = require("./test-queue");
 const { total, countsLine, skippedLines } = require("./test-counts");
-const { longest, slowUnits, apart, alone } = require("./test-files");
+const { longest, slowUnits, exclusiveGroups, alone } = require("./test-files");
 const { checkTaskPrograms } = require("./task-programs");
 const simulatorInShort = require("../simulator/test/in-short");
 
@@ -147,7 +147,7 @@ function fileByFile(phase, files, request) {
   return files.map((file) => ({
     ...common,
     name: file,
-    uses: Object.entries(apart).flatMap(([thing, users]) => (users.includes(file) ? [thing] : [])),
+    uses: Object.entries(exclusiveGroups).flatMap(([thing, users]) => (users.includes(file) ? [thing] : [])),
     alone: alone.includes(file),
     work: () => mocha([file], request),
   }));
@@ -203,7 +203,7 @@ const cppcheck = [
   ...["-DJNIEXPORT=", "-DJNICALL=", "-DElfW(type)=Elf64_##type", "images"],
 ];
 
-const ofSimulator = "packages/simulator/test";
+const simulatorTests = "packages/simulator/test";
 
 /** @type {Record<string, (request: Request) => Job[]>} */
 const phases = {
@@ -231,7 +231,7 @@ const phases = {
   plugin: () => [{ phase: "plugin", name: "command plugin", cores: 1, needsSetUp: true, work: plugin }],
   components: (request) => inParts("components", testFiles("test/components", request), request),
   simulator: (request) => {
-    const files = simulatorInShort.flatMap((name) => testFiles(`${ofSimulator}/${name}`, request));
+    const files = simulatorInShort.flatMap((name) => testFiles(`${simulatorTests}/${name}`, request));
     const withDocker = (/** @type {string} */ file) => !file.includes("/unit/");
     return [
       ...inParts(
@@ -249,16 +249,16 @@ const phases = {
   images: (request) => fileByFile("images", testFiles("test/images", request), request),
   "old-images": (request) => fileByFile("old-images", testFiles("test/old-images", request), request),
   "simulator-unit": (request) =>
-    inParts("simulator-unit", testFiles(`${ofSimulator}/unit`, request), request),
+    inParts("simulator-unit", testFiles(`${simulatorTests}/unit`, request), request),
   "simulator-random": (request) =>
-    inParts("simulator-random", testFiles(`${ofSimulator}/random`, request), request),
+    inParts("simulator-random", testFiles(`${simulatorTests}/random`, request), request),
   "simulator-integration": (request) =>
-    fileByFile("simulator-integration", testFiles(`${ofSimulator}/integration`, request), request),
+    fileByFile("simulator-integration", testFiles(`${simulatorTests}/integration`, request), request),
   "simulator-against-real": (request) =>
-    fileByFile("simulator-against-real", testFiles(`${ofSimulator}/against-real`, request), request),
+    fileByFile("simulator-against-real", testFiles(`${simulatorTests}/against-real`, request), request),
 };
 /** Test phases that have their own npm script and are not part of `npm test`. */
-const byNameOnly = [
+const optInPhases = [
   "install",
   "drills",
   "images",
@@ -286,7 +286,7 @@ function inOrder(jobs) {
  * Shortens a failure for the summary at the end of the log, because some CI systems keep only the end.
  * @param {string} text
  */
-function inShort(text) {
+function shortenFailure(text) {
   const lines = text.trim().split("\n");
   const more = lines.length - 20;
   return [...lines.slice(0, 20), ...(more > 0 ? [`(${more} more lines above)`] : [])].join("\n    ");
@@ -332,7 +332,7 @@ async function main(args) {
   const options = readOptions(args);
   if (options === undefined) return 2;
   const names = Object.keys(phases);
-  const only = options.only?.split(",") ?? names.filter((name) => !byNameOnly.includes(name));
+  const only = options.only?.split(",") ?? names.filter((name) => !optInPhases.includes(name));
   const unknown = only.find((name) => !names.includes(name));
   if (unknown !== undefined) {
     console.error(`no phase "${unknown}"; there are ${names.join(", ")}`);
@@ -352,7 +352,7 @@ async function main(args) {
   const durations = [];
   const ended = (/** @type {{phase: string}} */ { phase }, /** @type {Counts} */ counts) => {
     sums[phase] = total([sums[phase] ?? total([]), counts]);
-    reasons.push(...(counts.reasons ?? []).map((reason) => `${phase}: ${inShort(reason)}`));
+    reasons.push(...(counts.reasons ?? []).map((reason) => `${phase}: ${shortenFailure(reason)}`));
     durations.push(...(counts.durations ?? []));
   };
   const started = Date.now();

@@ -26,13 +26,15 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
     changes: [
       ...networkChange(before, after, operations),
       ...changes,
-      ...(owners.some(({ living }) => living.length > 0) ? [] : readinessChange(before, after, operations)),
+      ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
+        ? []
+        : readinessChange(before, after, operations)),
       ...appChanges(before, after, operations),
     ],
     steps: stepsOf(
       after,
       operations,
-      owners.flatMap(({ living }) => living),
+      owners.flatMap(({ keptRunning }) => keptRunning),
     ),
     operations,
   };
@@ -68,7 +70,7 @@ function changeOf(
 ): Change[] {
   const keys = new Set([...owner.after, ...owner.before].map(({ key }) => key));
   const touched = operations.filter(({ kind, key }) => kind === "container" && keys.has(key));
-  if (touched.length === 0 && owner.living.length === 0) return [];
+  if (touched.length === 0 && owner.keptRunning.length === 0) return [];
   const machines = owner.after.some(({ host }) => renewed.has(host))
     ? [{ what: `other machines in place of ${list([...renewed])}`, key: "target" }]
     : [];
@@ -80,10 +82,13 @@ function changeOf(
 }
 
 /** Returns a warning that Marathon will restart, if a change to the masters can trigger a leader election. */
-function onMarathon({ role, living, replaced, deleted }: Owner, owners: readonly Owner[]): Consequence[] {
+function onMarathon(
+  { role, keptRunning, replaced, deleted }: Owner,
+  owners: readonly Owner[],
+): Consequence[] {
   const marathon = owners.find((owner) => owner.role === "marathon");
   const stays = marathon !== undefined && marathon.before.length > 0 && marathon.after.length > 0;
-  const isElection = role === "master" && living.length + replaced.length + deleted.length > 0;
+  const isElection = role === "master" && keptRunning.length + replaced.length + deleted.length > 0;
   return stays && isElection ? [{ about: "frameworks", text: marathonFailover }] : [];
 }
 

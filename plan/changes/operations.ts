@@ -2,7 +2,7 @@ import { LABEL } from "../labels";
 import { COMMAND, hostSuffix, logicalName } from "../logical-names";
 import { retirementPlan, taskRemoval } from "../removals";
 import type { ClusterPlan, ContainerPlan, HostPlan, RetirementPlan, TaskRemovalPlan } from "../types";
-import { asMade } from "../living-containers";
+import { asCreated } from "../living-containers";
 import { appOperation } from "./apps";
 import { changesInPlace, differences } from "./differences";
 import { same } from "./same";
@@ -82,7 +82,7 @@ export function volumeName(plan: ClusterPlan, key: string): string {
 }
 
 function containerOperation(old: ContainerPlan, now: ContainerPlan): Operation | undefined {
-  const found = differences(asMade(old), asMade(now));
+  const found = differences(asCreated(old), asCreated(now));
   if (found.length === 0) return undefined;
   return found.every(changesInPlace) ? "update" : "replace";
 }

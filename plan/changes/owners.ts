@@ -16,7 +16,7 @@ export interface Owner {
   readonly updated: readonly string[];
   readonly deleted: readonly string[];
   /** Containers that keep running while the Mesos process inside them is upgraded or reconfigured. */
-  readonly living: readonly string[];
+  readonly keptRunning: readonly string[];
   /** Agents and masters that get a new volume, and so start without state. */
   readonly emptied: readonly string[];
   /** The requested version before and after the change, if any. */
@@ -81,7 +81,7 @@ function ownerOf(
     replaced,
     updated: by("update"),
     deleted: by("delete"),
-    living: after.containers
+    keptRunning: after.containers
       .filter((container) => ownerName(container) === name && changing.has(container.key))
       .map((container) => logicalName(after, container)),
     emptied: containers.after

@@ -5,12 +5,12 @@ import { subjectOf } from "../logical-names";
 
 /**
  * Lists the operations in the order in which Pulumi applies them, with deletions last.
- * @param living containers whose program is changed in place, masters first
+ * @param keptRunning containers whose program is changed in place, masters first
  */
 export function stepsOf(
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
-  living: readonly string[],
+  keptRunning: readonly string[],
 ): string[] {
   const keys = (kind: ResourceKind, operation: Operation): string[] =>
     operations.flatMap((found) => (found.kind === kind && found.operation === operation ? [found.key] : []));
@@ -28,7 +28,7 @@ export function stepsOf(
     ...all(replaced, "remove, then recreate, all at the same time"),
     ...all(created, "create, at the same time"),
     ...all(updated, "change in place"),
-    ...all(living, "change Mesos in its container, one after another, the leading master last"),
+    ...all(keptRunning, "change Mesos in its container, one after another, the leading master last"),
     ...(ready === undefined || ready.operation === "delete"
       ? []
       : [

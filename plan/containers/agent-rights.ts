@@ -32,7 +32,7 @@ export function cgroupRootOf(volume: string): string {
 export function neededRights(spec: ClusterSpec, group: AgentGroupSpec): Map<Right, string[]> {
   const needed = rightsOf(agentFlags(spec, group));
   // The simulator has no isolators and mounts nothing, so it gets only the basic privileges for Docker tasks.
-  return group.image.kind === "simulator" ? asEarlier(needed) : needed;
+  return group.image.kind === "simulator" ? legacyRights(needed) : needed;
 }
 
 /**
@@ -47,7 +47,7 @@ export function agentAccess(
 ): AgentAccess {
   const earlier = earlierAgents.includes(place.key) || group.image.kind === "simulator";
   const needed = neededRights(spec, group);
-  const granted = [...(earlier ? asEarlier(needed) : needed).keys()].filter(
+  const granted = [...(earlier ? legacyRights(needed) : needed).keys()].filter(
     (right) => !unavailableRights.includes(right),
   );
   const rows = granted.map((right): RightRow => rights[right]);
@@ -78,6 +78,6 @@ export function plannedFlags({ argv, env }: ContainerPlan, version: string): Age
   return { version, value };
 }
 
-function asEarlier(needed: ReadonlyMap<Right, string[]>): Map<Right, string[]> {
+function legacyRights(needed: ReadonlyMap<Right, string[]>): Map<Right, string[]> {
   return new Map([...needed].filter(([right]) => needed.has("engine") && earlierRights.includes(right)));
 }

@@ -32,7 +32,7 @@ const client = "/usr/bin/docker";
 const wrapper = "/etc/mesos-matrix/docker";
 
 /** Docker's default data directory, which Debian's package and most other installations use. */
-const usualRoot = "/var/lib/docker";
+const defaultDataRoot = "/var/lib/docker";
 
 /** Builds the mount of the Docker engine's socket for the container named by `key`. */
 export function engineSocketMount(key: string, { docker, keepVarRun = [] }: PlanInputs): HostMountPlan {
@@ -60,7 +60,7 @@ export function proxyFolderOnHost(
   host: string,
   { docker }: PlanInputs,
 ): string {
-  return `${docker?.roots[host] ?? usualRoot}/volumes/${name}-${nodeKey.dockerProxy(agent)}/_data`;
+  return `${docker?.roots[host] ?? defaultDataRoot}/volumes/${name}-${nodeKey.dockerProxy(agent)}/_data`;
 }
 
 /**
@@ -86,7 +86,7 @@ export function dockerTasks(
   return {
     proxied,
     cgroupView: cgroupV2Hosts.includes(place.host) ? cgroupViews[place.owner] : undefined,
-    workDir: `${roots[place.host] ?? usualRoot}/volumes/${place.volume}/_data`,
+    workDir: `${roots[place.host] ?? defaultDataRoot}/volumes/${place.volume}/_data`,
     socket: engine,
     hostMounts: [
       ...(mounted === undefined ? [] : [{ source: mounted, path: client, readOnly: true }]),

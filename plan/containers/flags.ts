@@ -4,7 +4,7 @@ import { firstKnown } from "../../mesos/flags/flag-history";
 import { majorityOf } from "../../mesos/majority";
 import { canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { atLeast } from "../../mesos/versions";
-import { usualPorts, type Place } from "../addresses-and-ports";
+import { defaultPorts, type Place } from "../addresses-and-ports";
 import type { DockerTasks } from "./docker-tasks";
 import type { UserFlags, Flag } from "./user-flags";
 
@@ -145,7 +145,7 @@ function argv(role: MesosRole, version: string, user: UserSettings, flags: reado
 
 /** Returns the `--port` flag, or nothing if the port is the Mesos default. */
 function portFlag(role: MesosRole, port: number): readonly Flag[] {
-  return port === usualPorts[role][0] ? [] : [["port", String(port)]];
+  return port === defaultPorts[role][0] ? [] : [["port", String(port)]];
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { ClusterSpec, FileValue, FlagValue, SecretValue } from "../../config/spec";
 import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { absenceOf } from "../../config/flags/flag-names";
-import { flagsAt, flagStanding } from "../../mesos/flags/flag-history";
+import { flagsAt, flagStatus } from "../../mesos/flags/flag-history";
 import type { MesosRole } from "../../mesos/flags/flags";
 import type { UploadPlan } from "../types";
 
@@ -79,7 +79,7 @@ export function flagFiles(spec: ClusterSpec): FlagFile[] {
 export function flagNotes(spec: ClusterSpec): string[] {
   const notes = flagOwners(spec).flatMap(({ role, version }) =>
     Object.keys(spec.flags).flatMap((name) => {
-      const standing = flagStanding(role, version, name);
+      const standing = flagStatus(role, version, name);
       if (standing.kind !== "absent") return [];
       return [`${role}s of ${version} start without --${name}: ${absenceOf(standing)}`];
     }),

@@ -30,13 +30,13 @@ export function memberOf(place: Place, number: number): string {
 
 /**
  * Builds the configuration files for one server of an ensemble.
- * @param living whether the members can change at runtime
+ * @param dynamicMembers whether the members can change at runtime
  */
 export function zookeeperFiles(
   spec: ClusterSpec,
   all: readonly Place[],
   self: Place,
-  living: boolean,
+  dynamicMembers: boolean,
 ): UploadPlan[] {
   const version = spec.zookeeper.version ?? defaultZookeeper;
   const dynamic = zookeeperTraits(version)?.dynamicConfig ?? true;
@@ -54,7 +54,7 @@ export function zookeeperFiles(
   // With host networking, listen on this address only instead of on all of the host's addresses.
   const bound = self.network === "host" ? [`clientPortAddress=${self.address}`] : [];
   const client = [`clientPort=${self.ports[0]}`, ...bound];
-  if (all.length === 1 && !living) return [file("/conf/zoo.cfg", [...common, ...client])];
+  if (all.length === 1 && !dynamicMembers) return [file("/conf/zoo.cfg", [...common, ...client])];
   if (!dynamic) {
     const servers = all.map((place, i) => serverOf(place, i + 1));
     return [file("/conf/zoo.cfg", [...common, ...client, ...servers])];
@@ -70,7 +70,7 @@ export function zookeeperFiles(
       firstMembers,
       all.map((place, i) => memberOf(place, i + 1)),
     ),
-    ...(living ? [{ path: membersProgram, content: membersScript, executable: true } as const] : []),
+    ...(dynamicMembers ? [{ path: membersProgram, content: membersScript, executable: true } as const] : []),
   ];
 }
 

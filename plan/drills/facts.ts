@@ -4,7 +4,7 @@ import { durationSeconds } from "../../mesos/flags/flag-values";
 import type { ClusterPlan } from "../types";
 
 /** The default of `--zk_session_timeout` in all Mesos releases, in seconds. */
-const usualSession = 10;
+const defaultSessionSeconds = 10;
 
 /** Extracts from a running cluster's plan the properties that determine which drills can run. */
 export function factsOfPlan(plan: ClusterPlan): DrillFacts {
@@ -18,7 +18,7 @@ export function factsOfPlan(plan: ClusterPlan): DrillFacts {
 
 /** Seconds until ZooKeeper expires an unresponsive master's session, after which another master can become leader. */
 export function masterSessionSeconds(plan: ClusterPlan): number {
-  return durationSeconds(masterFlag(plan, "zk_session_timeout") ?? "") ?? usualSession;
+  return durationSeconds(masterFlag(plan, "zk_session_timeout") ?? "") ?? defaultSessionSeconds;
 }
 
 function masterFlag({ containers }: ClusterPlan, name: string): string | undefined {

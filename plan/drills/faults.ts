@@ -30,7 +30,7 @@ export interface Connection {
 }
 
 /** The targets of a drill, as observed just before the fault is injected. */
-export interface Aim {
+export interface DrillTargets {
   readonly leader: ReadinessNode;
   /** The agent with the most running tasks. */
   readonly agent: ReadinessNode;
@@ -45,7 +45,7 @@ export interface Aim {
 export function faultsOf(
   name: DrillName,
   plan: ClusterPlan,
-  { leader, agent, connections }: Aim,
+  { leader, agent, connections }: DrillTargets,
 ): NodeFault[] {
   const { nodes } = plan.readiness;
   const ownNetwork = plan.network !== undefined;

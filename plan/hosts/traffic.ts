@@ -2,7 +2,7 @@ import type { WantedPorts } from "../addresses-and-ports";
 import type { PortsOf } from "../inputs";
 import type { Role } from "../types";
 
-/** Lists which roles connect to each port of each role. The ports are in the same order as in `usualPorts`. */
+/** Lists which roles connect to each port of each role. The ports are in the same order as in `defaultPorts`. */
 const callers: Readonly<Partial<Record<Role, readonly (readonly Role[])[]>>> = {
   zookeeper: [["master", "agent", "marathon", "mesos-dns"], ["zookeeper"], ["zookeeper"]],
   master: [["master", "agent", "marathon", "mesos-dns"]],

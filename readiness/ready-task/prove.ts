@@ -5,7 +5,7 @@ import { inspectContainers } from "../../engine/docker-queries";
 import { type HostLinks, linkOf } from "../../engine/hosts";
 import { knowsCall } from "../../mesos/api/calls";
 import { LABEL } from "../../plan/labels";
-import { askedNode, askNode } from "../ask";
+import { queryTarget, queryNode } from "../ask";
 import { judge } from "../judge";
 import type { NodeObservation } from "../observation";
 import { frameworkName, hasEnded, runTasks, type Statuses } from "./run";
@@ -54,8 +54,10 @@ export async function proveByTasks(
     return [
       { condition: `a task runs on every agent (Mesos ${version} has no HTTP scheduler API)`, stderr: [] },
     ];
-  const master = await askedNode(leader, links);
-  const { slaves } = ((await askNode(leader, "/state", links)) ?? {}) as { slaves?: readonly ListedAgent[] };
+  const master = await queryTarget(leader, links);
+  const { slaves } = ((await queryNode(leader, "/state", links)) ?? {}) as {
+    slaves?: readonly ListedAgent[];
+  };
   if (master === undefined || slaves === undefined)
     return [{ condition: "a task runs on every agent (the master does not show /state)", stderr: [] }];
   const agents = seen.filter(({ node }) => node.role === "agent");
@@ -106,7 +108,7 @@ export function failureLines(failures: readonly TaskFailure[]): string[] {
 
 async function tasksOf(agent: NodeObservation, agentId: string, links: HostLinks): Promise<ReadyTask[]> {
   const { key, container, host } = agent.node;
-  const state = (await askNode(agent, "/state", links)) as AgentState | undefined;
+  const state = (await queryNode(agent, "/state", links)) as AgentState | undefined;
   const containerizers = (state?.flags?.containerizers ?? "mesos").split(",").map((name) => name.trim());
   // Docker tasks use the agent's own image, which is already on the host, so nothing has to be pulled.
   const [inspected] = await inspectContainers([container], linkOf(links, host));
@@ -131,12 +133,12 @@ async function stderrOf(
   agent: NodeObservation | undefined,
   links: HostLinks,
 ): Promise<string[]> {
-  const state = (await askNode(agent, "/state", links)) as AgentState | undefined;
+  const state = (await queryNode(agent, "/state", links)) as AgentState | undefined;
   const executor = [...(state?.completed_frameworks ?? []), ...(state?.frameworks ?? [])]
     .filter(({ name }) => name === frameworkName)
     .flatMap(({ executors = [], completed_executors = [] }) => [...completed_executors, ...executors])
     .findLast((one) => one.id === id);
-  const asked = await askedNode(agent, links);
+  const asked = await queryTarget(agent, links);
   if (executor === undefined || asked === undefined) return [];
   const query = new URLSearchParams({ path: `${executor.directory}/stderr` });
   const { status, body } = await getAsUser(asked, `/files/download?${query.toString()}`);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Behaviour } from "./behaviour";
-import { duration, forever, killPolicy, obliging, role, stubborn } from "./messages";
+import { duration, forever, killPolicy, exitsOnSigterm, role, stubborn } from "./messages";
 
 const executor = "src/launcher/executor.cpp";
 const launcher = "src/slave/containerizer/mesos/launch.cpp";
@@ -120,7 +120,7 @@ export const commandExecutor: readonly Behaviour[] = [
     source: `${tests} TaskKillingCapability`,
     killingState: true,
     test: async (scene) => {
-      const task = await scene.launch({ shell: obliging, info: killPolicy(60) });
+      const task = await scene.launch({ shell: exitsOnSigterm, info: killPolicy(60) });
       await task.wrote("up");
       await task.kill();
       assert.equal((await task.ends("TASK_KILLED")).message, "Command exited with status 0");
@@ -171,7 +171,7 @@ export const commandExecutor: readonly Behaviour[] = [
     title: "shutting the executor down kills its task",
     source: executor,
     test: async (scene) => {
-      const task = await scene.launch({ shell: obliging, info: killPolicy(60) });
+      const task = await scene.launch({ shell: exitsOnSigterm, info: killPolicy(60) });
       await task.wrote("up");
       await task.shutDownExecutor();
       assert.equal((await task.ends("TASK_KILLED")).message, "Command exited with status 0");

@@ -8,7 +8,7 @@ import {
   healthCheck,
   killPolicy,
   noGrace,
-  obliging,
+  exitsOnSigterm,
   persistentVolume,
   role,
   stubborn,
@@ -70,7 +70,7 @@ export const defaultExecutor: readonly Behaviour[] = [
     title: "a killed task is TASK_KILLED even if it exits with 0",
     source: `${tests} ROOT_NoTransitionFromKillingToFinished`,
     test: async (scene) => {
-      const [task] = await scene.launchGroup({ shell: obliging, info: killPolicy(60) });
+      const [task] = await scene.launchGroup({ shell: exitsOnSigterm, info: killPolicy(60) });
       await task.wrote("up");
       await task.kill();
       assert.equal((await task.ends("TASK_KILLED")).message, "Command exited with status 0");

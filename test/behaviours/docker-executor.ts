@@ -8,7 +8,7 @@ import {
   healthCheck,
   killPolicy,
   noGrace,
-  obliging,
+  exitsOnSigterm,
   role,
   stubborn,
   type TaskSpec,
@@ -154,7 +154,7 @@ export const dockerExecutor: readonly Behaviour[] = [
     source: `${tests} ROOT_DOCKER_NoTransitionFromKillingToFinished`,
     killingState: true,
     test: async (scene) => {
-      const task = await scene.launch(inDocker(scene, { shell: obliging, info: killPolicy(60) }));
+      const task = await scene.launch(inDocker(scene, { shell: exitsOnSigterm, info: killPolicy(60) }));
       await task.wrote("up");
       await task.kill();
       assert.equal((await task.ends("TASK_KILLED")).message, "Container exited with status 0");

@@ -64,11 +64,13 @@ export function persistentVolume(): TaskSpec {
   };
 }
 
-const often = { delay_seconds: 0, interval_seconds: 0.5 };
+const frequentChecks = { delay_seconds: 0, interval_seconds: 0.5 };
 
 /** Returns a health check that ignores failures until its first success. `fields` overrides the defaults. */
 export function healthCheck(fields: Json): Json {
-  return { health_check: { ...often, grace_period_seconds: 600, consecutive_failures: 2, ...fields } };
+  return {
+    health_check: { ...frequentChecks, grace_period_seconds: 600, consecutive_failures: 2, ...fields },
+  };
 }
 
 export function commandHealth(value: string, fields: Json = {}): Json {
@@ -76,7 +78,7 @@ export function commandHealth(value: string, fields: Json = {}): Json {
 }
 
 export function check(fields: Json): Json {
-  return { check: { ...often, ...fields } };
+  return { check: { ...frequentChecks, ...fields } };
 }
 
 export function commandCheck(value: string, fields: Json = {}): Json {
@@ -89,4 +91,4 @@ export const forever = "exec sleep 600";
 /** A command that ignores SIGTERM. It prints `up` once the trap is set. */
 export const stubborn = "trap '' TERM; echo up; sleep 600";
 /** A command that exits with 0 on SIGTERM. It prints `up` once the trap is set. */
-export const obliging = "trap 'exit 0' TERM; echo up; while :; do sleep 1; done";
+export const exitsOnSigterm = "trap 'exit 0' TERM; echo up; while :; do sleep 1; done";

@@ -4,7 +4,7 @@ import { commandHealth, forever, healthCheck, noGrace } from "./messages";
 
 const source = "mesos/images/apache-differences.ts in this project";
 /** A health check that crashes the executor, because its NUL byte causes an unhandled Python exception. */
-const raising = healthCheck({ type: "HTTP", http: { port: 31_000, path: "/\0" }, delay_seconds: 1 });
+const crashingCheck = healthCheck({ type: "HTTP", http: { port: 31_000, path: "/\0" }, delay_seconds: 1 });
 
 /** Behaviours in which our fetcher and executors deliberately differ from those in Mesos. */
 export const ownRules: readonly Behaviour[] = [
@@ -13,7 +13,7 @@ export const ownRules: readonly Behaviour[] = [
     source,
     sample: true,
     test: async (scene) => {
-      const task = await scene.launch({ shell: forever, info: raising });
+      const task = await scene.launch({ shell: forever, info: crashingCheck });
       assert.match((await task.ends("TASK_FAILED")).message ?? "", /mesos-executor failed: ValueError/);
       await task.executorExits();
       const pid = /runs as process (\d+)/.exec(await task.file("stderr"))?.[1];
@@ -25,7 +25,10 @@ export const ownRules: readonly Behaviour[] = [
     title: "an exception in the default executor fails all its tasks with a message",
     source,
     test: async (scene) => {
-      for (const task of await scene.launchGroup({ shell: forever, info: raising }, { shell: forever })) {
+      for (const task of await scene.launchGroup(
+        { shell: forever, info: crashingCheck },
+        { shell: forever },
+      )) {
         assert.match(
           (await task.ends("TASK_FAILED")).message ?? "",
           /mesos-default-executor failed: ValueError/,
@@ -39,7 +42,11 @@ export const ownRules: readonly Behaviour[] = [
     source,
     test: async (scene) => {
       const container = { type: "DOCKER", docker: { image: scene.stage.image } };
-      const task = await scene.launch({ shell: forever, agent: "docker", info: { ...raising, container } });
+      const task = await scene.launch({
+        shell: forever,
+        agent: "docker",
+        info: { ...crashingCheck, container },
+      });
       assert.match(
         (await task.ends("TASK_FAILED")).message ?? "",
         /mesos-docker-executor failed: ValueError/,

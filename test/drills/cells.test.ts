@@ -3,7 +3,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { cli, Scratch } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";
 import { marksOn } from "./marks";
-import { brisk } from "./scenes";
+import { shortTimeouts } from "./scenes";
 
 /**
  * A script that waits until the agent process has restarted. The restart shows that the drill has undone its
@@ -45,7 +45,7 @@ describe("a matrix cell with a drill", function () {
   for (const { what, command, test, reason } of cases) {
     it(`fails and leaves no fault active if the test ${what}`, async () => {
       using scratch = new Scratch();
-      const cluster = { masters: { flags: brisk } };
+      const cluster = { masters: { flags: shortTimeouts } };
       const file = scratch.file("drills.yaml", matrixFile({ command, test, cluster }));
       const run = await cli(["run", file, "--json", "--keep", "always", "--out", scratch.path]);
       const [cell] = (JSON.parse(run.stdout) as RunReport).cells;

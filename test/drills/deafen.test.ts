@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { deafenSockets, runBeside } from "../../automation/drills/network-tools";
+import { setSocketsBlocked, runHelperContainer } from "../../automation/drills/network-tools";
 import { drillToolsImage } from "../../automation/images/sources/drill-tools";
 import { docker } from "../../engine/docker";
 import { withHosts } from "../../engine/hosts";
@@ -29,18 +29,18 @@ describe("the connection-cut fault on a host network", () => {
       await once(socket, "data");
       await withHosts([{ kind: "local", key: "local" }], async (links) => {
         const site = { cluster: container, links, tools: { local: id } };
-        const listing = await runBeside(
+        const listing = await runHelperContainer(
           node,
           ["--network", `container:${container}`, id, "ss", "-Htan4"],
           site,
         );
-        await deafenSockets(node, connectionsOf(node, listing), "on", site);
+        await setSocketsBlocked(node, connectionsOf(node, listing), "on", site);
         socket.write("during\n");
         // Wait a fixed time to confirm that no response arrives. A working connection would respond within
         // milliseconds.
         await pause(2000);
         assert.deepEqual([received, socket.readyState], ["before\n", "open"]);
-        await deafenSockets(node, connectionsOf(node, listing), "off", site);
+        await setSocketsBlocked(node, connectionsOf(node, listing), "off", site);
       });
       await until("the echo arrives", () => received === "before\nduring\n" || undefined);
       socket.destroy();

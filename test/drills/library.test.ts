@@ -11,7 +11,7 @@ import { taskContainers } from "../../engine/task-containers";
 import { labelled } from "../e2e/harness";
 import { SteadyFramework } from "../e2e/steady-framework";
 import { until } from "../integration/until";
-import { brisk } from "./scenes";
+import { shortTimeouts } from "./scenes";
 
 describe("the drill function of withCluster", function () {
   this.timeout(600_000);
@@ -20,7 +20,7 @@ describe("the drill function of withCluster", function () {
     const spec = clusterSpec(
       {
         mesos: { version: "1.11.0", image: "apache" },
-        masters: { flags: brisk },
+        masters: { flags: shortTimeouts },
         agents: [{ resources: "cpus:1;mem:512", containerizers: "docker,mesos" }],
       },
       "drills",

@@ -2,21 +2,25 @@ import assert from "node:assert/strict";
 import { deployedPlan } from "../../automation/inventory/deployed";
 import type { DrillResult } from "../../automation/report/run-report";
 import type { DrillName } from "../../config/drills/drill-spec";
-import { askLeader } from "../../readiness/ask";
+import { queryLeader } from "../../readiness/ask";
 import { cli, Scratch, start } from "../e2e/harness";
 import { until } from "../integration/until";
 
 /** Short master timeouts that are still long enough for a busy machine. */
-export const brisk = { zk_session_timeout: "6secs", agent_ping_timeout: "2secs", max_agent_ping_timeouts: 5 };
+export const shortTimeouts = {
+  zk_session_timeout: "6secs",
+  agent_ping_timeout: "2secs",
+  max_agent_ping_timeouts: 5,
+};
 
 /** Returns the settings of a cluster that supports every drill. */
 export function drillCluster(version: string): object {
   return {
     mesos: { version, image: "apache" },
     timings: "fast",
-    flags: { zk_session_timeout: brisk.zk_session_timeout },
+    flags: { zk_session_timeout: shortTimeouts.zk_session_timeout },
     zookeeper: { count: 3 },
-    masters: { count: 3, flags: brisk },
+    masters: { count: 3, flags: shortTimeouts },
     agents: [
       {
         count: 2,
@@ -62,7 +66,7 @@ const traces: Readonly<Record<DrillName, readonly (keyof ReturnType<typeof aspec
 };
 
 /** The parts of the Mesos state that each drill may or may not change. */
-const either: Partial<typeof traces> = {
+const mayChange: Partial<typeof traces> = {
   // The leader may stay the same, because the same master can win the new election.
   "zookeeper-quorum-lost": ["leader", "givenUp"],
   // The metrics may change, because a new leader starts counting from zero.
@@ -93,7 +97,7 @@ export async function passesDrill(cluster: string, name: DrillName): Promise<voi
     );
     const after = await withTwoTasks(cluster);
     const changed = (Object.keys(before) as (keyof typeof before)[]).filter(
-      (key) => before[key] !== after[key] && either[name]?.includes(key) !== true,
+      (key) => before[key] !== after[key] && mayChange[name]?.includes(key) !== true,
     );
     assert.deepEqual(changed.sort(), traces[name].toSorted(), JSON.stringify({ before, after }, null, 1));
     out.file("drilled", name);
@@ -111,13 +115,13 @@ export async function passesDrill(cluster: string, name: DrillName): Promise<voi
 async function withTwoTasks(cluster: string): Promise<ReturnType<typeof aspects>> {
   const { readiness } = await deployedPlan(cluster);
   const state = await until("two tasks run", async () => {
-    const now = (await askLeader(readiness, "/state").catch(() => undefined)) as MasterState | undefined;
+    const now = (await queryLeader(readiness, "/state").catch(() => undefined)) as MasterState | undefined;
     const running = now?.frameworks
       .flatMap(({ tasks }) => tasks)
       .filter((task) => task.state === "TASK_RUNNING");
     return running?.length === 2 ? now : undefined;
   });
-  return aspects(state, (await askLeader(readiness, "/metrics/snapshot")) as Record<string, number>);
+  return aspects(state, (await queryLeader(readiness, "/metrics/snapshot")) as Record<string, number>);
 }
 
 function aspects({ pid, elected_time, slaves, frameworks }: MasterState, metrics: Record<string, number>) {

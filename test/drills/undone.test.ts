@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { cli, type Running, start, uniqueName } from "../e2e/harness";
 import { until } from "../integration/until";
 import { killWithWatchdog, marksOn } from "./marks";
-import { bringUp, brisk, drillCluster } from "./scenes";
+import { bringUp, shortTimeouts, drillCluster } from "./scenes";
 
 /**
  * The drills to interrupt. Each has a pattern that matches the Docker or kernel state while its fault is
@@ -21,7 +21,7 @@ describe("an interrupted drill", function () {
   this.timeout(600_000);
   const name = uniqueName("drills");
   // Allow many missed pings, so that the master does not remove an agent that takes five minutes to restart.
-  const masters = { count: 3, flags: { ...brisk, max_agent_ping_timeouts: 200 } };
+  const masters = { count: 3, flags: { ...shortTimeouts, max_agent_ping_timeouts: 200 } };
   before(() => bringUp(name, { ...drillCluster("1.11.0"), masters }));
   after(() => cli(["down", name]));
 

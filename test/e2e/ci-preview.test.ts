@@ -7,12 +7,12 @@ import * as path from "node:path";
 import { promisify } from "node:util";
 import { createLinter } from "actionlint";
 import { parse } from "yaml";
-import { githubSteps, Workplace } from "./ci-steps";
+import { githubSteps, UserRepository } from "./ci-steps";
 import { root } from "./harness";
 
 const folder = path.join(root, "examples", "ci");
 const example = (name: string): string => path.join(folder, name);
-const recorded = (name: string, place: Workplace): unknown =>
+const recorded = (name: string, place: UserRepository): unknown =>
   JSON.parse(
     readFileSync(path.join(root, "test", "e2e", "events", name), "utf8")
       .replaceAll("HEAD_SHA", place.head)
@@ -57,7 +57,7 @@ describe("the example CI configuration for previews", function () {
     assert.deepEqual(files, ["gitlab-docker.yml", "gitlab-matrix.yml", "gitlab-preview.yml"]);
     const cli = path.join(root, "node_modules", "gitlab-ci-local", "dist", "index.js");
     const validate = (text: string): { status: number | null; said: string } => {
-      using place = new Workplace(".gitlab-ci.yml", text, text);
+      using place = new UserRepository(".gitlab-ci.yml", text, text);
       place.git("remote", "add", "origin", "git@gitlab.example:group/project.git");
       const options = { cwd: place.folder, encoding: "utf8", timeout: 60_000 } as const;
       const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "--list"], options);
@@ -73,7 +73,7 @@ describe("the example CI configuration for previews", function () {
   });
 
   it("produces a Markdown summary and config file annotations for a pull request", () => {
-    using place = new Workplace("cluster.yaml", config(1), config(3));
+    using place = new UserRepository("cluster.yaml", config(1), config(3));
     const event = recorded("github-pull-request.json", place);
     const ran = githubSteps(example("github-preview.yml"), "preview", { github: { event } }).map((step) => ({
       ...step,
@@ -87,7 +87,7 @@ describe("the example CI configuration for previews", function () {
   });
 
   it("annotates the errors in an invalid config and fails the job", () => {
-    using place = new Workplace("cluster.yaml", config(1), config(2));
+    using place = new UserRepository("cluster.yaml", config(1), config(2));
     const event = recorded("github-pull-request.json", place);
     const ran = githubSteps(example("github-preview.yml"), "preview", { github: { event } }).map((step) => ({
       ...step,
@@ -103,7 +103,7 @@ describe("the example CI configuration for previews", function () {
   });
 
   it("posts the preview for a fork's pull request as one comment without running the fork's code", () => {
-    using place = new Workplace("cluster.yaml", config(1), config(3));
+    using place = new UserRepository("cluster.yaml", config(1), config(3));
     const event = recorded("github-workflow-run.json", place);
     place.write("../artifact.md", "## the preview");
     place.write("../pulls.json", JSON.stringify(recorded("github-pulls.json", place)));
@@ -172,7 +172,7 @@ describe("the example CI configuration for previews", function () {
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     try {
-      using place = new Workplace("cluster.yaml", config(1), config(3));
+      using place = new UserRepository("cluster.yaml", config(1), config(3));
       const job = (
         parse(readFileSync(example("gitlab-preview.yml"), "utf8")) as Record<
           string,

@@ -62,7 +62,7 @@ function evaluated(text: string, context: object): string {
  * A test fixture: a user's git repository with two revisions of a config file, and fake `npm` and `gh`
  * programs.
  */
-export class Workplace implements Disposable {
+export class UserRepository implements Disposable {
   readonly #scratch = new Scratch();
   readonly folder = path.join(this.#scratch.path, "repository");
   readonly summary = path.join(this.#scratch.path, "summary.md");

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
-import { cli, labelled, ofRun, root, Scratch } from "./harness";
+import { cli, labelled, objectsOfRun, root, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 /** A test script whose outcome depends on the Mesos version. */
@@ -87,7 +87,7 @@ describe("a failed matrix cell", function () {
       const down = await cli(["down", cell(one).name]);
       assert.equal(down.code, 0, down.stderr);
     }
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
     await assert.rejects(docker(["volume", "inspect", `${name}-kept`]));
   });
 });

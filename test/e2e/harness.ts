@@ -142,7 +142,7 @@ export async function labelled(filter = "mesos-matrix.cluster"): Promise<string[
 }
 
 /** Lists the containers, networks and volumes that are labelled with this run's id. */
-export function ofRun(run: string): Promise<string[]> {
+export function objectsOfRun(run: string): Promise<string[]> {
   return labelled(`mesos-matrix.run=${run}`);
 }
 

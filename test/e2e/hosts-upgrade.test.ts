@@ -48,8 +48,8 @@ needsLab.describe("upgrading real Mesos on an SSH host @long", () => {
     assert.equal(upgrade.code, 0, upgrade.stderr);
     assert.match(upgrade.stderr, /agent-1 becomes Mesos 1\.11\.0, its container stays/);
     assert.match(await (await fetch(`http://${address}:5051/version`)).text(), /"1\.11\.0"/);
-    assert.equal(steady.now("TASK_RUNNING").length, 5, steady.told.join("\n"));
-    const ends = steady.told.filter((line) => !/ TASK_(?:STARTING|RUNNING)\b/.test(line));
+    assert.equal(steady.now("TASK_RUNNING").length, 5, steady.updateLines.join("\n"));
+    const ends = steady.updateLines.filter((line) => !/ TASK_(?:STARTING|RUNNING)\b/.test(line));
     assert.deepEqual(ends, []);
     const down = await cli(["down", name], { seconds: 300 });
     assert.equal(down.code, 0, down.stderr);

@@ -7,7 +7,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf, workerOf } from "../../automation/system/leftover-processes";
 import { eventually } from "../integration/mesos";
 import { needsRoot } from "../needs-root";
-import { cli, clustersIn, ofRun, Scratch, start } from "./harness";
+import { cli, clustersIn, objectsOfRun, Scratch, start } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
@@ -34,7 +34,7 @@ describe("interrupting mesos-matrix run", function () {
     const report = reportOf(stdout);
     const [cell] = report.cells;
     assert.equal(cell?.verdict, "interrupted");
-    const left = await ofRun(report.run);
+    const left = await objectsOfRun(report.run);
     assert.notDeepEqual(left, []);
     const listed = /^left: (.*)$/m.exec(stderr)?.[1] ?? "";
     for (const name of left) assert.ok(listed.includes(` ${name}`), `${name} is not in: ${listed}`);
@@ -42,7 +42,7 @@ describe("interrupting mesos-matrix run", function () {
     assert.deepEqual(leftoverProcessesOf(cell.name), []);
     const down = await cli(command.split(" "));
     assert.equal(down.code, 0, down.stderr);
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
   it("removes everything and exits with 130 on SIGTERM", async () => {
@@ -59,7 +59,7 @@ describe("interrupting mesos-matrix run", function () {
       reportOf(stdout).cells.map(({ verdict }) => verdict),
       ["interrupted", "skipped"],
     );
-    assert.deepEqual(await ofRun(reportOf(stdout).run), []);
+    assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
   });
 
   it("cleans up and exits with 130 if Ctrl-C also closes its output pipe", async () => {
@@ -78,7 +78,7 @@ describe("interrupting mesos-matrix run", function () {
     for (const name of ["junit.xml", "report.html", "report.md"]) assert.ok(files.includes(name), name);
     const report = reportOf(readFileSync(path.join(out, run, "report.json"), "utf8"));
     assert.equal(report.cells[0]?.verdict, "interrupted");
-    assert.deepEqual(await ofRun(run), []);
+    assert.deepEqual(await objectsOfRun(run), []);
   });
 
   it("keeps the other cells' results when one cell's process is killed during its test", async () => {
@@ -102,7 +102,7 @@ describe("interrupting mesos-matrix run", function () {
     );
     assert.match(report.cells[0]?.reason ?? "", /ended unexpectedly \(SIGKILL\)/);
     assert.deepEqual(leftoverProcessesOf(cluster), []);
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
   needsRoot("mount a small file system").it(
@@ -128,7 +128,7 @@ describe("interrupting mesos-matrix run", function () {
         assert.match(report.warnings.join("\n"), /the reports in .* are not complete: ENOSPC/);
         const kept = JSON.parse(readFileSync(path.join(report.out, "report.json"), "utf8")) as RunReport;
         assert.equal(kept.cells[0]?.verdict, "passed", "what was written before is whole");
-        assert.deepEqual(await ofRun(report.run), []);
+        assert.deepEqual(await objectsOfRun(report.run), []);
       } finally {
         execFileSync("umount", [out]);
       }

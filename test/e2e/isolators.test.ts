@@ -36,7 +36,7 @@ function leftOnHost(cluster: string): string[] {
  * Starts a long-running task, and returns its process name. `agent` is the last octet of the IP address of
  * the agent that should run it.
  */
-async function bystander(framework: TestScheduler, agent = 1): Promise<string> {
+async function startBystander(framework: TestScheduler, agent = 1): Promise<string> {
   const name = uniqueName("bystander");
   const fits = (offer: string): boolean => new RegExp(`"hostname":"[\\d.]+\\.${agent}"`).test(offer);
   await launchWith(framework, name, `exec bash -c 'exec -a ${name} sleep 900'`, { fits });
@@ -57,11 +57,11 @@ needsRoot("read the host's cgroups and mounts").describe("agents with the Linux 
       first.up({ agents: [{ count: 2, resources, containerizers: "docker,mesos", flags: escaping }] }),
     );
     using one = await first.framework();
-    const task = await bystander(one, 2);
+    const task = await startBystander(one, 2);
 
     await succeeds(second.up({ agents: [{ resources, flags: linux }] }));
     using two = await second.framework();
-    const other = await bystander(two);
+    const other = await startBystander(two);
     await succeeds(first.run("kill", "agent-1"));
     await succeeds(first.run("wait"));
     assert.equal(await processesNamed(other), 1);
@@ -90,7 +90,7 @@ needsRoot("read the host's cgroups and mounts").describe("agents with the Linux 
     try {
       await succeeds(cluster.up({ agents, allow: ["cgroups-root-shared"] }));
       using framework = await cluster.framework({ failover_timeout: 600 });
-      const task = await bystander(framework, 2);
+      const task = await startBystander(framework, 2);
       const { code, stderr } = await cluster.run("upgrade", "--to", "1.10.0");
       assert.equal(code, 4, stderr);
       assert.match(

@@ -4,7 +4,7 @@ import type { Endpoints } from "../../automation/cluster/endpoints";
 import { docker } from "../../engine/docker";
 import { eventually } from "../integration/mesos";
 import { TestStack } from "../integration/stack";
-import { cli, labelled, ofRun, patient, Scratch, uniqueName } from "./harness";
+import { cli, labelled, objectsOfRun, patient, Scratch, uniqueName } from "./harness";
 import { webTask } from "./web-task";
 
 const agents = { count: 3, resources: "cpus:1;mem:512;disk:1024;ports:[31000-31099]" };
@@ -242,6 +242,6 @@ describe("a matrix with a Marathon axis", function () {
     assert.match(report.cells[1]?.reason ?? "", /allow: \[marathon-master-too-old\]/);
     const image = report.cells[0]?.images.find(({ role }) => role === "marathon");
     assert.equal(image?.simulated, true);
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
   });
 });

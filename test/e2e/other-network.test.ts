@@ -6,7 +6,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { OwnEngine } from "../lab/own-engine";
 import { finish, run } from "../lab/run";
 import { needsRoot } from "../needs-root";
-import { ofRun, root, Scratch } from "./harness";
+import { objectsOfRun, root, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 const mesosMatrix = path.join(root, "bin", "mesos-matrix");
@@ -42,7 +42,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
     assert.match(log, /^2 tasks finished\n[\d.]+\.21\n.*"version":"1\.7\.3"/m);
     assert.match(cellFile(report, "state/master-1.json"), /TASK_FINISHED/);
     assert.match(cellFile(report, "zookeeper.txt"), /^\/mesos\/json\.info_/m);
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
   describe("with Docker-in-Docker over TLS and no shared file system", () => {

@@ -7,7 +7,7 @@ import { stateDir } from "../../automation/system/paths";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { eventually } from "../integration/mesos";
-import { cli, labelled, ofRun, quietOptions, Scratch, start, uniqueName } from "./harness";
+import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 const up = ["--mesos", "1.11.0", "--image", "apache"];
@@ -133,6 +133,6 @@ describe("mesos-matrix under adverse conditions", function () {
     assert.match(down.stderr, /is in use by process \d+/);
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 0, stderr + stdout);
-    assert.deepEqual(await ofRun((JSON.parse(stdout) as RunReport).run), []);
+    assert.deepEqual(await objectsOfRun((JSON.parse(stdout) as RunReport).run), []);
   });
 });

@@ -10,7 +10,7 @@ import {
   cli,
   clustersIn,
   labelled,
-  ofRun,
+  objectsOfRun,
   processesNamed,
   quietOptions,
   Scratch,
@@ -34,7 +34,7 @@ describe("mesos-matrix run", function () {
     assert.doesNotMatch(stdout, /simulator/);
     const run = /runs\/([0-9a-f]+)/.exec(stdout)?.[1] ?? "";
     assert.notEqual(run, "");
-    assert.deepEqual(await ofRun(run), []);
+    assert.deepEqual(await objectsOfRun(run), []);
     const ls = await cli(["ls", "--json"]);
     assert.equal((JSON.parse(ls.stdout) as { run: string }[]).filter((c) => c.run === run).length, 0);
   });
@@ -50,7 +50,7 @@ describe("mesos-matrix run", function () {
     const [cell] = reportOf(stdout).cells;
     assert.equal(cell?.verdict, "failed");
     assert.match(cell.reason, /TASK_FAILED/);
-    assert.deepEqual(await ofRun(reportOf(stdout).run), []);
+    assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
   });
 
   it("reports the expected and actual versions if an agent image has the wrong Mesos", async () => {
@@ -64,7 +64,7 @@ describe("mesos-matrix run", function () {
     const [cell] = reportOf(stdout).cells;
     assert.equal(cell?.verdict, "error");
     assert.match(cell.reason, /agent-1 runs Mesos 1\.8\.1, but 1\.11\.0 was requested/);
-    assert.deepEqual(await ofRun(reportOf(stdout).run), []);
+    assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
   });
 
   it("names the container that prevents a cluster from becoming ready", async () => {
@@ -87,7 +87,7 @@ describe("mesos-matrix run", function () {
       assert.match(reason, /agent-1 exited with code 7/);
       assert.match(reason, /the disk is made of cheese/);
       assert.match(reason, /missing:\n.*- container .*agent-1 runs/s);
-      assert.deepEqual(await ofRun(report.run), []);
+      assert.deepEqual(await objectsOfRun(report.run), []);
     } finally {
       await docker(["rmi", "--force", tag]);
     }
@@ -105,7 +105,7 @@ describe("mesos-matrix run", function () {
       );
       for (const { code, stdout, stderr } of both) {
         assert.equal(code, 0, stderr + stdout);
-        assert.deepEqual(await ofRun(reportOf(stdout).run), []);
+        assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
         assertEnvironment(reportOf(stdout));
       }
       assert.deepEqual(await labelled(`mesos-matrix.cluster=${stranger}`), [`${stranger}-net`]);
@@ -124,7 +124,7 @@ describe("mesos-matrix run", function () {
     assert.equal(code, 130, stderr);
     const report = reportOf(stdout);
     assert.equal(report.cells[0]?.verdict, "interrupted");
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
   it('labels all resources so that "ls" and "down" can find them after kill -9', async () => {
@@ -148,7 +148,7 @@ describe("mesos-matrix run", function () {
 
     const down = await cli(["down", left.name]);
     assert.equal(down.code, 0, down.stderr);
-    assert.deepEqual(await ofRun(left.run), []);
+    assert.deepEqual(await objectsOfRun(left.run), []);
     assert.deepEqual(leftoverProcessesOf(left.name), []);
     const after = await cli(["ls", "--json"]);
     assert.equal(after.stdout.includes(left.name), false);
@@ -181,7 +181,7 @@ describe("mesos-matrix run", function () {
     const report = reportOf(stdout);
     assert.equal(report.cells[0]?.verdict, "error");
     assert.match(report.cells[0].reason, /ended unexpectedly \(SIGKILL\)/);
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
     assert.deepEqual(leftoverProcessesOf(cluster), []);
   });
 });

@@ -36,7 +36,7 @@ const resources = [
  */
 export class SteadyFramework implements AsyncDisposable {
   /** The status updates in order of arrival, as lines like `task-1 TASK_RUNNING`. */
-  readonly told: string[] = [];
+  readonly updateLines: string[] = [];
   /** The address of the master that accepted the latest subscription. */
   subscribedTo: string | undefined;
   readonly #cancel = new AbortController();
@@ -62,7 +62,7 @@ export class SteadyFramework implements AsyncDisposable {
 
   /** Returns the tasks whose latest state is `state`. */
   now(state: string): string[] {
-    const newest = new Map(this.told.map((line) => line.split(" ", 2) as [string, string]));
+    const newest = new Map(this.updateLines.map((line) => line.split(" ", 2) as [string, string]));
     return [...newest].flatMap(([task, last]) => (last === state ? [task] : []));
   }
 
@@ -107,7 +107,7 @@ export class SteadyFramework implements AsyncDisposable {
     for (const offer of offers?.offers ?? []) await this.#answer(offer, master, stream);
     const status = update?.status;
     if (status === undefined) return;
-    this.told.push([status.task_id.value, status.state, status.message ?? ""].join(" ").trim());
+    this.updateLines.push([status.task_id.value, status.state, status.message ?? ""].join(" ").trim());
     const { agent_id, task_id, uuid } = status;
     if (uuid !== undefined)
       await this.#call(master, stream, { type: "ACKNOWLEDGE", acknowledge: { agent_id, task_id, uuid } });

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { assertValidJunit } from "../unit/report/junit-schema";
-import { cli, ofRun, processesNamed, root, Scratch, uniqueName } from "./harness";
+import { cli, objectsOfRun, processesNamed, root, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
@@ -51,7 +51,7 @@ describe("the test command in a matrix", function () {
     const junit = readFileSync(path.join(report.out, "junit.xml"), "utf8");
     await assertValidJunit(junit);
     assert.match(junit, /classname="\[mesos=1\.11\.0\] inside"/);
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
   it("is killed with its child processes if it times out inside test.image", async () => {
@@ -63,7 +63,7 @@ describe("the test command in a matrix", function () {
     const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"]);
     assert.equal(code, 5, stderr);
     assert.match(reportOf(stdout).cells[0]?.reason ?? "", /timed out after 2 s/);
-    assert.deepEqual(await ofRun(reportOf(stdout).run), []);
+    assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
     assert.equal(await processesNamed(marker), 0);
   });
 

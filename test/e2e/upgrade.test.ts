@@ -153,9 +153,9 @@ describe("upgrading real Mesos with running tasks", () => {
       assert.match(up.stderr, new RegExp(`agent-2 becomes Mesos ${version}, its container stays`));
       assert.deepEqual(await versions(), Array<string>(5).fill(version));
       assert.deepEqual(await containers(), before);
-      assert.equal(steady.now("TASK_RUNNING").length, 20, steady.told.join("\n"));
+      assert.equal(steady.now("TASK_RUNNING").length, 20, steady.updateLines.join("\n"));
       assert.deepEqual(
-        steady.told.filter((line) => !/ TASK_(?:STARTING|RUNNING)\b/.test(line)),
+        steady.updateLines.filter((line) => !/ TASK_(?:STARTING|RUNNING)\b/.test(line)),
         [],
       );
       if (version === "1.11.0") await previewsNoChange(version);
@@ -178,7 +178,7 @@ describe("upgrading real Mesos with running tasks", () => {
     ] as const) {
       const up = await cli(["up", cluster("1.4.3", { masters, servers })], { seconds: 600 });
       assert.equal(up.code, 0, up.stderr);
-      assert.equal(steady.now("TASK_RUNNING").length, 20, steady.told.join("\n"));
+      assert.equal(steady.now("TASK_RUNNING").length, 20, steady.updateLines.join("\n"));
       const now = await containers();
       const gone = before.filter((container) => !now.includes(container));
       assert.deepEqual(gone.length, Math.max(0, 3 - masters), gone.join());

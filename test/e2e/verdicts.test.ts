@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport, Verdict } from "../../automation/report/run-report";
 import { assertValidJunit } from "../unit/report/junit-schema";
-import { cli, ofRun, Scratch } from "./harness";
+import { cli, objectsOfRun, Scratch } from "./harness";
 
 /**
  * The master versions to test, all of which are compatible with the agents' version. The matrix's `include`
@@ -82,7 +82,7 @@ describe("a matrix with passing, failing, flaky and refused cells", function () 
       ],
     );
     assert.equal(code, 5);
-    assert.deepEqual(await ofRun(report.run), []);
+    assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
   it("explains each failure and saves its logs", () => {

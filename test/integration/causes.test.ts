@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { likelyCause } from "../../automation/evidence/causes/table";
-import { listenToEngine, rememberedEvents, type Listening } from "../../automation/evidence/engine-events";
+import { listenToEngine, pastEngineEvents, type Listening } from "../../automation/evidence/engine-events";
 import type { Evidence, TestEvidence } from "../../automation/evidence/evidence";
 import { gather } from "../../automation/evidence/gather";
 import { keepEvidence } from "../../automation/evidence/keep";
@@ -280,7 +280,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.match(second.text, /the framework picky has the role \*, but all CPUs are reserved for prod/);
 
     await docker(["stop", "--time", "2", `${spec.name}-zookeeper-1`]);
-    const remembered = await rememberedEvents(spec.name, "unix:///var/run/docker.sock");
+    const remembered = await pastEngineEvents(spec.name, "unix:///var/run/docker.sock");
     assert.ok(
       remembered.some(
         ({ node, action, exitCode }) => node === "zookeeper-1" && action === "die" && exitCode === 143,

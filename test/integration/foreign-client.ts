@@ -20,24 +20,27 @@ export interface ForeignKind {
 }
 
 const DIST = join(__dirname, "..", "..");
-const ofSetUp = (name: string): string => join(DIST, "foreign-clients", name);
+const foreignClientPath = (name: string): string => join(DIST, "foreign-clients", name);
 
 /** A framework that uses the libprocess scheduler driver from mesos-go. */
 export const goDriver: ForeignKind = {
   name: "mesos-go-driver",
   v0: true,
   byZooKeeper: true,
-  argv: [ofSetUp("mesos-go-v0"), "-logtostderr"],
+  argv: [foreignClientPath("mesos-go-v0"), "-logtostderr"],
 };
 
 export const foreignKinds: readonly ForeignKind[] = [
   goDriver,
-  { name: "mesos-go-json", v0: false, argv: [ofSetUp("mesos-go-v1")] },
-  { name: "mesos-go-protobuf", v0: false, argv: [ofSetUp("mesos-go-v1"), "-protobuf"] },
+  { name: "mesos-go-json", v0: false, argv: [foreignClientPath("mesos-go-v1")] },
+  { name: "mesos-go-protobuf", v0: false, argv: [foreignClientPath("mesos-go-v1"), "-protobuf"] },
   {
     name: "avmesos",
     v0: false,
-    argv: [ofSetUp("python/bin/python"), join(DIST, "..", "test", "clients", "avmesos_framework.py")],
+    argv: [
+      foreignClientPath("python/bin/python"),
+      join(DIST, "..", "test", "clients", "avmesos_framework.py"),
+    ],
   },
   {
     name: "mesos-framework",
@@ -50,7 +53,7 @@ export const foreignKinds: readonly ForeignKind[] = [
 export const driverWithExecutor: ForeignKind = {
   name: "mesos-go-executor",
   v0: true,
-  argv: [ofSetUp("mesos-go-v0-executor")],
+  argv: [foreignClientPath("mesos-go-v0-executor")],
 };
 
 /** Runs a scenario on all versions in parallel, and reports every failure. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync, existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { resolveImages, type Resolving } from "../../automation/images/resolve";
+import { resolveImages, type ResolveOptions } from "../../automation/images/resolve";
 import { loadClusterFile } from "../../config/load";
 import type { ClusterSpec, ImageSource, RegistrySpec } from "../../config/spec";
 import type { PlanInputs } from "../../plan/inputs";
@@ -10,7 +10,7 @@ import { Scratch, uniqueName } from "../e2e/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { LocalRegistry, robot, tinyImage } from "./registry";
 
-const quiet: Resolving = { say: () => undefined, signal: undefined };
+const quiet: ResolveOptions = { say: () => undefined, signal: undefined };
 
 /** Returns a cluster spec whose masters and agents use this image source. */
 function spec(version: string, image: ImageSource, registry?: RegistrySpec): ClusterSpec {
@@ -155,7 +155,7 @@ describe("resolveImages with a registry", function () {
     await docker(["pull", "--quiet", `${registry.address}/my/mesos:${tag}`]);
     assert.deepEqual(await resolveImages(cluster, { ...quiet, kept }), kept);
     const printed: string[] = [];
-    const refreshOptions: Resolving = {
+    const refreshOptions: ResolveOptions = {
       say: (line) => printed.push(line),
       signal: undefined,
       kept,

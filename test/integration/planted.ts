@@ -49,7 +49,7 @@ export class PlantedCluster implements AsyncDisposable {
     const { network, labels } = plan;
     const args =
       network === undefined ? [] : ["--subnet", network.subnet, "--gateway", network.gateway, network.name];
-    await docker(["network", "create", ...labelWords(labels), ...args]);
+    await docker(["network", "create", ...labelArgs(labels), ...args]);
     return cluster;
   }
 
@@ -73,7 +73,7 @@ export class PlantedCluster implements AsyncDisposable {
       // Limit how often a faulty container restarts. Endless restarts would use so much CPU that the masters
       // would lose their ZooKeeper sessions.
       Object.keys(fault).length === 0 ? "on-failure" : "on-failure:3",
-      ...labelWords(container.labels),
+      ...labelArgs(container.labels),
       ...env,
       ...(fault.network === undefined ? container.publish : []).flatMap(({ port }) => [
         "--publish",
@@ -98,7 +98,7 @@ export class PlantedCluster implements AsyncDisposable {
     const args: string[] = [];
     for (const { path: target } of mounts) {
       const volume = `${this.spec.name}-${volumeOf ?? key}-planted`;
-      await docker(["volume", "create", ...labelWords(this.plan.labels), volume]);
+      await docker(["volume", "create", ...labelArgs(this.plan.labels), volume]);
       args.push("--volume", `${volume}:${target}`);
     }
     return args;
@@ -117,6 +117,6 @@ export class PlantedCluster implements AsyncDisposable {
   }
 }
 
-function labelWords(labels: Readonly<Record<string, string>>): string[] {
+function labelArgs(labels: Readonly<Record<string, string>>): string[] {
   return Object.entries(labels).flatMap(([name, value]) => ["--label", `${name}=${value}`]);
 }

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { localBase } from "../../automation/images/debian-base";
 import { removeLeftovers } from "../../automation/inventory/engine-labels";
 import { docker } from "../../engine/docker";
-import { usualSocket } from "../../engine/docker-address";
+import { defaultSocket } from "../../engine/docker-address";
 import { LABEL } from "../../plan/labels";
 import { labelled, Scratch, uniqueName } from "../e2e/harness";
 
@@ -42,7 +42,7 @@ describe("container and network removal", () => {
         return;
       }
       if (removes("containers")) atOnce = Math.max(atOnce, ++removing);
-      const call = request({ socketPath: usualSocket, method, path: url, headers }, (upstream) => {
+      const call = request({ socketPath: defaultSocket, method, path: url, headers }, (upstream) => {
         if (removes("containers")) removing--;
         upstream.pipe(answer.writeHead(upstream.statusCode ?? 500, upstream.headers));
       });
@@ -56,7 +56,7 @@ describe("container and network removal", () => {
 
   beforeEach(() => docker(["network", "create", "--label", label, name]));
   afterEach(async () => {
-    await docker(["rm", "--force", guest], { despite: /no such container/i });
+    await docker(["rm", "--force", guest], { ignoreError: /no such container/i });
     assert.deepEqual(await removeLeftovers(name), []);
   });
 

@@ -8,7 +8,7 @@ const { setImmediate } = require("node:timers");
 const { setTimeout: pause } = require("node:timers/promises");
 
 const [what, ...args] = process.argv.slice(2);
-const atOnce = 4000;
+const maxConcurrency = 4000;
 /**
  * The connection timeout in milliseconds. A local connection is instant, but a filtered port never responds.
  */
@@ -49,7 +49,7 @@ async function scan(host, ports) {
   /** @type {number[]} */
   const open = [];
   await Promise.all(
-    Array.from({ length: atOnce }, async () => {
+    Array.from({ length: maxConcurrency }, async () => {
       for (let port = left.pop(); port !== undefined; port = left.pop())
         if ((await connectError(host, port)) === undefined) open.push(port);
     }),

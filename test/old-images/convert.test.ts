@@ -55,8 +55,8 @@ describe("schema 1 image conversion", function () {
   async function outcome(reference: string, engine = loopback, options = quietOptions): Promise<string> {
     createdImages.push(reference);
     const failure = await convert(reference, engine, options);
-    assert.equal((await namesOf(reference)).length, failure === undefined ? 2 : 0, failure?.said);
-    if (failure !== undefined) process.stderr.write(`      ${failure.said}\n`);
+    assert.equal((await namesOf(reference)).length, failure === undefined ? 2 : 0, failure?.engineMessage);
+    if (failure !== undefined) process.stderr.write(`      ${failure.engineMessage}\n`);
     return failure?.why ?? "converted";
   }
 
@@ -191,7 +191,7 @@ describe("schema 1 image conversion", function () {
     );
     using _ = withEnv({ DOCKER_CONFIG: scratch.path });
     const reference = `${secure.address}/${name}`;
-    assert.match((await convert(reference, {}, quietOptions))?.said ?? "", /x509/);
+    assert.match((await convert(reference, {}, quietOptions))?.engineMessage ?? "", /x509/);
     const folder = path.join(scratch.path, "certs.d", secure.address);
     mkdirSync(folder, { recursive: true });
     writeFileSync(path.join(folder, "ca.crt"), cert);

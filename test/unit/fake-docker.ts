@@ -12,7 +12,7 @@ const nowhere = "unix:///nowhere/docker.sock";
  * engine.
  * @returns a function that restores the environment
  */
-export function askOnly(folder: string): () => void {
+export function useFakeDocker(folder: string): () => void {
   const { PATH = "", DOCKER_HOST } = process.env;
   Object.assign(process.env, { PATH: `${folder}:${PATH}`, DOCKER_HOST: nowhere });
   return () => {
@@ -77,7 +77,7 @@ export class FakeDocker {
 
   /** Runs `work` in this process, with the fake client in place of the real one. */
   async here(work: () => Promise<void>): Promise<void> {
-    const restore = askOnly(this.folder);
+    const restore = useFakeDocker(this.folder);
     try {
       await work();
     } finally {

@@ -1,6 +1,6 @@
 import { onlyContainers } from "../../cluster/down";
 import { holderText, lockHolderOf } from "../../system/lock-file";
-import { lifeOf } from "../../system/process-name";
+import { livenessOf } from "../../system/process-name";
 import { stackLock } from "../../system/paths";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { lockHolder } from "../../pulumi/stack-lock";
@@ -11,7 +11,7 @@ import { readWarm } from "../../inventory/warm-record";
 import { claimWhenIdle } from "../../matrix/warm/claim";
 import { workerOf } from "../../system/leftover-processes";
 import type { DownJob } from "../../worker/protocol";
-import { startWorker, underSignals } from "../../worker/spawn";
+import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import type { Interruption } from "../interruption";
 import { rest, say, warn, working } from "../messages";
 import { removeHere } from "./remove-here";
@@ -33,7 +33,7 @@ export async function downCommand(
   const warm = readWarm(name) !== undefined;
   const claim = warm ? await claimWhenIdle(name, "removal", { signal, onWait }) : undefined;
   try {
-    refuseWhileWorkedOn(name);
+    requireNotInUse(name);
     if (warm && claim === undefined)
       throw new PreconditionError(`${name} is in use by a run\nwait until its test ends, or stop the run`);
     return await removeAndReport(name, options, interruption);
@@ -78,11 +78,11 @@ function unsetCommand(): string {
  * Fails if another process is using the cluster.
  * @throws PreconditionError that names the process, and suggests `kill` if it runs on this machine
  */
-function refuseWhileWorkedOn(name: string): void {
+function requireNotInUse(name: string): void {
   const worker = workerOf(name);
   const file = stackLock(name);
   const locked = lockHolderOf(file);
-  if (worker === undefined && locked !== undefined && lifeOf(locked.process) === "elsewhere") {
+  if (worker === undefined && locked !== undefined && livenessOf(locked.process) === "elsewhere") {
     throw new PreconditionError(`${name} is in use: ${holderText(locked, file)}`);
   }
   const holder = worker ?? locked?.pid ?? lockHolder(name);
@@ -112,6 +112,6 @@ async function removeInWorker(job: DownJob, interruption: Interruption): Promise
   const worker = startWorker(job, undefined, ({ text }) => {
     if (text !== "") working(text);
   });
-  const end = await underSignals(worker, interruption);
+  const end = await withSignalForwarding(worker, interruption);
   return "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
 }

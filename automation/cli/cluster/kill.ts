@@ -4,7 +4,7 @@ import { PreconditionError } from "../../../engine/precondition";
 import { marathonFailover } from "../../../mesos/services/marathon-exit-codes";
 import { marathonSessionSeconds } from "../../../plan/marathon-session";
 import type { ReadinessNode } from "../../../plan/types";
-import { leaderNow, tasksRun, unknownNode } from "../../cluster/leader";
+import { leaderNow, hasRunningTasks, unknownNode } from "../../cluster/leader";
 import { downLines, downNodes } from "../../cluster/stopped-nodes";
 import { poll } from "../../drills/poll";
 import { withFaults } from "../../drills/with-faults";
@@ -45,7 +45,7 @@ export async function killCommand(
     if (options.whenTaskRuns === true) {
       working(`waiting until a task runs on ${name}`);
       const runs = await poll(
-        async () => (await tasksRun(readiness, links)) || undefined,
+        async () => (await hasRunningTasks(readiness, links)) || undefined,
         taskSeconds,
         signal,
       );

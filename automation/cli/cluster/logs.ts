@@ -7,7 +7,7 @@ import { readRecord } from "../../inventory/cluster-record";
 import { deployedPlan } from "../../inventory/deployed";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { PreconditionError } from "../../../engine/precondition";
-import { type Everywhere, onEngines } from "../../inventory/all-engines";
+import { type AllEnginesResult, onEngines } from "../../inventory/all-engines";
 import { printable } from "../../../config/problems/wording";
 import type { Interruption } from "../interruption";
 import { warn } from "../messages";
@@ -57,7 +57,7 @@ export async function logsCommand(
     throw new PreconditionError(unknownNode(name, key ?? "", nodes));
   }
   const nodeOf = (container: string): string => container.slice(name.length + 1);
-  const { found, unreachable } = await onWanted(name, wanted, async (container, engine) => ({
+  const { found, unreachable } = await forSelectedContainers(name, wanted, async (container, engine) => ({
     container,
     lines: await timedLines(container, options.tail ?? maxLines, engine, options.since),
   }));
@@ -112,7 +112,7 @@ async function follow(
   const began = new Date().toISOString();
   const newest = new Map(logs.map(({ container, lines }) => [container, stamp(lines.at(-1) ?? "")]));
   try {
-    await onWanted(name, [...newest.keys()], async (container, engine) => {
+    await forSelectedContainers(name, [...newest.keys()], async (container, engine) => {
       // Keep retrying, because an exited container may restart (for example, a leader that a test killed). The
       // loop only fails if the container has been removed.
       for (;;) {
@@ -156,11 +156,11 @@ async function containersOf(name: string): Promise<string[]> {
 }
 
 /** Runs `work` for each selected container, on the Docker engine that runs the container. */
-async function onWanted<T>(
+async function forSelectedContainers<T>(
   cluster: string,
   wanted: readonly string[],
   work: (container: string, engine: string | undefined) => Promise<T>,
-): Promise<Everywhere<T>> {
+): Promise<AllEnginesResult<T>> {
   const { found, unreachable } = await onEngines(cluster, async ({ engine }) => {
     const here = new Set((await leftoversOf(cluster, engine)).map(({ name }) => name));
     return Promise.all(wanted.filter((name) => here.has(name)).map((name) => work(name, engine)));

@@ -4,7 +4,7 @@ import { labelledClusters } from "../../inventory/engine-labels";
 import { onEngines } from "../../inventory/all-engines";
 import { inventory, type KnownCluster } from "../../inventory/known-clusters";
 import type { WarmStatus } from "../../inventory/warm-record";
-import { lifeOf, pidOf } from "../../system/process-name";
+import { livenessOf, pidOf } from "../../system/process-name";
 import { answer, say } from "../messages";
 
 /**
@@ -89,7 +89,7 @@ function state({
   if (worker !== undefined) return `in use by ${where === "" ? `process ${worker.pid}` : named}`;
   if (kept) return `kept by ${named}`;
   if (owner === undefined) return "";
-  const life = lifeOf(owner);
+  const life = livenessOf(owner);
   if (life === "lives") return `${pool ? "machines " : ""}of ${named}`;
   return life === "dead"
     ? `${named} is dead (process ${pidOf(owner)})${extended ? "" : "; gc removes it"}`

@@ -4,7 +4,7 @@ import { judge } from "../../../readiness/judge";
 import { observe } from "../../../readiness/observe";
 import { proveReady } from "../../../readiness/prove";
 import { failureLines, proveByTasks } from "../../../readiness/ready-task/prove";
-import { downAmong, downLines, downLinesNow } from "../../cluster/stopped-nodes";
+import { findDownNodes, downLines, downLinesNow } from "../../cluster/stopped-nodes";
 import { findEndpoints } from "../../cluster/endpoints";
 import { deployedPlan } from "../../inventory/deployed";
 import type { Interruption } from "../interruption";
@@ -67,7 +67,7 @@ export async function statusCommand(
           "missing:",
           ...missing.map(({ condition }) => `  - ${condition}`),
           ...failureLines(failures),
-          ...downLines(name, downAmong(seen)),
+          ...downLines(name, findDownNodes(seen)),
         ];
   const tasks = options.task === true ? { failedTasks: failures } : {};
   answer(

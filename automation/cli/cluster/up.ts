@@ -22,17 +22,17 @@ import { isKnown } from "../../pulumi/backend";
 import { reachCluster } from "../../cluster/connect";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { withVariables } from "../../matrix/cell/test-variables";
-import { refuseIfEverWarm } from "../../matrix/warm/blueprint";
+import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import { newOwnership } from "../../inventory/find-cluster";
 import { located } from "../../inventory/host-addresses";
 import { wasUnused } from "../../cluster/unused";
-import { keptLines, noFramework } from "../../report/summary";
+import { keptClusterLines, noFramework } from "../../report/summary";
 import type { UpOutcome } from "../../worker/protocol";
-import { startWorker, underSignals } from "../../worker/spawn";
+import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { remove } from "./down";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
-import { givenCommand } from "../typed";
+import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";
 
 export interface UpCommandOptions {
@@ -60,7 +60,7 @@ export async function upCommand(
   interruption: Interruption,
 ): Promise<number> {
   const spec = clusterOf(given.file, options);
-  refuseIfEverWarm(spec.name);
+  requireNeverWarm(spec.name);
   working(`looking for the images of ${spec.name}`);
   const { signal } = interruption;
   // Query the engine first, because this call has the shortest timeout if the engine hangs. Planning reuses
@@ -122,7 +122,7 @@ export async function upCommand(
       error,
     }),
   );
-  if (options.keep === true) keptLines(spec.name).forEach(say);
+  if (options.keep === true) keptClusterLines(spec.name).forEach(say);
   if (!keep) working(`removing ${spec.name}`);
   const removed = keep || (await remove(spec.name, interruption));
   if (signal.aborted) return 130;
@@ -132,7 +132,7 @@ export async function upCommand(
 
 /** Suggests how to investigate a cluster that did not become ready. */
 function inspectionHint(name: string, kept: boolean): string {
-  if (!kept) return `it was removed; to keep it for inspection: ${givenCommand("up", ["--keep"])}`;
+  if (!kept) return `it was removed; to keep it for inspection: ${currentCommandLine("up", ["--keep"])}`;
   const [status, logs, down] = ["status", "logs", "down"].map((verb) => `mesos-matrix ${verb} ${name}`);
   return `it still exists; inspect it with ${status} or ${logs}\nto remove it: ${down}`;
 }
@@ -158,7 +158,7 @@ async function bringUp(
   const worker = startWorker({ kind: "up", change, keepFailed }, undefined, ({ text, warning }) => {
     if (text !== "") (warning === true ? warn : working)(text);
   });
-  const end = await underSignals(worker, interruption);
+  const end = await withSignalForwarding(worker, interruption);
   rest();
   return "answer" in end
     ? end.answer

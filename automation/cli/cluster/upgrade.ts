@@ -9,7 +9,7 @@ import { planChange } from "../../cluster/change";
 import { upgradeSteps } from "../../cluster/upgrade-steps";
 import { readRecord } from "../../inventory/cluster-record";
 import { deployedPlan, readDeployed } from "../../inventory/deployed";
-import { refuseIfEverWarm } from "../../matrix/warm/blueprint";
+import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
 import { clusterOf, upCommand } from "./up";
@@ -30,7 +30,7 @@ export async function upgradeCommand(
   { to, file, plan = false, yes = false }: UpgradeCommandOptions,
   interruption: Interruption,
 ): Promise<number> {
-  refuseIfEverWarm(name);
+  requireNeverWarm(name);
   const before = await deployedPlan(name);
   const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
   if (given === undefined) {
@@ -38,7 +38,7 @@ export async function upgradeCommand(
       `cannot find the file from which ${name} was created\npass it: mesos-matrix upgrade ${name} --to ${to} --file FILE`,
     );
   }
-  refuseDetour(before, to);
+  requireDirectUpgrade(before, to);
   const options = {
     mesos: to,
     name,
@@ -62,7 +62,7 @@ export async function upgradeCommand(
  * Rejects an upgrade that Mesos cannot make in one step.
  * @throws InvalidArgumentError
  */
-function refuseDetour({ cluster, readiness }: ClusterPlan, to: string): void {
+function requireDirectUpgrade({ cluster, readiness }: ClusterPlan, to: string): void {
   for (const from of new Set(readiness.nodes.map(versionOf))) {
     const between =
       findVersion(from) === undefined || findVersion(to) === undefined ? undefined : releaseBetween(from, to);

@@ -97,7 +97,7 @@ export function startingFile(
     .split(path.sep)
     .join("/");
   const hint = command.length === 0 ? " # write your test here: [make, test]" : "";
-  const list = (words: readonly string[]): string => `[${words.map(yamlWord).join(", ")}]`;
+  const list = (words: readonly string[]): string => `[${words.map(yamlScalar).join(", ")}]`;
   return text
     .replace(/^(# yaml-language-server: \$schema=).*$/m, (_, before: string) => before + from)
     .replace(/^( {2}command: ).*$/m, (_, before: string) => `${before}${list(command)}${hint}`)
@@ -109,7 +109,7 @@ export function startingFile(
     .replace(/^ {2}# build: .*$/m, (comment) => (build === undefined ? comment : `  build: ${list(build)}`));
 }
 
-const yamlWord = (word: string): string => (/^[\w./-][\w./=-]*$/.test(word) ? word : JSON.stringify(word));
+const yamlScalar = (word: string): string => (/^[\w./-][\w./=-]*$/.test(word) ? word : JSON.stringify(word));
 
 function refusal(file: string, cause: unknown): PreconditionError {
   const { code } = cause as NodeJS.ErrnoException;

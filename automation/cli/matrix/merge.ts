@@ -17,7 +17,7 @@ export interface MergeCommandOptions {
 export function mergeCommand(folders: readonly string[], options: MergeCommandOptions): number {
   const out = path.resolve(options.out);
   const shards = folders.map((folder) => ({ folder, report: readReport(folder) }));
-  refuseUsed(out);
+  requireEmptyFolder(out);
   const report = mergeReports(shards, out);
   beginReports(report, out);
   for (const shard of shards) copyCells(shard, out);
@@ -27,7 +27,7 @@ export function mergeCommand(folders: readonly string[], options: MergeCommandOp
 }
 
 /** Rejects a non-empty output folder, because merging into it could mix the files of two runs. */
-function refuseUsed(out: string): void {
+function requireEmptyFolder(out: string): void {
   let names: readonly string[];
   try {
     names = readdirSync(out);

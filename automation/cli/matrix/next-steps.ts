@@ -4,7 +4,7 @@ import type { Shard } from "../../matrix/shard";
 import { readWarm } from "../../inventory/warm-record";
 import type { CellResult, Verdict } from "../../report/run-report";
 import { defaultOut } from "../../system/paths";
-import { givenCommand } from "../typed";
+import { currentCommandLine } from "../typed";
 
 /** Suggests commands that the user can run next if some cells failed. */
 export function nextSteps(
@@ -17,7 +17,7 @@ export function nextSteps(
   // might get none of them.
   const onlyFailed =
     verdicts.includes("passed") && rerun === undefined && shard === undefined ? ["--rerun=failed"] : [];
-  const again = (...more: string[]): string => givenCommand("run", [...onlyFailed, ...more], given);
+  const again = (...more: string[]): string => currentCommandLine("run", [...onlyFailed, ...more], given);
   return [
     ...(onlyFailed.length > 0 ? [`to run only what failed: ${again()}`] : []),
     ...(keep === "never" ? [`to keep a failed cluster for inspection: ${again("--keep=on-failure")}`] : []),
@@ -46,7 +46,9 @@ export function bisectStep(
   if (new Set(pair.map(({ mesos }) => findVersion(mesos)?.commit)).size === 1) return [];
   const ends = pair.flatMap(({ verdict, mesos }) => [verdict === "passed" ? "--good" : "--bad", mesos]);
   const words = [...ends, ...(out === defaultOut ? [] : ["--out", out])];
-  return [`to find the version that changed the result: ${givenCommand("bisect", words, ["bisect", file])}`];
+  return [
+    `to find the version that changed the result: ${currentCommandLine("bisect", words, ["bisect", file])}`,
+  ];
 }
 
 /** Returns a note that tells the user that `--reuse` left clusters running, and how to remove them. */

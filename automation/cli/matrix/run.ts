@@ -77,7 +77,7 @@ export async function runCommand(
   // Print a blank line to separate the results table from the progress lines, which look similar.
   if (options.logFormat !== "json") say("");
   printReport(report, options);
-  if (interruption.giveUp.aborted) await listLeft(report);
+  if (interruption.giveUp.aborted) await printLeftovers(report);
   const verdicts = report.cells.map(({ verdict }) => verdict);
   for (const step of [...nextSteps(verdicts, options), ...bisectStep(file, report.cells, options.out)])
     say(step);
@@ -85,7 +85,7 @@ export async function runCommand(
   return report.exitCode;
 }
 
-async function listLeft(report: RunReport): Promise<void> {
+async function printLeftovers(report: RunReport): Promise<void> {
   for (const cell of report.cells) {
     const left = await leftoversOf(cell.name);
     if (left.length === 0) continue;

@@ -4,7 +4,7 @@ import type { RunReport } from "../../report/run-report";
 import type { Interruption } from "../interruption";
 import { warn } from "../messages";
 import { chooseView, type ViewOptions } from "../progress/choose";
-import { asTyped } from "../typed";
+import { withInvokedName } from "../typed";
 
 /** Runs a matrix with a progress display, and handles interruptions. */
 export async function watchedRun(
@@ -16,7 +16,7 @@ export async function watchedRun(
   const { signal, giveUp } = interruption;
   const view = chooseView(options);
   const clusters = new Set<string>();
-  interruption.say = (text) => view.show({ kind: "note", text: asTyped(text) });
+  interruption.say = (text) => view.show({ kind: "note", text: withInvokedName(text) });
   interruption.cleaning = () => {
     if (clusters.size === 0) return "no cluster runs";
     const [what, them] = clusters.size === 1 ? ["1 cluster", "it"] : [`${clusters.size} clusters`, "them"];

@@ -12,7 +12,7 @@ export function columnsOf(line: string): number {
 }
 
 /** Truncates a line to the terminal's width, because a wrapped line could not be erased again. */
-export function fitted(line: string, columns: number): string {
+export function truncateToWidth(line: string, columns: number): string {
   if (columnsOf(line) <= columns) return line;
   graphemes ??= new Intl.Segmenter();
   let used = 0;

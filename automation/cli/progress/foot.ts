@@ -1,5 +1,5 @@
 import { widthOf, wrapped } from "../wrap";
-import { columnsOf, fitted } from "./columns";
+import { columnsOf, truncateToWidth } from "./columns";
 
 export interface Terminal {
   readonly columns: number;
@@ -8,14 +8,14 @@ export interface Terminal {
 }
 
 /** A footer at the bottom of the terminal that is redrawn on every change. Output above it is left alone. */
-export class Foot {
+export class Footer {
   #widths: readonly number[] = [];
 
   constructor(readonly terminal: Terminal) {}
 
   /** @param above complete lines to print permanently, or an empty string */
   draw(above: string, lines: readonly string[]): void {
-    const shown = lines.map((line) => fitted(line, this.terminal.columns - 1));
+    const shown = lines.map((line) => truncateToWidth(line, this.terminal.columns - 1));
     const wrappedText = wrapped(above, widthOf({ isTTY: true, columns: this.terminal.columns }));
     this.terminal.write(this.#erase() + wrappedText + shown.map((line) => `${line}\n`).join(""));
     this.#widths = shown.map(columnsOf);

@@ -4,10 +4,10 @@ import { reuseMark } from "../../report/summary";
 import { duration, oneLine, readableLine } from "../../report/text";
 import type { Phase } from "../../worker/protocol";
 import type { RunEvent, View } from "../../matrix/events";
-import { Foot, type Terminal } from "./foot";
+import { Footer, type Terminal } from "./foot";
 import { finishedLine, markOf, retryLine } from "./lines";
 import { clock, secondsSince } from "./status-line";
-import { aboutLeft, secondsLeft } from "./time-left";
+import { formatTimeLeft, secondsLeft } from "./time-left";
 
 interface Running {
   readonly since: number;
@@ -41,13 +41,13 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
   const times: number[] = [];
   let counts = { total: 0, slots: 1, done: 0 };
   let images: { readonly text: string; readonly since: number } | undefined;
-  const foot = new Foot(terminal);
+  const foot = new Footer(terminal);
   const footer = (): string => {
     const { total, slots, done } = counts;
     const removing = [...running.values()].filter(({ phase }) => phase === "destroy").length;
     const elapsed = [...running.values()].map(({ since }) => secondsSince(since));
     const left = secondsLeft({ times, running: elapsed, waiting: total - done - running.size, slots });
-    const words = left === undefined || done === total ? [] : [aboutLeft(left)];
+    const words = left === undefined || done === total ? [] : [formatTimeLeft(left)];
     if (removing > 0) words.unshift(`${removing} being removed`);
     return [`${done}/${total} cells done`, `${running.size - removing} running`, ...words].join(", ");
   };

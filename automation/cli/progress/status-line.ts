@@ -1,5 +1,5 @@
 import { joinRemedy, printable } from "../../../config/problems/wording";
-import { Foot, type Terminal } from "./foot";
+import { Footer, type Terminal } from "./foot";
 
 /** The redraw interval in milliseconds. The clock only shows seconds. */
 const pause = 250;
@@ -17,7 +17,7 @@ export interface StatusLine {
  * A status line at the bottom of a terminal, for commands that work on one cluster: `00:12  2/3 containers`.
  */
 export function statusLine(terminal: Terminal): StatusLine {
-  const foot = new Foot(terminal);
+  const foot = new Footer(terminal);
   let at: { readonly text: string; readonly since: number; readonly ticker: NodeJS.Timeout } | undefined;
   const draw = (above = ""): void =>
     foot.draw(above, at === undefined ? [] : [`${clock(at.since)}  ${at.text}`]);

@@ -21,7 +21,7 @@ export function secondsLeft(cells: {
 }
 
 /** Formats an estimate, such as `about 40 s left` or `about 3 min left`. */
-export function aboutLeft(seconds: number): string {
+export function formatTimeLeft(seconds: number): string {
   return seconds < 90
     ? `about ${Math.max(1, Math.round(seconds / 10)) * 10} s left`
     : `about ${Math.round(seconds / 60)} min left`;

@@ -35,11 +35,11 @@ export function firstMatch(lines: readonly LogLine[], pattern: RegExp): RegExpEx
 }
 
 /** Returns a suffix such as ` of Mesos 1.8.0`, or an empty string if the node has no version. */
-export function ofVersion({ version }: NodeEvidence): string {
+export function versionSuffix({ version }: NodeEvidence): string {
   return version === undefined ? "" : ` of Mesos ${version}`;
 }
 
-export function ofRole(evidence: Evidence, role: NodeEvidence["plan"]["role"]): NodeEvidence[] {
+export function nodesWithRole(evidence: Evidence, role: NodeEvidence["plan"]["role"]): NodeEvidence[] {
   return evidence.nodes.filter((node) => node.plan.role === role);
 }
 
@@ -47,6 +47,6 @@ export function ofRole(evidence: Evidence, role: NodeEvidence["plan"]["role"]): 
  * Returns the test's failure message without test names, since a name such as "restarts a task that failed"
  * is not evidence.
  */
-export function complaintOf(test: Evidence["test"]): string | undefined {
+export function failureMessageOf(test: Evidence["test"]): string | undefined {
   return test?.outcome?.complaint ?? test?.outcome?.message;
 }

@@ -2,7 +2,7 @@ import { majorityOf } from "../../../mesos/majority";
 import { findVersion } from "../../../mesos/versions";
 import { admitsAgent } from "../../../mesos/changes/wire";
 import { isDown, type NodeEvidence } from "../evidence";
-import { firstLine, ofRole, type Cause } from "./cause";
+import { firstLine, nodesWithRole, type Cause } from "./cause";
 
 /** Detectors for failures in which the processes are running but cannot form a cluster. */
 export const clusterCauses: readonly Cause[] = [
@@ -12,10 +12,10 @@ export const clusterCauses: readonly Cause[] = [
     source:
       "apache/mesos src/master/constants.hpp, src/master/master.cpp: MINIMUM_AGENT_VERSION 1.0.0 from 1.2.1 on",
     find: (evidence) => {
-      const logged = firstLine(ofRole(evidence, "master"), /Ignoring .*registration/);
-      const refuses = ofRole(evidence, "master").find(({ version }) => isKnown(version));
+      const logged = firstLine(nodesWithRole(evidence, "master"), /Ignoring .*registration/);
+      const refuses = nodesWithRole(evidence, "master").find(({ version }) => isKnown(version));
       const by = logged?.node.version ?? refuses?.version;
-      const ignored = ofRole(evidence, "agent").find(
+      const ignored = nodesWithRole(evidence, "agent").find(
         ({ version, metrics }) =>
           isKnown(version) && isKnown(by) && !admitsAgent(by, version) && metrics["slave/registered"] !== 1,
       );
@@ -29,7 +29,7 @@ export const clusterCauses: readonly Cause[] = [
     source: "apache/mesos docs/operational-guide.md, src/log/recover.cpp",
     find: (evidence) => {
       if (evidence.up.kind !== "not-ready") return undefined;
-      const masters = ofRole(evidence, "master");
+      const masters = nodesWithRole(evidence, "master");
       const majority = majorityOf(masters.length);
       const wrong = masters.find((node) => (quorumOf(node) ?? majority) !== majority);
       if (wrong === undefined) return undefined;
@@ -46,7 +46,7 @@ export const clusterCauses: readonly Cause[] = [
     title: "ZooKeeper without a majority of its servers",
     source: "ZooKeeper administrator's guide; apache/mesos docs/high-availability.md",
     find: (evidence) => {
-      const servers = ofRole(evidence, "zookeeper");
+      const servers = nodesWithRole(evidence, "zookeeper");
       // If no container was created at all, a missing ZooKeeper is not the cause.
       if (evidence.nodes.every(({ fate }) => fate === undefined)) return undefined;
       const down = servers.filter(isDown);
@@ -66,7 +66,7 @@ export const clusterCauses: readonly Cause[] = [
     find: (evidence) => {
       if (evidence.up.kind !== "not-ready") return undefined;
       const logged = firstLine(
-        ofRole(evidence, "master"),
+        nodesWithRole(evidence, "master"),
         /Timed out waiting to connect to ZooKeeper|ZooKeeper session expired/,
       );
       const short = logged?.node.argv.some((word) => /^--zk_session_timeout=[1-4]secs$/.test(word));

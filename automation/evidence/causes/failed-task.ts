@@ -1,5 +1,5 @@
 import { taskFile, type TaskOutput } from "../evidence";
-import { complaintOf, type Cause } from "./cause";
+import { failureMessageOf, type Cause } from "./cause";
 
 const bad = ["TASK_FAILED", "TASK_LOST", "TASK_GONE"];
 
@@ -30,9 +30,11 @@ export const failedTask: Cause = {
   find: ({ tasks, test }) => {
     const failed = tasks.filter(({ state }) => bad.includes(state));
     // Prefer the failure message, since other output may mention the expected state.
-    const lines = complaintOf(test)?.split("\n") ?? (test?.lines ?? []).map(({ text }) => text);
+    const lines = failureMessageOf(test)?.split("\n") ?? (test?.lines ?? []).map(({ text }) => text);
     const isNamed = (task: TaskOutput): boolean =>
-      [task.id, endOf(task)].some((text) => text !== undefined && lines.some((line) => hasWords(line, text)));
+      [task.id, endOf(task)].some(
+        (text) => text !== undefined && lines.some((line) => containsWholeWords(line, text)),
+      );
     const named = failed.filter(isNamed);
     const surprising = lines.some((line) => unexpectedFailure.test(line.replace(wanted, "")));
     // Tasks that were meant to fail usually print nothing, so list those with output first.
@@ -68,7 +70,7 @@ function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
  * Whether the line contains the text as whole words. A substring match is not enough, because a task's id may
  * be as short as `a`.
  */
-function hasWords(line: string, text: string): boolean {
+function containsWholeWords(line: string, text: string): boolean {
   for (let at = line.indexOf(text); at >= 0 && at < line.length; at = line.indexOf(text, at + 1)) {
     if (!/[\w-]/.test(`${line[at - 1] ?? ""}${line[at + text.length] ?? ""}`)) return true;
   }

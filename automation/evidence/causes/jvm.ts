@@ -1,5 +1,5 @@
 import type { Evidence, TaskOutput } from "../evidence";
-import { firstMatch, ofRole, type Cause } from "./cause";
+import { firstMatch, nodesWithRole, type Cause } from "./cause";
 
 const notLoaded =
   /Failed to load native Mesos library|no mesos in java\.library\.path|Could not initialize class org\.apache\.mesos\.Mesos\w+Driver/;
@@ -68,7 +68,7 @@ export const unreachableScheduler: Cause = {
   title: "a libmesos scheduler that the master cannot connect to",
   source: "apache/mesos src/sched/sched.cpp, src/master/master.cpp",
   find: (evidence) => {
-    const lines = ofRole(evidence, "master").flatMap(({ log }) => log.map(({ text }) => text));
+    const lines = nodesWithRole(evidence, "master").flatMap(({ log }) => log.map(({ text }) => text));
     // If the scheduler responded to an offer, the master can reach it.
     if (lines.some((text) => /Processing (?:ACCEPT|DECLINE) call/.test(text))) return undefined;
     const pids = lines.flatMap(

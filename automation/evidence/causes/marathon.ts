@@ -1,6 +1,6 @@
 import { isMarathonFailover } from "../../../mesos/services/marathon-exit-codes";
 import type { EngineEvent, Evidence, NodeEvidence } from "../evidence";
-import { ofRole, type Cause } from "./cause";
+import { nodesWithRole, type Cause } from "./cause";
 
 const unreachable = /refused|reset|hang up|time[d -]?out|failed to connect|max retries|\b50[23]\b/i;
 
@@ -16,7 +16,7 @@ export const marathonRestarted: Cause = {
     const { test } = evidence;
     if (test === undefined) return undefined;
     const exit = failovers(evidence).find(({ at }) => at >= test.started && at <= test.ended);
-    const addresses = ofRole(evidence, "marathon").map(({ plan }) => plan.address);
+    const addresses = nodesWithRole(evidence, "marathon").map(({ plan }) => plan.address);
     const complains = test.lines.some(
       ({ text }) => unreachable.test(text) && text.split(/[^\d.]+/).some((word) => addresses.includes(word)),
     );
@@ -52,7 +52,7 @@ function withoutFailovers(evidence: Evidence): Evidence {
 
 /** Lists the events in which Marathon exited on purpose because of a failover. */
 function failovers(evidence: Evidence): EngineEvent[] {
-  return ofRole(evidence, "marathon").flatMap(({ plan, version }) =>
+  return nodesWithRole(evidence, "marathon").flatMap(({ plan, version }) =>
     evidence.engine
       .filter(({ node }) => node === plan.key)
       .filter(

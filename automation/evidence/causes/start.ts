@@ -1,6 +1,6 @@
 import { withoutLogNoise } from "../../../mesos/log-noise";
 import { isDown, type Evidence, type NodeEvidence } from "../evidence";
-import { firstLine, firstMatch, ofVersion, type Cause } from "./cause";
+import { firstLine, firstMatch, versionSuffix, type Cause } from "./cause";
 import { taskStart } from "./task-start";
 
 /**
@@ -16,7 +16,7 @@ export const startCauses: readonly Cause[] = [
       const found = firstLine(nodes, /Failed to load unknown flag '([^']+)'/);
       if (found === undefined) return undefined;
       const { node, match } = found;
-      return `${node.plan.key} exits because the ${node.plan.role}${ofVersion(node)} has no flag --${match[1] ?? ""}\n  remove it for this version`;
+      return `${node.plan.key} exits because the ${node.plan.role}${versionSuffix(node)} has no flag --${match[1] ?? ""}\n  remove it for this version`;
     },
   },
   {
@@ -46,7 +46,7 @@ export const startCauses: readonly Cause[] = [
     title: "a port that another process uses",
     source: "libprocess process.cpp; docker: 'port is already allocated'",
     find: ({ nodes, up }) => {
-      const found = firstLine(nodes.filter(hadTrouble), /address already in use|EADDRINUSE/i);
+      const found = firstLine(nodes.filter(isDownOrRestarted), /address already in use|EADDRINUSE/i);
       const upError = up.kind === "ready" ? "" : up.message;
       const port = /(?:bind for|listen tcp4?) [^\s]*?:(\d+)/i.exec(upError)?.[1];
       if (found !== undefined) {
@@ -108,7 +108,7 @@ export const startCauses: readonly Cause[] = [
     source: "apache/mesos src/master/master.cpp, src/slave/slave.cpp; getaddrinfo",
     find: ({ nodes, test }) => {
       const found = firstLine(
-        nodes.filter(hadTrouble),
+        nodes.filter(isDownOrRestarted),
         /Failed to (?:get|obtain|resolve) (?:the )?hostname/i,
       );
       if (found !== undefined) {
@@ -156,14 +156,14 @@ export const endCauses: readonly Cause[] = [
     find: (evidence) => {
       const died = evidence.engine.find(({ action, exitCode }) => action === "die" && exitCode === 137)?.node;
       const node = evidence.nodes.find(({ plan, fate }) => plan.key === died || fate?.exitCode === 137);
-      if (node === undefined || isBack(evidence, node)) return undefined;
+      if (node === undefined || isRunningAgain(evidence, node)) return undefined;
       const { key } = node.plan;
       const oom =
         node.fate?.outOfMemory === true ||
         evidence.engine.some((event) => event.node === key && event.action === "oom");
       return oom
         ? `${key} ran out of memory and was killed (exit code 137)\n  give it or the machine more memory, or run fewer cells at once`
-        : `${key} was killed from outside (exit code 137, SIGKILL)${during(evidence, key)}\n  it was either ${killers}`;
+        : `${key} was killed from outside (exit code 137, SIGKILL)${duringTestSuffix(evidence, key)}\n  it was either ${killers}`;
     },
   },
   {
@@ -193,13 +193,13 @@ export const endCauses: readonly Cause[] = [
           action === "die" &&
           exitCode !== 0 &&
           evidence.nodes.some(
-            (one) => one.plan.key === node && !(exitCode === 137 && isBack(evidence, one)),
+            (one) => one.plan.key === node && !(exitCode === 137 && isRunningAgain(evidence, one)),
           ) &&
           // Ignore exits from before the test, because it is normal for a master to restart during start-up.
           (evidence.test === undefined || at >= evidence.test.started),
       );
       if (died === undefined) return undefined;
-      return `${died.node} ended with exit code ${died.exitCode ?? "?"}${during(evidence, died.node)}\n  see its log`;
+      return `${died.node} ended with exit code ${died.exitCode ?? "?"}${duringTestSuffix(evidence, died.node)}\n  see its log`;
     },
   },
 ];
@@ -210,7 +210,7 @@ const killers = "the test, the kernel (out of memory), or another user of Docker
  * Whether the node was killed during the test and is running again. If so, the test may have failed for
  * another reason.
  */
-function isBack({ test, engine }: Evidence, { plan, fate }: NodeEvidence): boolean {
+function isRunningAgain({ test, engine }: Evidence, { plan, fate }: NodeEvidence): boolean {
   const killed = engine.findLast(({ node, action }) => node === plan.key && action === "die");
   return (
     test !== undefined &&
@@ -225,14 +225,14 @@ function isBack({ test, engine }: Evidence, { plan, fate }: NodeEvidence): boole
  * Detects a node that was killed during the test. This detector runs last, because a test may kill a node on
  * purpose.
  */
-export const killedMeanwhile: Cause = {
+export const killedDuringTest: Cause = {
   id: "killed-meanwhile",
   title: "a node that was killed while the test ran, and is back",
   source: "docker: 128 + SIGKILL",
   find: (evidence) => {
     const node = evidence.nodes.find(
       (one) =>
-        isBack(evidence, one) &&
+        isRunningAgain(evidence, one) &&
         evidence.engine.some(
           ({ node: key, action, exitCode }) => key === one.plan.key && action === "die" && exitCode === 137,
         ),
@@ -255,7 +255,9 @@ const immediateExitSeconds = 5;
  * Docker's events may report the end of a very short run before its start. Events are used for earlier runs.
  */
 function exitedImmediately({ plan, fate }: NodeEvidence, engine: Evidence["engine"]): boolean {
-  return fate?.lived === undefined ? shortLives(plan.key, engine) : fate.lived < immediateExitSeconds;
+  return fate?.lived === undefined
+    ? exitsSoonAfterStart(plan.key, engine)
+    : fate.lived < immediateExitSeconds;
 }
 
 /**
@@ -266,7 +268,7 @@ function lastExit(key: string, engine: Evidence["engine"]): number | undefined {
   return engine.findLast(({ node, action }) => node === key && action === "die")?.exitCode;
 }
 
-function shortLives(key: string, engine: Evidence["engine"]): boolean {
+function exitsSoonAfterStart(key: string, engine: Evidence["engine"]): boolean {
   const own = engine.filter(({ node, action }) => node === key && (action === "start" || action === "die"));
   const lives = own.flatMap((event, i) => {
     const started = own[i - 1];
@@ -276,14 +278,14 @@ function shortLives(key: string, engine: Evidence["engine"]): boolean {
   return lives.length > 0 && lives.every((seconds) => seconds < immediateExitSeconds);
 }
 
-function during({ test, engine }: Evidence, key: string): string {
+function duringTestSuffix({ test, engine }: Evidence, key: string): string {
   const at = engine.find(({ node, action }) => node === key && action === "die")?.at;
   return test !== undefined && at !== undefined && at >= test.started && at <= test.ended
     ? " while the test ran"
     : "";
 }
 
-function hadTrouble(node: NodeEvidence): boolean {
+function isDownOrRestarted(node: NodeEvidence): boolean {
   return isDown(node) || (node.fate?.restarts ?? 0) > 0;
 }
 

@@ -1,13 +1,13 @@
 import type { Evidence } from "../evidence";
-import { firstMatch, ofRole, type Cause } from "./cause";
+import { firstMatch, nodesWithRole, type Cause } from "./cause";
 
 interface Refusal {
-  readonly said: RegExp;
+  readonly pattern: RegExp;
   /**
    * Builds the explanation for the user.
    * @param what the first capture group of the error pattern
    */
-  readonly told: (what: string) => string;
+  readonly explain: (what: string) => string;
 }
 
 /**
@@ -16,18 +16,18 @@ interface Refusal {
  */
 const refusals: readonly Refusal[] = [
   {
-    said: /Failed to run '[^']* pull ([^\s']+)'/,
-    told: (image) =>
+    pattern: /Failed to run '[^']* pull ([^\s']+)'/,
+    explain: (image) =>
       `the image ${image} of a task could not be pulled\n  build it on this machine, or use one from a registry`,
   },
   {
-    said: /None of the enabled containerizers \(([^)]+)\) could create a container/,
-    told: (containerizers) =>
+    pattern: /None of the enabled containerizers \(([^)]+)\) could create a container/,
+    explain: (containerizers) =>
       `a task needs a container that its agent cannot create: the agent has only the containerizer ${containerizers}\n  for Docker tasks, write containerizers: "docker,mesos" in its group`,
   },
   {
-    said: /Failed to chown \S+ to '([^']+)': No such user/,
-    told: (user) =>
+    pattern: /Failed to chown \S+ to '([^']+)': No such user/,
+    explain: (user) =>
       `a task must run as the user ${user}, which the agent's image does not have\n  remove the flag switch_user, or have the framework use an existing user, such as root`,
   },
 ];
@@ -41,10 +41,13 @@ export const taskStart: Cause = {
   title: "a task that its agent could not start",
   source: "apache/mesos src/docker/docker.cpp, src/slave/slave.cpp, src/slave/paths.cpp",
   find: (evidence: Evidence) => {
-    const lines = [...ofRole(evidence, "agent").flatMap(({ log }) => log), ...(evidence.test?.lines ?? [])];
-    for (const { said, told } of refusals) {
-      const [, what] = firstMatch(lines, said) ?? [];
-      if (what !== undefined) return told(what);
+    const lines = [
+      ...nodesWithRole(evidence, "agent").flatMap(({ log }) => log),
+      ...(evidence.test?.lines ?? []),
+    ];
+    for (const { pattern, explain } of refusals) {
+      const [, what] = firstMatch(lines, pattern) ?? [];
+      if (what !== undefined) return explain(what);
     }
     return undefined;
   },

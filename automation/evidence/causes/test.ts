@@ -6,10 +6,10 @@ import type { AgentState, Evidence, FrameworkState, TestEvidence } from "../evid
 import { failedTask } from "./failed-task";
 import { despiteFailovers, marathonRestarted } from "./marathon";
 import { jvmCauses, unreachableScheduler } from "./jvm";
-import { killedMeanwhile } from "./start";
+import { killedDuringTest } from "./start";
 import { unacknowledged } from "./unacknowledged";
 import { unknownField } from "./unknown-field";
-import { firstLine, firstMatch, ofRole, type Cause } from "./cause";
+import { firstLine, firstMatch, nodesWithRole, type Cause } from "./cause";
 
 /** Detectors for problems that make a framework fail or hang even though the cluster is healthy. */
 export const testCauses: readonly Cause[] = [
@@ -21,7 +21,7 @@ export const testCauses: readonly Cause[] = [
       const warned = firstMatch(evidence.test?.lines ?? [], /driver bound to loopback interface/);
       const seen = frameworksOf(evidence).find(({ pid }) => /@(?:127\.|\[::1\])/.test(pid ?? ""));
       const tried = firstLine(
-        ofRole(evidence, "master"),
+        nodesWithRole(evidence, "master"),
         /(?:framework|scheduler)[^\n]*?@(127\.\d+\.\d+\.\d+:\d+)/i,
       )?.match[1];
       if (warned === undefined && seen === undefined && tried === undefined) return undefined;
@@ -53,7 +53,7 @@ export const testCauses: readonly Cause[] = [
       const noScheme =
         /Failed to parse URL|unknown url type|No connection adapters|first path segment in URL|in scheme name|no protocol/;
       const complaints = (evidence.test?.lines ?? []).filter(({ text }) => noScheme.test(text));
-      const named = ofRole(evidence, "master").some(({ plan: { address } }) =>
+      const named = nodesWithRole(evidence, "master").some(({ plan: { address } }) =>
         complaints.some(({ text }) => text.includes(address) && !text.includes(`//${address}`)),
       );
       return named
@@ -82,7 +82,7 @@ export const testCauses: readonly Cause[] = [
       const noType = firstMatch(lines, /Failed to validate \S*Call: Expecting 'type' to be present/);
       // Older Mesos releases reject an unknown call type with a different error, while they parse the JSON.
       if ((noType ?? firstMatch(lines, /Failed to find enum for '/)) === undefined) return undefined;
-      const version = ofRole(evidence, "master")[0]?.version ?? "";
+      const version = nodesWithRole(evidence, "master")[0]?.version ?? "";
       const unknown = everyCall().find(
         ({ api, type }) =>
           api === "scheduler" &&
@@ -137,7 +137,7 @@ export const testCauses: readonly Cause[] = [
   failedTask,
   unknownField,
   marathonRestarted,
-  despiteFailovers(killedMeanwhile),
+  despiteFailovers(killedDuringTest),
   {
     id: "unnamed-path",
     title: "a 404 response to a test that does not say what it asked for",
@@ -152,7 +152,7 @@ export const testCauses: readonly Cause[] = [
 
 /** Detects a 404 for an endpoint that exists in other Mesos releases but not in the release under test. */
 function missingEndpoint(evidence: Evidence): string | undefined {
-  const version = ofRole(evidence, "master")[0]?.version;
+  const version = nodesWithRole(evidence, "master")[0]?.version;
   const requests = notFoundRequests(evidence.test);
   if (version === undefined) return undefined;
   if (requests.length === 0) return misspelt(evidence, version);
@@ -160,7 +160,7 @@ function missingEndpoint(evidence: Evidence): string | undefined {
     servesEndpoint("master", version, path) || servesEndpoint("agent", version, path);
   const row = everyEndpoint()
     .filter(({ path }) => path !== "/" && !serves(path))
-    .find(({ path }) => requests.some((text) => namesPath(text, path)));
+    .find(({ path }) => requests.some((text) => mentionsPath(text, path)));
   if (row === undefined) return neverServed(evidence, requests, version);
   const [first, last] = row.range;
   const since = atLeast(version, first) ? `${last} was the last release with it` : `it was added in ${first}`;
@@ -186,7 +186,9 @@ function notFoundRequests({ lines, command = [] }: Partial<TestEvidence> = {}): 
 /** Detects a request to a master or agent for an endpoint that does not exist in any Mesos release. */
 function neverServed(evidence: Evidence, requests: readonly string[], version: string): string | undefined {
   const paths = everyEndpoint().map(({ path }) => path);
-  const nodes = [...ofRole(evidence, "master"), ...ofRole(evidence, "agent")].map(({ plan }) => plan.address);
+  const nodes = [...nodesWithRole(evidence, "master"), ...nodesWithRole(evidence, "agent")].map(
+    ({ plan }) => plan.address,
+  );
   for (const text of requests) {
     const [, host = "", asked = ""] =
       /\/\/(\$\{MESOS_MATRIX_MASTER\}|[\w.-]+(?=:\d))[:\d]*(?:\/master(?=\/)|\/slave\(1\))?(\/[\w./-]*\w)/.exec(
@@ -203,7 +205,7 @@ function neverServed(evidence: Evidence, requests: readonly string[], version: s
 /** Detects a misspelled endpoint in the masters' request logs. */
 function misspelt(evidence: Evidence, version: string): string | undefined {
   const paths = everyEndpoint().map(({ path }) => path);
-  const lines = ofRole(evidence, "master").flatMap(({ log }) => log);
+  const lines = nodesWithRole(evidence, "master").flatMap(({ log }) => log);
   for (const { text } of lines) {
     const asked = /HTTP (?:GET|POST) for (?:\/master)?(\/api\/[\w./-]+) from/.exec(text)?.[1];
     if (asked === undefined || paths.includes(asked)) continue;
@@ -218,14 +220,14 @@ function misspelt(evidence: Evidence, version: string): string | undefined {
 }
 
 /** Whether the text contains exactly this path, rather than a longer path that starts or ends with it. */
-function namesPath(text: string, path: string): boolean {
+function mentionsPath(text: string, path: string): boolean {
   const end = text.indexOf(path) + path.length;
   return text.includes(path) && !/^[\w./-]*\w/.test(text.slice(end));
 }
 
 /** The active and completed frameworks of all masters. */
 function frameworksOf(evidence: Evidence): FrameworkState[] {
-  return ofRole(evidence, "master").flatMap(({ state }) => [
+  return nodesWithRole(evidence, "master").flatMap(({ state }) => [
     ...(state?.frameworks ?? []),
     ...(state?.completed_frameworks ?? []),
   ]);
@@ -237,7 +239,7 @@ function hasTasks({ tasks = [], completed_tasks: completed = [] }: FrameworkStat
 
 /** Detects that all CPUs are reserved for roles that the framework does not have. */
 function otherRole(evidence: Evidence, framework: FrameworkState): string | undefined {
-  const agents = ofRole(evidence, "master").flatMap(({ state }) => state?.slaves ?? []);
+  const agents = nodesWithRole(evidence, "master").flatMap(({ state }) => state?.slaves ?? []);
   const own = framework.roles ?? [framework.role ?? "*"];
   const reserved = agents.flatMap(({ reserved_resources: all = {} }) =>
     Object.entries(all)
@@ -263,7 +265,7 @@ function tooSmall(evidence: Evidence, idle: readonly FrameworkState[]): string |
   const { outcome, lines: testOutput = [] } = evidence.test ?? {};
   if (outcome?.timedOut !== true && firstMatch(testOutput, gaveUpWaiting) === undefined) return undefined;
   if (firstMatch(testOutput, /\b400\b|\bBad Request\b/i) !== undefined) return undefined;
-  const lines = ofRole(evidence, "master").flatMap(({ log }) => log.map(({ text }) => text));
+  const lines = nodesWithRole(evidence, "master").flatMap(({ log }) => log.map(({ text }) => text));
   if (lines.some((text) => text.includes("Processing ACCEPT call for offers"))) return undefined;
   const declines = lines.filter((text) => text.includes("Processing DECLINE call for offers"));
   const of = ({ name = "" }: FrameworkState): number =>
@@ -271,7 +273,7 @@ function tooSmall(evidence: Evidence, idle: readonly FrameworkState[]): string |
   const [framework] = idle.toSorted((a, b) => of(b) - of(a));
   const declined = framework === undefined ? 0 : of(framework);
   if (framework === undefined || declined === 0) return undefined;
-  const agents = ofRole(evidence, "master").flatMap(({ state }) => state?.slaves ?? []);
+  const agents = nodesWithRole(evidence, "master").flatMap(({ state }) => state?.slaves ?? []);
   const largest = ["cpus", "mem"].map(
     (name) => `${name}:${Math.max(0, ...agents.map((agent) => amountOf(agent.unreserved_resources, name)))}`,
   );
@@ -280,7 +282,7 @@ function tooSmall(evidence: Evidence, idle: readonly FrameworkState[]): string |
 
 /** Detects a framework that receives no offers because of a quota, or that never responds to its offers. */
 function unanswered(evidence: Evidence, framework: FrameworkState): string | undefined {
-  const lines = ofRole(evidence, "master").flatMap(({ log }) => log);
+  const lines = nodesWithRole(evidence, "master").flatMap(({ log }) => log);
   const quota = quotas(evidence);
   if (firstMatch(lines, /Sending .*offers? .*to framework/) === undefined)
     return quota === "" ? undefined : `the framework ${nameOf(framework)} got no offer${quota}`;
@@ -295,7 +297,7 @@ function unanswered(evidence: Evidence, framework: FrameworkState): string | und
  * an empty string if no role has a quota.
  */
 function quotas(evidence: Evidence): string {
-  const names = ofRole(evidence, "master").flatMap(({ metrics }) =>
+  const names = nodesWithRole(evidence, "master").flatMap(({ metrics }) =>
     Object.keys(metrics).flatMap(
       (key) => /^allocator\/mesos\/quota\/roles\/(.+?)\/resources\//.exec(key)?.[1] ?? [],
     ),

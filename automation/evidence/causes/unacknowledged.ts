@@ -1,5 +1,5 @@
 import type { Evidence, NodeEvidence } from "../evidence";
-import { firstLine, ofRole, type Cause } from "./cause";
+import { firstLine, nodesWithRole, type Cause } from "./cause";
 
 const remedy = "send ACKNOWLEDGE for each update that has a uuid";
 
@@ -15,7 +15,7 @@ export const unacknowledged: Cause = {
     // Do not blame the framework if a master died, because acknowledgements cannot be delivered without a leader.
     if (evidence.engine.some(({ node, action }) => action === "die" && node.startsWith("master")))
       return undefined;
-    const agents = ofRole(evidence, "agent");
+    const agents = nodesWithRole(evidence, "agent");
     const again = firstLine(agents, /Resending task status update (TASK_\w+) .*for task (\S+) of framework/);
     if (again === undefined) return neverAcknowledged(agents, evidence);
     const [, state = "", task = ""] = again.match;
@@ -42,7 +42,7 @@ function neverAcknowledged(agents: readonly NodeEvidence[], evidence: Evidence):
     const first = log.find(({ text }) => update.test(text));
     if (first === undefined) continue;
     const [, state = "", task = "", framework = ""] = update.exec(first.text) ?? [];
-    const left = [...ofRole(evidence, "master").flatMap((master) => master.log), ...log].find(
+    const left = [...nodesWithRole(evidence, "master").flatMap((master) => master.log), ...log].find(
       ({ text }) => text.includes(framework) && /hut(?:ting)? down framework | disconnected$/.test(text),
     );
     const seconds = Math.floor((Date.parse(left?.at ?? test.ended) - Date.parse(first.at)) / 1000);

@@ -1,7 +1,7 @@
 import { fieldsAdded, knowsField } from "../../../mesos/api/fields";
 import { wireChanges } from "../../../mesos/changes/wire";
 import { atLeast } from "../../../mesos/versions";
-import { complaintOf, ofRole, type Cause } from "./cause";
+import { failureMessageOf, nodesWithRole, type Cause } from "./cause";
 
 /**
  * The protobuf messages that frameworks fill in or wait for. Other messages are skipped, because they have
@@ -21,8 +21,8 @@ export const unknownField: Cause = {
   title: "a field or a value of the API that this release does not have",
   source: "apache/mesos include/mesos/v1/mesos.proto, 3rdparty/stout/include/stout/protobuf.hpp",
   find: (evidence) => {
-    const words = new Set(complaintOf(evidence.test)?.match(/\w+_\w+/g));
-    const mesos = [...ofRole(evidence, "master"), ...ofRole(evidence, "agent")];
+    const words = new Set(failureMessageOf(evidence.test)?.match(/\w+_\w+/g));
+    const mesos = [...nodesWithRole(evidence, "master"), ...nodesWithRole(evidence, "agent")];
     for (const version of new Set(mesos.flatMap((node) => node.version ?? []))) {
       const found = fieldsAdded(version, "master").find(
         ({ of, name }) => words.has(name) && frameworkMessages.includes(of) && !knowsField(name, version),

@@ -11,7 +11,7 @@ export const machineUrns = "**:Instance::*";
  * they are left and how to remove them.
  * @param failure Pulumi's error message
  */
-export async function leftAtGoogle(name: string, stack: Stack, failure: string): Promise<string> {
+export async function gcpLeftoversMessage(name: string, stack: Stack, failure: string): Promise<string> {
   const left = (await resourcesOf(stack).catch(() => []))
     .filter(({ type }) => type.startsWith("gcp:"))
     .map(({ type, outputs }) => {

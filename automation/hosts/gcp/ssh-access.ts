@@ -1,7 +1,7 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import type { GcpHosts } from "../../../components/hosts/gcp-hosts";
 import type { GcpTargetSpec } from "../../../config/spec";
-import { refusable } from "../../pulumi/program-refusal";
+import { catchRefusal } from "../../pulumi/program-refusal";
 
 /**
  * The `--target` pattern for the SSH firewall rule (components/hosts/gcp-network.ts). It matches the rule
@@ -20,7 +20,7 @@ export async function updateSshRule(
   machines: () => Promise<GcpHosts | undefined>,
   signal: AbortSignal,
 ): Promise<void> {
-  const program = refusable(async (): Promise<object> => ({ hosts: (await machines())?.pool }));
+  const program = catchRefusal(async (): Promise<object> => ({ hosts: (await machines())?.pool }));
   await stack.up({ program, target: [sshRule], signal, suppressOutputs: true, showSecrets: false });
 }
 

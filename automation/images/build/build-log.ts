@@ -77,7 +77,7 @@ export class BuildLog {
   #legacy(line: string): BuildEvent | undefined {
     const [, position, instruction = ""] = /^Step (\d+\/\d+) : (.*)$/.exec(line) ?? [];
     if (position !== undefined) {
-      const step = { position, instruction: oneSpaced(instruction) };
+      const step = { position, instruction: collapseWhitespace(instruction) };
       this.#legacyStep = { step, lines: [] };
       return { started: step };
     }
@@ -90,7 +90,8 @@ export class BuildLog {
     const section = this.#vertices.get(vertex);
     if (section === undefined) {
       const [, position, instruction = ""] = /^\[(?:[^\]]* )?(\d+\/\d+)\] (.*)$/.exec(text) ?? [];
-      const step = position === undefined ? undefined : { position, instruction: oneSpaced(instruction) };
+      const step =
+        position === undefined ? undefined : { position, instruction: collapseWhitespace(instruction) };
       this.#vertices.set(vertex, { step, lines: [] });
       return step === undefined ? undefined : { started: step };
     }
@@ -109,6 +110,6 @@ function keep(lines: string[], line: string): void {
   if (lines.length > keptLines) lines.shift();
 }
 
-function oneSpaced(text: string): string {
+function collapseWhitespace(text: string): string {
   return text.replace(/\s+/g, " ");
 }

@@ -61,7 +61,7 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
     BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
     // Use the engine's own builder, because other builders can neither see the engine's images nor store new ones
     // there.
-    BUILDX_BUILDER: await enginesBuilder(),
+    BUILDX_BUILDER: await engineBuilderName(),
   };
   try {
     await run({ args, env }, build, proxy, options);
@@ -137,7 +137,7 @@ function lacksBuildx(error: unknown): boolean {
  * Returns the name of the buildx builder that builds inside the current engine. It has the same name as the
  * Docker context.
  */
-async function enginesBuilder(): Promise<string> {
+async function engineBuilderName(): Promise<string> {
   return (await currentContext())?.Name ?? "default";
 }
 

@@ -9,7 +9,7 @@ export interface Download {
   readonly body: string;
 }
 
-const mostRedirects = 5;
+const maxRedirects = 5;
 
 /**
  * Sends a GET request, or a POST request if `json` is given, through the user's proxy. `fetch` is not used,
@@ -27,7 +27,7 @@ export async function download(
   for (let redirects = 0; ; redirects++) {
     const answer = await request(url, url.origin === first.origin ? authorization : undefined, signal, json);
     const { location } = answer.headers;
-    if (Math.floor(answer.status / 100) !== 3 || location === undefined || redirects === mostRedirects)
+    if (Math.floor(answer.status / 100) !== 3 || location === undefined || redirects === maxRedirects)
       return answer;
     url = new URL(location, url);
   }

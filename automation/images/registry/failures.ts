@@ -35,7 +35,10 @@ export async function unavailable(
   return new MissingImageError(subject + [...lines].join("\n"));
 }
 
-async function sentence({ reference, why, said }: PullFailure, options: ImageOptions): Promise<string> {
+async function sentence(
+  { reference, why, engineMessage }: PullFailure,
+  options: ImageOptions,
+): Promise<string> {
   const repository = repositoryOf(reference);
   const tag = reference.slice(repository.length + 1);
   switch (why) {
@@ -44,15 +47,15 @@ async function sentence({ reference, why, said }: PullFailure, options: ImageOpt
     case "denied":
       return `${reference} is not accessible: ${denied(repository, options)}`;
     case "schema-1":
-      return `${reference} has a schema 1 manifest, and converting it failed: ${said}\nConvert it with skopeo on another machine, and name the result as archive:.`;
+      return `${reference} has a schema 1 manifest, and converting it failed: ${engineMessage}\nConvert it with skopeo on another machine, and name the result as archive:.`;
     case "damaged":
       return `a layer of ${reference} is truncated or does not match its digest, so nothing was loaded\nTry again. If that fails too, the copy in ${placeOf(repository).host} or in a mirror is damaged.`;
     case "platform":
-      return `${reference} has no image for the engine's platform (${said})`;
+      return `${reference} has no image for the engine's platform (${engineMessage})`;
     case "limited":
       return `${placeOf(repository).host} refuses ${reference} because of its rate limit\nWait, log in with docker login, or name a mirror as registry:.`;
     case "unreachable":
-      return `no registry answers for ${reference} (${said})${proxyHint()}`;
+      return `no registry answers for ${reference} (${engineMessage})${proxyHint()}`;
   }
 }
 

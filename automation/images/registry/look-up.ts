@@ -48,7 +48,12 @@ export async function lookUp(
     const present = await findImage(reference);
     if (failure === undefined && present !== undefined) return found(reference, present, "registry");
     // Keep using an image that may have been built locally, because the registry has no newer version of it.
-    if (failure !== undefined && failure.why !== "unreachable" && present !== undefined && mayBeOwn(present))
+    if (
+      failure !== undefined &&
+      failure.why !== "unreachable" &&
+      present !== undefined &&
+      mayBeLocalBuild(present)
+    )
       return found(reference, present, "engine");
     if (failure === undefined) continue;
     failures.push(failure);
@@ -83,7 +88,7 @@ export function isFailed(answer: Found | readonly PullFailure[]): answer is read
  * Whether the image may have been built locally. In containerd's image store, even a local build has a digest, which
  * equals its id. Source: moby/moby daemon/containerd/image_inspect.go.
  */
-function mayBeOwn(image: EngineImage): boolean {
+function mayBeLocalBuild(image: EngineImage): boolean {
   return !isConverted(image) && image.digests.every((digest) => digest.endsWith(`@${image.id}`));
 }
 

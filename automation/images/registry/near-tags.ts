@@ -6,7 +6,7 @@ const maxSuggestions = 5;
 export function nearTags(wanted: string, tags: readonly string[]): string[] {
   const ranked = tags
     .filter((tag) => tag.length <= 128)
-    .map((tag) => ({ tag, common: commonBeginning(wanted, tag), distance: editDistance(wanted, tag) }))
+    .map((tag) => ({ tag, common: commonPrefixLength(wanted, tag), distance: editDistance(wanted, tag) }))
     .sort((a, b) => b.common - a.common || a.distance - b.distance || byNumbers(b.tag, a.tag));
   return ranked.slice(0, maxSuggestions).map(({ tag }) => tag);
 }
@@ -16,7 +16,7 @@ export function byNumbers(a: string, b: string): number {
   return a.localeCompare(b, "en", { numeric: true });
 }
 
-function commonBeginning(a: string, b: string): number {
+function commonPrefixLength(a: string, b: string): number {
   let length = 0;
   while (length < a.length && a[length] === b[length]) length++;
   return length;

@@ -19,7 +19,7 @@ export interface PullFailure {
   readonly reference: string;
   readonly why: Refusal;
   /** The engine's error message, on one line. */
-  readonly said: string;
+  readonly engineMessage: string;
 }
 
 /** Maps the pull error messages of all Docker versions to a reason. The first match wins. */
@@ -44,8 +44,8 @@ export function isFailedDownload({ why }: PullFailure): boolean {
 }
 
 /** Classifies the engine's error message. */
-export function refusalOf(said: string): Refusal {
-  return texts.find(([pattern]) => pattern.test(said))?.[1] ?? "unreachable";
+export function refusalOf(engineMessage: string): Refusal {
+  return texts.find(([pattern]) => pattern.test(engineMessage))?.[1] ?? "unreachable";
 }
 
 /**
@@ -75,10 +75,10 @@ export async function pull(
     return undefined;
   } catch (error) {
     if (!(error instanceof DockerError) || error instanceof NoEngineError) throw error;
-    const said = error.message
+    const engineMessage = error.message
       .replace(/^docker pull: (?:Error response from daemon: )?/, "")
       .replace(/\s+/g, " ");
-    return { reference, why: refusalOf(said), said };
+    return { reference, why: refusalOf(engineMessage), engineMessage };
   }
 }
 

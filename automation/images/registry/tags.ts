@@ -7,7 +7,7 @@ export type TagList = { readonly tags: readonly string[] } | { readonly why: str
 
 /** The timeout of each request in seconds, and the maximum number of pages. */
 const httpTimeout = 10;
-const mostPages = 20;
+const maxPages = 20;
 /**
  * Docker Hub's API server. Source: distribution/reference and moby/moby daemon/pkg/registry/config.go,
  * DefaultV2Registry.
@@ -55,7 +55,7 @@ async function pages(base: string, name: string, login: Registry["login"]): Prom
   const tags: string[] = [];
   let next: string | undefined = `/v2/${name}/tags/list?n=1000`;
   let authorization = login === undefined ? undefined : `Basic ${basic(login)}`;
-  for (let page = 0; next !== undefined && page < mostPages; page++) {
+  for (let page = 0; next !== undefined && page < maxPages; page++) {
     let response = await ask(base + next, authorization);
     if (response.status === 401) {
       const challenge = response.headers["www-authenticate"] ?? "";

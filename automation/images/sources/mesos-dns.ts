@@ -11,7 +11,7 @@ import { unavailable } from "../registry/failures";
 import { found, isFailed, publishedOrBuilt, type Found, type ImageOptions } from "../registry/look-up";
 import { isOwn, ownImage } from "./user-image";
 
-const another = 'image: { custom: { repository: my/mesos-dns, tag: "{version}" } }';
+const customImageExample = 'image: { custom: { repository: my/mesos-dns, tag: "{version}" } }';
 
 /**
  * Finds the Mesos-DNS image. By default this uses the published image if the engine or a registry has it, and otherwise
@@ -26,11 +26,11 @@ export async function mesosDnsImage(
   if (image !== undefined && isOwn(image)) return ownImage(image, options);
   const tag = mesosDnsImages.tags[release];
   const buildable = image === undefined && release === mesosDnsBuilt;
-  const ofModule = { before: () => builtBefore(), make: () => built(release, options) };
+  const ofModule = { before: () => findExistingBuild(), make: () => built(release, options) };
   if (tag === undefined) {
     if (buildable) return built(release, options);
     throw new PreconditionError(
-      `${mesosDnsImages.repository} has no image of Mesos-DNS ${release} (it has ${Object.keys(mesosDnsImages.tags).join(", ")})\nwrite mesosDns: { ${another} }`,
+      `${mesosDnsImages.repository} has no image of Mesos-DNS ${release} (it has ${Object.keys(mesosDnsImages.tags).join(", ")})\nwrite mesosDns: { ${customImageExample} }`,
     );
   }
   const references = referencesFor(`${mesosDnsImages.repository}:${tag}`, options.registry);
@@ -39,14 +39,14 @@ export async function mesosDnsImage(
   throw await unavailable(
     answer,
     options,
-    `use version ${mesosDnsBuilt}, which can be built, or write mesosDns: { ${another} }`,
+    `use version ${mesosDnsBuilt}, which can be built, or write mesosDns: { ${customImageExample} }`,
   );
 }
 
 async function built(release: string, options: ImageOptions): Promise<Found> {
   if (release !== mesosDnsBuilt) {
     throw new PreconditionError(
-      `only Mesos-DNS ${mesosDnsBuilt} can be built from its Go module, not ${release}\nwrite version: "${mesosDnsBuilt}", or mesosDns: { ${another} }`,
+      `only Mesos-DNS ${mesosDnsBuilt} can be built from its Go module, not ${release}\nwrite version: "${mesosDnsBuilt}", or mesosDns: { ${customImageExample} }`,
     );
   }
   if (!existsSync(program())) {
@@ -58,7 +58,7 @@ async function built(release: string, options: ImageOptions): Promise<Found> {
   return found(image.reference, image, "build");
 }
 
-async function builtBefore(): Promise<Found | undefined> {
+async function findExistingBuild(): Promise<Found | undefined> {
   const base = await findImage(localBase);
   if (base === undefined || !existsSync(program())) return undefined;
   const reference = buildReference(context(base.id));

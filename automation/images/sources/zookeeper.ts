@@ -24,7 +24,7 @@ export async function zookeeperImage(
   const wanted = version ?? defaultZookeeper;
   const references = referencesFor(`zookeeper:${wanted}`, options.registry);
   const buildable = packaged === wanted || packaged.startsWith(`${wanted}.`);
-  const packagedOne = { before: () => builtBefore(options), make: () => packagedZookeeper(options) };
+  const packagedOne = { before: () => findExistingBuild(options), make: () => packagedZookeeper(options) };
   const answer = await publishedOrBuilt(references, buildable ? packagedOne : undefined, options);
   if (!isFailed(answer)) return answer;
   throw await unavailable(
@@ -46,7 +46,7 @@ export async function packagedZookeeper(options: ImageOptions): Promise<Found> {
   return found(image.reference, image, "build");
 }
 
-async function builtBefore(options: ImageOptions): Promise<Found | undefined> {
+async function findExistingBuild(options: ImageOptions): Promise<Found | undefined> {
   if ((await findImage(localBase)) === undefined) return undefined;
   const reference = await packagedZookeeperReference(options);
   const image = await findImage(reference);

@@ -6,9 +6,9 @@ import { twinOf } from "../../../mesos/versions";
 import { oneOf } from "../../../config/problems/wording";
 import type { RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
-import { mostProbes, nextStep, type Found, type Standing } from "./search";
+import { maxProbes, nextStep, type Found, type VersionStatus } from "./search";
 import { isNewer, seriesBetween, type Member } from "./series";
-import { earlierVerdict, isConclusive, standingOf, testedCell, type Tested } from "./earlier-results";
+import { earlierVerdict, isConclusive, versionStatusOf, testedCell, type Tested } from "./earlier-results";
 import { fingerprint } from "../results/cell-basics";
 
 const axis = "mesos";
@@ -99,7 +99,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   // Count every tag toward the budget of test runs, even tags that share a commit and need only one run. The
   // spare runs let the search try releases before release candidates.
   const versions = series.slice(1).reduce((sum, { alike }) => sum + 1 + alike.length, 0);
-  const budget = mostProbes(versions);
+  const budget = maxProbes(versions);
   let cells = 0;
   for (const { version } of series) {
     const prints = [version, twinOf(version) ?? version].flatMap((tag) => {
@@ -124,7 +124,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     exitCode: answer.kind === "found" ? 0 : answer.kind === "interrupted" ? 130 : 1,
   });
   for (;;) {
-    const step = nextStep(series, standings(series, tested), budget - inside(series, tested));
+    const step = nextStep(series, versionStatuses(series, tested), budget - inside(series, tested));
     let version: string;
     if (step.kind === "probe") ({ version } = step);
     else {
@@ -219,10 +219,13 @@ function inside(series: readonly Member[], tested: ReadonlyMap<string, Tested>):
   return between.filter((one) => one !== undefined && !one.reused).length;
 }
 
-function standings(series: readonly Member[], tested: ReadonlyMap<string, Tested>): Map<string, Standing> {
+function versionStatuses(
+  series: readonly Member[],
+  tested: ReadonlyMap<string, Tested>,
+): Map<string, VersionStatus> {
   const good = tested.get(series[0]?.version ?? "");
   if (good === undefined) return new Map();
-  return new Map([...tested].map(([version, one]) => [version, standingOf(one, good)]));
+  return new Map([...tested].map(([version, one]) => [version, versionStatusOf(one, good)]));
 }
 
 /** Picks the matrix cell to bisect, by fixing one value on every axis except the Mesos version. */

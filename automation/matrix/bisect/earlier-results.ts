@@ -3,7 +3,7 @@ import type { CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
 import { readReport } from "../results/run-folder";
 import { runFolders } from "../results/previous-runs";
-import type { Standing } from "./search";
+import type { VersionStatus } from "./search";
 
 /** The result for one version. */
 export interface Tested {
@@ -82,7 +82,7 @@ export function isConclusive(verdict: CellResult["verdict"]): boolean {
 }
 
 /** Compares a version's verdict with that of the `good` version, which itself always counts as `same`. */
-export function standingOf({ verdict }: Tested, good: Tested): Standing {
+export function versionStatusOf({ verdict }: Tested, good: Tested): VersionStatus {
   if (verdict === "flaky") return "flaky";
   if (!isConclusive(verdict)) return "untestable";
   return passes(verdict) === passes(good.verdict) ? "same" : "changed";

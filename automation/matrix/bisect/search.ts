@@ -1,7 +1,7 @@
 import type { Member } from "./series";
 
 /** How a version's verdict compares with that of the `good` version. */
-export type Standing = "same" | "changed" | "flaky" | "untestable";
+export type VersionStatus = "same" | "changed" | "flaky" | "untestable";
 
 export interface Found {
   readonly kind: "found";
@@ -38,17 +38,18 @@ export type Step =
  */
 export function nextStep(
   series: readonly Member[],
-  known: ReadonlyMap<string, Standing>,
+  known: ReadonlyMap<string, VersionStatus>,
   budget: number,
 ): Step {
-  const standing = ({ version }: Member): Standing | undefined => known.get(version);
+  const standing = ({ version }: Member): VersionStatus | undefined => known.get(version);
   const [good, bad] = [series[0], series.at(-1)];
   if (good === undefined || bad === undefined) throw new Error("a series has two ends");
   for (const end of [good, bad]) {
     const found = standing(end);
     if (found === undefined) return { kind: "probe", version: end.version };
     const wanted = end === good ? "same" : "changed";
-    if (found !== wanted) return { kind: "impossible", why: endFault(end.version, found, good.version) };
+    if (found !== wanted)
+      return { kind: "impossible", why: boundaryProblem(end.version, found, good.version) };
   }
   const firstChanged = series.findIndex((member) => standing(member) === "changed");
   const lastSame = series.findLastIndex((member, i) => i < firstChanged && standing(member) === "same");
@@ -71,13 +72,13 @@ export function nextStep(
  * The maximum number of versions that a bisection tests in addition to `good` and `bad`, assuming that every
  * version can be tested.
  */
-export function mostProbes(versions: number): number {
+export function maxProbes(versions: number): number {
   return Math.ceil(Math.log2(Math.max(1, versions)));
 }
 
 function halving(untested: readonly Member[], budget: number): Member {
   const answers = untested.length + 1;
-  const room = 2 ** (Math.max(budget, mostProbes(answers)) - 1);
+  const room = 2 ** (Math.max(budget, maxProbes(answers)) - 1);
   const middle = (untested.length - 1) / 2;
   const allowed = untested
     .map((member, i) => ({ member, left: i + 1, right: untested.length - i, distance: Math.abs(i - middle) }))
@@ -88,7 +89,7 @@ function halving(untested: readonly Member[], budget: number): Member {
   return best.member;
 }
 
-function endFault(version: string, found: Standing, good: string): string {
+function boundaryProblem(version: string, found: VersionStatus, good: string): string {
   if (found === "untestable")
     return `${version} cannot be tested, so the versions in between cannot be searched`;
   if (found === "flaky") return `${version} is flaky, so the search cannot rely on it`;

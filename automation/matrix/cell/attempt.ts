@@ -14,7 +14,7 @@ import { CellRecord, steadyClock } from "../results/timeline";
 import { takeDown } from "../../cluster/down";
 import { listenToEngine, type Listening } from "../../evidence/engine-events";
 import { keepEvidence } from "../../evidence/keep";
-import { inOrder } from "../../evidence/story";
+import { mergeByTime } from "../../evidence/story";
 import { cellExpiry } from "../../inventory/expiry";
 import { ownProcess } from "../../system/process-name";
 import type { CellBasics } from "../results/cell-basics";
@@ -34,7 +34,7 @@ import {
   type Progress,
   untouched,
 } from "../../worker/protocol";
-import { startWorker, underSignals } from "../../worker/spawn";
+import { startWorker, withSignalForwarding } from "../../worker/spawn";
 
 /** The progress callback and abort signals for an attempt. */
 export interface AttemptOptions {
@@ -141,7 +141,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
       : { cluster: lease.change.after.spec.name, reused: lease.leader !== undefined }),
     attempts: [],
     ...times,
-    events: inOrder(times.events, [
+    events: mergeByTime(times.events, [
       ...(evidence?.story ?? []),
       ...(outcome.upgrade?.steps ?? []),
       ...(outcome.drill?.steps ?? []),
@@ -175,7 +175,7 @@ async function upgradeOf(
  * Moves the previous attempt's files into a subfolder, to empty the cell's folder. The folder is renamed as a
  * whole, because we cannot move individual files that a test's container created as root.
  */
-export function setAside(folder: string, attempt: number): void {
+export function archivePreviousAttempt(folder: string, attempt: number): void {
   if (attempt === 1 || !existsSync(folder)) return;
   const whole = `${folder}.aside`;
   renameSync(folder, whole);
@@ -205,7 +205,7 @@ async function workerOutcome(
     record.progress(progress.phase, progress.text);
     options.onProgress(progress);
   });
-  const end = await underSignals(worker, options);
+  const end = await withSignalForwarding(worker, options);
   if ("answer" in end) return end.answer;
   if (end.killed) endLeftoverProcesses(spec.name);
   if (end.killed) return { ...untouched, up: { kind: "ready" }, interrupted: true };

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { DrillSpec } from "../../../config/drills/drill-spec";
 import { failureMessage } from "../../../engine/failure";
 import { leaderView } from "../../drills/leader-view";
-import { presentIn } from "../../drills/moment";
+import { presentIds } from "../../drills/moment";
 import { performDrill } from "../../drills/perform";
 import { withSite } from "../../drills/running-cluster";
 import { registryOf } from "../../images/registry/look-up";
@@ -20,7 +20,7 @@ export interface CellDrill extends Meanwhile<DrillOutcome> {
  * Starts a drill that runs alongside the test. Resolves once its preparation has succeeded or failed, so that
  * the test does not start too early.
  */
-export async function drillMeanwhile(
+export async function drillDuringTest(
   { change, out, test }: CellJob,
   drill: DrillSpec,
   signal: AbortSignal,
@@ -30,27 +30,30 @@ export async function drillMeanwhile(
   const plan = located(change.after.plan);
   const prepared = new AbortController();
   const begun = new AbortController();
-  const running = meanwhile({ source: "drill", out, onStep: say }, async ({ testEnded, step, tellTest }) => {
-    try {
-      const registry = registryOf(change.after.spec.registry);
-      const outcome = await withSite(plan, drill, { signal, say, registry }, async (site) => {
-        const earlier = presentIn(await leaderView(plan.readiness, site.links));
+  const running = meanwhile(
+    { source: "drill", out, onStep: say },
+    async ({ testEnded, step, writeMarkerFile }) => {
+      try {
+        const registry = registryOf(change.after.spec.registry);
+        const outcome = await withSite(plan, drill, { signal, say, registry }, async (site) => {
+          const earlier = presentIds(await leaderView(plan.readiness, site.links));
+          prepared.abort();
+          await aborted(AbortSignal.any([begun.signal, testEnded]));
+          const needsFramework = test.framework !== false;
+          const options = { signal, testEnded, earlier, needsFramework, onStep: step, onWaiting: say };
+          // Give the drill no timeout, because the test's timeout already limits it.
+          return performDrill(plan, drill, site, { ...options, momentSeconds: Infinity });
+        }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
+        // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
+        if (!testEnded.aborted && !signal.aborted) writeMarkerFile("drilled", name);
+        return outcome;
+      } catch (error) {
+        return { name, error: failureMessage(error) };
+      } finally {
         prepared.abort();
-        await aborted(AbortSignal.any([begun.signal, testEnded]));
-        const needsFramework = test.framework !== false;
-        const options = { signal, testEnded, earlier, needsFramework, onStep: step, onWaiting: say };
-        // Give the drill no timeout, because the test's timeout already limits it.
-        return performDrill(plan, drill, site, { ...options, momentSeconds: Infinity });
-      }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
-      // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
-      if (!testEnded.aborted && !signal.aborted) tellTest("drilled", name);
-      return outcome;
-    } catch (error) {
-      return { name, error: failureMessage(error) };
-    } finally {
-      prepared.abort();
-    }
-  });
+      }
+    },
+  );
   await aborted(prepared.signal);
   return { ...running, begin: () => begun.abort() };
 }

@@ -18,7 +18,7 @@ interface Context {
   /** Adds a line to the cell's events and its progress. */
   readonly step: (text: string) => void;
   /** Creates a file in the test's output folder, so that the test can wait for it. */
-  readonly tellTest: (file: (typeof signs)[number], text: string) => void;
+  readonly writeMarkerFile: (file: (typeof signs)[number], text: string) => void;
 }
 
 /**
@@ -37,7 +37,7 @@ export function meanwhile<Outcome>(
       steps.push({ at: new Date().toISOString(), source, text });
       onStep(text);
     },
-    tellTest: (file, text) => writeFileSync(path.join(out, file), `${text}\n`),
+    writeMarkerFile: (file, text) => writeFileSync(path.join(out, file), `${text}\n`),
   });
   return {
     end: async () => {

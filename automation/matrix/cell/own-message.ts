@@ -11,7 +11,7 @@ const longest = 4000;
 const trace =
   /^(?:\[ERROR\])?\s+at \S|^\s*\.\.\. \d+ (?:more|common frames)|^\s+File ".*", line \d+|^goroutine \d+ \[|^\s+\S+\.go:\d+ \+0x|^created by |^[\w./*()-]+\([^()]*\)$|^\s+from \S+:\d+:in |^stack backtrace:$|^\s+\d+: (?:.*::|0x)|^\s*(?:> *)?\d* \| /;
 /** Boilerplate that tools print after any failure. */
-const farewell =
+const failureBoilerplate =
   /^\s*$|^Node\.js v\d|^npm (?:ERR!|error)|^make(?:\[\d+\])?: \*\*\* .*Error \d+|^exit status \d+$|^FAIL(?:\s|$)|^=+ .* =+$|^[-=]{20,}$|^Ran \d+ tests? in |^FAILED \([a-z ]+=\d+|^note: run with `RUST_BACKTRACE|^note: Some details are omitted|^\[ERROR\] *(?:$|To see the full|Re-run Maven|For more information|\[Help \d|Please refer|-> \[Help|After correcting|mvn )|^\[INFO\]|^error: test failed, to rerun pass |^error: \d+ targets? failed|^for a test that begins now: |^ +`-|^(?:Test Suites|Tests|Snapshots|Time): |^Ran all test suites|^rake aborted!$|^Command failed with status \(|^Tasks: TOP |^\(See full trace by running task/;
 /** Matches the first line of a multi-line failure message. */
 const heading =
@@ -29,7 +29,7 @@ export function ownMessage(output: readonly string[], named = true): string {
   const lines = withoutList(withoutFields(output.map((line) => readableLine(line, longest))));
   const summary = messageFromTestTool(lines, maxLines, (line) => trace.test(line), named);
   if (summary !== undefined) return clip(summary, longest);
-  const says = (line: string): boolean => !trace.test(line) && !farewell.test(line);
+  const says = (line: string): boolean => !trace.test(line) && !failureBoilerplate.test(line);
   const last = lines.findLastIndex(says);
   // If a tool found no tests, its output is all boilerplate, so fall back to the first non-empty line.
   if (last < 0) return lines.find((line) => line.trim() !== "")?.trim() ?? "";

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { errorMessage } from "../../../engine/error-message";
-import type { BroughtUp } from "../../cluster/up";
+import type { BringUpResult } from "../../cluster/up";
 import { takeDown } from "../../cluster/down";
 import type { TestEvidence } from "../../evidence/evidence";
 import { TestLines } from "../../evidence/test-lines";
@@ -16,14 +16,14 @@ import {
   type TestOutcome,
   type UpgradeOutcome,
   type UpOutcome,
-  runnerGone,
+  runnerDiedReason,
   untouched,
 } from "../../worker/protocol";
 import { drillPassed } from "../results/verdicts";
 import { saveBlueprint } from "../warm/blueprint";
 import { awaitSignature } from "../warm/signature";
 import { runTest } from "./test";
-import { upgradeMeanwhile } from "./upgrade";
+import { upgradeDuringTest } from "./upgrade";
 
 /**
  * Runs one cell: creates the cluster, runs the test, collects evidence of a failure, and destroys the
@@ -53,9 +53,9 @@ export async function runCell(
     const upgrade =
       job.upgrade === undefined
         ? undefined
-        : upgradeMeanwhile({ ...job, upgrade: job.upgrade }, signal, news);
+        : upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
     const drill =
-      job.drill && (await (await import("./drill.js")).drillMeanwhile(job, job.drill, signal, news));
+      job.drill && (await (await import("./drill.js")).drillDuringTest(job, job.drill, signal, news));
     try {
       outcome = await runTest(job, {
         signal,
@@ -97,7 +97,7 @@ export async function runCell(
     ...(upgraded === undefined ? {} : { upgrade: upgraded }),
     ...(drilled === undefined ? {} : { drill: drilled }),
   };
-  if (signal.reason === runnerGone) return result;
+  if (signal.reason === runnerDiedReason) return result;
   // Collect no logs after Ctrl-C: an interrupted cell has not failed, and the user wants it removed
   // quickly.
   if (!signal.aborted && (passed ? job.keep.passed : job.keep.failed)) {
@@ -129,7 +129,7 @@ async function clusterFor(
   { change, warm }: CellJob,
   signal: AbortSignal,
   onProgress: (phase: Phase, text: string) => void,
-): Promise<BroughtUp> {
+): Promise<BringUpResult> {
   if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, stack: undefined };
   onProgress("create", "");
   const created = await (await import("../../cluster/up.js")).bringUp(change, { signal, onProgress });

@@ -6,7 +6,7 @@ import type { ClusterPlan } from "../../../plan/types";
 import { bindMountArgs, isMissingBindSource } from "../../../engine/bind-mount";
 import { docker } from "../../../engine/docker";
 import { PreconditionError } from "../../../engine/precondition";
-import { copyBack, copyInto, forwardSigns } from "./test-files-copy";
+import { copyBack, copyInto, forwardMarkerFiles } from "./test-files-copy";
 import { reclaimFiles } from "./test-files-owner";
 
 /** The settings of a test's container. */
@@ -75,7 +75,7 @@ export async function createTestContainer(
   const wanted = (file: string): boolean =>
     needed.includes(file) || !file.startsWith(`${path.dirname(folders.out)}/`);
   for (const mount of mounts) await copyInto(name, mount, wanted, signal);
-  const stopForwarding = forwardSigns(name, folders.out, signal);
+  const stopForwarding = forwardMarkerFiles(name, folders.out, signal);
   return created(async () => {
     const warnings = stopForwarding();
     await copyBack(name, folders.out);

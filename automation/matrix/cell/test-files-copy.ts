@@ -43,7 +43,7 @@ export async function copyInto(
  * test may wait for them.
  * @returns a function that stops the copying, and returns a warning for each file that could not be copied
  */
-export function forwardSigns(container: string, out: string, signal: AbortSignal): () => string[] {
+export function forwardMarkerFiles(container: string, out: string, signal: AbortSignal): () => string[] {
   const warnings: string[] = [];
   const awaited = new Set(signs.map((name) => path.join(out, name)));
   const timer = setInterval(() => {

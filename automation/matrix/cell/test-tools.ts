@@ -7,21 +7,21 @@ interface FailedTest {
 
 /** Parsers for test tools whose last lines of output do not explain the failures. */
 const tools: readonly ((lines: readonly string[]) => readonly FailedTest[])[] = [
-  ofPytest,
-  ofCargo,
-  ofRustc,
-  ofCompiler,
-  ofGoPanic,
-  ofGo,
-  ofVitest,
-  ofTap,
-  ofMocha,
-  ofJest,
-  ofUnittest,
-  ofMinitest,
-  ofRspec,
-  ofGoogleTest,
-  ofCtest,
+  parsePytest,
+  parseCargo,
+  parseRustc,
+  parseCompiler,
+  parseGoPanic,
+  parseGo,
+  parseVitest,
+  parseTap,
+  parseMocha,
+  parseJest,
+  parseUnittest,
+  parseMinitest,
+  parseRspec,
+  parseGoogleTest,
+  parseCtest,
 ];
 
 /**
@@ -46,7 +46,7 @@ export function messageFromTestTool(
     ]);
     return summaryLines.slice(0, maxLines).join("\n");
   }
-  return ofBuildTool(lines, isTrace)?.slice(0, maxLines).join("\n");
+  return parseBuildTool(lines, isTrace)?.slice(0, maxLines).join("\n");
 }
 
 /** Returns the lines before the first one that matches `isEnd`, or all lines if none matches. */
@@ -59,7 +59,7 @@ function until(lines: readonly string[], isEnd: (line: string) => boolean): read
  * Parses pytest failures, whose error lines start with E. In a chain of exceptions, only the last one is
  * used.
  */
-function ofPytest(lines: readonly string[]): FailedTest[] {
+function parsePytest(lines: readonly string[]): FailedTest[] {
   // pytest separates the parts of a comparison with a line that contains only "E".
   const errorPrefix = /^E(?: {3,}|$)/;
   const tests: { readonly name: string; lines: string[] }[] = [];
@@ -88,7 +88,7 @@ function ofPytest(lines: readonly string[]): FailedTest[] {
  * Parses cargo test failures. Each test's name is followed by a panic with its location, or by the error that
  * it returned.
  */
-function ofCargo(lines: readonly string[]): FailedTest[] {
+function parseCargo(lines: readonly string[]): FailedTest[] {
   return sections(lines, /^---- (.+) stdout ----$/).map(({ name, lines: below }) => {
     const messageLines = until(below, (text) => /^(?:stack backtrace|failures):$|^note: /.test(text));
     const start = messageLines.findLastIndex((text) => /^thread '.*' .*panicked at |^Error: /.test(text));
@@ -100,7 +100,7 @@ function ofCargo(lines: readonly string[]): FailedTest[] {
 }
 
 /** Parses rustc errors. Each error's location is on the following line. */
-function ofRustc(lines: readonly string[]): FailedTest[] {
+function parseRustc(lines: readonly string[]): FailedTest[] {
   return lines.flatMap((line, i) => {
     const place = /^ *--> (\S+:\d+):\d+$/.exec(lines[i + 1] ?? "")?.[1];
     return place !== undefined && /^error(?:\[E\d+\])?: /.test(line)
@@ -110,7 +110,7 @@ function ofRustc(lines: readonly string[]): FailedTest[] {
 }
 
 /** Parses gcc and clang errors, which may be followed by warnings. */
-function ofCompiler(lines: readonly string[]): FailedTest[] {
+function parseCompiler(lines: readonly string[]): FailedTest[] {
   const errors = lines.filter((line) => /^\S+:\d+:\d+: (?:fatal )?error: /.test(line));
   return errors.map((line) => ({ name: "", lines: [line] }));
 }
@@ -119,7 +119,7 @@ function ofCompiler(lines: readonly string[]): FailedTest[] {
  * Parses a Go panic, which ends all tests in a package. Returns the panic message, and the first file in the
  * stack that is not part of Go itself.
  */
-function ofGoPanic(lines: readonly string[]): FailedTest[] {
+function parseGoPanic(lines: readonly string[]): FailedTest[] {
   const at = lines.findIndex((line) => line.startsWith("panic: "));
   if (at < 0 || !lines.some((line) => /^goroutine \d+ \[/.test(line))) return [];
   const stacks = lines.slice(at).map((line) => /^\s+(\/\S+\.go:\d+)\b/.exec(line)?.[1]);
@@ -137,7 +137,7 @@ function ofGoPanic(lines: readonly string[]): FailedTest[] {
  * Parses Go test failures. A test's messages follow its name, but `go test -v` prints them earlier, mixed
  * with those of other tests.
  */
-function ofGo(lines: readonly string[]): FailedTest[] {
+function parseGo(lines: readonly string[]): FailedTest[] {
   const messageLines = new Map<string, string>();
   const failed: string[] = [];
   const isVerbose = lines.some((line) => line.startsWith("=== RUN "));
@@ -158,7 +158,7 @@ function ofGo(lines: readonly string[]): FailedTest[] {
 }
 
 /** Parses Vitest failures. Each message runs from its heading to the source location. */
-function ofVitest(lines: readonly string[]): FailedTest[] {
+function parseVitest(lines: readonly string[]): FailedTest[] {
   return lines.flatMap((head, i) => {
     const name = /^ FAIL {2}(.+)$/.exec(head)?.[1];
     if (name === undefined) return [];
@@ -173,7 +173,7 @@ function ofVitest(lines: readonly string[]): FailedTest[] {
  * Parses TAP output, including the details that Node's test runner adds. A parent of failed subtests has no
  * message of its own.
  */
-function ofTap(lines: readonly string[]): FailedTest[] {
+function parseTap(lines: readonly string[]): FailedTest[] {
   return lines.flatMap((head, i) => {
     const name = /^ *not ok \d+ - (?!.*# (?:TODO|SKIP)\b)(.+)$/i.exec(head)?.[1];
     if (name === undefined) return [];
@@ -206,7 +206,7 @@ function sections(lines: readonly string[], head: RegExp): FailedTest[] {
  * Parses Mocha failures. After the failure count, each has a title (which may span lines and ends with a
  * colon) and then the error.
  */
-function ofMocha(lines: readonly string[]): FailedTest[] {
+function parseMocha(lines: readonly string[]): FailedTest[] {
   const count = lines.findLastIndex((line) => /^ {2}\d+ failing$/.test(line));
   return sections(count < 0 ? [] : lines.slice(count), /^ {2}\d+\) (.+)$/).map((test) => {
     const all = [test.name, ...test.lines].map((line) => line.trim());
@@ -222,7 +222,7 @@ function ofMocha(lines: readonly string[]): FailedTest[] {
  * Parses Jest failures. Console output uses the same kind of heading as a failure, and a long run repeats its
  * failures at the end.
  */
-function ofJest(lines: readonly string[]): FailedTest[] {
+function parseJest(lines: readonly string[]): FailedTest[] {
   const summary = Math.max(0, lines.lastIndexOf("Summary of all failing tests"));
   const tests = sections(lines.slice(summary), /^ {2}● (.+)$/).filter(({ name }) => name !== "Console");
   return tests.map(({ name, lines: below }) => {
@@ -236,7 +236,7 @@ function ofJest(lines: readonly string[]): FailedTest[] {
 }
 
 /** Parses Python unittest failures. The error is the first unindented line after the last traceback. */
-function ofUnittest(lines: readonly string[]): FailedTest[] {
+function parseUnittest(lines: readonly string[]): FailedTest[] {
   const isRuler = (line: string): boolean => /^[-=]{70}$/.test(line);
   if (!lines.includes("=".repeat(70))) return [];
   return sections(lines, /^(?:FAIL|ERROR): (\w+) \([\w.]+\)/).map(({ name, lines: below }) => {
@@ -250,11 +250,11 @@ function ofUnittest(lines: readonly string[]): FailedTest[] {
  * Parses minitest failures. `1) Failure:` is followed by the test's name and its message. An error's stack is
  * indented.
  */
-function ofMinitest(lines: readonly string[]): FailedTest[] {
+function parseMinitest(lines: readonly string[]): FailedTest[] {
   return sections(lines, /^ *(?:\d+\) )?(Failure|Error):$/).flatMap(({ lines: [head = "", ...below] }) => {
     if (!head.includes("#") || !head.endsWith(":")) return [];
     const messageLines = until(below, (line) => /^\d+ runs, |^ +\S+:\d+:in |^ *\d+\) Skipped:$/.test(line));
-    return { name: head.replace(/(?: \[[^[\]]*\])?:$/, ""), lines: comparedByMinitest(messageLines) };
+    return { name: head.replace(/(?: \[[^[\]]*\])?:$/, ""), lines: minitestComparison(messageLines) };
   });
 }
 
@@ -262,7 +262,7 @@ function ofMinitest(lines: readonly string[]): FailedTest[] {
  * Puts the expected and actual values on one line. minitest prints short values on separate lines, and long
  * ones as a diff.
  */
-function comparedByMinitest(messageLines: readonly string[]): readonly string[] {
+function minitestComparison(messageLines: readonly string[]): readonly string[] {
   const [first = "", second = "", , wanted = "", got = ""] = messageLines;
   if (messageLines.length === 2 && second.startsWith("  Actual: ")) return [`${first}, ${second.trim()}`];
   const isDiff = messageLines.length === 5 && first === "--- expected";
@@ -273,7 +273,7 @@ function comparedByMinitest(messageLines: readonly string[]): readonly string[] 
  * Parses RSpec failures. An example's name is followed by its source line, the message, and the stack with
  * `#` prefixes.
  */
-function ofRspec(lines: readonly string[]): FailedTest[] {
+function parseRspec(lines: readonly string[]): FailedTest[] {
   const start = lines.lastIndexOf("Failures:");
   return sections(start < 0 ? [] : lines.slice(start), /^ +\d+\) (.+)$/).map(({ name, lines: below }) => {
     const messageLines = until(
@@ -292,7 +292,7 @@ function ofRspec(lines: readonly string[]): FailedTest[] {
  * Parses GoogleTest failures. Each failed check is printed as a location and a comparison between the test's
  * start and its result. Only the first check is used.
  */
-function ofGoogleTest(lines: readonly string[]): FailedTest[] {
+function parseGoogleTest(lines: readonly string[]): FailedTest[] {
   const place = /^(?:.*\/)?([^/]+): Failure$/;
   // Limit the lines per failed check, because nothing separates a check's message from the log output that follows.
   const longestCheck = 5;
@@ -313,7 +313,7 @@ function ofGoogleTest(lines: readonly string[]): FailedTest[] {
  * Parses ctest failures, which are listed at the end. A test's output follows its result, but only with
  * --output-on-failure.
  */
-function ofCtest(lines: readonly string[]): FailedTest[] {
+function parseCtest(lines: readonly string[]): FailedTest[] {
   const verdicts = sections(lines, /^ *\d+\/\d+ Test +#\d+: (.+?) \.{3}/);
   const list = lines.lastIndexOf("The following tests FAILED:");
   return (list < 0 ? [] : lines.slice(list)).flatMap((line) => {
@@ -339,7 +339,7 @@ const summaries: readonly { readonly head: RegExp; readonly end: RegExp }[] = [
 /** Matches Maven's line prefixes and separator lines. */
 const level = /^\[(?:ERROR|INFO)\] +(?:-+$)?|^(?:Failed tests|Tests in error):/;
 
-function ofBuildTool(
+function parseBuildTool(
   lines: readonly string[],
   isTrace: (line: string) => boolean,
 ): readonly string[] | undefined {

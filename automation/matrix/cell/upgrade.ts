@@ -12,13 +12,13 @@ import { meanwhile, type Meanwhile } from "./meanwhile";
  * replaced, so Pulumi is not involved. The new plan is saved in the cluster's record, and the next `up` updates
  * the stack.
  */
-export function upgradeMeanwhile(
+export function upgradeDuringTest(
   { change, out, upgrade }: CellJob & Required<Pick<CellJob, "upgrade">>,
   signal: AbortSignal,
   onStep: (text: string) => void,
 ): Meanwhile<Omit<UpgradeOutcome, "steps">> {
   const to = upgrade.spec.masters.version;
-  return meanwhile({ source: "upgrade", out, onStep }, async ({ testEnded, step, tellTest }) => {
+  return meanwhile({ source: "upgrade", out, onStep }, async ({ testEnded, step, writeMarkerFile }) => {
     const either = AbortSignal.any([signal, testEnded]);
     try {
       await pause(upgrade.after * 1000, undefined, { signal: either });
@@ -36,7 +36,7 @@ export function upgradeMeanwhile(
       if (failure !== undefined) return { to, over: false, failure: failure.message };
       recordCluster(after);
       step(`every node is Mesos ${to}`);
-      tellTest("upgraded", to);
+      writeMarkerFile("upgraded", to);
       return { to, over: true, failure: undefined };
     } catch (error) {
       return { to, over: false, failure: either.aborted ? undefined : failureMessage(error) };

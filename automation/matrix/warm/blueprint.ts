@@ -50,7 +50,7 @@ export function readBlueprint(cluster: string): Blueprint {
  * reset, Pulumi's state refers to containers that no longer exist, so the update would fail.
  * @throws PreconditionError
  */
-export function refuseIfEverWarm(cluster: string): void {
+export function requireNeverWarm(cluster: string): void {
   if (!existsSync(fileOf(cluster))) return;
   throw new PreconditionError(
     `${cluster} was created by run --reuse, and such a cluster cannot be changed\ncreate a cluster of your own with mesos-matrix up`,

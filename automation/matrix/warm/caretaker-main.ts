@@ -10,7 +10,7 @@ import { LockedError, takeLock, type Lock } from "../../system/lock-file";
 import { caretakerLock } from "./caretaker";
 import { removeClaimed } from "./claim";
 import { saveFailure } from "./failures";
-import { dueChore } from "./policy";
+import { dueMaintenance } from "./policy";
 import { resetCluster } from "./reset";
 
 const pollMilliseconds = 250;
@@ -28,7 +28,7 @@ async function main(name: string): Promise<void> {
   if (own === undefined) return;
   try {
     for (let failures = 0; readWarm(name) !== undefined && failures < maxFailures;) {
-      await doDueChore(name).catch(() => pause(pollMilliseconds * 2 ** ++failures));
+      await runDueMaintenance(name).catch(() => pause(pollMilliseconds * 2 ** ++failures));
       await pause(pollMilliseconds);
     }
   } finally {
@@ -36,16 +36,16 @@ async function main(name: string): Promise<void> {
   }
 }
 
-function choreOf(name: string): ReturnType<typeof dueChore> {
+function pendingMaintenance(name: string): ReturnType<typeof dueMaintenance> {
   const record = readWarm(name);
-  const due = record && dueChore(record, new Date());
+  const due = record && dueMaintenance(record, new Date());
   return record !== undefined && due === "removal"
-    ? dueChore(record, new Date(), readRecord(name)?.extended)
+    ? dueMaintenance(record, new Date(), readRecord(name)?.extended)
     : due;
 }
 
-async function doDueChore(name: string): Promise<void> {
-  const chore = warmStatus(name)?.claim === undefined ? choreOf(name) : undefined;
+async function runDueMaintenance(name: string): Promise<void> {
+  const chore = warmStatus(name)?.claim === undefined ? pendingMaintenance(name) : undefined;
   if (chore === undefined) return;
   const slot = freeSlot();
   if (slot === undefined) return;
@@ -53,7 +53,7 @@ async function doDueChore(name: string): Promise<void> {
   try {
     // Check again that the reset or removal is still due, because a run may have used the cluster before this
     // process locked it.
-    if (!("release" in claim) || choreOf(name) !== chore) return;
+    if (!("release" in claim) || pendingMaintenance(name) !== chore) return;
     if (chore === "reset") {
       await resetCluster(name, { onProgress: () => undefined });
       return;

@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { lockAndTakeDown } from "../../cluster/down";
 import { changeWarm, readWarm, tryClaim, type ClaimWork } from "../../inventory/warm-record";
 import type { Lock } from "../../system/lock-file";
-import { lifeOf } from "../../system/process-name";
+import { livenessOf } from "../../system/process-name";
 
 /**
  * Takes the exclusive lock on a warm cluster, waiting while another process resets or removes the cluster.
@@ -17,7 +17,7 @@ export async function claimWhenIdle(
     const claim = tryClaim(name, work);
     if ("release" in claim) return claim;
     // Give up if a test holds the lock, or if the holder is on another machine, where we cannot detect that it died.
-    if (claim.work === "test" || lifeOf(claim.process) === "elsewhere") return undefined;
+    if (claim.work === "test" || livenessOf(claim.process) === "elsewhere") return undefined;
     if (!waited) onWait();
     await pause(50, undefined, { signal });
   }

@@ -8,7 +8,7 @@ export const defaultIdleTimeout = 30 * 60;
  * Decides whether an unlocked warm cluster is due to be reset or removed.
  * @param extended the ISO expiry time that was set with `extend`, if any
  */
-export function dueChore(
+export function dueMaintenance(
   { state, idleUntil, resetAt = "" }: Pick<WarmRecord, "state" | "idleUntil" | "resetAt">,
   now: Date,
   extended = "",

@@ -26,7 +26,7 @@ import { ensureCaretaker } from "./caretaker";
 import { claimWhenIdle, removeClaimed } from "./claim";
 import { takeFailure } from "./failures";
 import { evictionOrder } from "./policy";
-import { matchingChange, readyForTest, type PlanAs } from "./reuse";
+import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 
 /** One cell's exclusive use of a warm cluster, which lasts until the cell calls `end`. */
 export interface Lease {
@@ -82,7 +82,7 @@ export class WarmPool {
   }
 
   /** Leases the cell's warm cluster if a matching one exists, and otherwise plans a new cluster. */
-  async lease(cell: CellSpec, planAs: PlanAs, progress: Progress): Promise<Lease> {
+  async lease(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Lease> {
     const candidates = this.#all()
       .filter((one) => one.folder === this.#folder && one.cell === cell.displayName)
       .sort((a, b) => Number(b.state === "ready") - Number(a.state === "ready"));
@@ -113,7 +113,7 @@ export class WarmPool {
   async #reuse(
     warm: WarmRecord,
     cell: CellSpec,
-    planAs: PlanAs,
+    planAs: ClusterPlanner,
     progress: Progress,
   ): Promise<Lease | undefined> {
     const { name } = warm;
@@ -148,7 +148,7 @@ export class WarmPool {
     }
   }
 
-  async #create(cell: CellSpec, planAs: PlanAs, progress: Progress): Promise<Lease> {
+  async #create(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Lease> {
     const { matrix, test, idleTimeout } = this.options;
     const { cluster, displayName } = cell;
     const needed = (): number => [...this.#running.values()].reduce((a, b) => a + b, cellMemory(cluster));

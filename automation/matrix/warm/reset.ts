@@ -9,7 +9,7 @@ import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { takeLock } from "../../system/lock-file";
 import { stackLock } from "../../system/paths";
 import { buildFrom, readBlueprint } from "./blueprint";
-import { awaitSignature, mountedFiles, type Signed } from "./signature";
+import { awaitSignature, mountedFiles, type ClusterSignature } from "./signature";
 import { uploadArchives } from "./uploads";
 
 export interface ResetOptions {
@@ -45,7 +45,7 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
     await buildFrom(blueprint, plan, files);
     const proof = await proveReady(plan.readiness, options);
     if (!("ready" in proof)) throw new Error(proof.message);
-    const sign = async (): Promise<Signed> => {
+    const sign = async (): Promise<ClusterSignature> => {
       const signed = await awaitSignature(plan, options.signal, mounted);
       // Check for extra frameworks. A reset keeps the cluster's addresses, so a scheduler that outlived its
       // test can subscribe to the new master.

@@ -13,7 +13,7 @@ import { signatureOf } from "./signature";
 import { hasCurrentContents } from "./uploads";
 
 /** Plans the cell's cluster as a new cluster with the given name and owner. */
-export type PlanAs = (name: string, ownership: Ownership) => Promise<ClusterChange>;
+export type ClusterPlanner = (name: string, ownership: Ownership) => Promise<ClusterChange>;
 
 /**
  * Checks whether a cell can reuse a warm cluster, by planning the cell under that cluster's name. Returns
@@ -22,7 +22,7 @@ export type PlanAs = (name: string, ownership: Ownership) => Promise<ClusterChan
  */
 export async function matchingChange(
   name: string,
-  planAs: PlanAs,
+  planAs: ClusterPlanner,
   seconds: number,
 ): Promise<ClusterChange | undefined> {
   const ownership = readRecord(name)?.ownership;

@@ -8,7 +8,7 @@ import { judge } from "../../../readiness/judge";
 import { observe } from "../../../readiness/observe";
 import { waitFor } from "../../../readiness/wait";
 
-export interface Signed {
+export interface ClusterSignature {
   readonly signature: string;
   /** The key of the leading master. */
   readonly leader: string;
@@ -23,7 +23,7 @@ export interface Signed {
 export async function signatureOf(
   plan: ClusterPlan,
   mounted = mountedFiles(plan),
-): Promise<Signed | undefined> {
+): Promise<ClusterSignature | undefined> {
   const [seen, containers] = await Promise.all([
     withHosts(plan.hosts, (links) => observe(plan.readiness, links)),
     inspectContainers(plan.containers.map(({ name }) => name)),
@@ -47,7 +47,7 @@ export async function awaitSignature(
   plan: ClusterPlan,
   signal: AbortSignal | undefined,
   mounted?: string[],
-): Promise<Signed> {
+): Promise<ClusterSignature> {
   const { value } = await waitFor(
     async () => {
       const signed = await signatureOf(plan, mounted);

@@ -7,7 +7,7 @@ import type { FileChange } from "./file-watcher";
  * `output`: the file has just been identified as the test's output. `nothing`: the file is known output, or
  * its content is unchanged.
  */
-export type Meaning = "edit" | "unclear" | "output" | "nothing";
+export type ChangeKind = "edit" | "unclear" | "output" | "nothing";
 
 /**
  * How many consecutive runs must change a file before it counts as the test's output. The limit is higher for
@@ -40,7 +40,7 @@ export class ChangeFilter {
    * Classifies a file change.
    * @param when `just-after` means right after a run, when a log of our own output may still be written
    */
-  judge({ file, kind }: FileChange, when: "during" | "just-after" | "idle"): Meaning {
+  judge({ file, kind }: FileChange, when: "during" | "just-after" | "idle"): ChangeKind {
     const before = this.#recent.get(file);
     const wasOutput = before?.isOutput === true;
     if (when === "just-after" && wasOutput) return "nothing";

@@ -19,7 +19,7 @@ export interface WatcherOptions {
   /** Called if the folder can no longer be watched completely. */
   readonly onError: (error: unknown) => void;
   /** The maximum number of files to watch. Default: 100,000. */
-  readonly mostFiles?: number;
+  readonly maxFiles?: number;
 }
 
 /** Milliseconds over which events are collected, because an editor saves a file in several steps. */
@@ -111,7 +111,7 @@ export class FileWatcher {
   }
 
   #scan(place: string, found: Map<string, string>): void {
-    const { skips, mostFiles = 100_000 } = this.options;
+    const { skips, maxFiles = 100_000 } = this.options;
     const isRoot = place === this.root;
     const inherited = isRoot ? this.options.rules : this.#folders.get(path.dirname(place))?.rules;
     const stats = ifReadable(() => lstatSync(place));
@@ -129,9 +129,9 @@ export class FileWatcher {
     const version = `${stats.ino} ${stats.size} ${stats.mtimeMs}`;
     this.#files.set(place, version);
     found.set(place, version);
-    if (this.#files.size > mostFiles) {
+    if (this.#files.size > maxFiles) {
       throw new PreconditionError(
-        `${this.root} has more than ${mostFiles} files to watch\nrun this in your project's folder, and add generated files to .gitignore`,
+        `${this.root} has more than ${maxFiles} files to watch\nrun this in your project's folder, and add generated files to .gitignore`,
       );
     }
   }

@@ -1,7 +1,7 @@
 import { claimCounts, claimMarks } from "../claims";
 import { printableLines } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../run-report";
-import { allSkipped, explanation, headline, keptLines, marks, remarks, reuseMark } from "../summary";
+import { allSkipped, explanation, headline, keptClusterLines, marks, remarks, reuseMark } from "../summary";
 
 /**
  * Renders the verdict table with one line per cell, followed by the reasons for any failures and a summary.
@@ -42,7 +42,7 @@ export function verdictTable(report: RunReport, columns = 80): string {
     ...reasons,
     "",
     cells.length === 0 ? headline(report) : `${headline(report)} ${wasStopped ? "after" : "in"} ${time}`,
-    ...remarks(report, keptLines),
+    ...remarks(report, keptClusterLines),
     `report: ${out}/report.html`,
   ]
     .map(printableLines)
@@ -58,11 +58,13 @@ function noteOf({ verdict, reason, warnings, drill }: CellResult): string {
 
 /** A table row, followed by as much of the reason as fits. */
 export function rowWithReason(begin: string, reason: string, columns: number): string {
-  return reason === "" ? begin : `${begin}  ${cut(reason.replace(usualEnd, ""), columns - begin.length - 2)}`;
+  return reason === ""
+    ? begin
+    : `${begin}  ${cut(reason.replace(exitCodePrefix, ""), columns - begin.length - 2)}`;
 }
 
 /** The usual prefix of a failed test's reason. Rows omit it to leave room for the message. */
-const usualEnd = /^the test ended with exit code \d+: (?=.)/;
+const exitCodePrefix = /^the test ended with exit code \d+: (?=.)/;
 
 /** Truncates a text's first line to `room` characters. The full text appears below the table. */
 function cut(text: string, room: number): string {

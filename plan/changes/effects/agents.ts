@@ -7,20 +7,20 @@ import { list } from "../wording";
 
 /** Describes how changes to the agents affect tasks and agent ids. */
 export function effectOnAgents(owner: Owner): Effect {
-  const { replaced, emptied, deleted, created, living } = owner;
+  const { replaced, emptied, deleted, created, keptRunning } = owner;
   const returning = replaced.filter((key) => !emptied.includes(key));
   const consequences: Consequence[] = [];
   const dangers: DangerId[] = [];
-  if (living.length > 0) {
+  if (keptRunning.length > 0) {
     consequences.push({
       about: "tasks",
-      text: `the tasks of ${list(living)} keep running; each agent is down for about 7 s, and only frameworks without checkpoints lose their tasks`,
+      text: `the tasks of ${list(keptRunning)} keep running; each agent is down for about 7 s, and only frameworks without checkpoints lose their tasks`,
     });
   }
   if (returning.length > 0) {
     consequences.push({
       about: "tasks",
-      text: `the tasks of ${list(returning)} end with ${its(returning)}; ${list(returning)} ${comes(returning)} back under the same id, and the tasks are reported lost or failed`,
+      text: `the tasks of ${list(returning)} end with ${itsContainer(returning)}; ${list(returning)} ${comeOrComes(returning)} back under the same id, and the tasks are reported lost or failed`,
     });
   }
   if (emptied.length > 0) {
@@ -75,6 +75,7 @@ function version({ versions: { before, after } }: Owner): Consequence[] {
   ];
 }
 
-const its = (keys: readonly string[]): string => (keys.length === 1 ? "its container" : "their containers");
-const comes = (keys: readonly string[]): string => (keys.length === 1 ? "comes" : "come");
+const itsContainer = (keys: readonly string[]): string =>
+  keys.length === 1 ? "its container" : "their containers";
+const comeOrComes = (keys: readonly string[]): string => (keys.length === 1 ? "comes" : "come");
 const registers = (keys: readonly string[]): string => (keys.length === 1 ? "registers" : "register");

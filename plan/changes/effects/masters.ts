@@ -17,15 +17,15 @@ export function effectOnMasters(owner: Owner): Effect {
   };
 }
 
-function leadership({ after, replaced, deleted, created, living }: Owner): Effect {
+function leadership({ after, replaced, deleted, created, keptRunning }: Owner): Effect {
   const consequences: Consequence[] = [];
-  if (living.length > 0) {
+  if (keptRunning.length > 0) {
     consequences.push({
       about: "quorum",
       text:
-        living.length === 1
-          ? `${list(living)} changes in its container: about 12 s without a leader if it leads`
-          : `${list(living)} change one after another, the leading one last: about 12 s without a leader, once`,
+        keptRunning.length === 1
+          ? `${list(keptRunning)} changes in its container: about 12 s without a leader if it leads`
+          : `${list(keptRunning)} change one after another, the leading one last: about 12 s without a leader, once`,
     });
   }
   const dangers: DangerId[] = [];
@@ -58,10 +58,10 @@ function leadership({ after, replaced, deleted, created, living }: Owner): Effec
   return { consequences, dangers };
 }
 
-function registry({ before, after, emptied, deleted, replaced, living }: Owner): Effect {
+function registry({ before, after, emptied, deleted, replaced, keptRunning }: Owner): Effect {
   const kept = before.length - deleted.length - emptied.length;
   const is = majorityOf(after.length);
-  if (living.length > 0 && after.length > before.length) {
+  if (keptRunning.length > 0 && after.length > before.length) {
     const text =
       before.length < is
         ? "new masters begin with a copy of the registry"
@@ -69,7 +69,7 @@ function registry({ before, after, emptied, deleted, replaced, living }: Owner):
     return { consequences: [{ about: "data", text }], dangers: [] };
   }
   const safe = kept + majorityOf(before.length) > before.length;
-  if (living.length > 0 && deleted.length > 0 && !safe) {
+  if (keptRunning.length > 0 && deleted.length > 0 && !safe) {
     const text =
       "a remaining master becomes leader first, because only the leader is sure to have the whole registry";
     return { consequences: [{ about: "data", text }], dangers: [] };
@@ -96,7 +96,7 @@ function danger(text: string): Effect {
   };
 }
 
-function version({ versions, living }: Owner): Effect {
+function version({ versions, keptRunning }: Owner): Effect {
   const { before, after } = versions;
   if (before === undefined || after === undefined || before === after || !known(before) || !known(after)) {
     return { consequences: [], dangers: [] };
@@ -108,7 +108,7 @@ function version({ versions, living }: Owner): Effect {
       ...upgradesBetween(before, after)
         .filter(({ concerns }) => concerns !== "agents")
         .map(({ to, concerns, fact, source }): Consequence => ({
-          about: abouts[concerns],
+          about: topicByConcern[concerns],
           text: `from ${to} on, ${fact} (${source})`,
         })),
       ...back.map(({ from, fact, source }): Consequence => ({
@@ -117,11 +117,11 @@ function version({ versions, living }: Owner): Effect {
       })),
     ],
     // An in-place downgrade needs no confirmation, because it checks the registry before it changes the first master.
-    dangers: back.length > 0 && living.length === 0 ? ["downgrade-refused"] : [],
+    dangers: back.length > 0 && keptRunning.length === 0 ? ["downgrade-refused"] : [],
   };
 }
 
-const abouts: Readonly<Record<UpgradeRule["concerns"], Consequence["about"]>> = {
+const topicByConcern: Readonly<Record<UpgradeRule["concerns"], Consequence["about"]>> = {
   masters: "order",
   agents: "order",
   frameworks: "frameworks",

@@ -3,7 +3,7 @@ import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { list } from "../wording";
 
-const whileAway: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
+const downtimeConsequences: Readonly<Partial<Record<Role, readonly Consequence[]>>> = {
   "docker-proxy": [{ about: "tasks", text: "Docker tasks that run lose their agents and fail" }],
   marathon: [
     {
@@ -32,5 +32,5 @@ export function effectOnService({ role, before, replaced, deleted, after }: Owne
       dangers: [],
     };
   }
-  return { consequences: replaced.length > 0 ? (whileAway[role] ?? []) : [], dangers: [] };
+  return { consequences: replaced.length > 0 ? (downtimeConsequences[role] ?? []) : [], dangers: [] };
 }

@@ -1,5 +1,5 @@
 import type { Facts } from "../../../automation/claims/facts";
-import { type History, noHistory, withSighting, withSilence } from "../../../automation/claims/history";
+import { type History, noHistory, withObservation, withNoResponse } from "../../../automation/claims/history";
 import { judgeClaims } from "../../../automation/claims/judge";
 import type { Claim } from "../../../automation/report/run-report";
 import type { DrillName } from "../../../config/drills/drill-spec";
@@ -108,7 +108,7 @@ function play(history: History, step: Step): History {
     unreachable = [],
     completed = [],
   } = step;
-  if (step.silent) return withSilence(history, master, at(step.second));
+  if (step.silent) return withNoResponse(history, master, at(step.second));
   const agents = [1, 2].map((n) => ({
     agent_info: { id: { value: `S${n}` } },
     pid: `slave(1)@10.0.1.${n}:5051`,
@@ -118,5 +118,5 @@ function play(history: History, step: Step): History {
     get_tasks: { tasks, unreachable_tasks: unreachable, completed_tasks: completed },
     get_agents: { agents },
   };
-  return withSighting(history, { at: at(step.second), master, term: `id of ${master}`, state });
+  return withObservation(history, { at: at(step.second), master, term: `id of ${master}`, state });
 }

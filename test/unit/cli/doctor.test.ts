@@ -46,7 +46,8 @@ const machine: Machine = {
 
 const findingsFor = (change: Partial<Machine>): Finding[] =>
   judgeMachine({ ...machine, ...change }).filter(({ level }) => level !== "ok");
-const ofEngine = (change: Partial<Engine>): Finding[] => findingsFor({ engine: { ...engine, ...change } });
+const findingsForEngine = (change: Partial<Engine>): Finding[] =>
+  findingsFor({ engine: { ...engine, ...change } });
 
 /**
  * The test cases for `doctor`. Each case lists the name of a check, the expected severity, the findings for a
@@ -85,16 +86,22 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
     /permission denied/,
     [],
   ],
-  ["docker-engine", "block", ofEngine({ os: "windows" }), /docker context/, []],
+  ["docker-engine", "block", findingsForEngine({ os: "windows" }), /docker context/, []],
   // Docker Engine 29.3 and newer trigger the warning, unless they are configured to accept older API versions.
   [
     "docker-api",
     "warn",
-    ofEngine({ oldestApi: "1.40" }),
+    findingsForEngine({ oldestApi: "1.40" }),
     /API 1\.40/,
-    ofEngine({ version: "29.0.0", oldestApi: "1.24" }),
+    findingsForEngine({ version: "29.0.0", oldestApi: "1.24" }),
   ],
-  ["cgroup", "warn", ofEngine({ cgroup: "v2" }), /FORCE=1.*update-grub/, ofEngine({ cgroup: undefined })],
+  [
+    "cgroup",
+    "warn",
+    findingsForEngine({ cgroup: "v2" }),
+    /FORCE=1.*update-grub/,
+    findingsForEngine({ cgroup: undefined }),
+  ],
   [
     "cgroup",
     "warn",
@@ -105,11 +112,11 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
   [
     "architecture",
     "warn",
-    ofEngine({ architecture: "aarch64" }),
+    findingsForEngine({ architecture: "aarch64" }),
     /x86_64/,
-    ofEngine({ architecture: "amd64" }),
+    findingsForEngine({ architecture: "amd64" }),
   ],
-  ["ip-forwarding", "warn", ofEngine({ forwarding: false }), /sysctl/, []],
+  ["ip-forwarding", "warn", findingsForEngine({ forwarding: false }), /sysctl/, []],
   ["ssh", "warn", findingsFor({ ssh: false }), /openssh-client/, []],
   ["memory", "block", findingsFor({ memory: 2 ** 29 }), /1\.1 GiB/, findingsFor({ memory: 2 * 2 ** 30 })],
   ["memory", "warn", findingsFor({ memory: 2 ** 30 }), /docker ps/, []],

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
-import { fitted } from "../../../automation/cli/progress/columns";
+import { truncateToWidth } from "../../../automation/cli/progress/columns";
 import { jsonView } from "../../../automation/cli/progress/json";
 import { liveView } from "../../../automation/cli/progress/live";
 import { plainView } from "../../../automation/cli/progress/plain";
 import { statusLine } from "../../../automation/cli/progress/status-line";
-import { aboutLeft, secondsLeft } from "../../../automation/cli/progress/time-left";
+import { formatTimeLeft, secondsLeft } from "../../../automation/cli/progress/time-left";
 import { cellResult } from "../report/fixtures";
 
 const result = cellResult({ displayName: "mesos=1.7.1", verdict: "passed", reason: "", seconds: 41.4 });
@@ -182,17 +182,17 @@ describe("remaining time estimate", () => {
     assert.equal(left({ waiting: 4 }), 30);
     assert.equal(left({ waiting: 1, slots: 8 }), 15);
     assert.equal(left({ running: [5, 15, 99], waiting: 0, slots: 3 }), 10);
-    assert.equal(aboutLeft(43), "about 40 s left");
-    assert.equal(aboutLeft(200), "about 3 min left");
+    assert.equal(formatTimeLeft(43), "about 40 s left");
+    assert.equal(formatTimeLeft(200), "about 3 min left");
   });
 });
 
 describe("terminal line truncation", () => {
   it("counts wide characters as two columns and combining characters as zero", () => {
-    assert.equal(fitted("漢字テスト", 5), "漢字");
-    assert.equal(fitted("e\u0301e\u0301x", 2), "e\u0301e\u0301");
-    assert.equal(fitted("ok 🚀🚀", 5), "ok 🚀");
-    assert.equal(fitted("👩\u200d💻👩\u200d💻", 3), "👩\u200d💻");
+    assert.equal(truncateToWidth("漢字テスト", 5), "漢字");
+    assert.equal(truncateToWidth("e\u0301e\u0301x", 2), "e\u0301e\u0301");
+    assert.equal(truncateToWidth("ok 🚀🚀", 5), "ok 🚀");
+    assert.equal(truncateToWidth("👩\u200d💻👩\u200d💻", 3), "👩\u200d💻");
   });
 });
 

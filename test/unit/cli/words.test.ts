@@ -7,24 +7,24 @@ import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
 import { bisectStep, nextSteps } from "../../../automation/cli/matrix/next-steps";
-import { asTyped, givenCommand } from "../../../automation/cli/typed";
+import { withInvokedName, currentCommandLine } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/cli/wrap";
 
 describe("command suggestions in messages", () => {
   it("uses the program name that the user typed, so that the command can be pasted", () => {
     const message = "remove it with: mesos-matrix down a; see mesos-matrix's docs, or npx mesos-matrix run";
-    assert.equal(asTyped(message, "mesos-matrix"), message);
+    assert.equal(withInvokedName(message, "mesos-matrix"), message);
     assert.equal(
-      asTyped("to remove: mesos-matrix down mesos-matrix", "bin/mesos-matrix"),
+      withInvokedName("to remove: mesos-matrix down mesos-matrix", "bin/mesos-matrix"),
       "to remove: bin/mesos-matrix down mesos-matrix",
     );
-    assert.equal(asTyped("mesos-matrix ls", "/my $x/it's"), "'/my $x/it'\\''s' ls");
-    assert.equal(asTyped("mesos-matrix ls", "npx mesos-matrix"), "npx mesos-matrix ls");
+    assert.equal(withInvokedName("mesos-matrix ls", "/my $x/it's"), "'/my $x/it'\\''s' ls");
+    assert.equal(withInvokedName("mesos-matrix ls", "npx mesos-matrix"), "npx mesos-matrix ls");
   });
 
   it("repeats the user's arguments and inserts the new option before the test command", () => {
     assert.equal(
-      givenCommand("up", ["--keep"], ["--quiet", "up", "my cluster.yaml", "--", "sh", "-c", "a && up"]),
+      currentCommandLine("up", ["--keep"], ["--quiet", "up", "my cluster.yaml", "--", "sh", "-c", "a && up"]),
       "mesos-matrix up --quiet 'my cluster.yaml' --keep -- sh -c 'a && up'",
     );
   });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { reconcile } from "../../../automation/inventory/deployed";
 import type { StackState } from "../../../automation/pulumi/state";
 import { planCluster } from "../../../plan/cluster";
-import { asMade, withLivingContainers } from "../../../plan/living-containers";
+import { asCreated, withLivingContainers } from "../../../plan/living-containers";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
 import type { ClusterPlan } from "../../../plan/types";
 import { cluster, clusterFile } from "../config/problems";
@@ -28,7 +28,7 @@ function stateOf(plan: ClusterPlan, kept: object = plan): StackState {
       ...plan.volumes.map(({ key, name }) =>
         resource("docker:index/volume:Volume", key, { inputs: { name } }),
       ),
-      ...plan.containers.map(asMade).map(({ key, image, argv, env }) => {
+      ...plan.containers.map(asCreated).map(({ key, image, argv, env }) => {
         const envs = Object.entries(env).map((pair) => pair.join("="));
         return resource("docker:index/container:Container", key, { inputs: { image, command: argv, envs } });
       }),

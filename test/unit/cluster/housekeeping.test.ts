@@ -9,7 +9,7 @@ import { cellExpiry, clusterExpiry, extendedExpiry } from "../../../automation/i
 import { judgeGarbage } from "../../../automation/inventory/garbage";
 import type { KnownCluster } from "../../../automation/inventory/known-clusters";
 import { LockedError, lockHolderOf, takeLock } from "../../../automation/system/lock-file";
-import { lifeOf, ownProcess, pidOf, type Life } from "../../../automation/system/process-name";
+import { livenessOf, ownProcess, pidOf, type Liveness } from "../../../automation/system/process-name";
 import { abandonedTempFolders, removeTempFolder, tempFolder } from "../../../automation/system/temp-folders";
 import { stackLock } from "../../../automation/system/paths";
 
@@ -56,7 +56,7 @@ describe("garbage collection of clusters", () => {
   const scenes: readonly (readonly [
     what: string,
     Partial<KnownCluster>,
-    Life,
+    Liveness,
     remove: boolean,
     why: RegExp,
   ])[] = [
@@ -179,11 +179,11 @@ describe("process liveness check", () => {
   it("detects whether a process is alive, even if its pid has been reused", () => {
     const own = ownProcess();
     assert.equal(pidOf(own), process.pid);
-    assert.equal(lifeOf(own), "lives");
-    assert.equal(lifeOf(own.replace(/\.\d+@/, ".1@")), "dead", "another process had this id before");
-    assert.equal(lifeOf(deadProcess()), "dead");
-    assert.equal(lifeOf(own.replace(/@.*/, "@another-boot")), "elsewhere");
-    assert.equal(lifeOf("no name"), "elsewhere");
+    assert.equal(livenessOf(own), "lives");
+    assert.equal(livenessOf(own.replace(/\.\d+@/, ".1@")), "dead", "another process had this id before");
+    assert.equal(livenessOf(deadProcess()), "dead");
+    assert.equal(livenessOf(own.replace(/@.*/, "@another-boot")), "elsewhere");
+    assert.equal(livenessOf("no name"), "elsewhere");
   });
 });
 

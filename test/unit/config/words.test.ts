@@ -14,7 +14,7 @@ function assertPasses<T>(rule: Rule<T>, values: readonly T[]): void {
   for (const value of values) assert.equal(rule(value), undefined, JSON.stringify(value));
 }
 
-function assertCures<T>(rule: Rule<T>, cures: readonly (readonly [value: T, cure: RegExp])[]): void {
+function assertRemedies<T>(rule: Rule<T>, cures: readonly (readonly [value: T, cure: RegExp])[]): void {
   for (const [value, cure] of cures)
     assert.match(rule(value)?.cure ?? "accepted", cure, JSON.stringify(value));
 }
@@ -35,7 +35,7 @@ describe("duration parsing", () => {
   });
 
   it("rejects a malformed, zero or excessive duration and suggests a valid one", () => {
-    assertCures(durationRule, [
+    assertRemedies(durationRule, [
       ["30", /write 30s for seconds or 30m for minutes/],
       ["2 minutes", /write 2m$/],
       ["1 hour and 5 Minutes", /write 1h5m$/],
@@ -57,7 +57,7 @@ describe("cluster name validation", () => {
   });
 
   it("suggests the closest valid name for an invalid one", () => {
-    assertCures(nameRule, [
+    assertRemedies(nameRule, [
       ["My Cluster", /^write my-cluster$/],
       ["-a-", /^write a$/],
       ["Zoë_1.8", /^write zoe-1-8$/],
@@ -105,7 +105,7 @@ describe("agent resource validation", () => {
   });
 
   it("rejects malformed resources with a suggestion", () => {
-    assertCures(resourcesRule, [
+    assertRemedies(resourcesRule, [
       ["", /"cpus:1;mem:512"/],
       ["cpus=1", /^write cpus:1$/],
       ["cpus:1,mem:512", /cpus:1/],
@@ -130,7 +130,7 @@ describe("agent attribute validation", () => {
   });
 
   it("rejects characters that Mesos drops or treats as separators", () => {
-    assertCures(attributeValueRule, [
+    assertRemedies(attributeValueRule, [
       ["", /rack: a/],
       ["a b", /"a-b"/],
       ["a;b:c", /"a-b:c"/],
@@ -153,7 +153,7 @@ describe("custom image name validation", () => {
   });
 
   it("rejects a repository or tag that Docker would reject, with a suggestion", () => {
-    assertCures(repositoryRule, [
+    assertRemedies(repositoryRule, [
       ["My/Mesos", /^write my\/mesos$/],
       ["https://r.example.com/mesos", /^write r\.example\.com\/mesos$/],
       ["my/mesos:1.0", /repository: my\/mesos and tag: "1\.0"/],
@@ -162,7 +162,7 @@ describe("custom image name validation", () => {
       ["", /like my\/mesos/],
       ["--privileged", /like my\/mesos/],
     ]);
-    assertCures(tagRule, [
+    assertRemedies(tagRule, [
       ["{Version}", /"\{version\}"/],
       ["-x", /like "\{version\}"/],
       ["a b", /like "\{version\}"/],

@@ -21,7 +21,7 @@ function nodeOf({ readiness }: ClusterPlan, key: string): ReadinessNode {
   return readiness.nodes.find((node) => node.key === key) ?? assert.fail(key);
 }
 
-function aimAt(plan: ClusterPlan): Parameters<typeof faultsOf>[2] {
+function targetsFor(plan: ClusterPlan): Parameters<typeof faultsOf>[2] {
   const connections = [{ port: 5050, peer: "192.0.2.10", peerPort: 40_000 }];
   return { leader: nodeOf(plan, "master-1"), agent: nodeOf(plan, "agent-1"), connections };
 }
@@ -29,7 +29,7 @@ function aimAt(plan: ClusterPlan): Parameters<typeof faultsOf>[2] {
 describe("fault planning for drills", () => {
   it("never drops packets if the containers share their host's network", () => {
     const kinds = (plan: ClusterPlan): string[] =>
-      drillNames.flatMap((name) => faultsOf(name, plan, aimAt(plan)).map(({ kind }) => kind));
+      drillNames.flatMap((name) => faultsOf(name, plan, targetsFor(plan)).map(({ kind }) => kind));
     assert.ok(kinds(planOf("")).includes("drop-packets"));
     assert.ok(!kinds(planOf(overSsh)).includes("drop-packets"));
   });
@@ -37,7 +37,7 @@ describe("fault planning for drills", () => {
   it("pauses the whole container of a host-network agent that has no supervisor (mesos-keeper)", () => {
     const kinds = ["", "agents: [{ install: 'true' }]"].map((keys) => {
       const plan = planOf(`${overSsh}\n${keys}`);
-      return faultsOf("agent-partitioned", plan, aimAt(plan))[0]?.kind;
+      return faultsOf("agent-partitioned", plan, targetsFor(plan))[0]?.kind;
     });
     assert.deepEqual(kinds, ["suspend-process", "freeze"]);
   });
@@ -45,7 +45,7 @@ describe("fault planning for drills", () => {
   it("kills just enough ZooKeeper servers to lose the quorum", () => {
     const killed = [1, 3, 5].map((count) => {
       const plan = planOf(`zookeeper: { count: ${count} }`);
-      return faultsOf("zookeeper-quorum-lost", plan, aimAt(plan)).length;
+      return faultsOf("zookeeper-quorum-lost", plan, targetsFor(plan)).length;
     });
     assert.deepEqual(killed, [1, 2, 3]);
   });

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { forwardSigns } from "../../../automation/matrix/cell/test-files-copy";
+import { forwardMarkerFiles } from "../../../automation/matrix/cell/test-files-copy";
 import { until } from "../../integration/until";
 import { FakeDocker } from "../fake-docker";
 
-describe("forwardSigns", () => {
+describe("forwardMarkerFiles", () => {
   it("copies the end-of-drill marker file to the same path in the test container", async () => {
     using docker = new FakeDocker(
       '[ "$1" != cp ] || { { echo "$*"; tar -t; } >"$0.new"; mv "$0.new" "$0.got"; }',
     );
     const [sign, got] = [path.join(docker.folder, "drilled"), path.join(docker.folder, "docker.got")];
     await docker.here(async () => {
-      const stop = forwardSigns("c-test", docker.folder, new AbortController().signal);
+      const stop = forwardMarkerFiles("c-test", docker.folder, new AbortController().signal);
       writeFileSync(sign, "agent-lost\n");
       await until("it is copied", () => existsSync(got) || undefined);
       assert.deepEqual(stop(), []);

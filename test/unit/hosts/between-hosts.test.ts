@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";
-import { closedBetween } from "../../../automation/hosts/between-hosts";
+import { checkPortsBetweenHosts } from "../../../automation/hosts/between-hosts";
 import type { SshLink } from "../../../engine/ssh/link";
 import { trafficOf } from "../../../plan/hosts/traffic";
 
@@ -43,7 +43,7 @@ describe("the host-to-host connectivity check", () => {
       const to = (port: number, container: string) => ({ from: "h1", to: "h2", port, container });
       // Nothing listens on port 1, so the connection is refused.
       const traffic = [to(dropping, "master-1"), to(listening, "agent-1"), to(1, "agent-2")];
-      const errors = await closedBetween(hosts, traffic);
+      const errors = await checkPortsBetweenHosts(hosts, traffic);
       assert.deepEqual(
         errors.map(({ message }) => message.split("\n")[0]),
         [`host h1 (root@192.0.2.1) cannot reach host h2 (root@192.0.2.1) on port ${dropping} (master-1)`],

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { pipSettings, type PipMachine } from "../../../automation/images/sources/apache/pip-settings";
 import { apacheLibrary, apacheVersions } from "../../../mesos/images/apache";
-import { nearestOf, realSources, sourceHas, usualSource } from "../../../mesos/images/availability";
+import { nearestOf, realSources, sourceHas, defaultSource } from "../../../mesos/images/availability";
 import { vendorVersions } from "../../../mesos/images/images";
 import { allVersions, findVersion } from "../../../mesos/versions";
 import { cluster, clusterFile, refusals } from "../config/problems";
@@ -35,7 +35,7 @@ describe("default image source", () => {
       const { masters, agents } = cluster(clusterFile(`mesos: "${version}"`));
       return [masters, ...agents].map(({ image }) => image.kind);
     };
-    for (const version of vendorVersions("mesosphere")) assert.equal(usualSource(version), "mesosphere");
+    for (const version of vendorVersions("mesosphere")) assert.equal(defaultSource(version), "mesosphere");
     assert.deepEqual(kinds("1.7.1"), ["mesosphere", "mesosphere"]);
     assert.deepEqual(kinds("1.11.0"), ["apache", "apache"]);
     assert.deepEqual(kinds("1.8.0-rc3"), ["apache", "apache"]);

@@ -4,7 +4,7 @@ import { deliver } from "../../../automation/images/deliver";
 import { findImage } from "../../../automation/images/engine-images";
 import { isFailed, lookUp } from "../../../automation/images/registry/look-up";
 import { Scratch } from "../../e2e/harness";
-import { askOnly } from "../fake-docker";
+import { useFakeDocker } from "../fake-docker";
 
 /**
  * The `docker inspect` image fields that are identical in the classic and containerd image stores. Source:
@@ -37,7 +37,7 @@ describe("containerd image store support", () => {
 
   beforeEach(() => {
     scratch = new Scratch();
-    restore = askOnly(scratch.path);
+    restore = useFakeDocker(scratch.path);
   });
   afterEach(() => {
     restore();

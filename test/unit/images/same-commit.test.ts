@@ -10,7 +10,7 @@ import { loadMatrixFile } from "../../../config/load";
 import type { ClusterSpec } from "../../../config/spec";
 import { apacheLibrary } from "../../../mesos/images/apache";
 import { apacheBuiltWith } from "../../../mesos/images/apache-limits";
-import { realSources, usualSource } from "../../../mesos/images/availability";
+import { realSources, defaultSource } from "../../../mesos/images/availability";
 import { vendorTags } from "../../../mesos/images/images";
 import { allVersions, twinOf } from "../../../mesos/versions";
 import { preparedCluster } from "../../../plan/prepared-cluster";
@@ -41,7 +41,7 @@ describe("handling of Mesos tags that point to the same commit", () => {
   it("gives a release candidate the same image sources as its release", () => {
     for (const { candidate, release } of pairs) {
       assert.deepEqual(realSources(candidate), realSources(release), candidate);
-      assert.equal(usualSource(candidate), usualSource(release), candidate);
+      assert.equal(defaultSource(candidate), defaultSource(release), candidate);
     }
     assert.equal(candidates.filter((tag) => realSources(tag).length > 0).length, 49);
     assert.equal(candidates.filter((tag) => apacheLibrary(tag) !== undefined).length, 14);

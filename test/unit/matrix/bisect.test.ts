@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:
 import * as os from "node:os";
 import * as path from "node:path";
 import { bisect, type BisectOptions } from "../../../automation/matrix/bisect/bisect";
-import { mostProbes, nextStep, type Standing } from "../../../automation/matrix/bisect/search";
+import { maxProbes, nextStep, type VersionStatus } from "../../../automation/matrix/bisect/search";
 import { seriesBetween, type Member } from "../../../automation/matrix/bisect/series";
 import { bisectionText } from "../../../automation/matrix/bisect/text";
 import { earlierReports } from "../../../automation/matrix/bisect/earlier-results";
@@ -160,7 +160,7 @@ describe("bisect", () => {
     assert.equal(result.answer.first, "1.8.0-rc1");
     assert.equal(result.answer.before, "1.7.3");
     assert.equal(result.versions, 44, "releases and candidates");
-    assert.ok(result.cells <= mostProbes(result.versions) + 2, versions.join(", "));
+    assert.ok(result.cells <= maxProbes(result.versions) + 2, versions.join(", "));
     assert.deepEqual(versions.slice(0, 2), ["1.4.1", "1.9.0"]);
     const kinds = versions
       .slice(2)
@@ -197,14 +197,14 @@ describe("bisect", () => {
             rank: ranks[i] ?? 0,
           }));
           const first = 1 + (at % (n - 1));
-          const known = new Map<string, Standing>();
+          const known = new Map<string, VersionStatus>();
           for (;;) {
-            const step = nextStep(series, known, mostProbes(n - 1) - Math.max(0, known.size - 2));
+            const step = nextStep(series, known, maxProbes(n - 1) - Math.max(0, known.size - 2));
             if (step.kind !== "probe") {
               assert.ok(step.kind === "found");
               assert.equal(step.first, String(first));
               assert.deepEqual(step.uncertain, []);
-              assert.ok(known.size <= mostProbes(n - 1) + 2);
+              assert.ok(known.size <= maxProbes(n - 1) + 2);
               return;
             }
             known.set(step.version, Number(step.version) < first ? "same" : "changed");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { setAside } from "../../../automation/matrix/cell/attempt";
+import { archivePreviousAttempt } from "../../../automation/matrix/cell/attempt";
 
 /** Runs `work` as the user nobody if the tests are running as root. */
 function withoutRoot(work: () => void): void {
@@ -15,7 +15,7 @@ function withoutRoot(work: () => void): void {
   }
 }
 
-describe("setAside", () => {
+describe("archivePreviousAttempt", () => {
   let folder: string;
   let cell: string;
   beforeEach(() => {
@@ -35,14 +35,14 @@ describe("setAside", () => {
   };
 
   it("moves a failed attempt's files to attempt-N, even if the test created a folder of that name", () => {
-    setAside(cell, 1);
+    archivePreviousAttempt(cell, 1);
     leave("test.log");
     leave("attempt-1/own.txt");
-    setAside(cell, 2);
+    archivePreviousAttempt(cell, 2);
     assert.deepEqual(files(), ["attempt-1/attempt-1/own.txt", "attempt-1/test.log"]);
     leave("test.log");
     leave("attempt-2/own.txt");
-    setAside(cell, 3);
+    archivePreviousAttempt(cell, 3);
     assert.deepEqual(files(), [
       "attempt-1/attempt-1/own.txt",
       "attempt-1/test.log",
@@ -57,7 +57,7 @@ describe("setAside", () => {
       // Use a read-only folder to simulate a folder owned by root. Linux checks the same write permission before
       // moving a folder in both cases (fs/namei.c, vfs_rename).
       chmodSync(path.join(cell, "shots"), 0o555);
-      setAside(cell, 2);
+      archivePreviousAttempt(cell, 2);
       assert.deepEqual(files(), ["attempt-1/shots/a.txt"]);
       chmodSync(path.join(cell, "attempt-1", "shots"), 0o755);
     });

@@ -12,7 +12,7 @@ const endless = { slots: 100, memory: Number.POSITIVE_INFINITY };
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** A set of fake jobs that finish only when the test ends them. Tracks which jobs have started and are running. */
-class Workshop {
+class FakeJobs {
   readonly started: number[] = [];
   readonly #ends = new Map<number, () => void>();
 
@@ -42,7 +42,7 @@ class Workshop {
 
 describe("runQueued", () => {
   it("starts jobs in order, up to the concurrency limit", async () => {
-    const shop = new Workshop();
+    const shop = new FakeJobs();
     const all = [0, 1, 2, 3].map((id) => ({ id, memory: 1 }));
     const done = runQueued(all, { slots: 2, memory: 100 }, shop.run);
     await settled();
@@ -61,7 +61,7 @@ describe("runQueued", () => {
     ["up to the job limit", { slots: 1, memory: 9, jobs: 1 }, [0]],
   ] as const) {
     it(`starts the next jobs while finished jobs clean up, ${limit}`, async () => {
-      const shop = new Workshop();
+      const shop = new FakeJobs();
       const done = runQueued(
         [0, 1, 2, 3].map((id) => ({ id, memory: 1 })),
         room,
@@ -83,7 +83,7 @@ describe("runQueued", () => {
         fc.infiniteStream(fc.nat(4)),
         async (sizes, room: Capacity, picks) => {
           const all = sizes.map((memory, id) => ({ id, memory }));
-          const shop = new Workshop();
+          const shop = new FakeJobs();
           const done = runQueued(all, room, shop.run);
           await settled();
           while (shop.running.length > 0) {
@@ -103,7 +103,7 @@ describe("runQueued", () => {
     ));
 
   it("starts no more jobs after an error, and rejects once the running jobs have finished", async () => {
-    const shop = new Workshop();
+    const shop = new FakeJobs();
     const all = [0, 1, 2].map((id) => ({ id, memory: 1 }));
     let rejected = false;
     const done = runQueued(all, { slots: 2, memory: 9 }, (work) =>
@@ -251,7 +251,7 @@ describe("runCells", () => {
     ["waits for the previous verdict if a retry may follow", { retries: 1 }, [0]],
   ] as const) {
     it(title, async () => {
-      const shop = new Workshop();
+      const shop = new FakeJobs();
       const usual = { retries: 0, failFast: false, strict: false, signal: new AbortController().signal };
       const done = runCells(
         [scripted(0), scripted(1)],

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import { Parser } from "tar";
 import { tryClaim, warmStatus, writeWarm, type WarmState } from "../../../automation/inventory/warm-record";
 import { claimWhenIdle } from "../../../automation/matrix/warm/claim";
-import { dueChore, evictionOrder } from "../../../automation/matrix/warm/policy";
+import { dueMaintenance, evictionOrder } from "../../../automation/matrix/warm/policy";
 import { uploadArchives } from "../../../automation/matrix/warm/uploads";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
@@ -22,20 +22,20 @@ const future = "2026-01-31T12:00:01.000Z";
 
 describe("maintenance of reusable clusters", () => {
   it("resets a used cluster when its reset is due, and does not reset a clean cluster", () => {
-    assert.equal(dueChore({ state: "used", idleUntil: future, resetAt: future }, now), undefined);
-    assert.equal(dueChore({ state: "used", idleUntil: future, resetAt: past }, now), "reset");
-    assert.equal(dueChore({ state: "ready", idleUntil: future, resetAt: past }, now), undefined);
+    assert.equal(dueMaintenance({ state: "used", idleUntil: future, resetAt: future }, now), undefined);
+    assert.equal(dueMaintenance({ state: "used", idleUntil: future, resetAt: past }, now), "reset");
+    assert.equal(dueMaintenance({ state: "ready", idleUntil: future, resetAt: past }, now), undefined);
   });
 
   it("removes an idle cluster, unless its expiry was extended", () => {
-    assert.equal(dueChore({ state: "ready", idleUntil: past }, now), "removal");
-    assert.equal(dueChore({ state: "used", idleUntil: past, resetAt: past }, now), "removal");
-    assert.equal(dueChore({ state: "ready", idleUntil: past }, now, future), undefined);
+    assert.equal(dueMaintenance({ state: "ready", idleUntil: past }, now), "removal");
+    assert.equal(dueMaintenance({ state: "used", idleUntil: past, resetAt: past }, now), "removal");
+    assert.equal(dueMaintenance({ state: "ready", idleUntil: past }, now, future), undefined);
   });
 
   it("removes a cluster that was abandoned during a test or a reset", () => {
-    assert.equal(dueChore({ state: "in-use", idleUntil: future }, now, future), "removal");
-    assert.equal(dueChore({ state: "resetting", idleUntil: future }, now), "removal");
+    assert.equal(dueMaintenance({ state: "in-use", idleUntil: future }, now, future), "removal");
+    assert.equal(dueMaintenance({ state: "resetting", idleUntil: future }, now), "removal");
   });
 });
 

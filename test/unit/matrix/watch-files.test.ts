@@ -143,7 +143,7 @@ describe("project file watcher", () => {
     for (const name of ["a", "b", "c"]) write(name);
     const options = { rules: [], skips: () => false, onChanges: () => undefined, onError: () => undefined };
     assert.throws(
-      () => new FileWatcher(scratch.path, { ...options, mostFiles: 2 }),
+      () => new FileWatcher(scratch.path, { ...options, maxFiles: 2 }),
       /more than 2 files to watch\n.*\.gitignore/,
     );
   });

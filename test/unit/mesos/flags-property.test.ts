@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import flagFile from "../../../mesos/data/flags.json";
-import { flagsAt, flagStanding } from "../../../mesos/flags/flag-history";
+import { flagsAt, flagStatus } from "../../../mesos/flags/flag-history";
 import { acceptsFlag, canonicalFlag, flagNames, flagType } from "../../../mesos/flags/flags";
 import type { MesosRole } from "../../../mesos/flags/flags";
 
@@ -49,7 +49,7 @@ describe("Mesos flag lookup compared with flags.json", () => {
         assert.equal(flagNames(role, tag).includes(name), real || alias, "listed");
         assert.equal(canonicalFlag(role, tag, name), alias ? row?.aliasOf : name, "canonical");
         assert.equal(flagType(role, tag, name) === undefined, !(real || alias), "typed");
-        const standing = flagStanding(role, tag, name);
+        const standing = flagStatus(role, tag, name);
         if (row === undefined) assert.deepEqual(standing, { kind: "unknown" });
         else if (alias) assert.deepEqual(standing, { kind: "renamed", to: row.aliasOf, isOld: true });
         else assert.equal(standing.kind === "known", real);
@@ -61,7 +61,7 @@ describe("Mesos flag lookup compared with flags.json", () => {
   it("suggests only replacement flags and Mesos versions that exist in flags.json", () => {
     fc.assert(
       fc.property(versions, roles, names, (tag, role, name) => {
-        const standing = flagStanding(role, tag, name);
+        const standing = flagStatus(role, tag, name);
         if (standing.kind === "renamed") {
           assert.ok(within(tag, rowOf(role, standing.to)?.ranges), `${role} ${tag} has ${standing.to}`);
         }
@@ -107,7 +107,7 @@ describe("Mesos flag lookup compared with flags.json", () => {
 describe("Mesos flag history", () => {
   it("tracks renames in both directions, including backports", () => {
     const to = (role: MesosRole, tag: string, name: string): unknown => {
-      const standing = flagStanding(role, tag, name);
+      const standing = flagStatus(role, tag, name);
       return standing.kind === "renamed" ? [standing.to, standing.isOld] : standing.kind;
     };
     assert.deepEqual(to("master", "1.11.0", "slave_ping_timeout"), ["agent_ping_timeout", true]);
@@ -123,17 +123,17 @@ describe("Mesos flag history", () => {
   });
 
   it("finds the nearest versions that support a flag if the given version does not", () => {
-    assert.deepEqual(flagStanding("agent", "1.4.3", "zk_session_timeout"), {
+    assert.deepEqual(flagStatus("agent", "1.4.3", "zk_session_timeout"), {
       kind: "absent",
       before: undefined,
       after: "1.5.0-rc1",
     });
-    assert.deepEqual(flagStanding("master", "0.25.0", "max_completed_frameworks"), {
+    assert.deepEqual(flagStatus("master", "0.25.0", "max_completed_frameworks"), {
       kind: "absent",
       before: "0.24.2",
       after: "0.25.1-rc1",
     });
-    assert.deepEqual(flagStanding("agent", "1.11.0", "checkpoint"), {
+    assert.deepEqual(flagStatus("agent", "1.11.0", "checkpoint"), {
       kind: "absent",
       before: "0.21.2",
       after: undefined,

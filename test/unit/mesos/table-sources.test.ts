@@ -16,7 +16,7 @@ import { heartbeats, recoveryChanges } from "../../../mesos/changes/recovery";
 import { downgradeRules, fromOneMaster, upgradeRules } from "../../../mesos/upgrades";
 import { allVersions, inRange } from "../../../mesos/versions";
 import { wireChanges } from "../../../mesos/changes/wire";
-import { zookeeperLine, zookeeperLines, zookeeperPromise } from "../../../mesos/services/zookeeper";
+import { zookeeperLine, zookeeperLines, zookeeperGuarantee } from "../../../mesos/services/zookeeper";
 import { assertSource } from "./sources";
 
 const tags = allVersions().map(({ tag }) => tag);
@@ -42,7 +42,7 @@ const sources: readonly string[] = [
   ...loadBalancers(),
   ...zookeeperLines().map((line) => zookeeperLine(line) ?? { source: "" }),
   ...(["mesosphere", "redjack", "mesos"] as const).map((vendor) => imageTraits(vendor, "master", "1.0.0")),
-  ...[fromOneMaster, zookeeperPromise],
+  ...[fromOneMaster, zookeeperGuarantee],
   ...Object.values({ ...isolators, ...otherFeatures }),
   { source: capabilitySource },
 ].map(({ source }) => source);

@@ -28,7 +28,11 @@ import {
   upgradesBetween,
 } from "../../../mesos/upgrades";
 import { allVersions, atLeast, findVersion, nearestVersions, newestRelease } from "../../../mesos/versions";
-import { bundledZookeeperClient, serves34Clients, zookeeperPromise } from "../../../mesos/services/zookeeper";
+import {
+  bundledZookeeperClient,
+  serves34Clients,
+  zookeeperGuarantee,
+} from "../../../mesos/services/zookeeper";
 import { assertSource } from "./sources";
 
 const tags = allVersions().map(({ tag }) => tag);
@@ -251,7 +255,7 @@ describe("the environment variable table", () => {
 
 describe("the host and image requirements table", () => {
   it("has a description and a source for each requirement", () => {
-    for (const { fact, source } of [...Object.values(hostNeeds), zookeeperPromise]) {
+    for (const { fact, source } of [...Object.values(hostNeeds), zookeeperGuarantee]) {
       assert.ok(fact.length > 20);
       assertSource(source);
     }

@@ -3,11 +3,11 @@ import fc from "fast-check";
 import { majorityOf } from "../../../mesos/majority";
 import { changesBetween } from "../../../plan/changes/changes";
 import { planCluster } from "../../../plan/cluster";
-import { asMade, hasFixedEnsemble, withLivingContainers } from "../../../plan/living-containers";
+import { asCreated, hasFixedEnsemble, withLivingContainers } from "../../../plan/living-containers";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
 import type { ClusterSpec } from "../../../config/spec";
-import { actsOf, beforeRest, type Choice, stepsOf } from "../../../readiness/rollout-steps";
+import { actionsOf, commandBeforeIdle, type Choice, stepsOf } from "../../../readiness/rollout-steps";
 import { agentGroup, clusterSpec } from "../fixtures";
 
 const apache = { kind: "apache" } as const;
@@ -31,7 +31,7 @@ describe("in-place upgrade planning", () => {
 
   it("records the new release in the plan without recreating any container", () => {
     for (const key of ["master-1", "master-3", "agent-1", "agent-2"]) {
-      assert.deepEqual(asMade(only(next, key)), only(old, key));
+      assert.deepEqual(asCreated(only(next, key)), only(old, key));
       assert.match(only(next, key).labels["mesos-matrix.image"] ?? "", /1\.11\.0/);
     }
     const { operations } = changesBetween(old, next);
@@ -99,9 +99,9 @@ describe("in-place upgrade planning", () => {
   it("delays new masters until the running masters use the new quorum size", () => {
     const five = specOf("1.4.3");
     const grown = withLivingContainers(planOf({ ...five, masters: { ...five.masters, count: 5 } }), old);
-    assert.deepEqual(asMade(only(grown, "master-4")).entrypoint, ["mesos-keeper", "sleep"]);
+    assert.deepEqual(asCreated(only(grown, "master-4")).entrypoint, ["mesos-keeper", "sleep"]);
     assert.ok(only(grown, "master-4").argv.includes("--quorum=3"));
-    assert.deepEqual(asMade(only(grown, "master-1")), only(old, "master-1"));
+    assert.deepEqual(asCreated(only(grown, "master-1")), only(old, "master-1"));
     const { operations } = changesBetween(old, grown);
     const containers = operations.filter(({ kind }) => kind === "container");
     assert.deepEqual(
@@ -264,7 +264,7 @@ describe("rollout order of an in-place change", () => {
       const to = ["", "mesos", String(majorityOf(this.#planned.length))];
       return this.#planned.flatMap((key) => {
         const shown = this.shown.get(key) ?? [];
-        const rested = beforeRest(shown);
+        const rested = commandBeforeIdle(shown);
         const change = { node: { key, role: "master" as const }, from: rested ?? shown, to };
         return rested === undefined && shown.join() === to.join() ? [] : [change];
       });
@@ -274,11 +274,14 @@ describe("rollout order of an in-place change", () => {
     call(most = Infinity): number {
       let acts = 0;
       for (const step of stepsOf(this.changes(), { masters: this.#planned.length, leader: "master-1" })) {
-        for (const act of actsOf(step)) {
+        for (const act of actionsOf(step)) {
           if (acts++ === most) return most;
           if (act.kind === "use") this.shown.set(act.change.node.key, act.choice);
           else {
-            assert.ok(beforeRest(this.shown.get(act.source.node.key) ?? []), "the source stands still");
+            assert.ok(
+              commandBeforeIdle(this.shown.get(act.source.node.key) ?? []),
+              "the source stands still",
+            );
             this.registries.add(act.change.node.key);
           }
         }

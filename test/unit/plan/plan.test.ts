@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { MOST_AGENTS, MOST_GROUPS } from "../../../config/fields/field-rules";
+import { MAX_AGENTS, MAX_GROUPS } from "../../../config/fields/field-rules";
 import { acceptsFlag } from "../../../mesos/flags/flags";
 import { allVersions } from "../../../mesos/versions";
 import { planCluster } from "../../../plan/cluster";
@@ -51,11 +51,11 @@ describe("planCluster", () => {
     const spec = clusterSpec({
       zookeeper: { count: 5, version: undefined },
       masters: { ...clusterSpec().masters, count: 5 },
-      agents: Array.from({ length: MOST_GROUPS }, () => agentGroup({ count: MOST_AGENTS })),
+      agents: Array.from({ length: MAX_GROUPS }, () => agentGroup({ count: MAX_AGENTS })),
     });
-    const { containers, network } = planCluster(spec, planInputs(MOST_GROUPS));
+    const { containers, network } = planCluster(spec, planInputs(MAX_GROUPS));
     const addresses = new Set(containers.map(({ address }) => address));
-    assert.equal(addresses.size, 10 + MOST_GROUPS * MOST_AGENTS);
+    assert.equal(addresses.size, 10 + MAX_GROUPS * MAX_AGENTS);
     for (const address of addresses) assert.match(address, /^10\.192\.(?:1[6-9]|2\d|3[01])\.\d+$/);
     for (const other of [network!.gateway, "10.192.16.0", "10.192.31.255"])
       assert.equal(addresses.has(other), false);

@@ -3,7 +3,7 @@ import { planCluster } from "../../../plan/cluster";
 import type { ReadinessNode } from "../../../plan/types";
 import { judge } from "../../../readiness/judge";
 import type { NodeObservation } from "../../../readiness/observation";
-import { describeBlame } from "../../../readiness/prove";
+import { describeCulprit } from "../../../readiness/prove";
 import { waitFor } from "../../../readiness/wait";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 
@@ -132,7 +132,7 @@ describe("readiness check", () => {
     const silent = readinessWith(undefined);
     assert.deepEqual(silent.wrongVersions, []);
     assert.deepEqual(
-      silent.unsaidCommits.map(({ key }) => key),
+      silent.nodesWithoutCommit.map(({ key }) => key),
       ["master-1"],
     );
   });
@@ -151,7 +151,7 @@ describe("readiness check", () => {
     const container = { ...running, restarts: 5 };
     const starting = seen((node) => (node.key === "agent-1" ? { container, healthy: false } : {}));
     assert.deepEqual(judge(starting).dead, []);
-    const [fate] = describeBlame({ ...container, container: "a", lastLines: [], cause: undefined });
+    const [fate] = describeCulprit({ ...container, container: "a", lastLines: [], cause: undefined });
     assert.equal(fate, "container a runs, 5 restarts; its last lines:");
   });
 
@@ -165,7 +165,7 @@ describe("readiness check", () => {
       lastLines,
       cause: undefined,
     };
-    assert.deepEqual(describeBlame(blame), [
+    assert.deepEqual(describeCulprit(blame), [
       "container a exited with code 7, 3 restarts; its last lines:",
       "  | starting",
       "  | no disk",

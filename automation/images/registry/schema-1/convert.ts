@@ -73,12 +73,16 @@ export async function convert(
 /** Classifies skopeo's output, whose last line has the form `time="..." level=fatal msg="..."`. */
 export function conversionFailure(reference: string, output: string): PullFailure {
   const fatal = /level=fatal msg="(.*)"$/m.exec(output)?.[1]?.replaceAll(/\\(.)/g, "$1");
-  const said = (fatal ?? output).replace(/\s+/g, " ");
-  const why = refusalOf(said);
+  const engineMessage = (fatal ?? output).replace(/\s+/g, " ");
+  const why = refusalOf(engineMessage);
   // Report all other errors as conversion failures. The engine has just found this image in the registry, so
   // "absent" or "unreachable" would be misleading and would trigger a fallback to another image source.
-  if (why === "denied" || why === "limited" || why === "damaged") return { reference, why, said };
-  return { reference, why: "schema-1", said: shortened(said.split(": ").slice(-3).join(": "), 120) };
+  if (why === "denied" || why === "limited" || why === "damaged") return { reference, why, engineMessage };
+  return {
+    reference,
+    why: "schema-1",
+    engineMessage: shortened(engineMessage.split(": ").slice(-3).join(": "), 120),
+  };
 }
 
 /** Runs images/skopeo/convert.sh and loads its archive. @returns the name of the loaded image */

@@ -12,7 +12,7 @@ import { engineArchitecture, findImage } from "../../engine-images";
 import { unavailable } from "../../registry/failures";
 import { readTree, type InstallTree } from "./layout";
 import { sharedLibraries } from "./libraries";
-import { borrowed, inImage, isReusable, pack, type Packed } from "./pack";
+import { hostLibraryFolder, inImage, isReusable, pack, type Packed } from "./pack";
 import { found, isFailed, lookUp, type Found, type ImageOptions } from "../../registry/look-up";
 
 /**
@@ -61,7 +61,7 @@ async function librariesOf(tree: InstallTree, options: ImageOptions): Promise<Pa
         "install the packages that provide them, or use the machine on which it was built",
     );
   }
-  const direct = [...needs.found].map(([name, file]) => ({ name: `${borrowed}/${name}`, file }));
+  const direct = [...needs.found].map(([name, file]) => ({ name: `${hostLibraryFolder}/${name}`, file }));
   const modules = await saslModules(needs.found.get("libsasl2.so.2"));
   if (modules.length === 0) return direct;
   const further = await sharedLibraries("/", modules, []);
@@ -71,7 +71,7 @@ async function librariesOf(tree: InstallTree, options: ImageOptions): Promise<Pa
     ...direct,
     ...modules.map((file) => ({ name: file.replace(/^\//, ""), file })),
     ...[...further.found].flatMap(([name, file]) =>
-      known.has(name) ? [] : [{ name: `${borrowed}/${name}`, file }],
+      known.has(name) ? [] : [{ name: `${hostLibraryFolder}/${name}`, file }],
     ),
   ];
 }

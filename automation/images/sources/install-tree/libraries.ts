@@ -19,7 +19,7 @@ const lddTimeout = 20;
  * Matches glibc's libraries. They must be compatible with the dynamic loader, so they have to come from the base image.
  * Source: `dpkg -L libc6`.
  */
-const ofLoader =
+const glibcLibraries =
   /^(?:linux-vdso|linux-gate|ld-linux[\w.-]*|ld64|libc|libm|libmvec|libdl|libpthread|librt|libresolv|libutil|libanl|libthread_db|libnss_\w+)\.so/;
 
 /**
@@ -39,7 +39,7 @@ export async function sharedLibraries(
   for (const file of files) {
     for (const { name, at } of await ldd(path.join(root, file), search)) {
       if (at === undefined) missing.set(name, [...(missing.get(name) ?? []), file]);
-      else if (!ofLoader.test(name) && !path.resolve(at).startsWith(`${root}/`)) found.set(name, at);
+      else if (!glibcLibraries.test(name) && !path.resolve(at).startsWith(`${root}/`)) found.set(name, at);
     }
   }
   return {

@@ -13,7 +13,7 @@ import type { InstallTree } from "./layout";
  * The folder in the image for libraries copied from this machine. They take precedence over the base image's
  * libraries.
  */
-export const borrowed = "usr/local/lib/mesos-matrix";
+export const hostLibraryFolder = "usr/local/lib/mesos-matrix";
 const linkerConfig = "etc/ld.so.conf.d/000-mesos-matrix.conf";
 
 /** A local file, and its path in the image without the leading slash. */
@@ -85,7 +85,7 @@ async function writeRoot(
     "opt/mesos-matrix/linked",
     tree.binaries.map(({ file }) => absolute(file)),
   );
-  await list(linkerConfig, [...tree.libraries.map(absolute), `/${borrowed}`]);
+  await list(linkerConfig, [...tree.libraries.map(absolute), `/${hostLibraryFolder}`]);
 }
 
 /**
