@@ -15,7 +15,7 @@ export async function quoteLines(
   try {
     lines = await lastLines(container, count, engine);
   } catch (error) {
-    // Do not throw: the caller is reporting another failure, which matters more than an unreadable log.
+    // Do not throw if the log is unreadable, because the caller is reporting a more important failure.
     if (!(error instanceof DockerError)) throw error;
     return [`(not available: ${error.message.replaceAll("\n", "; ")})`];
   }

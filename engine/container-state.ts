@@ -25,7 +25,7 @@ export async function containerStates(
   return new Map(withSharedPorts(inspected).map((c) => [c.Name.replace(/^\//, ""), stateOf(c)]));
 }
 
-/** If a container shares another container's network namespace, gives it that container's published ports. */
+/** Copies the published ports of each container to any containers that share its network namespace. */
 export function withSharedPorts(containers: readonly DockerContainer[]): DockerContainer[] {
   return containers.map((container) => {
     const { NetworkMode } = container.HostConfig;

@@ -72,8 +72,8 @@ export function clientConfigFolder(): string {
 }
 
 /**
- * Reads the current Docker context's name. Returns undefined if the client's config file is unreadable, in which case
- * the docker client has to be asked.
+ * Reads the name of the current Docker context from the client's config file. Returns undefined if the file is
+ * unreadable, so that the caller can run the docker client instead.
  */
 function contextName(): string | undefined {
   const { DOCKER_CONTEXT = "" } = process.env;

@@ -8,7 +8,7 @@ import { startProgram } from "./program";
 const timeoutSeconds = 120;
 
 /**
- * Sends a request to the Docker Engine API, for the few operations that the docker client has no command for.
+ * Sends a request to the Docker Engine API. This is used for the few operations that have no docker command.
  * @param body JSON, or a tar archive
  * @returns the response body
  * @throws DockerError if the engine rejects the request

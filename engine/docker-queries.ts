@@ -36,7 +36,7 @@ export interface ContainerSummary {
   readonly networks: readonly string[];
 }
 
-/** A container in one of these states has processes, and `docker ps` shows it. */
+/** The states in which a container is considered live and is listed by `docker ps`. */
 export const liveStates = ["running", "restarting", "paused"];
 
 /** Lists containers, including stopped ones, newest first. */
@@ -108,8 +108,8 @@ export async function engineInfo(options: QueryOptions = {}): Promise<DockerInfo
 type Get = (path: string) => Promise<unknown>;
 
 /**
- * Queries the engine over its Unix socket, because each start of the docker client costs 20 ms of CPU time. Falls back
- * to the client, which also supports TLS and ssh, and gives better error messages.
+ * Queries the engine over its Unix socket, because starting the docker client costs 20 ms of CPU time. If that is not
+ * possible, falls back to the client, which supports TLS and ssh and gives better error messages.
  */
 async function query<T>(
   { engine, signal, timeout = 30 }: QueryOptions,

@@ -22,7 +22,8 @@ export interface SourceFailure {
 }
 
 /**
- * How long to wait for the process to exit, in milliseconds. Its output may end shortly before the exit is reported.
+ * How many milliseconds to wait for the process to exit. The wait is needed because its output may end shortly before
+ * its exit is reported.
  */
 const exitDelay = 2000;
 

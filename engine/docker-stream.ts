@@ -3,7 +3,7 @@ import type { Readable } from "node:stream";
 import { checkedApiVariable, dockerFailure, type DockerOptions, dockerArgs } from "./docker";
 import { collect, startProgram } from "./program";
 
-/** A docker command that may take minutes, and whose output is reported line by line. */
+/** Options for a long-running docker command whose output is reported line by line. */
 export interface StreamOptions extends Pick<DockerOptions, "engine" | "config" | "signal" | "both" | "env"> {
   /** The timeout in seconds. */
   readonly timeout: number;

@@ -44,9 +44,9 @@ export interface DockerOptions {
   readonly signal?: AbortSignal | undefined;
   /** A failure is ignored if the command's stderr matches this pattern. */
   readonly ignoreError?: RegExp;
-  /** Extra variables for the client, which passes them on to a container with `--env NAME`. */
+  /** Extra environment variables for the docker client. Use `--env NAME` to pass one on to a container. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Whether to return stderr as well as stdout. `docker logs` writes the container's stderr there. */
+  /** Whether to include stderr in the result. `docker logs` needs this, because it replays the container's stderr. */
   readonly both?: boolean;
   /** Keeps Ctrl-C from reaching the client. */
   readonly detached?: boolean;

@@ -18,8 +18,9 @@ import type { DockerContainer, DockerVolume } from "./docker-types";
 const script = path.join(__dirname, "..", "..", "images", "docker-tasks", "clean-host.sh");
 
 /**
- * Removes the cgroups and mounts of the stopped agent whose work_dir is this volume, and kills the processes
- * in those cgroups. This runs in a container, because the user may not be root and the engine may be remote.
+ * Cleans up after the stopped agent that used this volume as its work_dir. Kills the processes in the agent's
+ * cgroups, and removes its cgroups and mounts. The cleanup runs in a container, because the user may not be root and
+ * the engine may be remote.
  * @throws DockerError if anything is left behind
  */
 export async function cleanHost(
@@ -86,8 +87,8 @@ export async function cleanAfterAgents(
 
 function mayLeaveHostState({ Mounts, HostConfig }: DockerContainer): boolean {
   if (!Mounts.some(({ Destination }) => Destination === cgroupFolder)) return false;
-  // Exclude agents that mount the host's cgroups but have no cgroup root of their own. These are simulated agents with
-  // Docker tasks, and agents created by earlier mesos-matrix releases.
+  // Exclude agents that mount the host's cgroups but have no cgroup root of their own. This applies to simulated
+  // agents that run Docker tasks, and to agents created by earlier mesos-matrix releases.
   return (
     HostConfig.PidMode !== "host" ||
     HostConfig.SecurityOpt?.includes(rights.namespaces.securityOption) === true

@@ -33,7 +33,10 @@ export async function withHosts<T>(
   ).finally(() => localLink.close());
 }
 
-/** Opens an ssh connection to each host, runs `work`, and closes the connections. They are in the order of `hosts`. */
+/**
+ * Opens an ssh connection to each host, passes the connections to `work` in the same order as `hosts`, and closes
+ * them afterwards.
+ */
 export async function withLinks<T>(
   hosts: readonly Reachable[],
   work: (links: readonly SshLink[]) => Promise<T>,
@@ -49,7 +52,10 @@ export async function withLinks<T>(
   }
 }
 
-/** Throws one HostError that combines the errors of several hosts. An error of any other type takes precedence. */
+/**
+ * Combines the errors from several hosts into one HostError and throws it. If any error is not a HostError, that
+ * error is thrown instead.
+ */
 export function throwCombined(errors: readonly unknown[]): void {
   const other = errors.find((error) => !(error instanceof HostError));
   if (other !== undefined) throw other as Error;

@@ -51,8 +51,8 @@ export class LocalLink implements HostLink {
 
 async function relayIfNeeded(address: string, network: ClusterNetwork): Promise<RelayTunnels | undefined> {
   if (await isRouted(address, network.gateway)) return undefined;
-  // Fall back to the published ports if there is no relay image. This happens for clusters that an earlier mesos-matrix
-  // release created on Docker Desktop.
+  // Fall back to the published ports if there is no relay image. The image is missing if the cluster was created on
+  // Docker Desktop by an earlier mesos-matrix release.
   const image = await findRelayImage();
   return image === undefined ? undefined : new RelayTunnels(await Relay.open(network, image));
 }

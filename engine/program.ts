@@ -46,7 +46,7 @@ export function startProgram(
   const stderr = collect(child.stderr, keep);
   const kill = (): void => {
     child.kill("SIGKILL");
-    // Close the pipes, or the program's own children (such as the docker client's buildx) would keep them open.
+    // Close the pipes explicitly, because the program's child processes (such as buildx) could keep them open.
     child.stdout?.destroy();
     child.stderr?.destroy();
   };

@@ -3,7 +3,10 @@ import { CredentialsError, parseCredentials } from "../mesos/flags/credentials";
 /** Secrets shorter than this are not redacted, because they would match unrelated text everywhere. */
 const shortestSecret = 4;
 
-/** A line of a multi-line secret is redacted separately only if it is this long. Shorter lines are mostly brackets. */
+/**
+ * The minimum length at which a line of a multi-line secret is redacted on its own. Shorter lines are mostly just
+ * brackets.
+ */
 const shortestLine = 8;
 
 /**
@@ -24,7 +27,9 @@ export function redaction(secrets: readonly string[]): (text: string) => string 
   return (text) => replaceAll(text, parts).replaceAll(quoted, "$1[secret]");
 }
 
-/** Matches Mesos' error for invalid JSON, which quotes the rest of the line and so may reveal a secret (picojson.h). */
+/**
+ * Matches Mesos' error for invalid JSON (picojson.h). The error quotes part of the input, so it may reveal a secret.
+ */
 const quoted = /(syntax error at line \d+ near: ).+/g;
 
 /** Redacts secrets in a byte stream, even across chunk boundaries. */

@@ -5,14 +5,14 @@ import { docker } from "./docker";
 import { listContainers, liveStates } from "./docker-queries";
 import { linkOf, withHosts } from "./hosts";
 
-/** How long a container has to exit before it is killed, and the timeout of `docker stop`, both in seconds. */
+/** The grace period before a container is killed, and the timeout for the `docker stop` command, in seconds. */
 const graceSeconds = 10;
 const stopTimeout = 60;
 
 /** How long a ZooKeeper server may take to leave its ensemble, in seconds. */
 const leaveTimeout = 120;
 
-/** Removes a ZooKeeper server from its ensemble before it stops, so that the others keep their quorum. */
+/** Removes a ZooKeeper server from its ensemble before stopping it, so that the remaining servers keep their quorum. */
 async function leaveEnsemble(container: string, engine: string | undefined): Promise<void> {
   // A server that lacks the membership script uses static membership, so there is nothing to do.
   const script = `[ ! -e "$0" ] || exec sh "$0" leave`;

@@ -9,16 +9,17 @@ import { inspectContainers, listContainers } from "./docker-queries";
 const prefix = "mesos-";
 
 /**
- * The Docker task and executor containers that a cluster's agents started. They have none of our labels, so
- * we identify them by their sandbox mount, which is in an agent's volume.
+ * Lists the task and executor containers that a cluster's agents started. These containers do not have our labels, so
+ * we identify them by their sandbox mount, which is inside an agent's volume.
  */
 export function taskContainers(cluster: string, engine?: string): Promise<string[]> {
   return containersWithSandbox((path) => isSandboxOf(cluster, path), engine);
 }
 
 /**
- * Removes the task containers of the agent whose work_dir is this volume, and returns their names.
- * @throws DockerError if one cannot be removed
+ * Removes the task containers that an agent started, and returns their names. The agent is identified by its work_dir
+ * volume.
+ * @throws DockerError if a container cannot be removed
  */
 export async function removeTaskContainers(volume: string, engine?: string): Promise<string[]> {
   const names = await containersWithSandbox((path) => volumeOf(path) === volume, engine);
@@ -28,8 +29,8 @@ export async function removeTaskContainers(volume: string, engine?: string): Pro
 
 async function containersWithSandbox(own: (path: string) => boolean, engine?: string): Promise<string[]> {
   const named = await listContainers({ name: [`^/?${prefix}`] }, { engine });
-  // Skip the cluster's own containers. An agent's container would otherwise match, because it mounts the work_dir and,
-  // in a matrix run, has a name that starts with `mesos-`.
+  // Skip the cluster's own containers. An agent's container could otherwise be mistaken for a task: it mounts the
+  // work_dir, and in a matrix run its name starts with `mesos-`.
   const ids = named.filter(({ labels }) => labels[LABEL.cluster] === undefined).map(({ id }) => id);
   return (await inspectContainers(ids, { engine }))
     .filter(({ Mounts }) => Mounts.some(({ Source = "" }) => own(Source)))

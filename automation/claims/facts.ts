@@ -6,7 +6,7 @@ import type { Claim } from "../report/run-report";
 import { oneLine } from "../report/text";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
 
-/** The state of the cluster after a drill (a fault injection), at the time when recovery is checked. */
+/** The state of the cluster at the end of a drill (a fault injection), when recovery is checked. */
 export interface Aftermath {
   readonly at: number;
   /** The node key of the leading master. Undefined unless exactly one master leads. */
@@ -18,7 +18,7 @@ export interface Aftermath {
 }
 
 /**
- * All the data that is needed to check a drill's claims: its assertions about recovery, such as "no task was
+ * All the data needed to check a drill's claims. A claim is an assertion about recovery, such as "no task was
  * lost".
  */
 export interface Facts {
@@ -46,7 +46,7 @@ export function firstFailure(messages: readonly string[], otherwise: Finding): F
   return failed(others.length === 0 ? first : `${first} (and ${others.length} more)`);
 }
 
-/** The frameworks that were subscribed when the fault began, with their whole history. */
+/** Returns the frameworks that were subscribed when the fault began, each with its full history. */
 export function drilledFrameworks({
   before,
   history,
@@ -61,7 +61,10 @@ export function agentOf({ agent }: TaskHistory, { history, nodes }: Facts): stri
   return nodes.find(({ address, port }) => `${address}:${port}` === history.agents.get(agent))?.key;
 }
 
-/** Whether every master's Mesos version satisfies `has`. An untagged build counts as the newest version. */
+/**
+ * Whether the Mesos version of every master satisfies the predicate `has`. An untagged build is treated as the
+ * newest version.
+ */
 export function everyMaster(nodes: readonly ReadinessNode[], has: (version: string) => boolean): boolean {
   return nodes.every(
     ({ role, version }) =>

@@ -81,8 +81,8 @@ export function withObservation(history: History, sighting: MasterObservation): 
   const { at, master, term, state } = sighting;
   const last = history.leaders.at(-1);
   if (last?.term !== term && history.leaders.some((earlier) => earlier.term === term)) return history;
-  // After a failover, record the frameworks' subscriptions as having ended when the old leader stopped
-  // responding. This could not be recorded earlier, because only the new leader can confirm that they ended.
+  // After a failover, backdate the end of each framework's subscription to when the old leader stopped
+  // responding. The end could not be recorded at the time, because only the new leader can confirm it.
   const since = last !== undefined && last.term !== term && last.master === undefined ? last.at : at;
   const agents = (state.get_agents?.agents ?? []).map(
     ({ agent_info, pid = "" }) => [agent_info.id?.value ?? "", pid.replace(/^.*@/, "")] as const,
@@ -120,9 +120,9 @@ export function isActive(state: string): boolean {
 }
 
 /**
- * Updates each framework's history with a master's response.
- * @param newTerm the time at which the previous leader's subscriptions ended; set only for a new leader's
- * first response
+ * Updates each framework's history from a master's response.
+ * @param newTerm the time at which subscriptions to the previous leader ended. It is set only for the first
+ * response from a new leader.
  */
 function frameworksAfter(
   known: History["frameworks"],

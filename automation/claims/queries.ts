@@ -46,8 +46,8 @@ export async function driverFrameworks(leader: Asked): Promise<Set<string>> {
 }
 
 /**
- * Checks readiness, and asks each agent for its tasks, because an agent may run tasks that the master does
- * not list.
+ * Checks whether the cluster is ready, and queries each agent for its tasks. Agents are queried directly
+ * because they may be running tasks that the master does not list.
  */
 export async function observeAftermath(plan: ReadinessPlan, links: HostLinks): Promise<Aftermath> {
   const seen = await observe(plan, links);
@@ -69,8 +69,9 @@ export async function observeAftermath(plan: ReadinessPlan, links: HostLinks): P
 }
 
 /**
- * Lists an agent's tasks, without the "running" tasks of removed frameworks. An agent ignores status updates
- * once a framework shuts down, so it keeps listing that framework's dead tasks as running.
+ * Lists an agent's tasks, omitting those that still appear to be running although their framework was removed.
+ * An agent ignores status updates once a framework shuts down, so it keeps listing that framework's dead tasks
+ * as running.
  */
 export function tasksOfAgent({ get_tasks, get_frameworks }: OperatorState): OperatorTask[] {
   const { launched_tasks = [], terminated_tasks = [], completed_tasks = [] } = get_tasks ?? {};

@@ -37,7 +37,7 @@ export function hasReacted(framework: FrameworkHistory, before: History, history
   );
 }
 
-/** Whether the master removed the framework because it stayed away for longer than its failover timeout. */
+/** Whether the master removed the framework because it was disconnected for longer than its failover timeout. */
 export function timedOut({ changes }: FrameworkHistory): boolean {
   return changes.at(-1)?.state === "removed" && changes.at(-2)?.state === "disconnected";
 }

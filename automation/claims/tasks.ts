@@ -17,7 +17,7 @@ import { timedOut } from "./subscription";
  */
 export const acknowledgeMilliseconds = 2000;
 
-/** Checks the claim that no task was lost unless the fault explains the loss. */
+/** Checks that no task was lost, except for losses that are expected from the injected fault. */
 export function tasksClaim(facts: Facts): Finding {
   const frameworks = new Map(drilledFrameworks(facts).map((framework) => [framework.id, framework]));
   const tasks = [...facts.history.tasks].flatMap(([key, task]) => {

@@ -15,7 +15,7 @@ import { drillResult } from "./result";
 import { hasReacted } from "./subscription";
 import { acknowledgeMilliseconds } from "./tasks";
 
-/** Records what the masters report, from just before a fault until the watch is disposed of. */
+/** Records what the masters report. Recording starts just before a fault and ends when this object is disposed of. */
 export interface Watch extends AsyncDisposable {
   /** Whether every HTTP API framework has either resubscribed (under any id) or finished. */
   readonly resubscribed: () => boolean;
@@ -44,7 +44,7 @@ const baselineSeconds = 30;
  */
 const stableMilliseconds = acknowledgeMilliseconds + 1000;
 
-/** Starts watching, and resolves once the state before the fault is known. */
+/** Starts polling the masters, and resolves once the cluster's initial state has been recorded. */
 export async function watchCluster(
   plan: ReadinessPlan,
   links: HostLinks,

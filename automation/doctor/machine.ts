@@ -31,7 +31,7 @@ export interface Machine {
   readonly bootOptions: "grubby" | "update-grub" | undefined;
   /** Free memory in bytes. */
   readonly memory: number;
-  /** The free space, in bytes, for each folder that mesos-matrix writes to. */
+  /** The free disk space in bytes for each folder that mesos-matrix writes to. */
   readonly disks: readonly { readonly what: string; readonly folder: string; readonly free: number }[];
   /** Linux kernel limits, by sysctl name. */
   readonly limits: Readonly<Record<string, number>>;

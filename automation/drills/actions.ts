@@ -44,8 +44,8 @@ export async function undo(fault: NodeFault, site: FaultSite): Promise<unknown> 
     return status === "exited" ? docker(["start", node.container], { engine }) : undefined;
   if (fault.kind === "freeze")
     return status === "paused" ? docker(["unpause", node.container], { engine }) : undefined;
-  // If the container has stopped, there is nothing to undo. The faults below affect only its processes and
-  // its network, which no longer exist.
+  // If the container has stopped, there is nothing to undo. The remaining fault types affect only the
+  // container's processes and network, and those no longer exist.
   if (status !== "running") return undefined;
   switch (fault.kind) {
     case "stop-process":
@@ -60,8 +60,8 @@ export async function undo(fault: NodeFault, site: FaultSite): Promise<unknown> 
 }
 
 /**
- * Simulates the loss of the agent's machine. Also kills Docker tasks and tasks in their own cgroups, which
- * would outlive the agent's container. Sandboxes are kept as evidence for a failed cell.
+ * Simulates the loss of the agent's machine. Docker tasks and tasks in separate cgroups are killed too, because
+ * they would otherwise outlive the agent's container. Sandboxes are kept to help diagnose failures.
  */
 async function erase(node: ReadinessNode, volume: string, site: FaultSite): Promise<void> {
   const { engine } = linkOf(site.links, node.host);

@@ -10,7 +10,7 @@ import { type LeaderView, leaderView } from "./leader-view";
  * The expected effect of a fault. A fault without a configured duration lasts until its effect is observed.
  */
 export interface Effect {
-  /** Describes the effect, in words that complete the message "waiting until ...". */
+  /** A description of the effect, used to complete the progress message "waiting until ...". */
   readonly awaited: string;
   /** Returns a description of the effect once it has occurred. */
   readonly look: () => Promise<string | undefined>;
@@ -42,8 +42,8 @@ const marginSeconds = 50;
 const silenceSeconds = 100;
 
 /**
- * The minimum time for which a framework's connection is cut. A libmesos driver never notices the cut, so its
- * outage lasts this long.
+ * The minimum duration of a connection outage. A framework that uses the libmesos driver never notices the
+ * outage, so its connection is restored after this time.
  */
 const shortestCutSeconds = 10;
 
@@ -68,7 +68,7 @@ export function effectOf(
         seconds: factsOfPlan(plan).agentTimeout + marginSeconds,
         look: async () => {
           const view = await leaderView(plan.readiness, links);
-          // Require the same leader as before, because a newly elected leader lists no agents at first.
+          // Check that the leader has not changed, because a newly elected leader initially lists no agents.
           const gone = view?.leader.key === leader.key && view.agents.every(({ id }) => id !== agent.id);
           return gone ? `the master has given up ${agent.node.key}` : undefined;
         },

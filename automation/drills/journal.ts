@@ -27,8 +27,8 @@ export function journalFolder(cluster: string): string {
 }
 
 /**
- * Deletes the journal of a cluster's injected faults. Call this once the cluster's containers are gone, since
- * the faults end with them.
+ * Deletes the journal of a cluster's injected faults. Call this after removing the cluster's containers, when
+ * there is nothing left to undo.
  */
 export function forgetDrills(cluster: string): void {
   rmSync(journalFolder(cluster), { recursive: true, force: true });

@@ -19,7 +19,7 @@ export async function applyRules(node: ReadinessNode, script: string, site: Faul
   await runHelperContainer(node, [...access, site.tools[node.host] ?? "", "nft", script], site);
 }
 
-/** Makes some of a node's sockets drop all incoming packets, or restores them. */
+/** Blocks or unblocks all incoming packets on the selected sockets of a node. */
 export async function setSocketsBlocked(
   node: ReadinessNode,
   connections: readonly Connection[],

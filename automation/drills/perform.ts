@@ -13,7 +13,7 @@ import { poll } from "./poll";
 import { withFaults } from "./with-faults";
 
 export interface PerformOptions {
-  /** Aborting this signal undoes the fault, and makes the drill reject. */
+  /** Aborting this signal undoes the fault and rejects the drill's promise. */
   readonly signal: AbortSignal;
   /** A signal that aborts when the test exits. The fault is then undone early, but recovery is still checked. */
   readonly testEnded: AbortSignal;
@@ -83,7 +83,8 @@ export async function performDrill(
 
 /**
  * Waits for the drill's trigger.
- * @returns the leader's view at that time, or the reason why the trigger never occurred
+ * @returns the state that the leading master reported at that time, or the reason why the trigger never
+ * occurred
  */
 async function awaitMoment(
   { readiness }: ClusterPlan,
@@ -111,8 +112,8 @@ async function awaitMoment(
 }
 
 /**
- * Keeps the fault in place for its duration.
- * @returns a description of the expected effect if it did not occur in time
+ * Keeps the fault active for the required time.
+ * @returns a description of the fault's expected effect if that effect did not occur in time
  */
 async function hold(
   drill: DrillSpec,

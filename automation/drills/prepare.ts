@@ -13,7 +13,7 @@ import { clearDrills } from "./clear";
 import type { FaultSite } from "./network-tools";
 
 /**
- * Does the slow preparation for a drill in advance, so that the fault can be injected promptly.
+ * Performs a drill's slow setup steps in advance, so that the fault can be injected promptly.
  * @throws PreconditionError if the drill is impossible on this cluster, or a node is down
  */
 export async function prepareSite(

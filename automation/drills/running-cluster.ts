@@ -21,8 +21,8 @@ export interface SiteOptions extends Pick<PerformOptions, "signal"> {
 }
 
 /**
- * Performs a drill on a cluster whose frameworks were started by the user. Any running task triggers the
- * drill.
+ * Performs a drill on a cluster whose frameworks were started by the user. The fault is injected as soon as any
+ * task is running.
  */
 export function drillCluster(
   plan: ClusterPlan,
@@ -42,8 +42,8 @@ export function drillCluster(
 }
 
 /**
- * Prepares a cluster for a drill, and locks out other drills during `work`, because the cluster may not
- * survive two faults at once.
+ * Prepares a cluster for a drill and runs `work`. Other drills are locked out in the meantime, because the
+ * cluster may not survive two faults at once.
  * @throws PreconditionError if the drill is currently impossible on this cluster
  */
 export async function withSite<T>(

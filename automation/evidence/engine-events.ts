@@ -10,7 +10,10 @@ import type { EngineEvent } from "./evidence";
 /** Docker's events for a cell's containers, one JSON object per line. Stored next to the cell's logs. */
 export const engineEventsFile = "engine-events.jsonl";
 
-/** The size limit per cell, since a container in a restart loop emits events indefinitely. */
+/**
+ * The maximum size of a cell's event file. A limit is needed because a container in a restart loop emits events
+ * indefinitely.
+ */
 const maxBytes = 4 * 1024 * 1024;
 
 interface RawEvent {
@@ -24,11 +27,11 @@ export interface Listening {
 }
 
 /**
- * Records Docker's container events for all cells during a run, because the engine keeps only its last 256.
- * Each event is written to its cluster's folder.
- * @param label selects the containers: `mesos-matrix.run=1f2e3d4c`
- * @param folder the run's folder, with a subfolder per cluster
- * @param subfolder overrides the subfolder's name; only for a label that selects a single cluster
+ * Records Docker's container events for all cells during a run, because the engine retains only the last 256
+ * events. Each event is written to its cluster's folder.
+ * @param label the label that selects the containers, such as `mesos-matrix.run=1f2e3d4c`
+ * @param folder the run's folder, which has a subfolder for each cluster
+ * @param subfolder overrides the subfolder's name. Use it only if the label selects a single cluster.
  */
 export function listenToEngine(label: string, folder: string, subfolder?: string): Listening {
   const args = [
@@ -40,8 +43,8 @@ export function listenToEngine(label: string, folder: string, subfolder?: string
     "--format",
     "{{json .}}",
   ];
-  // If the docker client or the engine is unavailable, no events are recorded. The cells report that problem
-  // themselves.
+  // If the docker client or the engine is unavailable, no events are recorded. There is no need to report that
+  // here, because each cell reports it.
   const { child } = startProgram("docker", args, { env: apiVariable() });
   const { stdout } = child as ChildProcessWithoutNullStreams;
   const written = new Map<string, number>();

@@ -73,7 +73,7 @@ export interface AgentState {
   readonly reserved_resources?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
 
-/** The evidence for one container. */
+/** The diagnostic data collected for one container. */
 export interface NodeEvidence {
   readonly plan: ContainerPlan;
   /** The requested Mesos tag. */
@@ -93,7 +93,7 @@ export interface NodeEvidence {
 /** A Docker event for a container. */
 export interface EngineEvent {
   readonly at: string;
-  /** The node's key, or else the container's name. */
+  /** The key of the container's node, or the container's name if it is not a node. */
   readonly node: string;
   /** The type of event, such as `start`, `die`, `oom` or `kill`. */
   readonly action: string;
@@ -103,7 +103,7 @@ export interface EngineEvent {
   readonly signal: string | undefined;
 }
 
-/** The file name for a task's output. Task ids are arbitrary and may collide. */
+/** Returns the file name for a task's output. A number is added if several task ids map to the same name. */
 export function taskFile(
   task: TaskOutput,
   all: readonly TaskOutput[],

@@ -28,13 +28,13 @@ const maxLines = 20_000;
 /** The timeout for dumping ZooKeeper's tree, so that a hung ZooKeeper cannot delay the cell. */
 const treeSeconds = 10;
 
-/** The cluster to gather evidence from, and its cell's folder. */
+/** Identifies the cluster to gather evidence from, and the output folder of its cell. */
 export interface EvidenceSource {
   readonly plan: ClusterPlan;
   readonly out: string;
 }
 
-/** The evidence, plus raw responses to save as files. */
+/** The collected evidence, together with the raw responses that are saved as files. */
 export interface Gathered {
   readonly evidence: Evidence;
   /** The output of `docker container inspect`. */
@@ -186,8 +186,8 @@ async function logOf(container: string, { engine }: HostLink, warnings: string[]
 }
 
 /**
- * Returns the first successful response. Redirects from standby masters are not followed, because the leader
- * is queried anyway.
+ * Requests each path in turn and returns the first successful response. Redirects from standby masters are not
+ * followed, because the leader is queried separately.
  */
 async function firstAnswer(to: Asked, addresses: readonly string[]): Promise<string | undefined> {
   for (const address of addresses) {

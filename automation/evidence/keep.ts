@@ -11,15 +11,18 @@ import { gather, type EvidenceSource, type Gathered } from "./gather";
 import { withoutSecretValues } from "./inspect";
 import { shortened, storyOf } from "./story";
 
-/** The maximum length of the likely cause in a report. The text may quote a container's last log line. */
+/**
+ * The maximum length of the "likely cause" text in a report. A limit is needed because the text may quote a log
+ * line.
+ */
 const maxCauseLength = 600;
 
 /** The maximum number of timeline events in a report. */
 const maxEvents = 150;
 
 /**
- * Gathers evidence about a failed cell, saves it redacted in the cell's folder, and returns the likely cause.
- * Never throws: missing evidence becomes a warning.
+ * Gathers evidence about a failed cell and returns the likely cause. The evidence is saved in the cell's folder
+ * with secrets redacted. Never throws: evidence that cannot be collected results in a warning.
  */
 export async function keepEvidence(
   cell: EvidenceSource,

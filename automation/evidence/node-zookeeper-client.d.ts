@@ -1,4 +1,4 @@
-/** The part of node-zookeeper-client 1.1.3 that the evidence and the tests use; the package has no types of its own. */
+/** Types for the parts of node-zookeeper-client 1.1.3 that we use. The package does not ship any types. */
 declare module "node-zookeeper-client" {
   type Failure = Error | null | undefined;
   export interface Client {

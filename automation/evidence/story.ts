@@ -71,8 +71,8 @@ const rows: readonly Row[] = [
 
 const longestText = 300;
 /**
- * The Docker events that belong in the timeline. Creation and set-up events are left out, because they add
- * nothing to what the plan already shows.
+ * The Docker events that belong in the timeline. Creation and setup events are left out, because the cluster's
+ * plan already contains that information.
  */
 const notableActions: ReadonlySet<string> = new Set([
   "start",

@@ -25,7 +25,7 @@ export async function taskOutputs(
   const chosen = tasks.toSorted((a, b) => rank(a.state) - rank(b.state)).slice(0, maxTasks);
   return Promise.all(
     chosen.map(async ({ id, state: end, directory }) => {
-      // Try the task's own folder first, because each task in a task group has one inside the executor's sandbox.
+      // Try the task's own folder first. In a task group, each task has a separate folder in the executor's sandbox.
       const output = async (file: string): Promise<string> =>
         (await endOf(`${directory}/tasks/${id}/${file}`, ask)) ??
         (await endOf(`${directory}/${file}`, ask)) ??

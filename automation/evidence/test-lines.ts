@@ -10,7 +10,7 @@ const first = 50;
 const last = 200;
 
 interface RecordedLine {
-  /** The time in epoch milliseconds. It is formatted later, because most lines are dropped. */
+  /** The time in epoch milliseconds. Formatting is deferred, because most lines end up being discarded. */
   readonly at: number;
   readonly text: string;
 }

@@ -1,6 +1,6 @@
 import { createClient, type Client } from "node-zookeeper-client";
 
-/** Limits on the number of znodes and on the bytes per znode. Mesos and frameworks store far less. */
+/** Limits on the number of znodes to dump and the bytes per znode. Mesos and its frameworks stay well below both. */
 const maxNodes = 2000;
 const maxBytes = 2000;
 

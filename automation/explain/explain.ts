@@ -34,16 +34,16 @@ const subjects: readonly Subject[] = [
 ];
 
 /**
- * All topics that match a search term: several if it is ambiguous, none if it is unknown.
- * @param word may be prefixed with a kind: `marathon:1.4`
+ * Returns all topics that match a search term. An ambiguous term matches several topics.
+ * @param word the search term, optionally prefixed with a topic kind, as in `marathon:1.4`
  */
 export function topicsOf(word: string): Topic[] {
   const [, kind = "", rest = ""] = /^([a-z-]+):(.+)$/s.exec(word) ?? [];
   const chosen = subjects.filter((subject) => subject.kind === kind);
   const asked = chosen.length === 0 ? subjects : chosen;
   const found = asked.flatMap((subject) => subject.find(chosen.length === 0 ? word : rest) ?? []);
-  // Drop protobuf fields from an ambiguous result. Many flags and keys share a name with a field, which is
-  // rarely what the user means.
+  // If several topics match, drop the protobuf fields. Many flags and config keys have the same name as a
+  // field, and the user rarely means the field.
   return found.length > 1 ? found.filter((topic) => topic.kind !== "field") : found;
 }
 

@@ -159,7 +159,7 @@ function exampleOf(role: MesosRole, version: string, name: string): string {
   return example === undefined ? "" : `, such as ${example}`;
 }
 
-/** Formats a property of a flag that changed between versions, such as `string, from 0.22.0-rc1 path`. */
+/** Formats a flag property whose value may differ between versions, such as `string, from 0.22.0-rc1 path`. */
 function changesOf(part: unknown): string {
   if (!Array.isArray(part)) return plain(part);
   return (part as [string, unknown][])
@@ -171,7 +171,7 @@ function plain(value: unknown): string {
   return typeof value === "string" ? value : value === null ? "none" : JSON.stringify(value);
 }
 
-/** The flags of `role` that were added or removed between two versions. */
+/** Lists the master or agent flags that were added or removed between two versions. */
 export function flagChanges(
   role: MesosRole,
   older: string,
@@ -179,8 +179,8 @@ export function flagChanges(
 ): { added: string[]; gone: string[] } {
   const has = (tag: string, name: string): boolean =>
     [...(flagRow(role, name)?.ranges ?? [])].some((range) => inRange(tag, range));
-  // Appends the version in which a missing flag returns. A flag that was backported to an old release line
-  // may be missing from the first releases of the next line.
+  // If a removed flag reappears in a later version, appends that version to its name. A flag that was
+  // backported to an old release line may be missing from the first releases of the next line.
   const withReturn = (name: string): string => {
     const [back] = flagRow(role, name)?.ranges.find(([first]) => !atLeast(version, first)) ?? [];
     return back === undefined ? name : `${name} (back in ${back})`;

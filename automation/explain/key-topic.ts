@@ -11,8 +11,8 @@ interface Node {
 }
 
 /**
- * `explain` topics for the keys of cluster and matrix files, found by their last segment or full path:
- * `timings`, `agents.resources`.
+ * `explain` topics for the keys in cluster and matrix files. A key can be looked up by its last segment
+ * (`timings`) or by its full path (`agents.resources`).
  */
 export const keySubject: Subject = {
   kind: "key",
@@ -41,7 +41,7 @@ function allKeys(): readonly Topic[] {
   const schema = fileJsonSchema("matrix") as Node & { readonly $defs: Readonly<Record<string, Node>> };
   const resolved = ({ $ref, ...node }: Node): Node =>
     $ref === undefined ? node : { ...schema.$defs[$ref.split("/").at(-1) ?? ""], ...node };
-  // Avoid endless recursion, because app definitions can nest.
+  // Guard against infinite recursion, because app definitions can be nested.
   const below = (given: Node, place: string, above: readonly string[] = []): Topic[] => {
     const { $ref = "" } = given;
     if ($ref !== "" && above.includes($ref)) return [];

@@ -223,7 +223,7 @@ function environment(rules: readonly EnvRule[]): Fact[] {
   return rules.map(({ fact, source }) => ({ label: "environment", text: fact, source }));
 }
 
-/** Lists facts about a version's behaviour, including those that it shares with earlier versions. */
+/** Describes how a Mesos version behaves, including behaviour that has not changed since earlier versions. */
 function behaviour(tag: string): Fact[] {
   const marathon = marathonLines().filter(
     ({ recommended, minimum }) => atLeast(tag, minimum ?? recommended) && atLeast(tag, recommended),

@@ -3,7 +3,7 @@ import { HostError, type SshLink } from "../../engine/ssh/link";
 import { where } from "../../engine/ssh/login";
 import type { Traffic } from "../../plan/hosts/traffic";
 
-/** A host as the other hosts of its cluster see it. */
+/** The details that the other hosts in a cluster need in order to reach a host. */
 interface Neighbour {
   readonly link: Pick<SshLink, "host" | "try">;
   readonly ip: string;

@@ -12,7 +12,7 @@ export interface HostCheck {
   readonly plans: readonly string[];
 }
 
-/** Checks the host with the same script that runs again when the cluster is created. */
+/** Checks that the host meets the cluster's requirements. The same script runs again when the cluster is created. */
 export async function checkHost(link: SshLink, spec: ClusterSpec): Promise<HostCheck> {
   const { prepare, firewall } =
     spec.target.kind === "ssh" ? spec.target : { prepare: false, firewall: false };

@@ -39,8 +39,8 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
 }
 
 /**
- * Writes a private key to a file, because ssh reads keys only from files. The file is readable only by the
- * user, and is in the state folder.
+ * Writes a private key to a file in the state folder, because ssh reads keys only from files. Only the current
+ * user can read the file.
  */
 export function keyFile(stack: string, index: number, key: string): string {
   const folder = path.join(stateDir(), "keys");

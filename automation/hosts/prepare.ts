@@ -38,7 +38,7 @@ interface Existing {
 }
 
 /**
- * Inspects every host of the cluster's target and chooses ports on it.
+ * Inspects each host in the cluster's target, and chooses the ports to use on that host.
  * @throws HostError listing the problems of all hosts
  */
 export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOptions): Promise<RemoteInputs> {
@@ -103,7 +103,7 @@ function reservePorts(spec: ClusterSpec, seen: readonly InspectedHost[]): Remote
       (host, key) => of(host).containers.find((one) => one.cluster === spec.name && one.key === key)?.ports,
     );
     throwCombined(taken.map((one) => portTaken(one, of(one.host))));
-    // If another process reserved one of the ports first, the loop runs again and picks the next ones.
+    // If another process has already reserved one of these ports, the loop runs again and picks different ports.
     const won = containers.map(({ key, host }) => {
       const chosen = ports[key];
       const folder = reservations(of(host).host.ip);
@@ -157,8 +157,8 @@ async function inspectHost(
     return [];
   });
   const ip = privateAddress ?? (await addressOf(link));
-  // Plan for cgroup v1 if the cluster needs it, because a cgroup v2 host is then either rebooted with cgroup
-  // v1 or rejected.
+  // If the cluster needs cgroup v1, assume that the host will have it. A cgroup v2 host is either rebooted into
+  // cgroup v1 or rejected.
   const cgroupV2 = found.cgroupV2 && !hostNeeds(spec).cgroupV1;
   const host = { name, roles, ip, login: link.host.login, cgroupV2, hostsFile: found.hostsFile };
   return { link, host, survey: found, check, containers };

@@ -75,8 +75,8 @@ function providerOptions(login: SshLogin, cluster: string): string[] {
 }
 
 /**
- * The path of ssh's control socket. It must be short because of the socket path limit, and stable because the
- * provider's settings are stored in the state.
+ * Returns the path of ssh's control socket. The path must be short, because socket paths are limited in length.
+ * It must also be stable, because it is stored in Pulumi's state with the provider's settings.
  */
 function controlPath(login: SshLogin, cluster: string): string {
   const name = createHash("sha256")

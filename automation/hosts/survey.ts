@@ -34,7 +34,10 @@ export async function survey(link: SshLink): Promise<Survey> {
   };
 }
 
-/** The maximum number of /etc/hosts entries to keep, because every container's plan holds a copy. */
+/**
+ * The maximum number of /etc/hosts entries to keep. A limit is needed because the entries are copied into the
+ * plan of every container.
+ */
 const maxHostsEntries = 1000;
 
 /**

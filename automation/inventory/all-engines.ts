@@ -4,7 +4,7 @@ import { HostError, SshLink } from "../../engine/ssh/link";
 import { where } from "../../engine/ssh/login";
 import { recordedHosts } from "./host-record";
 
-/** The address of a Docker engine to query, and its host. Both are undefined for the local engine. */
+/** The address of a Docker engine and the host that it runs on. Both are undefined for the local engine. */
 export interface Engine {
   readonly engine: string | undefined;
   readonly host: SshHostPlan | undefined;

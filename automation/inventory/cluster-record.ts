@@ -24,13 +24,13 @@ export interface ClusterRecord {
   readonly folder?: string | undefined;
   /** Whether a run deliberately left the cluster running. */
   readonly kept: boolean;
-  /** The `test.env` from the matrix file, without secrets. Set only for a cell whose cluster was left running. */
+  /** The `test.env` variables from the matrix file, excluding secrets. Set only if a run left the cluster running. */
   readonly testEnv?: Readonly<Record<string, string>> | undefined;
   /** The new expiry as an ISO time, if the user has extended the cluster's lifetime. */
   readonly extended: string | undefined;
   /**
-   * The stack that owns the machines that the cluster runs on. Undefined if the cluster runs on the user's
-   * machines or creates its own machines.
+   * The name of the stack that owns this cluster's machines. Undefined if the cluster runs on the user's
+   * machines or creates its own.
    */
   readonly hostsFrom: string | undefined;
   /** The arguments of the `up` command that created the cluster. Absent if it was created in another way. */
@@ -119,8 +119,8 @@ export function readRecord(name: string): ClusterRecord | undefined {
 }
 
 /**
- * Reads the plan in a cluster's record. Only `deployed.ts` may call this, because it decides whether the
- * record or the stack's state is newer.
+ * Reads the plan from a cluster's local record. Only `deployed.ts` may call this, because that module decides
+ * whether the record or the stack's state is more up to date.
  */
 export function recordedPlan(name: string): RecordedPlan | undefined {
   const { plan, applied } = read(name) ?? {};

@@ -17,10 +17,10 @@ import { located } from "./host-addresses";
 import { checkState } from "./state-check";
 
 /**
- * Whose stack to read.
- * - `cli`: the stack that the CLI keeps under the cluster's name, together with this machine's record.
+ * Selects which Pulumi stack to read:
+ * - `cli`: the stack that the CLI manages for the cluster, together with the cluster's local record.
  * - `program`: the stack of the running Pulumi program, which may hold several clusters.
- * - A `Stack` of a Pulumi project.
+ * - A `Stack` object: that stack of a Pulumi project.
  */
 export type Source = "cli" | "program" | Stack;
 
@@ -54,7 +54,8 @@ export function localPlan(name: string): ClusterPlan | undefined {
 }
 
 /**
- * The newest plan of a cluster, for commands that only inspect it. Starts Pulumi only if no local file has the plan.
+ * Returns a cluster's newest plan, for use by read-only commands. Starts Pulumi only if no local file has the
+ * plan.
  * @throws PreconditionError if there is no such cluster
  */
 export async function deployedPlan(name: string): Promise<ClusterPlan> {

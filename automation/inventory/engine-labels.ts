@@ -16,10 +16,7 @@ export interface Leftover {
   readonly name: string;
 }
 
-/**
- * Lists everything on an engine (by default the local one) that belongs to the cluster, task containers
- * first.
- */
+/** Lists the cluster's Docker objects, starting with its task containers. Uses the local engine by default. */
 export async function leftoversOf(cluster: string, engine?: string): Promise<Leftover[]> {
   const [tasks, own] = await Promise.all([
     taskContainers(cluster, engine),
@@ -33,10 +30,7 @@ export async function leftoversOf(cluster: string, engine?: string): Promise<Lef
   return all.flatMap(([kind, found]) => found.map((name) => ({ kind, name })));
 }
 
-/**
- * The names of all Docker objects with a cluster's label, grouped by kind, with the agent containers listed
- * separately.
- */
+/** The names of all Docker objects that have a cluster's label, grouped by kind. The agents are listed separately. */
 interface ClusterObjects extends Readonly<Record<Leftover["kind"], readonly string[]>> {
   readonly agents: AgentObjects;
 }
@@ -69,7 +63,7 @@ const forced: Readonly<Record<Leftover["kind"], readonly string[]>> = {
   volume: ["--force"],
 };
 
-/** Whether all of a plan's objects exist on the local engine, and all its containers are running. */
+/** Whether every Docker object in the plan exists on the local engine, and every container is running. */
 export async function isFullyRunning({
   cluster,
   containers,
@@ -178,7 +172,7 @@ export interface LabelledCluster {
   readonly plannedExpiry: string | undefined;
   /** Whether a run deliberately left the cluster running. */
   readonly kept: boolean;
-  /** Whether a user has extended the cluster's life. */
+  /** Whether a user has extended the cluster's lifetime. */
   readonly extended: boolean;
   /** The creation time in ISO format, or an empty string if unknown. */
   readonly created: string;

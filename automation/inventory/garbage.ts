@@ -31,8 +31,8 @@ export function judgeGarbage(
   if (warm?.claim !== undefined) return { remove: false, why: `process ${warm.claim.pid} is using it` };
   if (warm?.state === "dirty")
     return { remove: true, why: "it was warm, but its last test or reset did not finish" };
-  // A cluster label alone does not prove that mesos-matrix created the cluster, because mesos-matrix always
-  // sets the run label too.
+  // mesos-matrix always sets a run label as well as a cluster label, so a cluster with no run label may have
+  // been created by another tool.
   if (run === "" && !stack)
     return { remove: false, why: "it has no run label, so it may belong to someone else" };
   const lives = owner === undefined ? undefined : life(owner);

@@ -2,8 +2,8 @@ import type { ClusterPlan, HostPlan } from "../../plan/types";
 import { recordedHosts } from "./host-record";
 
 /**
- * Fills in the plan's host addresses. When a stack creates the machines, their addresses are only known once
- * they exist, so the plan does not have them.
+ * Fills in the host addresses that are missing from a plan. If the stack creates its own machines, their
+ * addresses are not yet known when the plan is written.
  */
 export function located(plan: ClusterPlan): ClusterPlan {
   const unknown = (host: HostPlan): boolean => host.kind === "ssh" && host.login.address === "";

@@ -21,8 +21,8 @@ function fileOf(cluster: string): string {
 }
 
 /**
- * Records a cluster's hosts. Hosts that it no longer uses stay in the record until the cluster is removed,
- * because they may have leftovers.
+ * Records a cluster's hosts. Hosts that the cluster no longer uses stay in the record until the cluster is
+ * removed, because Docker objects may have been left on them.
  */
 export function recordHosts({ cluster, hosts }: Pick<ClusterPlan, "cluster" | "hosts">): void {
   keep(

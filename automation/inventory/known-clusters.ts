@@ -22,7 +22,7 @@ export interface KnownCluster {
   /** The process that will remove the cluster. Undefined if the user has to remove it. */
   readonly owner: string | undefined;
   readonly kept: boolean;
-  /** Whether a user has extended the cluster's life, so that it outlives the process that created it. */
+  /** Whether a user has extended the cluster's lifetime, so that it outlives the process that created it. */
   readonly extended: boolean;
   /** The creation time in ISO format, or an empty string if unknown. */
   readonly created: string;

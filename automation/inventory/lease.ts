@@ -40,8 +40,8 @@ export async function keepCluster(name: string, testEnv: Readonly<Record<string,
 }
 
 /**
- * Keeps the cluster until at least `wished`.
- * @returns its expiry, or undefined if it has none
+ * Extends the cluster's lifetime until at least the requested time, `wished`.
+ * @returns the new expiry, or undefined if the cluster never expires
  * @throws PreconditionError if there is no such cluster, or its machines expire earlier
  */
 export async function extendCluster(name: string, wished: string): Promise<string | undefined> {
@@ -55,8 +55,8 @@ export async function extendCluster(name: string, wished: string): Promise<strin
       `Google deletes the machines of ${name} at ${end}, and this cannot be changed\nchoose an earlier time, or create a cluster with a longer target.ttl`,
     );
   }
-  // Also extend the lifetime of the cloud machines that host the cluster. Otherwise they would be deleted
-  // once the run that created them has ended, and the cluster with them.
+  // Also extend the lifetime of the cloud machines that host the cluster. Otherwise the machines, and therefore
+  // the cluster, would be deleted after the run that created them ends.
   const machines = readRecord(name)?.hostsFrom;
   if (machines !== undefined && readRecord(machines) !== undefined) await extendCluster(machines, wished);
   const expires = extendedExpiry(cluster.expires, wished);
@@ -67,7 +67,8 @@ export async function extendCluster(name: string, wished: string): Promise<strin
 }
 
 /**
- * The ISO time at which Google deletes the first of the cluster's machines. Undefined if they do not expire.
+ * Returns the earliest time at which Google will delete one of the cluster's machines, as an ISO timestamp.
+ * Returns undefined if the machines do not expire.
  */
 function machinesExpiry(name: string): string | undefined {
   const stack = readRecord(name)?.hostsFrom ?? name;

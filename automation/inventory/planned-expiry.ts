@@ -24,8 +24,8 @@ async function onThisEngine(name: string): Promise<Existing> {
 }
 
 /**
- * Reads a remote cluster's expiry from the state, because this machine may not know or reach its hosts. The
- * state has the labels of the cluster's volumes even if its first update failed.
+ * Reads a remote cluster's expiry from Pulumi's state, because the cluster's hosts may be unknown or
+ * unreachable. The state contains the volume labels even if the cluster's first update failed.
  */
 async function onHosts(name: string): Promise<Existing> {
   const labels = (await ownState())

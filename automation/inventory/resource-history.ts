@@ -11,8 +11,8 @@ export async function resourceHistory(
 }
 
 /**
- * Whether this cluster may adopt the resources without a name prefix that release 0.1 left in the stack. Only
- * one cluster can adopt them, and a cluster that is new in this update cannot.
+ * Release 0.1 created resources without a name prefix. Returns whether this cluster may adopt those resources.
+ * Only one cluster can adopt them, and it must have existed before this update.
  */
 export function adoptsUnprefixed(state: readonly OwnResource[], cluster: string): boolean {
   const owners = state
@@ -45,8 +45,8 @@ function isOurs(urn: string): boolean {
 }
 
 /**
- * Finds the cluster that a resource belongs to, from its labels. Command resources have no labels, so this
- * looks for the cluster's name or a container name in their standard input.
+ * Determines from a resource's labels which cluster it belongs to. Command resources have no labels, so their
+ * standard input is searched for a cluster or container name instead.
  */
 function clusterOf({ outputs: { labels, stdin } = {} }: OwnResource): string | undefined {
   if (Array.isArray(labels))

@@ -9,8 +9,8 @@ import { idOf, isComponent } from "./resource-ids";
 export type StateCheck = Pick<Deployed, "applied" | "unknown" | "doubts" | "interrupted">;
 
 /**
- * Compares a stack's resources with its stored plan. They differ after an update that failed halfway.
- * @param plan `unreadable` if another release wrote the plan in an unknown format
+ * Compares a stack's resources with its stored plan. The two can differ if an update failed halfway.
+ * @param plan the stored plan, or `unreadable` if another release wrote it in an unknown format
  */
 export function checkState(state: StackState, plan: ClusterPlan | "unreadable" | undefined): StateCheck {
   const resources = (state.resources ?? []).filter(({ type }) => !isComponent(type));
@@ -35,8 +35,8 @@ export function checkState(state: StackState, plan: ClusterPlan | "unreadable" |
     ...plan.volumes.map((volume) => id("volume", volume)),
   ]);
   const inputsOf = (of: string): Readonly<Record<string, unknown>> => known.get(of)?.inputs ?? {};
-  // Collect the image ids that the delivery commands printed, because an image may have a different id on a
-  // remote engine.
+  // Collect the image ids printed by the commands that copy images to the hosts, because an image may have a
+  // different id on a remote engine.
   const delivered = resources.map(({ outputs }) => outputs?.stdout);
   const differing = [
     // Compare the state with each container's original settings, because an in-place upgrade does not update

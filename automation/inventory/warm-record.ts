@@ -10,7 +10,7 @@ import { replaceFile } from "../system/replace-file";
  */
 export type WarmState = "in-use" | "used" | "resetting" | "ready";
 
-/** What this machine knows about a cluster that `run --reuse` keeps between runs. */
+/** The local record of a warm cluster, which `run --reuse` keeps running between runs. */
 export interface WarmRecord {
   readonly schema: 1;
   readonly name: string;

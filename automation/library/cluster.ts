@@ -44,7 +44,7 @@ export class ClusterError extends Error {
   override readonly name = "ClusterError";
 
   constructor(
-    /** `not-removed` means that `fn` has finished, but part of the cluster is left. */
+    /** The kind of failure. `not-removed` means that `fn` finished, but the cluster could not be fully removed. */
     readonly kind: Exclude<UpOutcome["kind"], "ready"> | "not-removed",
     message: string,
   ) {
@@ -103,7 +103,7 @@ export async function withCluster<Result>(
     const { leader } = up.answer;
     const use = async (endpoints: Endpoints | undefined): Promise<Result> =>
       fn({ ...running(change.after, endpoints, { out, libmesos }), drill });
-    // For a remote cluster, pass its internal addresses rather than opening tunnels.
+    // For a remote cluster, give `fn` the cluster's internal addresses instead of opening tunnels.
     if (plan.network === undefined) return await use(await findEndpoints(located(plan), leader));
     return await reachCluster(plan, ({ endpoints }) => use(endpoints), signal, leader);
   } finally {

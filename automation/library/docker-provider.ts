@@ -13,8 +13,8 @@ export interface WithProvider {
 }
 
 /**
- * Uses the Docker provider that a cluster was given or has inherited. If the provider cannot be used, logs a
- * warning with the reason.
+ * Applies the Docker provider that was passed to the cluster or inherited from its parent. Logs a warning if
+ * that provider cannot be used.
  */
 export function withDockerProvider(args: MesosClusterArgs, cluster: pulumi.Resource): WithProvider {
   const provider = cluster.getProvider("docker:index/container:Container") as docker.Provider | undefined;

@@ -40,8 +40,8 @@ function planned(resource: string, settings: GcpHostsSettings): GcpHostsArgs {
 }
 
 /**
- * Validates the settings. They are the same as those of `target: gcp`, so they are checked as the target of a
- * minimal cluster.
+ * Validates the settings. They have the same keys as `target: gcp`, so they are wrapped in a minimal cluster
+ * config and validated as its target.
  */
 function checked(resource: string, settings: GcpHostsSettings): ReturnType<typeof parseSettings> {
   try {

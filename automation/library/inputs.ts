@@ -4,7 +4,7 @@ import type { Path } from "../../config/problems/fault";
 /** A value whose Pulumi inputs have all been resolved. */
 export interface Resolved {
   readonly value: unknown;
-  /** Paths of the scalars that were secret, or part of a secret. */
+  /** The paths of the scalar values that were marked as secret or were nested inside a secret. */
   readonly secrets: readonly Path[];
 }
 

@@ -32,7 +32,7 @@ type OptionalUrl<Keys extends ArgumentKey> = Known<
   string | undefined
 >;
 
-/** The type of a `MesosCluster` that was created from settings, for annotations. */
+/** The type of a `MesosCluster` that was created from settings. Intended for use in type annotations. */
 export type ConfiguredCluster = MesosCluster<keyof MesosClusterSettings>;
 
 /**
@@ -111,8 +111,8 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
   }
 
   /**
-   * Pulumi awaits this method before it lists a component's children for a resource that depends on the
-   * component.
+   * Pulumi awaits this method before listing the component's children, which it does when another resource
+   * depends on the component.
    */
   protected override async initialize(): Promise<void> {
     // Yield first, because the base class calls this method before our constructor has run.

@@ -18,7 +18,7 @@ export interface MesosClusterArgs extends ClusterInfrastructureArgs {
 
 /** The ownership labels that a program puts on every resource of a cluster. */
 export interface ProgramOwnership {
-  /** The run label. Default: `stack-<name of the cluster>`. It must not change between updates. */
+  /** The value of the run label, which must not change between updates. Default: `stack-<name of the cluster>`. */
   readonly run?: string;
   /**
    * The ISO time after which `mesos-matrix gc` may remove the cluster. By default the cluster never expires.
@@ -27,10 +27,10 @@ export interface ProgramOwnership {
 }
 
 /**
- * Resolves a cluster's images and network, and returns the arguments for `new MesosCluster(name, ...)`. If
- * the cluster exists, this warns about dangerous changes and, outside a preview, prepares the cluster for the
- * change.
- * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or the change
+ * Resolves a cluster's images and network, and returns the arguments for `new MesosCluster(name, ...)`. If the
+ * cluster already exists, this warns about dangerous changes. It also prepares the existing cluster for the
+ * update, except during a preview.
+ * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or the update
  * cannot begin
  */
 export function prepareCluster(
@@ -77,8 +77,8 @@ function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
 }
 
 /**
- * The cluster names in use, keyed by the connection to Pulumi's engine, because one process may run the
- * programs of several stacks.
+ * The cluster names that are in use. They are tracked separately for each connection to Pulumi's engine,
+ * because one process may run the programs of several stacks.
  */
 const claimed = new WeakMap<object, Set<string>>();
 

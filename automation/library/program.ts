@@ -18,8 +18,8 @@ export type { GcpHostsArgs, MadeHost, PoolHost } from "../../components/hosts/gc
 export { ConfigError, type Problem } from "../../config/problems/problem";
 export { PreconditionError } from "../../engine/precondition";
 
-// The individual steps of `MesosCluster`, for programs that read a file, inspect the plan or declare nodes
-// themselves.
+// The building blocks of `MesosCluster`. They are exported for programs that need to read a cluster file,
+// inspect the plan or declare nodes themselves.
 export { loadClusterFile as readClusterFile } from "../../config/load";
 export { clusterSpec, type ClusterConfig } from "./specs";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import this name

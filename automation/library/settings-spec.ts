@@ -9,8 +9,8 @@ import { resolveInputs } from "./inputs";
 
 /**
  * Builds the default name of a cluster or host pool, such as `ci-3f9a2c1`. As with Pulumi's auto-naming, the
- * suffix lets two stacks of one program share an engine. It is a hash rather than random, because the name is
- * needed before any resource exists that could store it.
+ * suffix lets two stacks of one program share a Docker engine. The suffix is a hash, because the name is needed
+ * before any resource exists that could store a random value.
  */
 export function physicalName(resource: string): string {
   const hash = createHash("sha256").update(
@@ -36,7 +36,10 @@ export async function specOf(resource: string, settings: unknown): Promise<Clust
   });
 }
 
-/** Replaces each host's `privateKey` with an `identity`, because ssh reads keys only from files. */
+/**
+ * Replaces each host's `privateKey` with the path of a key file (`identity`), because ssh reads keys only from
+ * files.
+ */
 function withKeyFiles(settings: unknown, owner: string): unknown {
   const hosts = valueAt(settings, ["target", "hosts"]);
   if (!isMapping(settings) || !isMapping(settings.target) || !Array.isArray(hosts)) return settings;

@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { GcpHosts } from "../../components/hosts/gcp-hosts";
 import type { ClusterConfig } from "./specs";
 
-/** A value in which any part, or the whole, may be a Pulumi input. */
+/** A value that may be a Pulumi input, or may contain Pulumi inputs at any depth. */
 export type DeepInput<T> =
   | pulumi.Input<
       T extends readonly (infer Item)[]
@@ -104,8 +104,8 @@ export interface MesosClusterSettings {
    */
   readonly readyTask?: pulumi.Input<boolean>;
   /**
-   * How long after its creation `mesos-matrix gc` may remove the cluster, such as `8h`. By default the
-   * cluster never expires.
+   * The time after which `mesos-matrix gc` may remove the cluster, measured from its creation, such as `8h`. By
+   * default the cluster never expires.
    */
   readonly ttl?: pulumi.Input<string>;
 }
@@ -178,7 +178,10 @@ export interface SshLoginSettings {
 
 export interface SshTargetSettings extends SshLoginSettings {
   readonly kind: "ssh";
-  /** Addresses or hosts, which may be outputs of other resources, or a pool of Google Cloud machines. */
+  /**
+   * A list of addresses or host settings, or a pool of Google Cloud machines. List entries may be outputs of
+   * other resources.
+   */
   readonly hosts?: GcpHosts | pulumi.Input<readonly pulumi.Input<string | SshHostSettings>[]>;
   /** An alternative to `hosts`: the name of a mesos-matrix stack whose `hosts` output lists the hosts. */
   readonly hostsFrom?: pulumi.Input<string>;

@@ -31,14 +31,14 @@ export interface ClusterComparison {
   readonly pulumi: readonly PulumiOperation[] | undefined;
 }
 
-/** The label of a preview's default baseline, the deployed cluster. */
+/** The name that a preview shows for its default baseline, the deployed cluster. */
 export const deployedLabel = "what is deployed";
 
 interface Asked {
   readonly file: string;
   readonly say: (line: string) => void;
   readonly signal: AbortSignal;
-  /** Whether to check registries again, so that a moved tag counts as a change. */
+  /** Whether to query the registries again, so that a tag that now points to a different image counts as a change. */
   readonly refresh?: boolean;
 }
 

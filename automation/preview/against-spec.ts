@@ -8,9 +8,9 @@ import { overlaps } from "../../plan/subnet-choice";
 import type { ClusterComparison } from "./against-deployed";
 
 /**
- * Compares two configs without querying Docker, a registry or Pulumi. The result includes a remark on what
- * was not checked.
- * @param before undefined if there was no earlier config
+ * Compares two configs without querying Docker, a registry or Pulumi. The result includes a note that says what
+ * could not be checked.
+ * @param before the earlier config, or undefined if there was none
  */
 export function againstSpec(
   before: ClusterSpec | undefined,

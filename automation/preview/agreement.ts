@@ -32,7 +32,7 @@ export function compare(
   const ours = new Map(explained.map((found) => [`${found.kind} ${found.key}`, found]));
   const more: Change[] = [];
   const disagreements: string[] = [];
-  // Track whether a container is recreated, because that reruns the readiness check even if the plan is unchanged.
+  // Track whether any container is recreated. If so, Pulumi reruns the readiness check even if the plan is unchanged.
   let touched = false;
   for (const [id, found] of theirs) {
     const our = ours.get(id);

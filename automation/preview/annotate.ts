@@ -13,8 +13,8 @@ export interface Remark {
 }
 
 /**
- * Converts messages about config keys to annotations on the lines of those keys. Drops a message if no part
- * of its key appears in the file.
+ * Converts messages about config keys to annotations on the corresponding lines of the file. A message is
+ * dropped if neither its key nor any parent key appears in the file.
  */
 export function annotate(text: string, file: string, remarks: readonly Remark[]): Annotation[] {
   const source = readSource(text, file);
@@ -40,8 +40,8 @@ export function annotateProblems({ problems }: ConfigError): Annotation[] {
 }
 
 /**
- * Finds the longest prefix of `path` that exists in the file under `prefix`. For versions and images, falls
- * back to the `mesos` key.
+ * Finds the key at `path` in the file, or else its nearest existing parent. Paths are relative to `prefix`. A
+ * missing `version` or `image` key falls back to the `mesos` key.
  */
 function written(source: Source, prefix: Path, path: Path): Path | undefined {
   const last = path.at(-1);

@@ -26,7 +26,7 @@ export interface PreviewRequest {
    * Whether to treat all risky changes as confirmed, even if the config does not list them under `confirm`.
    */
   readonly yes: boolean;
-  /** Whether to check registries again for the cluster's images, so that a moved tag counts as a change. */
+  /** Whether to query the registries again, so that a tag that now points to a different image counts as a change. */
   readonly refresh?: boolean;
   readonly say: (line: string) => void;
   readonly signal: AbortSignal;

@@ -6,7 +6,7 @@ import type { PulumiOperation } from "./pulumi";
 /** The JSON format version. Increment it when an older reader would misread a preview. */
 export const previewSchema = 1;
 
-/** The data behind every preview format. Deterministic for a given input. */
+/** The data from which every preview format is rendered. The same input always produces the same report. */
 export interface PreviewReport {
   readonly schema: typeof previewSchema;
   /** The previewed file or stack, as the user named it. */
@@ -29,10 +29,7 @@ export interface ClusterPreview {
   readonly name: string;
   readonly changes: readonly Change[];
   readonly steps: readonly string[];
-  /**
-   * The risks of all changes, such as losing tasks or data, in the order in which mesos/dangers.ts lists
-   * them.
-   */
+  /** The risks that the changes carry, such as losing tasks or data. They are ordered as in mesos/dangers.ts. */
   readonly dangers: readonly (Danger & { readonly confirmed: boolean })[];
   /** The findings of the compatibility rules for the cluster after the change. */
   readonly notes: readonly RuleNote[];
@@ -49,7 +46,10 @@ export interface MatrixPreview {
   readonly cells: readonly CellChange[];
 }
 
-/** A cell that was added, removed or changed, or for which the compatibility rules now give a different result. */
+/**
+ * A matrix cell that was added, removed or changed. A different result from the compatibility rules also counts
+ * as a change.
+ */
 export interface CellChange {
   readonly cell: string;
   readonly change: "added" | "removed" | "refused" | "no longer refused" | "changed";
@@ -72,8 +72,8 @@ export function isEmpty({ cluster, matrix, doubts, problems }: PreviewReport): b
 }
 
 /**
- * Returns a preview's exit code: 2 for an invalid config, and otherwise 0. With `detailed`, it is 10 if there
- * are changes and 11 if a risky change is not confirmed.
+ * Returns a preview's exit code: 2 for an invalid config, and otherwise 0. If `detailed` is set, returns 10
+ * when there are changes and 11 when a risky change has not been confirmed.
  */
 export function previewExitCode(report: PreviewReport, detailed: boolean): number {
   if (report.problems.length > 0) return 2;

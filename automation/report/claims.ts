@@ -8,7 +8,7 @@ export const claimMarks: Readonly<Record<Claim["outcome"], string>> = {
   skipped: "–",
 };
 
-/** Whether a failure of this recovery check is the cluster's fault rather than the framework's. */
+/** Whether the cluster, rather than the framework, is to blame if this recovery check fails. */
 export function isAboutCluster({ id }: Claim): boolean {
   return id === "leader" || id === "whole";
 }

@@ -23,7 +23,7 @@ export function headline({ cells, total }: RunReport): string {
   return `${passed} of ${counted(cells.length)} passed${rest}`;
 }
 
-/** The note that follows a cell's duration if it ran on a warm cluster. */
+/** Returns the note that is shown after a cell's duration if the cell reused an existing cluster. */
 export function reuseMark({ reused }: Pick<CellResult, "reused">): string {
   return reused === true ? " (reused)" : "";
 }
@@ -36,9 +36,9 @@ export function verdictCounts(cells: readonly CellResult[]): { verdict: Verdict;
 }
 
 /**
- * Builds the notes shown with a run's verdicts. They cover simulated Mesos, cells in other shards, overridden
- * rules and warnings.
- * @param ofKept formats the note about a cluster that is still running
+ * Builds the notes that are shown with a run's results. They mention the use of the simulator, cells that
+ * belong to other shards, overridden compatibility rules, and any warnings.
+ * @param ofKept a function that formats the note about a cluster that was left running
  */
 export function remarks(
   report: RunReport,
@@ -71,7 +71,10 @@ export function remarks(
   ];
 }
 
-/** Builds a note for each Mesos version that used another tag's image because both tags point to the same commit. */
+/**
+ * Builds a note for each Mesos version that ran with another version's image. This happens if both versions'
+ * tags point to the same commit.
+ */
 export function sameCommits(cells: readonly CellResult[]): string[] {
   const pairs = cells.flatMap(({ images }) => images.flatMap(({ sameCommit }) => sameCommit ?? []));
   return [
@@ -89,7 +92,7 @@ export function explanation({ reason, cause }: CellResult): string {
 /** The cause id for a cell whose evidence matches no known cause. */
 export const unknownCause = "unknown";
 
-/** The warning for a cell whose test ran without any framework. */
+/** The warning that is shown if no framework registered with Mesos during a cell's test. */
 export const noFramework = "no framework registered with Mesos while the test ran";
 
 /** An additional warning for a cell in which no framework registered because every test was skipped. */
@@ -119,7 +122,7 @@ function unused(cells: readonly CellResult[]): string[] {
       ];
 }
 
-/** The start of the warning for a cell whose test left no JUnit files. */
+/** The prefix of the warning that is shown if a cell's test produced no JUnit files. */
 export const noJunit = "test.junit: no file matches";
 
 function withoutJunit(cells: readonly CellResult[]): string[] {
@@ -133,7 +136,7 @@ function withoutJunit(cells: readonly CellResult[]): string[] {
       ];
 }
 
-/** Builds a single hint about where to look, for all cells whose cause of failure is unknown. */
+/** Builds one troubleshooting hint that covers all the cells that failed for an unknown reason. */
 function unexplained(cells: readonly CellResult[]): string[] {
   const unknown = cells.filter(({ cause }) => cause?.id === unknownCause);
   const [first, second] = unknown;
@@ -187,7 +190,7 @@ export function badTests({ tests }: { readonly tests: CellResult["tests"] | unde
   });
 }
 
-/** Lists each rule that `allow` overrode, with the number of cells it applied to. */
+/** Lists each compatibility rule that was overridden by `allow`, with the number of cells affected. */
 function allowed(cells: readonly CellResult[]): string[] {
   const counts = new Map<string, number>();
   for (const text of cells.flatMap(({ warnings }) => warnings.filter((one) => one.startsWith(ALLOWED)))) {

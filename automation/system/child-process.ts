@@ -6,8 +6,8 @@ import { OutputFile } from "./output-file";
 import { Redactor } from "../../engine/redact";
 
 /**
- * The name of an environment variable that lists the variables that mesos-matrix sets for Pulumi. The list is
- * used to remove them from a test's environment.
+ * The name of an environment variable. Its value lists the variables that mesos-matrix sets for Pulumi, so that
+ * they can be removed from a test's environment.
  */
 export const ownVariables = "MESOS_MATRIX_OWN_ENV";
 

@@ -78,7 +78,7 @@ function isDead({ process: name, host, since }: LockHolder): boolean {
   return before || livenessOf(name) === "dead";
 }
 
-/** Returns undefined for a corrupt lock file. */
+/** Parses a lock file's contents. Returns undefined if they are corrupt. */
 function parseHolder(text: string): LockHolder | undefined {
   try {
     const { process: name, pid, host, since, work } = JSON.parse(text) as Partial<LockHolder>;
@@ -89,7 +89,7 @@ function parseHolder(text: string): LockHolder | undefined {
   }
 }
 
-/** Describes the holder, with a remedy if we cannot tell whether it is still alive. */
+/** Describes the process that holds the lock. If that process cannot be checked, adds advice on what to do. */
 export function holderText({ process: name, pid, host, since, work }: LockHolder, file: string): string {
   const here = livenessOf(name) === "lives";
   const who = here ? `process ${pid}` : `process ${pid} on ${host}, which cannot be seen from here,`;

@@ -7,8 +7,9 @@ export function newRunId(): string {
 }
 
 /**
- * The name of a cell's stack, containers and folder: `[a-z0-9-]`, at most 40 characters. It ends in a hash of
- * the cell and the run, so that two runs of one matrix never collide.
+ * Builds the name for a cell's stack, containers and folder. The name has at most 40 characters from
+ * `[a-z0-9-]`. It ends in a hash of the cell and the run id, so that two runs of the same matrix never use the
+ * same name.
  */
 export function cellName(matrix: string, displayName: string, run: string): string {
   const hash = createHash("sha256")

@@ -13,7 +13,7 @@ export function stateDir(): string {
   return path.join(path.isAbsolute(base) ? base : path.join(os.homedir(), ".local", "state"), "mesos-matrix");
 }
 
-/** The folder for files that can be recreated. */
+/** The folder for cached files, which can be recreated if they are deleted. */
 export function cacheDir(): string {
   const base = process.env.XDG_CACHE_HOME ?? "";
   return path.join(path.isAbsolute(base) ? base : path.join(os.homedir(), ".cache"), "mesos-matrix");

@@ -5,8 +5,8 @@ import { launchScript } from "./launch";
 export const { processExists } = launchScript("lock");
 
 /**
- * Returns a permanently unique id for this process: `<pid>.<start>@<place>`. Pids are reused, but never with
- * the same start time in the same boot and pid namespace.
+ * Returns a unique id for this process, in the form `<pid>.<start>@<place>`. A pid alone is not enough, because
+ * pids are reused. The id therefore also identifies the start time, the boot and the pid namespace.
  */
 export function ownProcess(): string {
   return `${process.pid}.${startOf(process.pid)}@${place()}`;

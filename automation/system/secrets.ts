@@ -29,13 +29,13 @@ export function readContents(contents: readonly Content[]): Texts {
   return texts;
 }
 
-/** All secrets to redact from a cell's output. @throws PreconditionError if one is missing */
+/** Returns all the secrets to redact from a cell's output. @throws PreconditionError if a secret is missing */
 export function cellSecrets(cluster: ClusterSpec, test: TestSpec): string[] {
   const contents = [...contentsOf(cluster), ...secretVariables(test.env, "test")];
   return Object.values(readContents(contents.filter(({ secret }) => secret)).secrets);
 }
 
-/** Resolves a value, reading a secret from its source. The caller must not print the result. */
+/** Returns a setting's value, reading it from its source if it is a secret. The caller must not print the result. */
 export function plainValue(value: EnvValue, where: string): string {
   return typeof value === "string" ? value : secretValue(value, where);
 }

@@ -10,7 +10,7 @@ import { apiVariable, checkedApiVariable, docker } from "../docker";
 import { PreconditionError } from "../precondition";
 import { startProgram } from "../program";
 
-/** The relay image's repository. The image contains only Node, so a tag from any mesos-matrix release will do. */
+/** The repository of the relay image. The image contains only Node, so an image from any mesos-matrix release works. */
 export const relayRepository = "mesos-matrix/relay";
 
 /** A cluster's own network on the local engine. */
@@ -33,8 +33,8 @@ export async function findRelayImage(): Promise<string | undefined> {
 }
 
 /**
- * A container on a cluster's network that opens connections for this process. All traffic goes through the Docker API,
- * so it works wherever the docker client does. The container stops when this process exits, even if the process is
+ * A container on a cluster's network that opens connections on behalf of this process. All traffic goes through the
+ * Docker API, so the relay works wherever the docker client works. The container stops when this process exits or is
  * killed.
  */
 export class Relay {

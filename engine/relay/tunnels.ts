@@ -76,7 +76,8 @@ export class RelayTunnels implements TunnelOpener {
 }
 
 function splice(client: Socket, remote: ClientHttp2Stream): void {
-  // Propagate a broken connection as an error to the other side, or a truncated response would look complete.
+  // If one side of the connection breaks, pass the error on to the other side. Otherwise a truncated response would
+  // look complete.
   const abort = (): void => void remote.destroy(new Error("the client closed the connection"));
   if (client.destroyed) abort();
   client.once("close", () => {

@@ -1,6 +1,9 @@
 import type { SshLink } from "./link";
 
-/** The connection timeout in seconds. A refused connection counts as reachable, since nothing may be listening yet. */
+/**
+ * The connection timeout in seconds. A port that refuses the connection still counts as reachable, because its server
+ * may not have started yet.
+ */
 const connectTimeout = 5;
 
 /**

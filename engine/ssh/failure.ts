@@ -83,8 +83,8 @@ async function refused({ user, identity }: Reachable["login"]): Promise<string> 
 }
 
 /**
- * Fetches the host's current key. Returns its fingerprint, for the user to verify, and the key itself, to paste into
- * `hostKey`.
+ * Fetches the host's current key. Returns text with the fingerprint, which the user should verify, and the key
+ * itself, which can be pasted into `hostKey`.
  */
 async function offered({ login }: Reachable): Promise<string> {
   const scanned = await output("ssh-keyscan", [

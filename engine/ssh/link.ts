@@ -36,7 +36,8 @@ export class SshLink {
       ...["-oStreamLocalBindUnlink=yes", "-L", `${path.join(folder, "docker")}:${engineSocket}`],
       ...sshOptions(host.login),
       ...sshDestination(host.login),
-      // Run `cat` on the host. Its echo confirms that the login succeeded, and it exits when this process does.
+      // Run `cat` on the host. When it echoes our input, we know that the login succeeded. It exits when this process
+      // exits.
       "cat",
     ];
     const { child } = startProgram("ssh", args, { stdio: "pipe", detached: true });

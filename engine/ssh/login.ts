@@ -27,8 +27,8 @@ export function sshOptions(login: SshLogin): string[] {
 }
 
 /**
- * Formats an ssh option whose value is a path. ssh splits values at spaces and expands `%`, so both are escaped.
- * Ordinary paths stay unquoted, because existing stacks have stored them in that form.
+ * Formats an ssh option whose value is a path. Spaces and `%` are escaped, because ssh treats them specially. Other
+ * paths are left unquoted, so that they match the values stored in existing stacks.
  */
 export function pathOption(name: string, file: string): string {
   const escaped = file.replaceAll("%", "%%");

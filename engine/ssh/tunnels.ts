@@ -3,8 +3,8 @@ import type { TunnelOpener } from "../tunnel-opener";
 import { HostError, type SshLink } from "./link";
 
 /**
- * How many local ports to try. ssh cannot report a port that it picks itself, so we pick one, and another process may
- * take it before ssh binds it.
+ * How many local ports to try. We have to choose the port, because ssh does not report a port that it chooses itself.
+ * Another process may take our port before ssh binds it.
  */
 const tries = 5;
 

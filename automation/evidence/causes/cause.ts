@@ -5,7 +5,7 @@ export interface Cause {
   /** The id appears in reports, so it must not change. */
   readonly id: string;
   readonly title: string;
-  /** The source that documents this symptom. */
+  /** A reference to where this symptom is documented. */
   readonly source: string;
   /**
    * Describes the cause, with its remedy on a second line, or returns undefined if the evidence does not
@@ -44,8 +44,8 @@ export function nodesWithRole(evidence: Evidence, role: NodeEvidence["plan"]["ro
 }
 
 /**
- * Returns the test's failure message without test names, since a name such as "restarts a task that failed"
- * is not evidence.
+ * Returns the test's failure message with the test names removed. A name such as "restarts a task that failed"
+ * could otherwise be mistaken for an error.
  */
 export function failureMessageOf(test: Evidence["test"]): string | undefined {
   return test?.outcome?.complaint ?? test?.outcome?.message;

@@ -47,7 +47,7 @@ export const clusterCauses: readonly Cause[] = [
     source: "ZooKeeper administrator's guide; apache/mesos docs/high-availability.md",
     find: (evidence) => {
       const servers = nodesWithRole(evidence, "zookeeper");
-      // If no container was created at all, a missing ZooKeeper is not the cause.
+      // Do not blame ZooKeeper if none of the cluster's containers were created.
       if (evidence.nodes.every(({ fate }) => fate === undefined)) return undefined;
       const down = servers.filter(isDown);
       const died = servers.filter(({ plan }) =>

@@ -37,7 +37,7 @@ export const failedTask: Cause = {
       );
     const named = failed.filter(isNamed);
     const surprising = lines.some((line) => unexpectedFailure.test(line.replace(wanted, "")));
-    // Tasks that were meant to fail usually print nothing, so list those with output first.
+    // List the tasks that printed output first, because tasks that fail on purpose usually print nothing.
     const [first, ...others] = (named.length > 0 ? named : surprising ? failed : []).toSorted(
       (a, b) => Number(lastOwnLine(a) === undefined) - Number(lastOwnLine(b) === undefined),
     );

@@ -8,8 +8,8 @@ const notLoaded =
 const classFileOffset = 44;
 
 /**
- * Failure causes that are specific to JVM frameworks. They are checked before the generic `failed-task`
- * cause, which would only quote a task's last line.
+ * Failure causes that are specific to JVM frameworks. They are checked before the generic `failed-task` cause,
+ * which would only quote the last line of the task's output.
  */
 export const jvmCauses: readonly Cause[] = [
   {

@@ -25,17 +25,13 @@ export const marathonRestarted: Cause = {
   },
 };
 
-/**
- * Wraps a failure detector so that it ignores the container exits caused by Marathon's normal restart after a
- * failover.
- */
+/** Wraps a failure detector so that it ignores Marathon's restarts after a failover, which are normal. */
 export function despiteFailovers(cause: Cause): Cause {
   return { ...cause, find: (evidence) => cause.find(withoutFailovers(evidence)) };
 }
 
 function withoutFailovers(evidence: Evidence): Evidence {
-  // Keep Marathon's restarts in the evidence if the cluster never became ready, because they may be the
-  // reason.
+  // If the cluster never became ready, do not ignore Marathon's restarts, because they may be the cause.
   if (evidence.up.kind !== "ready") return evidence;
   const exits = failovers(evidence);
   const engine = evidence.engine.filter((event) => !exits.includes(event));
@@ -50,7 +46,7 @@ function withoutFailovers(evidence: Evidence): Evidence {
   };
 }
 
-/** Lists the events in which Marathon exited on purpose because of a failover. */
+/** Lists the Docker events that show Marathon exiting deliberately because of a failover. */
 function failovers(evidence: Evidence): EngineEvent[] {
   return nodesWithRole(evidence, "marathon").flatMap(({ plan, version }) =>
     evidence.engine

@@ -195,7 +195,7 @@ export const endCauses: readonly Cause[] = [
           evidence.nodes.some(
             (one) => one.plan.key === node && !(exitCode === 137 && isRunningAgain(evidence, one)),
           ) &&
-          // Ignore exits from before the test, because it is normal for a master to restart during start-up.
+          // Ignore exits that happened before the test began, because a master may restart during normal start-up.
           (evidence.test === undefined || at >= evidence.test.started),
       );
       if (died === undefined) return undefined;
@@ -207,8 +207,8 @@ export const endCauses: readonly Cause[] = [
 const killers = "the test, the kernel (out of memory), or another user of Docker";
 
 /**
- * Whether the node was killed during the test and is running again. If so, the test may have failed for
- * another reason.
+ * Whether the node was killed during the test but has since restarted. In that case, the test may have failed
+ * for an unrelated reason.
  */
 function isRunningAgain({ test, engine }: Evidence, { plan, fate }: NodeEvidence): boolean {
   const killed = engine.findLast(({ node, action }) => node === plan.key && action === "die");
@@ -251,8 +251,9 @@ export const killedDuringTest: Cause = {
 const immediateExitSeconds = 5;
 
 /**
- * Whether a container exited right after it started. Prefers the duration from `docker inspect`, because
- * Docker's events may report the end of a very short run before its start. Events are used for earlier runs.
+ * Whether a container exited right after it started. Uses the duration from `docker inspect` if available,
+ * because Docker's events can be out of order for a very short run. Otherwise, falls back to the events of the
+ * container's earlier runs.
  */
 function exitedImmediately({ plan, fate }: NodeEvidence, engine: Evidence["engine"]): boolean {
   return fate?.lived === undefined

@@ -23,7 +23,7 @@ export const causes: readonly Cause[] = [
  * rather than a guess.
  */
 export function likelyCause(gathered: Evidence): LikelyCause {
-  // Ignore Docker events from the time of a drill, because the drill kills nodes on purpose.
+  // Ignore Docker events that occurred during a drill, because the drill kills nodes on purpose.
   const drill = gathered.test?.drill;
   const engine = gathered.engine.filter(
     ({ at }) => drill === undefined || at < drill.started || at > drill.ended,

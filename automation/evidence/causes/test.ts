@@ -80,7 +80,7 @@ export const testCauses: readonly Cause[] = [
     find: (evidence) => {
       const lines = evidence.test?.lines ?? [];
       const noType = firstMatch(lines, /Failed to validate \S*Call: Expecting 'type' to be present/);
-      // Older Mesos releases reject an unknown call type with a different error, while they parse the JSON.
+      // Older Mesos releases reject an unknown call type during JSON parsing, so their error message is different.
       if ((noType ?? firstMatch(lines, /Failed to find enum for '/)) === undefined) return undefined;
       const version = nodesWithRole(evidence, "master")[0]?.version ?? "";
       const unknown = everyCall().find(
@@ -170,9 +170,9 @@ function missingEndpoint(evidence: Evidence): string | undefined {
 }
 
 /**
- * Finds the requests that received a 404. Some errors, such as curl's, do not include the path. In that case,
- * this uses the last URL before the error, taken from the test's command or from source code that pytest
- * quotes.
+ * Finds the requests that received a 404. If the error message has no path, as with curl, the last URL that
+ * appears before the error is used instead. That URL may come from the test's command line or from source code
+ * in pytest's output.
  */
 function notFoundRequests({ lines, command = [] }: Partial<TestEvidence> = {}): string[] {
   const texts = [command.join(" "), ...(lines ?? []).map(({ text }) => text)];
@@ -225,7 +225,7 @@ function mentionsPath(text: string, path: string): boolean {
   return text.includes(path) && !/^[\w./-]*\w/.test(text.slice(end));
 }
 
-/** The active and completed frameworks of all masters. */
+/** Returns the active and completed frameworks that any of the masters report. */
 function frameworksOf(evidence: Evidence): FrameworkState[] {
   return nodesWithRole(evidence, "master").flatMap(({ state }) => [
     ...(state?.frameworks ?? []),
@@ -237,7 +237,7 @@ function hasTasks({ tasks = [], completed_tasks: completed = [] }: FrameworkStat
   return tasks.length + completed.length > 0;
 }
 
-/** Detects that all CPUs are reserved for roles that the framework does not have. */
+/** Detects the case in which all CPUs are reserved for roles other than the framework's. */
 function otherRole(evidence: Evidence, framework: FrameworkState): string | undefined {
   const agents = nodesWithRole(evidence, "master").flatMap(({ state }) => state?.slaves ?? []);
   const own = framework.roles ?? [framework.role ?? "*"];

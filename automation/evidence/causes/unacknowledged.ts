@@ -30,8 +30,8 @@ export const unacknowledged: Cause = {
 const enoughSeconds = 3;
 
 /**
- * Detects an update that was never acknowledged or resent. Agents resend only after ten seconds, and many
- * tests give up sooner.
+ * Detects a status update that was not acknowledged and has not been resent yet. Agents wait ten seconds before
+ * resending, and many tests give up sooner.
  */
 function neverAcknowledged(agents: readonly NodeEvidence[], evidence: Evidence): string | undefined {
   const { test } = evidence;

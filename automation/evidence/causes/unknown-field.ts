@@ -4,8 +4,8 @@ import { atLeast } from "../../../mesos/versions";
 import { failureMessageOf, nodesWithRole, type Cause } from "./cause";
 
 /**
- * The protobuf messages that frameworks fill in or wait for. Other messages are skipped, because they have
- * generic field names such as `status_code`.
+ * The protobuf messages that frameworks build or receive. Other messages are skipped, because their generic
+ * field names, such as `status_code`, would cause false matches.
  */
 const frameworkMessages = [
   ...["TaskInfo", "FrameworkInfo", "ExecutorInfo"],

@@ -6,10 +6,10 @@ import { ResourceInvokeRequest } from "@pulumi/pulumi/proto/resource_pb";
 const token = "gcp:organizations/getClientConfig:getClientConfig";
 
 /**
- * Returns the access token and project that Pulumi's Google provider uses, or empty strings. This sends
- * `getClientConfig` to the Pulumi engine directly, because the SDK would log the token, and `pulumi up
- * --json` prints that log.
- * @param parent a resource whose provider to ask, or undefined for the default provider
+ * Returns the access token and project that Pulumi's Google provider uses, or empty strings if they are
+ * unavailable. Calls `getClientConfig` on the Pulumi engine directly, because the SDK would log the token and
+ * `pulumi up --json` would print it.
+ * @param parent the resource whose provider is queried, or undefined for the default provider
  */
 export async function clientConfig(
   parent?: pulumi.Resource,

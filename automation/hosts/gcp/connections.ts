@@ -10,8 +10,8 @@ import { recordMadeHost } from "../../inventory/host-record";
 import { usableLogin } from "../logins";
 
 /**
- * Builds the connections to machines that the same stack creates. Resources on a machine wait for the
- * machine, and are deleted with it.
+ * Builds the connections to the machines that this stack creates. Resources that run on a machine are created
+ * after it and deleted along with it.
  */
 export function gcpConnections(cluster: string, made: GcpHosts): Record<string, HostConnection> {
   return Object.fromEntries(

@@ -16,8 +16,8 @@ export interface GoogleApis {
 const seconds = 15;
 
 /**
- * Clients for the Google APIs that the provider has no data source for. They honour the provider's endpoint
- * variables.
+ * Creates clients for the Google APIs that Pulumi's provider does not expose as data sources. The clients
+ * honour the same endpoint environment variables as the provider.
  */
 export function googleApis(project: string, accessToken: string): GoogleApis {
   const api =

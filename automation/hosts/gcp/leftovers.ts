@@ -7,8 +7,8 @@ import { refusalsIn } from "./refusals";
 export const machineUrns = "**:Instance::*";
 
 /**
- * Builds a message that lists the resources left in Google Cloud after a failed removal, and explains why
- * they are left and how to remove them.
+ * Builds a message about the resources that remain in Google Cloud after a failed removal. It explains why they
+ * remain and how to remove them.
  * @param failure Pulumi's error message
  */
 export async function gcpLeftoversMessage(name: string, stack: Stack, failure: string): Promise<string> {

@@ -54,7 +54,7 @@ export async function makeHostsStack(
   }
 }
 
-/** Converts a Pulumi event about a machine to a progress message. Preparation is each machine's last step. */
+/** Returns a progress message if a Pulumi event shows that a machine has been created or prepared. */
 function machineOf({ resOutputsEvent }: EngineEvent): string | undefined {
   const { urn = "", op = "" } = resOutputsEvent?.metadata ?? {};
   const [type, name] = typeAndName(urn);

@@ -23,7 +23,7 @@ export interface MachineOptions {
 
 /**
  * Declares Google Cloud machines.
- * @param resource the name of their component
+ * @param resource the name of the Pulumi component that contains the machines
  */
 export async function declareMachines(
   resource: string,
@@ -36,8 +36,8 @@ export async function declareMachines(
   const { GcpHosts: Hosts } = await import("../../../components/hosts/gcp-hosts.js");
   const plan = planGcp(name, target, await sshRanges(target), ownership, cgroupV1);
   await checkProject(plan, target, parent);
-  // Alias the URN that the machines have when `prepareCluster` declares them without a parent. Otherwise they
-  // would be replaced when a program stops calling `prepareCluster` and passes settings directly.
+  // Add an alias for the parentless URN that `prepareCluster` gives the machines. Without the alias, Pulumi
+  // would replace the machines if a program switched from `prepareCluster` to passing settings directly.
   const options = parent === undefined ? {} : { parent, aliases: [{ parent: rootStackResource }] };
   return new Hosts(resource, { plan, adoptUnprefixed }, options);
 }

@@ -10,8 +10,8 @@ import { googleApis, type GoogleApis } from "./google-apis";
 import { constraints, forbiddenByPolicy, missingRole, overQuota, refusalsIn, roles } from "./refusals";
 
 /**
- * Set this variable to `off` to skip the project check if it gives a wrong result, for example with
- * conditional role grants.
+ * The environment variable that disables the Google Cloud project check when set to `off`. This is useful if
+ * the check gives a wrong result, as it can with conditional role grants.
  */
 export const checkVariable = "MESOS_MATRIX_GCP_CHECK";
 
@@ -38,8 +38,8 @@ export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?
   const answers = await Promise.allSettled([
     quotaRefusals(google, target, { machines, network }),
     google.iam("/serviceAccounts?pageSize=1").then(() => []),
-    // Ignore errors from the next two checks. They use the Resource Manager API, which a project does not
-    // need to enable for anything else.
+    // Ignore errors from the next two checks. They use the Resource Manager API, which may be disabled because
+    // nothing else requires it.
     roleRefusals(google).catch(() => []),
     policyRefusals(google, network).catch(() => []),
   ]);

@@ -20,7 +20,7 @@ export const roles: Readonly<Record<string, readonly string[]>> = {
   "roles/iam.serviceAccountUser": ["iam.serviceAccounts.actAs"],
 };
 
-/** Constraints of an organisation policy that our machines violate, and what each one forbids. */
+/** The organisation policy constraints that our machines would violate, each with a description of what it forbids. */
 export const constraints: Readonly<Record<string, string>> = {
   "compute.requireOsLogin": "ssh keys in a machine's metadata",
   "compute.vmExternalIpAccess": "external addresses for machines",
@@ -65,8 +65,8 @@ export function overQuota(
 }
 
 /**
- * Translates the known refusals in an error from Google's API or provider into our messages. Empty if none is
- * recognized.
+ * Finds known problems in an error from Google's API or provider, and returns our own message for each. Returns
+ * an empty list if none is recognised.
  */
 export function refusalsIn(text: string, project: string): string[] {
   const all = (pattern: RegExp): RegExpExecArray[] => [...text.matchAll(pattern)];
@@ -74,8 +74,8 @@ export function refusalsIn(text: string, project: string): string[] {
     ...all(
       /failed to load application credentials|could not find default credentials|invalid authentication credentials|invalid_grant/g,
     ).map(() => noCredentials),
-    // Take the project from the link in the error. The API may have to be enabled in the credentials' project
-    // rather than ours.
+    // Take the project from the link in the error message. The API may need to be enabled in the project that
+    // owns the credentials, which can differ from the cluster's project.
     ...all(
       /it is disabled\. Enable it by visiting \S+\/apis\/api\/([\w.-]+)\/overview\?project=([\w-]+)/g,
     ).map(
@@ -98,8 +98,8 @@ export function refusalsIn(text: string, project: string): string[] {
     ...all(/Constraint constraints\/([\w.]+) violated/g).map(([, name = ""]) =>
       forbiddenByPolicy(project, name),
     ),
-    // A machine can be left using the network if Pulumi was killed while Google was creating it. Such a
-    // machine is missing from Pulumi's state.
+    // If Pulumi was killed while Google was creating a machine, that machine may still be using the network
+    // even though it is missing from Pulumi's state.
     ...all(/already being used by '[^']*?(projects\/[\w-]+\/zones\/[\w-]+\/instances\/([\w-]+))'/g).map(
       ([, link = "", machine = ""]) =>
         `The machine ${machine} still uses the cluster's network.\n  gcloud compute instances delete ${link}`,

@@ -10,10 +10,10 @@ import { catchRefusal } from "../../pulumi/program-refusal";
 export const sshRule = "**:Firewall::*firewall-ssh";
 
 /**
- * Updates the SSH firewall rule to allow this machine's current address, which may have changed since the
- * cloud machines were created. With an outdated rule, Pulumi could not even refresh the machines. No other
- * resource is changed.
- * @param machines declares the machines in the same way as the stack's own program
+ * Updates the SSH firewall rule to allow this machine's current address, which may have changed since the cloud
+ * machines were created. If the rule is out of date, Pulumi cannot even refresh the machines. No other resource
+ * is changed.
+ * @param machines a function that declares the machines in the same way as the stack's own program
  */
 export async function updateSshRule(
   stack: Pick<Stack, "up">,
@@ -24,7 +24,7 @@ export async function updateSshRule(
   await stack.up({ program, target: [sshRule], signal, suppressOutputs: true, showSecrets: false });
 }
 
-/** Explains the likely reason why Google Cloud machines do not respond, with the remedy. */
+/** Builds a hint with the likely cause and the fix for unreachable Google Cloud machines. */
 export function unreachableMachinesHint(cluster: string, { sshFrom }: GcpTargetSpec): string {
   const from = sshFrom === undefined ? "this machine's address" : `${sshFrom.join(", ")} (sshFrom)`;
   return `the machines of ${cluster} accept ssh only from ${from}\nset sshFrom to your public address, or remove them with mesos-matrix down ${cluster}`;

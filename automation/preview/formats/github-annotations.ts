@@ -1,6 +1,6 @@
 import type { PreviewReport } from "../report";
 
-/** GitHub shows only ten annotations per level and step. The job summary lists all of them. */
+/** GitHub shows at most ten annotations of each severity per step. The full list is in the job summary. */
 const maxPerLevel = 10;
 
 /**

@@ -15,9 +15,9 @@ const longestLine = 400;
 const reserve = 600;
 
 /**
- * Markdown for a pull request comment or a job summary. User input goes in code spans, so that it is not
- * rendered as mentions, links, HTML or emphasis.
- * @param limit the maximum length; omitted items are counted
+ * Renders a preview as Markdown for a pull request comment or a job summary. User input goes in code spans, so
+ * that it is not rendered as mentions, links, HTML or emphasis.
+ * @param limit the maximum length. Items that do not fit are replaced by a count.
  */
 export function markdownPreview(report: PreviewReport, limit = commentLimit): string {
   const head = [

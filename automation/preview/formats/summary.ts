@@ -10,7 +10,7 @@ export const signs: Readonly<Record<Operation, string>> = {
   delete: "-",
 };
 
-/** A one-sentence summary. May contain user input. */
+/** Summarises a preview in one sentence. The result may contain user input. */
 export function headline(report: PreviewReport): string {
   const { subject, against, cluster, matrix, problems } = report;
   if (problems.length > 0) return `${subject}: ${count(problems.length, "problem")}`;

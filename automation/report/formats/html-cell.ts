@@ -11,7 +11,7 @@ const longestName = 200;
 const longestLine = 1000;
 const longestReason = 10_000;
 const maxTests = 200;
-/** If the number of cells that did not pass exceeds this limit, their details are collapsed by default. */
+/** If more than this many cells did not pass, their details are collapsed by default. */
 const maxExpanded = 5;
 
 /** Renders the cells' details in two sections: cells that did not pass, and cells that passed. */
@@ -146,7 +146,7 @@ function block(text: string, title: string): Markup {
   return markup`<pre tabindex="0" role="group" aria-label="${title}">\n${text}</pre>\n`;
 }
 
-/** Details that few readers need: phases, images, events and files. */
+/** Renders the less important details of a cell: its phases, images, events and files. */
 function more(cell: CellResult, report: RunReport): Markup {
   const phases =
     cell.phases.length === 0 ? markup`` : markup`<h4>Phases</h4>\n<p>${phaseSummary(cell)}</p>\n`;
@@ -189,7 +189,7 @@ function files(cell: CellResult): Markup {
 }
 
 /**
- * Builds a file's URL relative to the run's folder. Its first segment is the cell's name, so it cannot be
+ * Builds a file's URL relative to the run's folder. The URL starts with the cell's name, which cannot be
  * mistaken for a URL scheme.
  */
 function address(file: string): string {

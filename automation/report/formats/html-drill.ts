@@ -8,7 +8,7 @@ import { markup, type Markup } from "./markup";
 
 const longestName = 120;
 const longestMessage = 500;
-/** If a run has more drills than this limit, the charts of successful drills are collapsed by default. */
+/** If a run has more than this many drills, the charts of successful drills are collapsed by default. */
 const maxExpanded = 7;
 /** How much time the chart shows before the fault, as a fraction of the time after it. */
 const leadIn = 0.12;
@@ -54,7 +54,7 @@ function chart(drill: DrillResult): Markup {
     const when = (at: number): string =>
       at < fault ? "before the fault" : `at ${duration((at - fault) / 1000)}`;
     const blocks = changes.map(({ at, state }, i) => {
-      // Extend the first state to the chart's start, because that state already applied before recording began.
+      // Draw the first state from the start of the chart, because it was already in effect when recording began.
       const from = i === 0 && at < fault ? span.start : at;
       const text = { label: label(state), title: `${state} ${when(at)}` };
       return block(from, changes[i + 1]?.at ?? span.start + span.length, tone(lane, state), text, span);

@@ -1,6 +1,6 @@
 import { markup, type Markup } from "./markup";
 
-/** Candidate tick intervals in seconds. The first that gives at most five intervals is used. */
+/** The possible tick spacings in seconds. A chart uses the smallest spacing that gives at most five intervals. */
 const steps = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 28_800];
 
 /** The time range of a chart, in milliseconds. */

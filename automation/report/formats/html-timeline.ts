@@ -17,7 +17,7 @@ const phaseNames: Readonly<Record<PhaseSpan["phase"], string>> = {
   destroy: "remove",
 };
 
-/** Shows when each cell was in each phase, as a bar and as text for screen readers. */
+/** Renders a timeline of each cell's phases as a bar, with a text equivalent for screen readers. */
 export function timeline(report: RunReport): Markup {
   const start = Date.parse(report.started);
   const run = { start, length: Math.max(1, Date.parse(report.ended) - start) };

@@ -7,7 +7,7 @@ export function jsonReport(report: RunReport): string {
 
 /** Escapes terminal control characters in JSON. */
 export function escapedJson(text: string): string {
-  // Keep newlines, which are the only control characters that JSON has outside of strings.
+  // Do not escape newlines. They are the only control characters that appear outside strings in this JSON.
   return text.replace(/(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, escaped);
 }
 

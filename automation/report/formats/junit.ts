@@ -10,9 +10,9 @@ type Cases = Pick<CellTests, "total" | "cases">;
 type Kind = "passed" | "failure" | "error" | "skipped";
 
 /**
- * Maps verdicts to JUnit outcomes. A JUnit failure means that the framework is at fault, and an error means
- * that the environment is. A refused cell is reported as skipped. A flaky cell passes, with a `flakyFailure`
- * element for Jenkins.
+ * Maps verdicts to JUnit outcomes. A JUnit failure indicates a problem in the framework, and a JUnit error
+ * indicates a problem in the environment. A cell that the compatibility rules reject is reported as skipped. A
+ * flaky cell passes, but includes a `flakyFailure` element for Jenkins.
  */
 const kinds: Readonly<Record<Verdict, Kind>> = {
   passed: "passed",

@@ -17,8 +17,8 @@ import {
 import { duration, oneLine, readable, readableLine } from "../text";
 
 /**
- * The default size limit. A GitHub comment may have 65,536 characters, and this leaves room for text around
- * the report.
+ * The default size limit. It is slightly below GitHub's limit of 65,536 characters per comment, to leave room
+ * for text around the report.
  */
 export const commentLimit = 64_000;
 
@@ -32,8 +32,8 @@ const linesOfTests = 20;
 /**
  * Renders Markdown for a job summary or a comment: a grid if the matrix has two axes, and otherwise a list.
  * User-supplied text is formatted as code, so that it cannot create mentions, links, HTML or emphasis.
- * @param limit the maximum number of characters; details are dropped first, then rows, and omissions are
- * counted
+ * @param limit the maximum number of characters. If the report is too long, details are dropped first and then
+ * rows, and a note says how many were omitted.
  */
 export function markdownReport(report: RunReport, limit = commentLimit): string {
   const { cells } = report;

@@ -17,8 +17,7 @@ export function verdictTable(report: RunReport, columns = 80): string {
     const row = [marks[cell.verdict], cell.displayName.padEnd(names), cell.verdict.padEnd(verdicts), time];
     return rowWithReason(row.join("  "), noteOf(cell), columns);
   };
-  // Whether a cell needs no explanation below the table, because it passed or its row already shows the whole
-  // reason.
+  // A cell needs no explanation below the table if it passed, or if its row already shows the whole reason.
   const needsNoDetails = (cell: CellResult): boolean =>
     cell.verdict === "passed" ||
     ((cell.verdict === "interrupted" || cell.verdict === "skipped") &&
@@ -56,14 +55,14 @@ function noteOf({ verdict, reason, warnings, drill }: CellResult): string {
   return reason === verdict ? "" : reason;
 }
 
-/** A table row, followed by as much of the reason as fits. */
+/** Appends the reason to a table row, truncating it to fit the line width. */
 export function rowWithReason(begin: string, reason: string, columns: number): string {
   return reason === ""
     ? begin
     : `${begin}  ${cut(reason.replace(exitCodePrefix, ""), columns - begin.length - 2)}`;
 }
 
-/** The usual prefix of a failed test's reason. Rows omit it to leave room for the message. */
+/** Matches the text that a test failure's reason usually starts with. Table rows omit it to save space. */
 const exitCodePrefix = /^the test ended with exit code \d+: (?=.)/;
 
 /** Truncates a text's first line to `room` characters. The full text appears below the table. */
