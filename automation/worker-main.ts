@@ -20,8 +20,8 @@ import { stackLock } from "./system/paths";
 
 /**
  * The entry point of a worker process. Each cluster gets a separate worker, so that a crash in one Pulumi
- * program cannot affect other clusters. A worker exits when its parent dies, which leaves labelled resources
- * behind but no processes.
+ * program cannot affect other clusters. If the parent process dies, the worker exits too. The cluster's
+ * labelled resources then remain, but no processes do.
  */
 const cancel = new AbortController();
 
@@ -127,7 +127,8 @@ process.on("message", (message: ToWorker) => {
       if (process.connected) process.disconnect();
     });
 });
-// Stopping Pulumi rejects pending SDK calls, which must not interrupt the cleanup.
+// Ignore unhandled rejections after an abort. Stopping Pulumi makes pending SDK calls fail, and that must not
+// interrupt the cleanup.
 process.on("unhandledRejection", (error) => {
   if (!cancel.signal.aborted) throw error;
 });

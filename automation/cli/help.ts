@@ -72,7 +72,7 @@ To start with:
     );
 }
 
-/** A command's example, as a line that can be pasted into a shell. */
+/** Returns the usage example for a command, ready to paste into a shell. */
 export function exampleOf(name: string): string {
   const example = Object.values(groups).find((commands) => name in commands)?.[name]?.[1];
   if (example === undefined) throw new Error(`the command ${name} has no example`);

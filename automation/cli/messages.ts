@@ -2,7 +2,7 @@ import { chooseLogger, type ViewOptions, type Logger } from "./progress/choose";
 import { withInvokedName } from "./typed";
 import { widthOf, wrapped } from "./wrap";
 
-/** The logger for the whole process, which only ever runs one command. */
+/** The global logger. One is enough, because a process runs only one command. */
 let logger: Logger = chooseLogger({});
 
 /** Chooses the logger for standard error, once the options are known. */

@@ -11,8 +11,8 @@ import { parseShard, type Shard } from "../matrix/shard";
 export type Act = (work: (interruption: Interruption) => Promise<number>) => Promise<void>;
 
 /**
- * The allowed values of some options and arguments. They are defined here rather than in the commands, so
- * that each command's module loads only when it runs.
+ * The allowed values of some options and arguments. They are defined here so that parsing the command line does
+ * not have to load each command's module.
  */
 export const previewFormats = ["text", "json", "markdown", "annotations"] as const;
 export const reportFormats = ["table", "json", "junit", "markdown", "html"] as const;

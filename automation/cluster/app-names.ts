@@ -10,7 +10,10 @@ const grace = 30;
 /** The maximum length of a DNS label (RFC 1123). Mesos-DNS truncates longer labels. */
 const longest = 63;
 
-/** The expected Mesos-DNS names of the cluster's apps: `/shop/web` is `web-shop.marathon.mesos`. */
+/**
+ * Returns the names that Mesos-DNS should give the cluster's apps. For example, `/shop/web` becomes
+ * `web-shop.marathon.mesos`.
+ */
 export function appNames({ spec, plan }: Pick<PreparedCluster, "spec" | "plan">): string[] {
   const { mesosDns: dns, marathon } = spec;
   if (dns === undefined) return [];

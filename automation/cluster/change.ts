@@ -22,8 +22,8 @@ export interface ChangeOptions extends WorkOptions {
   /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
   readonly refresh?: boolean;
   /**
-   * Publish the cluster on the standard Mesos ports. Defaults to the choice made when the cluster was
-   * created.
+   * Whether to publish the cluster on the standard Mesos ports. Defaults to the setting that the cluster was
+   * created with.
    */
   readonly fixedPorts?: boolean | undefined;
   /** Called with the findings of the compatibility rules, before any slow step begins. */
@@ -85,7 +85,7 @@ async function mayDifferFromState({ target }: ClusterSpec, before: Deployed | un
 
 /**
  * Whether the plan is already deployed. Always false if the plan includes secrets or files, because only Pulumi
- * can compare their contents.
+ * can tell whether their contents have changed.
  */
 function isApplied(before: Deployed | undefined, { spec, plan }: PreparedCluster): boolean {
   return before?.doubts.length === 0 && same(before.applied, plan) && contentsOf(spec).length === 0;

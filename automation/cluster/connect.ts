@@ -15,7 +15,10 @@ export interface Reached {
   readonly endpoints: Endpoints | undefined;
   /** The cluster's direct endpoints, for use by a container on the cluster's network, which needs no tunnels. */
   readonly own: Endpoints | undefined;
-  /** Resolves with the name of a connection that was lost, such as `host a`. Never resolves if there are no tunnels. */
+  /**
+   * Resolves when a tunnel's connection is lost, and gives the connection's name, such as `host a`. Never
+   * resolves if there are no tunnels.
+   */
   readonly lost: Promise<string>;
 }
 
@@ -73,7 +76,7 @@ async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLin
     first.run("sh", "-c", 'echo "$SSH_CONNECTION"'),
   ]);
   return {
-    // This machine's address, as the hosts see it.
+    // `hostIp` is the address that this machine's ssh connection comes from, as seen by the remote host.
     endpoints: { ...endpoints, hostIp: connection.split(" ")[0] ?? "" },
     own,
     lost: Promise.race(links.map((link) => link.ended.then(() => `host ${link.host.key}`))),

@@ -30,14 +30,14 @@ export async function destroyStack(
       .catch(() => undefined);
   for (let tries = machines ? 2 : 1; ; tries--) {
     try {
-      // An unreachable host must not block removing the other hosts' containers.
+      // Continue after errors, so that one unreachable host does not prevent the cleanup of the other hosts.
       await stack.destroy({ suppressOutputs: true, showSecrets: false, continueOnError: true });
       return {};
     } catch (error) {
       const holder = otherHolder(error);
       if (holder !== undefined) return { holder };
-      // A killed runner leaves a lock and half-created resources in the state. Release the lock here. The
-      // resources are removed by label afterwards.
+      // The destroy can fail if a killed run left a lock and half-created resources in the state. Release the
+      // lock here. The resources are found by their labels and removed later.
       if (tries > 1) onProgress("the removal failed; trying once more");
       if (!machines) onProgress("the stack's state is not clean; removing by label");
       await stack.cancel().catch(() => undefined);

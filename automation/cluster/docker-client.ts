@@ -144,12 +144,12 @@ function hasBundledClient({ image, version }: AgentGroupSpec): boolean {
 }
 
 /**
- * Caches the successful client checks. An image id identifies fixed content, so a check never needs
- * repeating.
+ * Remembers which images passed the docker client check. The content behind an image id never changes, so each
+ * image needs to be checked only once.
  */
 const succeeded = new Set<string>();
 
-/** Runs the client in the image. Returns the error, or undefined on success. */
+/** Tries to run the docker client in a container of the image. Returns the error, or undefined on success. */
 async function probeClient(
   image: string,
   client: string,

@@ -68,7 +68,7 @@ export async function takeDown(
     ];
   if (machines && stack !== undefined && failure !== undefined)
     return [await (await import("../hosts/gcp/leftovers.js")).gcpLeftoversMessage(name, stack, failure)];
-  // Deleting the machines also deleted everything on them.
+  // Only the local record is left to delete, because deleting the machines also deleted everything on them.
   if (machines) forgetRecord(name);
   const onHosts = recordedHosts(name).length > 0;
   const left = await removeEverywhere(name);
@@ -89,8 +89,9 @@ export async function takeDown(
 }
 
 /**
- * Whether the cluster can be removed without Pulumi. The stack must contain only a local cluster, and its
- * state must be in a local folder that we may delete. Other Pulumi backends keep their own history and locks.
+ * Whether the cluster can be removed without Pulumi. That is possible if the stack contains only a local
+ * cluster and its state is in a local folder that we can delete. Other Pulumi backends keep their own history
+ * and locks.
  */
 export function onlyContainers(name: string): boolean {
   return (

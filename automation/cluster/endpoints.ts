@@ -49,8 +49,8 @@ export interface Endpoints {
    */
   readonly loadBalancer: (ServiceEndpoint & { readonly page: ServiceEndpoint }) | undefined;
   /**
-   * Undefined if the cluster has no Marathon. `leader` is set only while exactly one Marathon instance is the
-   * leader.
+   * Marathon's endpoints, or undefined if the cluster has no Marathon. `leader` is set only while exactly one
+   * Marathon instance is the leader.
    */
   readonly marathon:
     | {

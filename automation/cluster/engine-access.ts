@@ -26,8 +26,8 @@ export async function prepareAccess(
 ): Promise<void> {
   const remote = /^(tcp|ssh):/.test((await engineAddress()) ?? process.env.DOCKER_HOST ?? "");
   const routed = await isDefaultBridgeRouted();
-  // Skip the relay only for a reachable local engine. A remote engine's bridge can falsely appear reachable
-  // if an engine on this machine uses the same addresses.
+  // Skip the relay only if the engine is both local and reachable. A remote engine's bridge network can appear
+  // to be reachable when an engine on this machine uses the same addresses.
   if (routed && !remote) return;
   let image: string;
   try {

@@ -33,7 +33,8 @@ async function queryEngine(): Promise<HostFacts> {
   // Only the version call gets the short timeout. `docker info` is slower, because it runs every client
   // plugin.
   const version = engineVersion({ signal: hung.signal }).finally(() => clearTimeout(timer));
-  // If `docker` is really Podman's CLI, only `docker info` reveals that, and the version call may fail.
+  // Wait for both calls even if one fails. If `docker` is really Podman's CLI, the version call may fail, and
+  // only `docker info` identifies Podman.
   const answers = await Promise.allSettled([info, version]);
   if (hung.signal.aborted) {
     throw new PreconditionError(

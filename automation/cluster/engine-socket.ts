@@ -10,9 +10,9 @@ import { packageRoot } from "../system/paths";
 let known: string | undefined;
 
 /**
- * Finds the path of the Docker socket on the engine's machine, where mounts are resolved. The client may use a
- * different path (Docker Desktop, Colima, a CI job in a container) or none at all (TCP), so each candidate is
- * tested in a container.
+ * Finds the path of the Docker socket on the engine's machine, which is the path that a bind mount needs. The
+ * docker client may use a different path (Docker Desktop, Colima, a CI job in a container) or no socket at all
+ * (TCP), so each candidate path is tested in a container.
  * @param nodeImage an image that has Node and a shell
  * @throws PreconditionError if containers cannot reach the engine through any socket
  */

@@ -6,7 +6,8 @@ import { waitFor } from "../../readiness/wait";
 import { located } from "../inventory/host-addresses";
 
 /**
- * How many seconds a node gets to respond. An agent is down for about 7 seconds during an in-place upgrade.
+ * How many seconds to wait for a node to respond. This allows for an in-place upgrade, during which an agent is
+ * down for about 7 seconds.
  */
 const timeoutSeconds = 15;
 const pauseMilliseconds = 500;

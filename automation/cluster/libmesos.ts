@@ -95,8 +95,8 @@ export function requirePlatform(platform: string, arch: string): void {
 }
 
 /**
- * Builds the error for a test that can reach its cluster only through the relay container. In that case, the
- * masters cannot connect back to the test.
+ * Builds the error for a test that needs libmesos but can reach its cluster only through the relay container.
+ * That cannot work, because the masters would be unable to connect back to the test.
  */
 export function relayOnlyError(): LibmesosError {
   return new LibmesosError(

@@ -20,7 +20,7 @@ import { resolveImages, type ResolveOptions } from "../images/resolve";
 interface PrepareOptions extends WorkOptions {
   /** The most recent plan of the existing cluster, or undefined if the cluster is new. */
   readonly before: ClusterPlan | undefined;
-  /** Whether to publish the default ports. If undefined, the setting from the cluster's creation is kept. */
+  /** Whether to publish the default ports. If undefined, the cluster keeps the setting that it was created with. */
   readonly fixedPorts: boolean | undefined;
   /** Whether to recreate containers that would otherwise be kept. */
   readonly refresh: boolean;

@@ -23,7 +23,10 @@ const proxyVariables = ["http_proxy", "https_proxy", "all_proxy"].flatMap((name)
   name.toUpperCase(),
 ]);
 
-/** The variables that hold JVM options. The JVM ignores the usual proxy variables. */
+/**
+ * The environment variables that hold JVM options. They are checked because the JVM ignores the usual proxy
+ * variables.
+ */
 const jvmVariables = [
   ...["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"],
   ...["JAVA_OPTS", "MAVEN_OPTS", "GRADLE_OPTS", "SBT_OPTS"],
@@ -41,8 +44,8 @@ export function withProxyBypass(
   inherited: Environment,
 ): Record<string, string> {
   const env = { ...inherited, ...variables };
-  // If tunnels are in use, the cluster is reached on loopback and its internal addresses must not be exempted.
-  // no_proxy also overrides --proxy, so curl would be unable to use MESOS_MATRIX_PROXY.
+  // If tunnels are in use, do not exempt the cluster's internal addresses from the proxy. no_proxy overrides
+  // curl's --proxy option, so curl could no longer reach those addresses through MESOS_MATRIX_PROXY.
   const direct = variables.MESOS_MATRIX_MASTER === endpoints.leader.address;
   const hosts = direct
     ? [...addressesOf(endpoints), endpoints.hostIp, variables.MESOS_MATRIX_HOST_IP ?? ""]

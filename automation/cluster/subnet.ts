@@ -29,7 +29,7 @@ export async function chooseSubnet({ name, target }: Pick<ClusterSpec, "name" | 
     );
   }
   const used = [...networks, ...machineRanges()];
-  // Skip the reservation if only one subnet is possible, because a stale reservation would block that subnet.
+  // Do not reserve the subnet if it is the only possible one, because a stale reservation would leave none to use.
   const only = wanted?.endsWith(`/${subnetBits}`) === true;
   const chosen = candidates(wanted === undefined ? privateRanges : [wanted], used, name).find(
     ({ subnet }) => only || reserve(reservations, subnet.replace("/", "_"), name),
@@ -62,7 +62,10 @@ export async function subnetCapacity(
   return room;
 }
 
-/** If routes cover all private ranges, returns the route that a new cluster's subnet would overlap. */
+/**
+ * Returns the route that a new cluster's subnet would overlap if this machine's routes cover every private
+ * address range.
+ */
 export function coveringRoute(): string | undefined {
   return candidates(privateRanges, machineRanges(), "")[0]?.inside?.name;
 }

@@ -16,8 +16,9 @@ interface Frameworks {
 }
 
 /**
- * Warns, once per framework, about tasks that will die even though their agents' containers are kept. A
- * restarted agent only recovers the tasks of checkpointing frameworks (apache/mesos docs/agent-recovery.md).
+ * Returns one warning for each framework whose tasks will be lost when their agents restart, even though the
+ * containers are kept. A restarted agent recovers only the tasks of frameworks that use checkpointing
+ * (apache/mesos docs/agent-recovery.md).
  */
 export async function tasksAtRisk({ plan, applied }: Deployed, after: ClusterPlan): Promise<string[]> {
   // After an unfinished update, an agent may be running either the old plan or the new one.

@@ -60,8 +60,8 @@ export async function bringUp(change: ClusterChange, options: Progress): Promise
     const leader = await update(opened, change, errors, options);
     // Retry removing the apps that were deleted from the config, in case Marathon was down before the update.
     await removeAbandonedApps(change, onProgress);
-    // Pulumi diffs against the last applied plan, so it misses nodes that were changed only by an unfinished
-    // update.
+    // Finish rolling out the plan after an interrupted update. Pulumi compares against the last fully applied
+    // plan, so it misses the nodes that only the interrupted update changed.
     if (before?.applied !== undefined && before.attempted !== undefined) {
       const stuck = await rollOut(located(plan).readiness, { signal, onProgress });
       if (stuck !== undefined) return { up: notReady(stuck, spec.name), stack };
@@ -104,8 +104,8 @@ async function open(prepared: PreparedCluster): Promise<ClusterStack> {
     ...(needsSsh ? await withoutDeadAgent() : {}),
     [reportVariable]: reportFile(spec.name),
     ...(isNew ? { [newClusterVariable]: plan.network?.name ?? "" } : {}),
-    // Skip Pulumi's checkpoints, which write the whole state twice per resource in case Pulumi is killed. A
-    // new local cluster does not need them, because `down` finds its resources by label.
+    // Turn off Pulumi's checkpoints, which save the whole state twice per resource as protection against a
+    // crash. A new local cluster does not need them, because `down` finds its resources by label.
     ...(isNew && spec.target.kind === "local" ? { PULUMI_SKIP_CHECKPOINTS: "true" } : {}),
   });
 }
@@ -134,8 +134,8 @@ async function update(
     signal.throwIfAborted();
   }
   const follow = progressOf(plan.containers.length, (phase, text) => {
-    // Hide the readiness check's output once it has written its report, because the outcome includes the same
-    // reason.
+    // Hide the readiness check's output once the check has written its report, so that the failure reason is
+    // not shown twice.
     if (phase !== "ready" || !existsSync(reportFile(spec.name))) onProgress(phase, text);
   });
   const onEvent = (event: EngineEvent): void => {

@@ -23,11 +23,14 @@ type Deliverable = Pick<ResolvedImage, "id" | "reference">;
 
 /** Options for delivering images to other hosts. */
 export interface Delivery extends WorkOptions {
-  /** The host tries to pull from this registry first. */
+  /** The registry that the host tries to pull from before the image is uploaded. */
   readonly registry: Registry | undefined;
 }
 
-/** How an image reached a host, and its id there. The id may differ if the host uses another kind of image store. */
+/**
+ * How an image was delivered to a host, and its id on that host. The id may differ from the local one if the
+ * host uses another kind of image store.
+ */
 export interface Delivered {
   readonly how: "present" | "pulled" | "sent";
   readonly id: string;

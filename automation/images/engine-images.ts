@@ -61,13 +61,19 @@ export async function engineArchitecture(): Promise<string> {
 }
 
 export interface BuildContext {
-  /** The repository is `mesos-matrix/<name>`, and the tag is a hash of the fields below. */
+  /**
+   * The image's name. The full reference is `mesos-matrix/<name>:<hash>`, where the hash covers the files and
+   * build arguments.
+   */
   readonly name: string;
   /** The files of the build context, as a map from file name to path on this machine. */
   readonly files: Readonly<Record<string, string>>;
   /** The build arguments. The `BASE` argument may be an image id. */
   readonly args: Readonly<Record<string, string>>;
-  /** Maps the name of a file that is slow to read to a text, such as its version, that is hashed instead. */
+  /**
+   * Strings to hash in place of files that are slow to read, keyed by file name. For example, a version number
+   * can stand for a large binary.
+   */
   readonly known?: Readonly<Record<string, string>>;
   /** Set to `host` if the build must reach loopback addresses on the host. Defaults to the engine's network. */
   readonly network?: "host" | undefined;
@@ -78,7 +84,10 @@ export function loadedImages(output: string): string[] {
   return [...output.matchAll(/^Loaded image(?: ID)?: (\S+)$/gm)].map(([, name = ""]) => name);
 }
 
-/** Builds one of our images, unless the engine has one with the same content. @throws BuildError */
+/**
+ * Builds one of our images, unless the engine already has an image built from the same inputs.
+ * @throws BuildError
+ */
 export async function buildOnce(context: BuildContext, options: WorkOptions): Promise<BuiltImage> {
   const reference = buildReference(context);
   const { name, files, args, network } = context;

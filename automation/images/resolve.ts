@@ -17,10 +17,7 @@ import { hasFiles, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 
 export interface ResolveOptions extends WorkOptions {
-  /**
-   * The images that were resolved earlier. Each is reused as long as the settings that requested it are
-   * unchanged.
-   */
+  /** Previously resolved images. Each image is reused as long as its settings are unchanged. */
   readonly kept?: PlanInputs["images"] | undefined;
   /** Whether to resolve every image again, even if it is pinned or the engine already has it. Default: false. */
   readonly refresh?: boolean;
@@ -40,7 +37,7 @@ interface ImageRequest {
   /** The source to use if `source` has no image. It refers to another tag of the same Mesos commit. */
   readonly twinSource?: Source | undefined;
   /**
-   * The request key that earlier mesos-matrix releases stored for the same config, if it differs from the
+   * The key that older mesos-matrix releases stored for this image request. Set only if it differs from the
    * current key.
    */
   readonly legacyKey?: string | undefined;
@@ -84,8 +81,8 @@ export async function resolveImages(
 }
 
 /**
- * Returns a string for each component that identifies the image it requests. Stacks store these strings with
- * the resolved images, so changing their format would make every running cluster resolve its images again.
+ * Returns a key for each cluster component's image request. Stacks store these keys with the resolved images,
+ * so changing their format would make every running cluster resolve its images again.
  */
 export function imageRequestKeys(spec: ClusterSpec): Record<string, string> {
   return Object.fromEntries(requests(spec).map(({ owner, asked }) => [owner, asked]));
@@ -115,8 +112,8 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ];
     return {
       owner,
-      // Omit the `usual` flag, which marks a default image source, so that a cluster keeps the image it was created
-      // with.
+      // Leave the `usual` flag (which marks the default image source) out of the key, so that an existing
+      // cluster keeps the image it was created with.
       asked: text(question({ ...image, usual: undefined })),
       legacyKey: image.kind === "apache" && image.usual ? text(question({ kind: "mesosphere" })) : undefined,
       source: image,

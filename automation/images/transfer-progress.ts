@@ -4,8 +4,8 @@ import { Transform } from "node:stream";
 const pause = 3000;
 
 /**
- * A pass-through stream that periodically reports how many bytes have passed, out of `total` if that is
- * known.
+ * Creates a pass-through stream that periodically reports the number of bytes transferred, and the total if it
+ * is known.
  */
 export function measured(what: string, total: number | undefined, say: (line: string) => void): Transform {
   let bytes = 0;

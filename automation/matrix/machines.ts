@@ -43,7 +43,8 @@ export async function makePools(cells: readonly CellSpec[], options: PoolOptions
 }
 
 /**
- * Points a cell that needs cloud machines at the run's pool, or returns the reason why no pool is available.
+ * Assigns a cell that needs cloud machines to the run's machine pool. If no pool is available, returns the
+ * reason instead.
  */
 export function onPool(cell: CellSpec, pools: readonly Pool[]): CellSpec | string {
   const { target } = cell.cluster;

@@ -1,6 +1,6 @@
 import type { RunReport } from "../report/run-report";
 
-/** Earlier durations of cells in seconds, by display name. */
+/** How many seconds each cell took in an earlier run, keyed by display name. */
 export type Timings = ReadonlyMap<string, number>;
 
 /** Extracts the cells' durations from an earlier report, skipping cells that never started. */

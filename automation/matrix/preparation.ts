@@ -15,7 +15,10 @@ import type { ChosenCell } from "./selection";
 import { prepareTest } from "./test-program";
 import { contentsOf, secretVariables } from "../../plan/contents";
 
-/** How many cells resolve their images at once. A higher number would not help, because they share the bandwidth. */
+/**
+ * How many cells resolve their images at once. More would not be faster, because the downloads share the same
+ * network connection.
+ */
 const maxConcurrency = 3;
 
 /** A cell's images, or a message saying why they are unavailable. */

@@ -54,11 +54,11 @@ export interface RunOptions {
    * Whether to reset each cell's cluster and keep it for the next run of that cell. Only for local clusters.
    */
   readonly reuse?: boolean;
-  /** With `reuse`: the seconds after which an unused cluster is removed. Defaults to 30 minutes. */
+  /** How many seconds an unused cluster is kept if `reuse` is set. Defaults to 30 minutes. */
   readonly idleTimeout?: number | undefined;
   /** Whether to stop starting new cells after a cell does not pass. Running cells still finish. */
   readonly failFast?: boolean;
-  /** Whether a refused or flaky cell makes the run fail. */
+  /** Whether the run fails if a cell is flaky or is refused by a compatibility rule. */
   readonly strict?: boolean;
   /** Whether to check registries again for images that the engine already has. */
   readonly refreshImages?: boolean;
@@ -70,8 +70,8 @@ export interface RunOptions {
   /** When this signal aborts, the run stops starting cells, cleans up and reports. */
   readonly signal?: AbortSignal;
   /**
-   * When this signal aborts, the run skips the cells that have not started and stops the tests. Clusters that
-   * are starting still finish.
+   * When this signal aborts, the run stops the running tests and skips the cells that have not started.
+   * Clusters that are being created are allowed to finish starting.
    */
   readonly superseded?: AbortSignal;
   /** When this signal aborts, the run stops immediately, without cleaning up. */
@@ -217,7 +217,7 @@ function lockFolder(folder: string, work: string): Lock | undefined {
   try {
     return takeLock(path.join(folder, ".lock"), work);
   } catch (error) {
-    // An unwritable folder is reported when the reports are first written.
+    // Ignore other errors, such as an unwritable folder. They surface when the first report is written.
     if (!(error instanceof LockedError)) return undefined;
     throw new PreconditionError(
       `another run is using ${folder}: ${error.message}\nwait until it finishes, or give this run a folder of its own with --out`,
@@ -227,8 +227,8 @@ function lockFolder(folder: string, work: string): Lock | undefined {
 }
 
 /**
- * Decides whether to keep an attempt's cluster. A failed attempt that will be retried never keeps its
- * cluster, because the retry needs the cluster's resources.
+ * Decides whether to keep a cluster after an attempt. The cluster is never kept if a retry follows, because the
+ * retry needs the same resources.
  */
 function keepForAttempt(keep: NonNullable<RunOptions["keep"]>, lastAttempt: boolean): Keep {
   return { passed: keep === "always", failed: keep !== "never" && lastAttempt };

@@ -18,7 +18,7 @@ export interface Selection {
   readonly shard?: Shard;
 }
 
-/** A cell and its index among the cells of all shards. */
+/** A cell and its index in the whole run, counted across all shards. */
 export interface ChosenCell {
   readonly cell: CellSpec;
   readonly index: number;

@@ -1,5 +1,5 @@
-// Reads and deletes the files of Pulumi's file backend directly. docs/outside-services.md explains how much
-// time each shortcut saves.
+// This module reads and deletes the files of Pulumi's file backend directly, which is faster than calling
+// Pulumi. docs/outside-services.md lists the time that this saves.
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { launchScript } from "../system/launch";
@@ -18,7 +18,7 @@ function stateFile(folder: string, stack: string): string {
   return path.join(folder, "stacks", project, `${stack}.json`);
 }
 
-/** The folder with a stack's locks. Layout: pulumi/pkg/backend/diy/lock.go. */
+/** The folder that holds a stack's lock files. Source: pulumi/pkg/backend/diy/lock.go. */
 export function lockFolder(stack: string): string | undefined {
   const folder = backendFolder();
   return folder === undefined ? undefined : path.join(folder, "locks", "organization", project, stack);

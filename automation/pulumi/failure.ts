@@ -23,8 +23,8 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Replaces a CommandError's message with just Pulumi's error lines. The original message has the exit code,
- * the command line and all output twice. The error keeps its class.
+ * Replaces a CommandError's message with just Pulumi's error lines, without changing the error's class. The
+ * original message is too long: it includes the exit code, the command line and two copies of the output.
  */
 export function shortened(error: unknown, verb: string): unknown {
   const result = resultOf(error);
@@ -52,7 +52,7 @@ function failureText(verb: string, { stderr, err = { stderr } }: CommandResult):
   return remedy === undefined ? failed : `${failed}\n${remedy}`;
 }
 
-/** The `error:` paragraphs of Pulumi's output, without progress and summary. */
+/** Extracts the `error:` paragraphs from Pulumi's output, leaving out the progress lines and the summary. */
 function errorLines(output: string): string[] {
   const paragraphs = output.match(/^ *error: .*(?:\n(?! *(?:error|warning): ).*\S.*)*/gm) ?? [];
   const lines = paragraphs
@@ -63,10 +63,7 @@ function errorLines(output: string): string[] {
   return [...new Set(informative.length > 0 ? informative : lines)].slice(0, maxLines);
 }
 
-/**
- * Whether an error is the generic one, such as "update failed", that Pulumi prints at the end of every failed
- * operation.
- */
+/** Whether the text is the generic error, such as "update failed", that Pulumi prints after every failed operation. */
 export function isSummary(text: string): boolean {
   return /^(?:update|preview|destroy|refresh) failed$/.test(text);
 }

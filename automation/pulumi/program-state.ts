@@ -5,8 +5,8 @@ import type { StateResource } from "./state";
 export type OwnResource = Pick<StateResource, "type" | "urn" | "outputs">;
 
 /**
- * Caches the resources per connection to Pulumi's engine, because one process may run the programs of several
- * stacks.
+ * Caches the stack's resources separately for each connection to Pulumi's engine, because one process may run
+ * the programs of several stacks.
  */
 const read = new WeakMap<object, Promise<OwnResource[]>>();
 

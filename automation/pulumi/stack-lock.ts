@@ -11,8 +11,8 @@ interface LockFile {
 }
 
 /**
- * Returns the pid of the local Pulumi process that holds a stack's lock in a file backend. Undefined if no
- * running process does, even if a killed process left a stale lock.
+ * Returns the pid of the local Pulumi process that holds a stack's lock in a file backend. Returns undefined if
+ * the stack is unlocked, or if the lock was left behind by a process that has died.
  */
 export function lockHolder(stack: string): number | undefined {
   const folder = lockFolder(stack);
@@ -32,7 +32,8 @@ export function otherHolder(error: unknown): string | undefined {
   // Check the error by name, because importing its class would load Pulumi's SDK for every `down`.
   if (!(error instanceof Error) || error.name !== "ConcurrentUpdateError") return undefined;
   const locks = [...fullOutput(error).matchAll(/created by (.+)@(\S+) \(pid (\d+)\) at (\S+)/g)];
-  // Pulumi Cloud does not name the holder, and expires stale locks itself.
+  // An error from Pulumi Cloud does not say who holds the lock. Assume that the lock is in use, because Pulumi
+  // Cloud expires stale locks itself.
   if (locks.length === 0) return "another update";
   const held = locks.find(([, , host, pid]) => host !== os.hostname() || isLivePulumi(Number(pid)));
   if (held === undefined) return undefined;
@@ -48,7 +49,7 @@ function filesIn(folder: string): string[] {
   }
 }
 
-/** Returns undefined if the lock has just been released, or is only half written. */
+/** Reads a lock file. Returns undefined if the file has just been deleted or is only partly written. */
 function readLock(file: string): LockFile | undefined {
   try {
     return JSON.parse(readFileSync(file, "utf8")) as LockFile;
@@ -61,7 +62,7 @@ function isLivePulumi(pid: number): boolean {
   return processExists(pid) && mayBePulumi(pid);
 }
 
-/** Pids are reused, so check that the process is Pulumi. */
+/** Whether the process could be Pulumi. This check is needed because pids are reused. */
 function mayBePulumi(pid: number): boolean {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("pulumi");

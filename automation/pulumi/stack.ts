@@ -111,7 +111,10 @@ export async function findStack(name: string): Promise<Stack | undefined> {
   }
 }
 
-/** Finds a stack of the Pulumi project in the current folder. Such a stack runs the project's own program. */
+/**
+ * Finds a stack of the Pulumi project in the current folder. The stack runs that project's Pulumi program
+ * rather than an inline one.
+ */
 export async function projectStack(name: string): Promise<Stack | undefined> {
   try {
     const place = {

@@ -12,7 +12,7 @@ export interface CellJob {
   readonly test: TestSpec;
   /** The id of the image that the test runs in. Undefined if it runs directly on this machine. */
   readonly testImage: string | undefined;
-  /** Undefined if the cluster does not set `libmesos`. */
+  /** The libmesos that the test uses. Undefined if the cluster config does not set `libmesos`. */
   readonly libmesos?: TestLibmesos | undefined;
   /** The folder for the cell's evidence. */
   readonly out: string;
@@ -38,7 +38,7 @@ export interface Keep {
   readonly failed: boolean;
 }
 
-/** Brings a cluster up and leaves it running. */
+/** A worker job that starts a cluster and leaves it running. */
 export interface UpJob {
   readonly kind: "up";
   readonly change: ClusterChange;
@@ -46,7 +46,7 @@ export interface UpJob {
   readonly keepFailed: boolean;
 }
 
-/** Creates Google Cloud machines for clusters that name this stack in `hostsFrom`. */
+/** A worker job that creates Google Cloud machines. Clusters use them by naming the job's stack in `hostsFrom`. */
 export interface HostsJob extends HostsOrder {
   readonly kind: "hosts";
   /** The module that exports `makeHosts`, which declares the machines' resources. */
@@ -56,7 +56,7 @@ export interface HostsJob extends HostsOrder {
 export interface DownJob {
   readonly kind: "down";
   readonly name: string;
-  /** The keys of hosts that are gone for good, and are skipped. */
+  /** The keys of hosts that no longer exist, so the removal should skip them. */
   readonly forget: readonly string[];
   /** Whether to also remove the user's containers that are attached to the cluster's network. */
   readonly removeAttached?: boolean | undefined;
@@ -102,7 +102,7 @@ export interface Progress {
 export interface CellOutcome {
   readonly up: UpOutcome;
   readonly test: TestOutcome | undefined;
-  /** The collected evidence. Set only for a cell that did not pass. */
+  /** The evidence that was collected to diagnose a failure. Undefined if the cell passed. */
   readonly evidence: KeptEvidence | undefined;
   /** Descriptions of what could not be removed. */
   readonly left: readonly string[];
@@ -113,7 +113,7 @@ export interface CellOutcome {
   readonly warm?: true;
   /** Problems that do not affect the verdict, such as a log that could not be saved. */
   readonly warnings: readonly string[];
-  /** How far the upgrade got while the test ran. Absent if there was none. */
+  /** How far the upgrade got while the test ran. Absent if the cell has no upgrade. */
   readonly upgrade?: UpgradeOutcome;
   /** Absent if the cell has no drill, or its test never started. */
   readonly drill?: DrillOutcome & { readonly steps: readonly CellEvent[] };
@@ -143,7 +143,7 @@ export interface UpgradeOutcome {
   readonly failure: string | undefined;
 }
 
-/** The default outcome of a cell in which nothing has happened yet, without the `up` result. */
+/** The initial outcome of a cell, before anything has happened. The caller adds the `up` field. */
 export const untouched: Omit<CellOutcome, "up"> = {
   test: undefined,
   evidence: undefined,

@@ -4,11 +4,9 @@ import { startProgram } from "../../engine/program";
 import { workerProgram, workerVariable } from "../system/leftover-processes";
 import { stackOf, type Answers, type FromWorker, type Job, type Progress } from "./protocol";
 
-/**
- * Two limits in seconds: how long a worker may take to exit after sending its result, and how long it may take
- * to clean up after being asked to stop.
- */
+/** How long a worker may take to exit after sending its result. */
 const exitSeconds = 10;
+/** How long a worker may take to clean up after being asked to stop. */
 const cleanUpSeconds = 300;
 
 /** How a worker ended: either its result, or a description of how it died. */

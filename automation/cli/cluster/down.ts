@@ -65,8 +65,8 @@ async function removeAndReport(
 }
 
 /**
- * Returns the shell command that undoes `eval "$(mesos-matrix env NAME)"`. Stale variables could point a test
- * at another cluster that has taken over the addresses.
+ * Returns the shell command that undoes `eval "$(mesos-matrix env NAME)"`. If the variables stayed set, they
+ * could point a test at another cluster that now uses the same addresses.
  */
 function unsetCommand(): string {
   const given =

@@ -21,8 +21,8 @@ export interface KillCommandOptions {
 const taskSeconds = 300;
 
 /**
- * How long the other masters get to elect a leader. With the default Mesos timeouts, it takes about ten
- * seconds.
+ * How long to wait for the remaining masters to elect a leader. With the default Mesos timeouts, an election
+ * takes about ten seconds.
  */
 const electionSeconds = 60;
 

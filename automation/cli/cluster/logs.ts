@@ -22,11 +22,9 @@ export interface LogsCommandOptions {
 
 /** The maximum number of lines per container. The newest lines are kept. */
 const maxLines = 20_000;
-/**
- * Two intervals in milliseconds: how long lines from several containers are buffered for sorting, and how long
- * to wait before reattaching to the log of a container that exited.
- */
+/** How long lines from several containers are buffered so that they can be sorted. */
 const sortBufferMilliseconds = 200;
+/** How long to wait before reattaching to the log of a container that has exited. */
 const reattachMilliseconds = 1000;
 /** A timeout in seconds that is effectively infinite. It is close to the maximum that Node's timers support. */
 const forever = 2_000_000;
@@ -86,8 +84,8 @@ export async function logsCommand(
 }
 
 /**
- * Warns if a node is down, which explains why its log ended. Does nothing if this machine has no plan for the
- * cluster.
+ * Warns if a node is down, so that the user knows why its log has ended. Does nothing if the cluster's plan is
+ * not stored on this machine.
  */
 async function warnIfDown(name: string, containers: readonly string[]): Promise<void> {
   const readiness = readRecord(name) && (await deployedPlan(name)).readiness;

@@ -70,8 +70,8 @@ function expiry({ expires }: Pick<KnownCluster, "expires">, now: number): string
 }
 
 /**
- * Describes which run or process owns a cluster. The run's folder is included to tell apart cells from
- * different projects.
+ * Describes which run or process owns a cluster. The description includes the run's folder, so that the user
+ * can tell which project the cluster belongs to.
  */
 function state({
   worker,

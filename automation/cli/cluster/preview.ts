@@ -28,8 +28,8 @@ const formats: Readonly<
 };
 
 /**
- * `mesos-matrix preview [FILE | --stack S]`: shows the effects of a change. See `previewExitCode` for the
- * exit codes.
+ * `mesos-matrix preview [FILE | --stack S]`: shows what a config change would do to a cluster. See
+ * `previewExitCode` for the exit codes.
  */
 export async function previewCommand(
   file: string | undefined,

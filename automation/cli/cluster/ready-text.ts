@@ -1,6 +1,6 @@
 import type { Endpoints, ServiceEndpoint } from "../../cluster/endpoints";
 
-/** Lists a ready cluster's endpoints, and what to do next. */
+/** Formats the message shown when a cluster is ready, which lists its endpoints and suggests next steps. */
 export function readyText({
   cluster,
   kind,

@@ -9,8 +9,8 @@ import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 
 /**
- * `mesos-matrix start NAME [NODE]`: starts the nodes that are down. If no other node is down, it waits for
- * the cluster to become ready, and exits with 4 if it does not.
+ * `mesos-matrix start NAME [NODE]`: starts the given node, or all nodes that are down. Once every node is
+ * running, the command waits for the cluster to become ready, and exits with 4 if that fails.
  */
 export async function startCommand(
   name: string,

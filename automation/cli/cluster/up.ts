@@ -63,8 +63,8 @@ export async function upCommand(
   requireNeverWarm(spec.name);
   working(`looking for the images of ${spec.name}`);
   const { signal } = interruption;
-  // Query the engine first, because this call has the shortest timeout if the engine hangs. Planning reuses
-  // the result.
+  // Query the Docker engine first, so that a hung engine is detected quickly by this call's short timeout. The
+  // result is cached for the planning step.
   if (spec.target.kind === "local") await engineFacts();
   const here = { image: undefined, env: process.env };
   const libmesos =
@@ -91,8 +91,8 @@ export async function upCommand(
   interruption.cleaning = () =>
     keep ? `${spec.name} stays` : `removing ${spec.name}; Ctrl-C again leaves it as it is`;
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
-  // Skip the worker only if nothing changed and the Pulumi backend is local. With a remote backend, the worker
-  // must update the local cluster record, because `status` and `env` read nothing else.
+  // Skip the worker process only if nothing changed and the Pulumi backend is local. With a remote backend, the
+  // worker is still needed to update the local cluster record, which `status` and `env` depend on.
   const skip = change.unchanged && isKnown(spec.name) === true;
   const up = skip ? await checkReady(prepared, signal) : await bringUp(change, keep, interruption);
   const { image, masters, agents } = options;
@@ -141,7 +141,7 @@ function lostLeader(name: string): never {
   throw new PreconditionError(`${name} lost its leading master right after it became ready\nrun up again`);
 }
 
-/** Checks the readiness of an unchanged cluster. */
+/** Checks whether an existing cluster is ready. Used if there are no changes to apply. */
 async function checkReady(cluster: PreparedCluster, signal: AbortSignal): Promise<UpOutcome> {
   try {
     return await proveAgain(cluster, { signal, onProgress: (_phase, text) => working(text) });
@@ -165,7 +165,7 @@ async function bringUp(
     : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
 }
 
-/** Loads the cluster from a file, or uses the default one, and applies the command-line options. */
+/** Loads the cluster config from a file, or uses the default config, and then applies the command-line options. */
 export function clusterOf(
   file: string | undefined,
   { mesos, image, name, masters, agents }: UpCommandOptions,

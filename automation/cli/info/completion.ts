@@ -6,8 +6,8 @@ export const shells = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof shells)[number];
 
 /**
- * The source of completions for one argument: a fixed list of words, or an `sh` script that prints them and
- * gets the cluster name as `$1`.
+ * Where an argument's shell completions come from: either a fixed list of words, or an `sh` script that prints
+ * the words. The script receives the cluster name as `$1`.
  */
 type Source = { readonly words: string } | { readonly program: string };
 

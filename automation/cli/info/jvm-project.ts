@@ -13,8 +13,8 @@ export interface JvmNeeds {
 }
 
 /**
- * Detects what a JVM project needs, or returns undefined for other projects. Every JVM project gets libmesos,
- * because the Mesos jar is often an indirect dependency.
+ * Detects what a JVM project needs, or returns undefined for other projects. Every JVM project is assumed to
+ * need libmesos, because many depend on the Mesos jar only indirectly.
  */
 export function jvmNeeds(folder: string): JvmNeeds | undefined {
   const file = buildFiles.find((name) => existsSync(path.join(folder, name)));
@@ -34,7 +34,7 @@ export function withJvmKeys(text: string, needs: JvmNeeds | undefined): string {
   );
 }
 
-/** Tells the user which keys were written, and why. */
+/** Returns notes that tell the user which config keys were enabled for a JVM project, and why. */
 export function jvmNotes(needs: JvmNeeds | undefined): string[] {
   if (needs === undefined) return [];
   return [

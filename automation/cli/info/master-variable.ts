@@ -20,7 +20,10 @@ const maxBytes = 200_000;
 const masterVariableName =
   /(?:^|_)MASTER(?:_(?:URL|URI|ADDR|ADDRESS|ENDPOINT))?$|(?:^|_)MESOS_(?:URL|URI|ADDR|ADDRESS|ENDPOINT)$|_MESOS$/;
 
-/** Environment lookups in Python, Go, Node.js, the JVM, Rust, Ruby and C. `env = "NAME"` is clap's syntax. */
+/**
+ * Matches code that reads an environment variable in Python, Go, Node.js, JVM languages, Rust, Ruby or C. `env
+ * = "NAME"` is the syntax of Rust's clap library.
+ */
 const reads =
   /(?:getenv|environ(?:\.get)?|env::var(?:_os)?|LookupEnv|process\.env|ENV(?:\.fetch)?|sys\.env(?:\.get)?|env\.get)\s*(?:(?:[([]|= )\s*["']([A-Z][A-Z0-9_]*)["']|\.([A-Z][A-Z0-9_]*))(.*)/gi;
 
@@ -34,7 +37,10 @@ export function sourcesMention(folder: string, pattern: RegExp): boolean {
   return sourcesIn(folder).some((file) => pattern.test(readFileSync(path.join(folder, file), "utf8")));
 }
 
-/** The master address variable that the project's code reads. Undefined unless there is exactly one. */
+/**
+ * Finds the environment variable from which the project reads the master's address. Returns undefined if there
+ * is no such variable, or more than one.
+ */
 export function masterVariable(folder: string): MasterVariable | undefined {
   const found = new Map<string, MasterVariable>();
   for (const file of sourcesIn(folder)) {

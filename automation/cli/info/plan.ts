@@ -14,8 +14,8 @@ import { clusterNotes, matrixNotes } from "../../../plan/notes";
 import { warn } from "../messages";
 
 /**
- * `mesos-matrix plan FILE`: lists the containers that a file would create. It starts nothing and contacts
- * neither Docker nor a registry, so images are shown as they would be requested.
+ * `mesos-matrix plan FILE`: lists the containers that a config file would create. It starts nothing and
+ * contacts neither Docker nor a registry, so it shows the requested images without resolving them.
  */
 export function planCommand(file: string, { json }: { readonly json?: boolean }): number {
   const found = loadAnyFile(file);

@@ -7,11 +7,14 @@ interface Project {
   /** A pattern that the content of the first file must match. */
   readonly says?: RegExp;
   readonly command: readonly string[];
-  /** Compiles the tests in advance, for tools whose concurrent builds in one folder would conflict. */
+  /**
+   * The command that compiles the tests in advance. It is set for tools that cannot safely run several builds
+   * in one folder at the same time.
+   */
   readonly build?: readonly string[];
 }
 
-/** How to run a project's tests, and the file that this was inferred from. */
+/** The detected command for running a project's tests, and the file that it was detected from. */
 export interface FoundTests extends Pick<Project, "command" | "build"> {
   readonly file: string;
 }
@@ -117,7 +120,7 @@ const pythons: readonly (readonly [file: string, command: readonly string[]])[] 
   ["Pipfile", ["pipenv", "run", "python"]],
 ];
 
-/** Uses pytest if a file mentions it, and unittest otherwise. */
+/** Detects a Python project's test command: pytest if one of its files mentions pytest, otherwise unittest. */
 function pythonTests(folder: string): FoundTests | undefined {
   const [, python] = pythons.find(([file]) => existsSync(path.join(folder, file))) ?? ["", ["python3"]];
   const files = ["", "tests", "test"].flatMap((place) => {

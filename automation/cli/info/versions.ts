@@ -37,8 +37,8 @@ export function versionsCommand({ since, rc, vendor, json }: VersionsCommandOpti
 }
 
 /**
- * Formats one version. The commit hash is cut to twelve digits, which are enough for git and fit on a narrow
- * terminal. `--json` has the full hash.
+ * Formats the line for one version. The commit hash is shortened to twelve digits to fit a narrow terminal,
+ * which is still enough for git. `--json` prints the full hash.
  */
 function line({ tag, date, commit, images }: MesosVersion & { readonly images: readonly string[] }): string {
   return `${tag.padEnd(14)}${date}  ${commit.slice(0, 12)}  ${images.join(", ")}`.trimEnd() + "\n";

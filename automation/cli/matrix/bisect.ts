@@ -24,7 +24,7 @@ export interface BisectCommandOptions extends ViewOptions {
   readonly json?: boolean;
 }
 
-/** `mesos-matrix bisect FILE --good V --bad V`: prints the first version whose verdict changes. */
+/** `mesos-matrix bisect FILE --good V --bad V`: finds the first Mesos version at which the test result changes. */
 export async function bisectCommand(
   file: string,
   options: BisectCommandOptions,

@@ -24,9 +24,7 @@ export function nextSteps(
   ];
 }
 
-/**
- * Suggests `bisect` if the cells differ only in their version and the verdict changes between two of them.
- */
+/** Suggests running `bisect` if the cells differ only in their Mesos version and have different verdicts. */
 export function bisectStep(
   file: string,
   cells: readonly Pick<CellResult, "coordinates" | "verdict">[],
@@ -51,7 +49,7 @@ export function bisectStep(
   ];
 }
 
-/** Returns a note that tells the user that `--reuse` left clusters running, and how to remove them. */
+/** Returns a note about the clusters that `--reuse` left running, including how to remove them. */
 export function warmNote(cells: readonly Pick<CellResult, "cluster">[]): string[] {
   const count = cells.filter(
     ({ cluster }) => cluster !== undefined && readWarm(cluster) !== undefined,

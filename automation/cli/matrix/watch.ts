@@ -99,8 +99,8 @@ async function runRound(
 }
 
 /**
- * Reports a config error or a failed build without ending the session, because the user's next save may fix
- * it.
+ * Reports a config error or a failed build without leaving watch mode, because the user's next edit may fix the
+ * problem.
  */
 function reportExpected(error: unknown): [] {
   const expected = expectedFailure(error);

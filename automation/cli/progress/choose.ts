@@ -8,7 +8,7 @@ import { statusLine } from "./status-line";
 import { widthOf, wrapped } from "../wrap";
 
 export interface ViewOptions {
-  /** Show only the command's own errors, and no progress. */
+  /** Hide progress messages, and show only the command's errors. */
   readonly quiet?: boolean;
   /** Show every status change, and the tests' output. */
   readonly verbose?: boolean;
@@ -20,7 +20,7 @@ export interface ViewOptions {
 export const logFormats = ["text", "json"] as const;
 export type LogFormat = (typeof logFormats)[number];
 
-/** Writes to standard error for commands that do not display a run. */
+/** A logger that writes to standard error. It is used by commands that do not show a matrix run's progress. */
 export interface Logger {
   /** Reports progress. */
   readonly say: (text: string) => void;

@@ -20,7 +20,7 @@ interface Running {
 export interface CellTable {
   /** Display names, in the order of the rows. */
   readonly cells: readonly string[];
-  /** A line of help text that lists the keys that the user can press. */
+  /** A line of help text that lists the keyboard shortcuts. */
   readonly hint: string;
 }
 
@@ -132,7 +132,7 @@ function tableRow(
 
 /** Formats a running cell, such as `mesos=1.7.1  test 00:41  last line`. */
 function runningLine(name: string, { phase, phaseSince, text }: Running): string {
-  // Do not show the phase as "ready", which would suggest that the cluster is already ready.
+  // Show the "ready" phase as "wait", because the cluster is not ready until that phase ends.
   const word = phase === "ready" ? "wait" : phase;
   return `${printable(name)}  ${word.padEnd(7)} ${clock(phaseSince)}  ${text}`;
 }

@@ -4,7 +4,10 @@ import type { Phase } from "../../worker/protocol";
 import type { RunEvent, View } from "../../matrix/events";
 import { finishedLine, retryLine } from "./lines";
 
-/** The label of each phase. The `ready` phase is relabelled, because the cluster is not yet ready during it. */
+/**
+ * The display label of each phase. The `ready` phase has a different label, because the cluster is not ready
+ * until that phase ends.
+ */
 const words: Readonly<Record<Phase, string>> = {
   images: "images",
   create: "create",
@@ -15,7 +18,7 @@ const words: Readonly<Record<Phase, string>> = {
 
 const longestLine = 500;
 
-/** Seconds between reminders about a cell that stays in one phase. */
+/** How often, in seconds, to print a reminder that a cell is still in the same phase. */
 const pause = 30;
 
 /**

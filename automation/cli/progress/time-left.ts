@@ -15,8 +15,8 @@ export function secondsLeft(cells: {
   const usual = times.reduce((sum, seconds) => sum + seconds, 0) / times.length;
   const rest = running.map((seconds) => Math.max(0, usual - seconds));
   const work = rest.reduce((sum, seconds) => sum + seconds, 0) + waiting * usual;
-  // Never estimate less than the slowest remaining cell needs, because parallelism does not speed up a single
-  // cell.
+  // The estimate must be at least the time that the slowest remaining cell needs, because running cells in
+  // parallel does not make any one of them faster.
   return Math.max(work / slots, ...rest, waiting > 0 ? usual : 0);
 }
 

@@ -19,8 +19,8 @@ export interface BuildFailure {
   /** The exit code of the step's command. */
   readonly exitCode: number | undefined;
   /**
-   * The last lines of the step's output, followed by the builder's error message. That message is omitted if it only
-   * repeats the exit code.
+   * The last lines of the step's output, followed by the builder's error message unless it only repeats the
+   * exit code.
    */
   readonly output: readonly string[];
 }

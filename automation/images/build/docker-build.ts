@@ -25,7 +25,7 @@ export interface DockerBuild {
   readonly context: string;
   /** The Dockerfile's path. Defaults to `Dockerfile` in the build context. */
   readonly dockerfile?: string;
-  /** The id or name of the image that our Dockerfiles take as `BASE`. */
+  /** The id or name of the base image, which is passed to our Dockerfiles as the `BASE` argument. */
   readonly base?: string | undefined;
   readonly args?: Readonly<Record<string, string>>;
   /** Set to `host` if build steps must reach this machine's loopback address. */
@@ -104,7 +104,8 @@ async function run(
   try {
     await dockerStream(args, { timeout: buildTimeout, signal, env, both: true, onLine });
   } catch (error) {
-    // A step's output can resemble a "no engine" error, so do not treat it as one once the build has started.
+    // Treat a `NoEngineError` as an ordinary build failure once the build has started, because a step's output
+    // can look like a failure to reach the engine.
     if (!(error instanceof DockerError) || (error instanceof NoEngineError && !log.started)) throw error;
     const failure = log.failure();
     const unexplained = failure.exitCode === undefined && failure.output.length === 0;

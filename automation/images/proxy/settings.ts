@@ -14,8 +14,8 @@ export interface ClientProxies {
 /** The proxy settings that programs use to reach the internet. */
 export interface ProxySettings {
   /**
-   * The proxy variables in both lower and upper case, because programs differ in which they read. Empty if
-   * there is no proxy.
+   * The proxy variables in both lower and upper case, because some programs read only one of the two forms.
+   * Empty if there is no proxy.
    */
   readonly env: Readonly<Record<string, string>>;
   /** Whether a proxy has a loopback address. A container can reach such a proxy only with host networking. */

@@ -26,7 +26,7 @@ export async function unavailable(
   const failedDownload = failures.find(isFailedDownload);
   if (failedDownload !== undefined)
     return new PreconditionError(subject + (await sentence(failedDownload, options)));
-  // If a registry denies access to one tag, it denies access to all of them.
+  // Report only the first "access denied" error, because a registry that denies one tag denies all of them.
   const denied = failures.find(({ why }) => why === "denied");
   const lines = new Set<string>();
   for (const failure of denied === undefined ? failures : [denied])

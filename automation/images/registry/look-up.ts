@@ -26,7 +26,7 @@ export function registryOf(spec: RegistrySpec | undefined): Registry | undefined
   };
 }
 
-/** A resolved image without its `asked` field, which records what was requested. */
+/** A resolved image, without the `asked` field that records the original request. */
 export type Answer = Omit<ResolvedImage, "asked">;
 
 /** A resolved image without the environment variables that its containers need. */
@@ -107,7 +107,7 @@ export function found(reference: string, image: EngineImage, source: Found["sour
   return { reference, id: image.id, digest, platform: image.platform, source };
 }
 
-/** A way to build an image locally if no registry serves the published one. */
+/** A fallback that builds an image locally if no registry has the published image. */
 export interface Fallback {
   /** Finds the result of an earlier local build. */
   readonly before: () => Promise<Found | undefined>;

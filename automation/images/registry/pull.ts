@@ -38,7 +38,10 @@ const texts: readonly (readonly [RegExp, Refusal])[] = [
   [/manifest unknown|name unknown|not found|does not exist/i, "absent"],
 ];
 
-/** Whether the image probably exists but failed to download. Trying other tags or sources would hide that problem. */
+/**
+ * Whether the image probably exists but failed to download. In that case, the caller should report the failure
+ * rather than hide it by trying other tags or sources.
+ */
 export function isFailedDownload({ why }: PullFailure): boolean {
   return why === "damaged" || why === "limited" || why === "schema-1";
 }

@@ -5,8 +5,9 @@ import { basic, hub, registryHost, type Registry } from "./login";
 /** A repository's tags, or the reason why they could not be listed. */
 export type TagList = { readonly tags: readonly string[] } | { readonly why: string };
 
-/** The timeout of each request in seconds, and the maximum number of pages. */
+/** The timeout for each request, in seconds. */
 const httpTimeout = 10;
+/** The maximum number of pages of tags to fetch. */
 const maxPages = 20;
 /**
  * Docker Hub's API server. Source: distribution/reference and moby/moby daemon/pkg/registry/config.go,

@@ -13,8 +13,8 @@ import { isOwn, ownImage } from "./user-image";
 const packaged = "2.6";
 
 /**
- * Finds the load balancer's image. This is marathon-lb, a custom image, or a locally built image in which our own
- * script configures HAProxy from Marathon.
+ * Finds the load balancer's image: marathon-lb, a custom image, or a locally built HAProxy image. In the last
+ * case, our own script generates the HAProxy config from Marathon's apps.
  */
 export async function loadBalancerImage(
   { version, image }: Pick<LoadBalancerSpec, "version" | "image">,

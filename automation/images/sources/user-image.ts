@@ -6,7 +6,7 @@ import { unavailable } from "../registry/failures";
 import { isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
 import { userBuild } from "./user-build";
 
-/** Any image source, with its path if it is a local file or folder. */
+/** An image source of any kind. It has a path if the source is a local file or folder. */
 export interface Source {
   readonly kind: string;
   readonly file?: string;

@@ -20,7 +20,7 @@ export interface BisectOptions {
   /** The two versions to search between, in either order. */
   readonly good: string;
   readonly bad: string;
-  /** Filters, as for `--only`, that select one value on each of the other axes. */
+  /** Filters in the format of `--only`. They must select one value on every axis except the Mesos version. */
   readonly only?: readonly string[];
   /**
    * Reports of earlier runs whose verdicts may be reused. If the list is empty, every version is tested
@@ -96,8 +96,8 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   if (absent.length > 0)
     onProgress(`bisect: these versions have no image and are left out: ${absent.join(", ")}`);
   const tested = new Map<string, Tested>();
-  // Count every tag toward the budget of test runs, even tags that share a commit and need only one run. The
-  // spare runs let the search try releases before release candidates.
+  // Base the budget of test runs on the number of tags, although tags that share a commit need only one run.
+  // The spare runs allow the search to try releases before release candidates.
   const versions = series.slice(1).reduce((sum, { alike }) => sum + 1 + alike.length, 0);
   const budget = maxProbes(versions);
   let cells = 0;
@@ -180,8 +180,8 @@ function leftOut(absent: readonly string[], { before, first }: Found): string[] 
 }
 
 /**
- * Finds a version whose verdict decides the result but was reused from an earlier run. That version must be
- * tested again, because the test's variables and programs may have changed since.
+ * Finds a version that must be tested again, because the final answer depends on a verdict from an earlier run.
+ * The test's variables and programs may have changed since that run.
  */
 function versionToRetest(
   answer: Answer,
@@ -193,8 +193,8 @@ function versionToRetest(
 }
 
 /**
- * Detects that the `good` and `bad` versions both fail, but for different reasons. Something then changed
- * between them, although their verdicts are equal.
+ * Detects the case in which the `good` and `bad` versions both fail, but for different reasons. This means that
+ * something changed between them, even though their verdicts are the same.
  */
 function otherReason(good: Tested | undefined, bad: Tested | undefined): Answer | undefined {
   if (good?.verdict !== "failed" || bad?.verdict !== "failed") return undefined;
@@ -206,7 +206,7 @@ function otherReason(good: Tested | undefined, bad: Tested | undefined): Answer 
   return { kind: "impossible", why };
 }
 
-/** Whether the list of versions that have an image is known in advance. It is unknown for a custom registry. */
+/** Whether we know in advance which versions have an image. For a custom registry, we do not. */
 function imagesKnown({ masters, agents, registry }: ClusterSpec): boolean {
   return [masters, ...agents].every(
     ({ image, version }) => registry !== undefined || sourceHas(image.kind, version) !== false,

@@ -9,9 +9,10 @@ export interface Change {
 }
 
 /**
- * Finds the most recently changed file in the folder's whole git repository, because the code under test may
- * be outside the folder. Git-ignored settings and installed packages count too, unless a run wrote them.
- * Without git, this searches only the folder, skipping hidden files and npm packages.
+ * Finds the most recently changed file. The whole git repository is searched, because the code under test may
+ * be outside `folder`. Git-ignored settings files and installed packages are included, unless they changed
+ * during a run. If git is unavailable, only `folder` is searched, and hidden files and npm packages are
+ * skipped.
  * @param inRun whether a run was in progress at a given time
  */
 export async function newestChange(
@@ -48,8 +49,8 @@ async function gitFiles(folder: string, args: readonly string[]): Promise<string
 const packageFolders = ["node_modules", "vendor", ".venv", "venv"];
 
 /**
- * Lists the git-ignored paths that can affect a test: individual files other than output, and the files that
- * package managers update when they install packages.
+ * Lists the git-ignored files that can affect a test. These are individually ignored files (except output
+ * files), and the files that package managers update when they install packages.
  */
 async function ignoredIn(folder: string): Promise<string[]> {
   const ignored = await gitFiles(folder, [

@@ -7,7 +7,7 @@ export interface Found {
   readonly kind: "found";
   /** The first version whose verdict is known to have changed. */
   readonly first: string;
-  /** The last earlier version that behaves like the `good` version. */
+  /** The newest version before `first` that behaves like the `good` version. */
   readonly before: string;
   /**
    * The versions between `before` and `first` that have no clear verdict. The change may be in one of them.

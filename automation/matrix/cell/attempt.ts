@@ -59,7 +59,7 @@ export interface AttemptedCell {
   readonly warm?: WarmPool | undefined;
 }
 
-/** Makes one attempt at a cell in a separate worker. Returns the timings, the verdict and the output files. */
+/** Runs a cell once, in a separate worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(attempted: AttemptedCell, options: AttemptOptions): Promise<CellResult> {
   const { cell, about, images, run, test, testImage, libmesos, folder, keep } = attempted;
   if (images === undefined) throw new Error(`${about.displayName} is to start without images`);
@@ -90,8 +90,8 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     const deployed = readRecord(about.name) === undefined ? undefined : await readDeployed(about.name);
     const change = lease?.change ?? (await planAs(about.name, ownership, deployed));
     const { spec } = change.after;
-    // Listen to a warm cluster's Docker events separately. The run's listener filters by run id, and a warm
-    // cluster has its own id.
+    // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
+    // because a warm cluster is labelled with a different run id.
     if (lease !== undefined)
       engine = listenToEngine(`${LABEL.cluster}=${spec.name}`, path.dirname(folder), path.basename(folder));
     const warm = lease === undefined ? undefined : { leader: lease.leader };
@@ -161,7 +161,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
   };
 }
 
-/** Plans the cell's upgrade. The images for it were fetched when the run began. */
+/** Plans the cell's upgrade. The required images were already fetched at the start of the run. */
 async function upgradeOf(
   cluster: ClusterSpec,
   { to, after }: NonNullable<TestSpec["upgrade"]>,

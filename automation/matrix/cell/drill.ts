@@ -17,7 +17,7 @@ export interface CellDrill extends Meanwhile<DrillOutcome> {
 }
 
 /**
- * Starts a drill that runs alongside the test. Resolves once its preparation has succeeded or failed, so that
+ * Starts a drill that runs alongside the test. Resolves once the drill's setup has succeeded or failed, so that
  * the test does not start too early.
  */
 export async function drillDuringTest(

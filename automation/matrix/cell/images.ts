@@ -1,7 +1,7 @@
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { CellResult } from "../../report/run-report";
 
-/** Lists a cell's images, and which of them contain the simulator instead of Mesos. */
+/** Lists a cell's images, and marks those that contain the simulator instead of Mesos. */
 export function cellImages({ spec, plan }: PreparedCluster): CellResult["images"] {
   const parts: Readonly<
     Record<string, { readonly image: { readonly kind: string }; readonly version: string } | undefined>

@@ -19,8 +19,8 @@ export interface CollectedTests {
 }
 
 /**
- * Reads the JUnit files in a cell's folder that match a glob. An invalid file causes a warning, and the
- * others still count.
+ * Reads the JUnit files in a cell's folder that match a glob. An invalid file causes a warning, but the
+ * remaining files are still read.
  * @param secrets strings to redact from the results
  */
 export function collectTests(folder: string, glob: string, secrets: readonly string[]): CollectedTests {

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { redact } from "../../../engine/redact";
 import type { CellResult } from "../../report/run-report";
 
-/** How many lines a report keeps of the test's output, and of each container's log. */
+/** How many lines of the test's output, and of each container's log, are included in a report. */
 const linesOfTest = 60;
 const linesOfLog = 30;
 /** How many bytes are read from the end of a log file to find its last lines. */

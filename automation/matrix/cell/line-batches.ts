@@ -4,8 +4,9 @@ import type { LineBatch } from "../../worker/protocol";
 const maxLines = 50;
 
 /**
- * Emits a bounded batch of lines at most every `pause` milliseconds. A test may print faster than anyone can
- * read, and each message costs the runner time and memory.
+ * Groups output lines into batches of limited size, and emits at most one batch every `pause` milliseconds. The
+ * limits exist because a test may print faster than anyone can read, and each message uses time and memory in
+ * the parent process.
  */
 export class PacedLines {
   #lines = new Newest<string>(maxLines);

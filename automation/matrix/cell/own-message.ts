@@ -3,7 +3,7 @@ import { messageFromTestTool } from "./test-tools";
 
 /** How many lines at the end of a test's output are examined. */
 export const linesForMessage = 300;
-/** The maximum lines and characters of a failure message. A longer one would be unreadable in a table. */
+/** Limits on the length of a failure message, in lines and in characters, so that it stays readable in a table. */
 const maxLines = 20;
 const longest = 4000;
 
@@ -21,8 +21,8 @@ const heading =
 const panicked = /^thread '.*' (?:\(\d+\) )?panicked at \S+:$/;
 
 /**
- * Extracts a test's own failure message: the last complete text that is neither a stack trace nor tool
- * boilerplate.
+ * Extracts the failure message from a test's output. This is the last block of text that is neither a stack
+ * trace nor the test tool's boilerplate.
  * @param named whether to include the names of the failed tests
  */
 export function ownMessage(output: readonly string[], named = true): string {

@@ -16,7 +16,7 @@ export interface TestContainer {
   readonly image: string;
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** The names in `env` whose values must not appear in an argument list. */
+  /** The names of the variables in `env` that hold secrets, and so must not be passed on the command line. */
   readonly secret: readonly string[];
   /** The test's working directory and output folder, which are mounted at the same paths in the container. */
   readonly folders: { readonly source: string; readonly out: string };
@@ -25,8 +25,8 @@ export interface TestContainer {
 }
 
 /**
- * Returns the test container's address in the cluster network, where masters can reach a framework. Undefined
- * with host networking.
+ * Returns the test container's address on the cluster's network, which the masters use to connect to the
+ * framework. Returns undefined if the cluster uses host networking.
  */
 export function testAddress({ network }: ClusterPlan): string | undefined {
   return network === undefined ? undefined : new Addresses(network.subnet).test();

@@ -28,8 +28,8 @@ export async function copyInto(
     cwd,
     filter: (file) => wanted(path.join(cwd, file)),
     onWriteEntry: (entry) => void (entry.path = moved(entry.path)),
-    // Disable tar's link cache, so that hard links are stored as separate files. A hard link would refer to
-    // its target by the old path.
+    // Disable tar's link cache, so that hard links are stored as separate files. Entries are renamed above, and
+    // a hard link would still point to its target's old path.
     linkCache: Object.assign(new Map(), { get: () => undefined }),
   });
   const stdin = Readable.from(archive.end(name));

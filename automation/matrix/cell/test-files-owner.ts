@@ -37,16 +37,16 @@ export async function reclaimFiles(
     return [];
   } catch (error) {
     if (!(error instanceof DockerError)) throw error;
-    // Another cell's test may have removed a file in the meantime.
+    // Warn only if a file still has the wrong owner. `chown` also fails if another cell's test has just removed a file.
     const left = files.find((file) => (lstatSync(file, { throwIfNoEntry: false })?.uid ?? uid) !== uid);
     return left === undefined ? [] : [`${left} belongs to the user of test.image: ${error.message}`];
   }
 }
 
 /**
- * Finds the topmost files and folders under `folder` that another user created after `since`. Only the user's
- * own folders are searched, so shared folders such as /tmp are left alone. A rootless engine already creates
- * files as the user.
+ * Finds the topmost files and folders under `folder` that another user created after `since`. Only folders
+ * owned by the current user are searched, so shared folders such as /tmp are left alone. With a rootless
+ * engine, the files already belong to the current user.
  */
 export function foreignFiles(folder: string, uid: number, since: number): string[] {
   try {

@@ -191,7 +191,8 @@ function parseTap(lines: readonly string[]): FailedTest[] {
 }
 
 /**
- * Splits the output at lines that match `head`. Each section has the captured name and its non-blank lines.
+ * Splits the output into sections at the lines that match `head`. Each section consists of the name that the
+ * pattern captured and the non-blank lines that follow.
  */
 function sections(lines: readonly string[], head: RegExp): FailedTest[] {
   return lines.flatMap((line, i) => {
@@ -203,8 +204,8 @@ function sections(lines: readonly string[], head: RegExp): FailedTest[] {
 }
 
 /**
- * Parses Mocha failures. After the failure count, each has a title (which may span lines and ends with a
- * colon) and then the error.
+ * Parses Mocha failures, which are listed after the failure count. Each failure consists of a title and an
+ * error. The title may span several lines, and ends with a colon.
  */
 function parseMocha(lines: readonly string[]): FailedTest[] {
   const count = lines.findLastIndex((line) => /^ {2}\d+ failing$/.test(line));
@@ -270,8 +271,8 @@ function minitestComparison(messageLines: readonly string[]): readonly string[] 
 }
 
 /**
- * Parses RSpec failures. An example's name is followed by its source line, the message, and the stack with
- * `#` prefixes.
+ * Parses RSpec failures. Each consists of the example's name, its source line, the message, and a stack trace
+ * whose lines start with `#`.
  */
 function parseRspec(lines: readonly string[]): FailedTest[] {
   const start = lines.lastIndexOf("Failures:");
@@ -289,8 +290,8 @@ function parseRspec(lines: readonly string[]): FailedTest[] {
 }
 
 /**
- * Parses GoogleTest failures. Each failed check is printed as a location and a comparison between the test's
- * start and its result. Only the first check is used.
+ * Parses GoogleTest failures. Between a test's start and result lines, GoogleTest prints a location and a
+ * comparison for each failed check. Only the first check is used.
  */
 function parseGoogleTest(lines: readonly string[]): FailedTest[] {
   const place = /^(?:.*\/)?([^/]+): Failure$/;
@@ -310,8 +311,8 @@ function parseGoogleTest(lines: readonly string[]): FailedTest[] {
 }
 
 /**
- * Parses ctest failures, which are listed at the end. A test's output follows its result, but only with
- * --output-on-failure.
+ * Parses ctest failures, which are listed at the end of the output. If ctest ran with --output-on-failure, each
+ * failed test's output follows its result line.
  */
 function parseCtest(lines: readonly string[]): FailedTest[] {
   const verdicts = sections(lines, /^ *\d+\/\d+ Test +#\d+: (.+?) \.{3}/);

@@ -49,7 +49,10 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   };
 }
 
-/** Takes the longest image preparation among the shards, because they prepare the same images in parallel. */
+/**
+ * Returns the longest image preparation time of any shard. The times are not added up, because the shards
+ * prepare the same images in parallel.
+ */
 function longest(images: readonly NonNullable<RunReport["images"]>[]): RunReport["images"] {
   return images.toSorted((a, b) => b.seconds - a.seconds || (a.started < b.started ? -1 : 1))[0] ?? null;
 }

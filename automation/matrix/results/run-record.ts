@@ -34,7 +34,7 @@ export class RunRecord {
     beginReports(this.#report(), this.out);
   }
 
-  /** Records that the images of all cells are ready. Their preparation began when the run started. */
+  /** Records that the images of all cells are ready. The preparation time is measured from the start of the run. */
   imagesReady(): void {
     const from = this.#started;
     this.#images = { started: isoTime(from), seconds: secondsBetween(from, this.clock()) };
@@ -47,7 +47,10 @@ export class RunRecord {
     });
   }
 
-  /** Records run-level resources that could not be removed. Leaving machines behind makes the run fail. */
+  /**
+   * Records the cloud resources that could not be removed at the end of the run. Any such leftover makes the
+   * run fail.
+   */
   leave(things: readonly string[]): void {
     this.#left.push(...things.map((thing) => `could not be removed: ${thing}`));
   }

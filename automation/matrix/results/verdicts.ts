@@ -8,7 +8,7 @@ import { badCases, badTests } from "../../report/summary";
 /** A cell's verdict, with its reason and exit code. */
 export type Judged = Pick<CellResult, "verdict" | "reason" | "exitCode">;
 
-/** Turns a cell's outcome into a verdict. No other code decides verdicts. */
+/** Turns a cell's outcome into a verdict. This is the only place where verdicts are decided. */
 export function judgeCell(outcome: CellOutcome, testTimeout: number): Judged {
   const judged = judgeWork(outcome, testTimeout);
   if (outcome.left.length === 0) return judged;
@@ -112,7 +112,10 @@ export function mayRunAgain({ verdict }: Pick<CellResult, "verdict">): boolean {
   return verdict !== "passed" && verdict !== "flaky" && verdict !== "refused";
 }
 
-/** Combines the results of a cell's attempts. The last attempt decides, and a pass after a retry is `flaky`. */
+/**
+ * Combines the results of a cell's attempts. The last attempt determines the verdict, except that a cell that
+ * passes only on a retry is reported as `flaky`.
+ */
 export function judgeRetried(results: readonly CellResult[], strict: boolean): CellResult {
   const last = results.at(-1);
   if (last === undefined) throw new Error("a cell without an attempt has no result");
@@ -141,9 +144,9 @@ export function judgeRetried(results: readonly CellResult[], strict: boolean): C
 }
 
 /**
- * Returns the exit code of a run or shard: the first of 130, 1, 5, 4, 3 and 2 that applies. A run in which no
- * cell passed never exits with 0, and a run whose cells were all refused is a config error. A shard without
- * any cells succeeds.
+ * Returns the exit code of a run or shard. The cells' exit codes take precedence in the order 130, 1, 5, 4, 3,
+ * 2. A run in which no cell passed never exits with 0, and it counts as a config error if the compatibility
+ * rules refused every cell. A shard without any cells succeeds.
  * @param total the number of cells across all shards
  */
 export function runExitCode(
@@ -168,7 +171,10 @@ function testFailure(test: CellOutcome["test"], timeout: number): string {
   return `the test ended with exit code ${test.code ?? "?"}${last}`;
 }
 
-/** Describes the failed test cases. ctest's JUnit files omit the reasons, so they are read from ctest's output. */
+/**
+ * Describes the failed test cases. For ctest, the failure reasons are taken from the console output, because
+ * its JUnit files omit them.
+ */
 function failuresOf(test: NonNullable<CellOutcome["test"]>): string[] {
   const bad = badCases(test.tests);
   const [first] = bad;

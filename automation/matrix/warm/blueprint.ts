@@ -19,7 +19,10 @@ import { replaceFile } from "../../system/replace-file";
 export interface Blueprint {
   readonly containers: Readonly<Record<string, ContainerSettings>>;
   readonly volumes: readonly { readonly Name: string; readonly Labels: Labels | null }[];
-  /** The number of frameworks on the newly created cluster, such as Marathon and any frameworks deployed as apps. */
+  /**
+   * The number of frameworks that were registered when the cluster was new. This includes Marathon and any
+   * frameworks deployed as apps.
+   */
   readonly frameworks: number;
 }
 
@@ -46,8 +49,8 @@ export function readBlueprint(cluster: string): Blueprint {
 }
 
 /**
- * Rejects an update of a warm cluster, including one that `--keep` has since handed over to the user. After a
- * reset, Pulumi's state refers to containers that no longer exist, so the update would fail.
+ * Rejects an update of a cluster that was created for `--reuse`, even if `--keep` later handed it over to the
+ * user. The update would fail, because after a reset Pulumi's state refers to containers that no longer exist.
  * @throws PreconditionError
  */
 export function requireNeverWarm(cluster: string): void {

@@ -72,8 +72,8 @@ async function runDueMaintenance(name: string): Promise<void> {
 }
 
 /**
- * Takes a free job slot (a lock file). The slots limit the background processes of all warm clusters to one job
- * per CPU, so that a large matrix does not overload the machine.
+ * Acquires a free job slot by taking its lock file. There is one slot per CPU, shared by the background
+ * processes of all warm clusters, so that a large matrix does not overload the machine.
  */
 function freeSlot(): Lock | undefined {
   for (let n = 1; n <= os.availableParallelism(); n++) {

@@ -16,7 +16,8 @@ export async function claimWhenIdle(
   for (let waited = false; ; waited = true) {
     const claim = tryClaim(name, work);
     if ("release" in claim) return claim;
-    // Give up if a test holds the lock, or if the holder is on another machine, where we cannot detect that it died.
+    // Give up if a test holds the lock. Also give up if the lock is held from another machine, because we
+    // cannot tell whether that process is still alive.
     if (claim.work === "test" || livenessOf(claim.process) === "elsewhere") return undefined;
     if (!waited) onWait();
     await pause(50, undefined, { signal });

@@ -11,7 +11,7 @@ export function saveFailure(cell: Cell, text: string): void {
   writeFileSync(fileOf(cell), text);
 }
 
-/** Returns and deletes the last error that was saved by the background process of the cell's warm cluster. */
+/** Returns the last error from the background process that resets the cell's cluster, and deletes the saved copy. */
 export function takeFailure(cell: Cell): string | undefined {
   try {
     const text = readFileSync(fileOf(cell), "utf8");

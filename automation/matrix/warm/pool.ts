@@ -28,7 +28,7 @@ import { takeFailure } from "./failures";
 import { evictionOrder } from "./policy";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 
-/** One cell's exclusive use of a warm cluster, which lasts until the cell calls `end`. */
+/** Gives one cell exclusive use of a warm cluster until the cell calls `end`. */
 export interface Lease {
   readonly change: ClusterChange;
   /** The key of the leading master of a reused cluster. Undefined if the cluster has yet to be created. */
@@ -120,7 +120,7 @@ export class WarmPool {
     const { signal, onProgress } = progress;
     if (warmStatus(name)?.claim?.work === "test") return undefined;
     const change = await matchingChange(name, planAs, cell.cluster.readyTimeout + this.options.test.timeout);
-    // Leave a non-matching cluster alone if it belongs to another matrix file in this folder. That file has a
+    // Do not remove an outdated cluster if it belongs to another matrix file in this folder. That file has a
     // cell with the same name, and will need the cluster again.
     if (change === undefined && !this.#isOwn(warm)) return undefined;
     const onWait = (): void => onProgress("ready", `waiting for the reset of ${name}`);
@@ -179,8 +179,7 @@ export class WarmPool {
       ...{ lastUsed: now.toISOString(), idleUntil: after(now, idleTimeout) },
     };
     writeWarm(record);
-    // Start the cluster's background process before the cluster exists, so that the process can clean up if
-    // this run is killed.
+    // Start the background process before creating the cluster, so that it can clean up if this run is killed.
     ensureCaretaker(record);
     return this.#leased(cell, change, undefined, claim);
   }

@@ -26,8 +26,8 @@ export async function matchingChange(
   seconds: number,
 ): Promise<ClusterChange | undefined> {
   const ownership = readRecord(name)?.ownership;
-  // Do not reuse a cluster whose labels have expired, because `gc` may remove it from any machine that shares
-  // the engine.
+  // Do not reuse a cluster that could expire before the test ends, because `gc` on any machine that shares the
+  // engine could then remove it.
   if (ownership?.expires === undefined || Date.parse(ownership.expires) <= Date.now() + seconds * 1000)
     return undefined;
   try {

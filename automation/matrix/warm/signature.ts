@@ -1,5 +1,5 @@
-// A reset cluster may wait half an hour for its next test. Its signature is a fingerprint that shows whether
-// it was used or changed in the meantime.
+// After a reset, a cluster may sit idle for half an hour before its next test. The cluster's signature is a
+// fingerprint that shows whether anything used or changed it during that time.
 import { statSync } from "node:fs";
 import { inspectContainers } from "../../../engine/docker-queries";
 import { withHosts } from "../../../engine/hosts";

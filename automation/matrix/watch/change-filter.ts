@@ -10,8 +10,8 @@ import type { FileChange } from "./file-watcher";
 export type ChangeKind = "edit" | "unclear" | "output" | "nothing";
 
 /**
- * How many consecutive runs must change a file before it counts as the test's output. The limit is higher for
- * files that the user has edited.
+ * How many consecutive runs must change a file before the file is treated as test output. The threshold is
+ * higher for files that the user has edited.
  */
 const limits = { unknown: 2, edited: 10 };
 
@@ -38,7 +38,7 @@ export class ChangeFilter {
 
   /**
    * Classifies a file change.
-   * @param when `just-after` means right after a run, when a log of our own output may still be written
+   * @param when `just-after` means right after a run, when our own output may still be flushed to a log file
    */
   judge({ file, kind }: FileChange, when: "during" | "just-after" | "idle"): ChangeKind {
     const before = this.#recent.get(file);

@@ -6,22 +6,23 @@ import type { FileChange } from "./file-watcher";
 /** One run of the matrix in a watch session. */
 export interface Round {
   readonly cells: "all" | "failed";
-  /** The changed files that triggered this round. */
+  /** The changed files that triggered this run. */
   readonly changed: readonly string[];
   /** The display names of the cells that did not pass the last time they ran. */
   readonly failed: ReadonlySet<string>;
-  /** Aborted when a newer round is waiting to start. */
+  /** Aborted when a newer run is waiting to start. */
   readonly superseded: AbortSignal;
 }
 
 export interface SessionSteps {
   /**
-   * Runs a round. Resolves with its results after the file changes that the round itself caused have been
-   * reported.
+   * Runs the matrix once and resolves with the results. Before resolving, it waits until the watcher has
+   * reported all file changes that the run caused.
    */
   readonly run: (round: Round) => Promise<readonly Pick<CellResult, "displayName" | "verdict">[]>;
   /**
-   * Called when no round is pending, with the files that were identified as test output since the last call.
+   * Called when there is nothing left to run. Receives the files that were identified as test output since the
+   * previous call.
    */
   readonly onIdle: (outputs: readonly string[]) => void;
 }
@@ -44,7 +45,7 @@ export class WatchSession {
     this.#filter = new ChangeFilter([matrixFile]);
   }
 
-  /** Requests another round. Requesting all cells cancels the rest of the current round. */
+  /** Requests another run. A request for all cells also cancels the run in progress. */
   request(cells: Round["cells"]): void {
     if (cells === "all") this.#current?.abort();
     this.#queue(cells);

@@ -7,7 +7,7 @@ import { runProgram } from "../../../../engine/program";
 import { clientConfig, type Login } from "../../client-config";
 import { basic, loginKey, registryHost, type Registry } from "../login";
 
-/** The timeout in seconds for a credential helper. A keychain may prompt the user first. */
+/** The timeout in seconds for a credential helper. It is long enough for the user to answer a keychain prompt. */
 const helperTimeout = 60;
 
 /**

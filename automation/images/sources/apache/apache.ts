@@ -35,8 +35,9 @@ const folder = path.join(packageRoot, "images", "mesos");
 const excluded = /(?:^|\/)(?:tests|__pycache__|\.[^/]+|[^/]+\.(?:md|toml|txt)|tsconfig\.json)$/;
 
 /**
- * Builds the image of a release from the library that the Apache Mesos project publishes. The result is
- * cached on the engine by content. Releases share everything but the library.
+ * Builds the image of a Mesos release from the library that the Apache Mesos project publishes. The image is
+ * cached on the engine under a hash of its inputs. The images of different releases differ only in that
+ * library.
  */
 export async function apacheImage(version: string, options: ImageOptions): Promise<Found> {
   const library = apacheLibrary(version);
@@ -92,7 +93,7 @@ export function libraryOrder(
   return {
     input: JSON.stringify({ version, sha256, settings: env, files: encoded }),
     loopback: loopback || proxy.loopback,
-    // pip's own options can hold passwords too.
+    // Also redact passwords in pip's settings, such as the credentials in an index URL.
     redact: passwordRedaction(Object.values(env).flatMap((value) => value.split(/\s+/))),
   };
 }

@@ -46,8 +46,8 @@ const systemBundles = [
 const bundleVariables = ["REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS"];
 
 /**
- * Reads pip's config files and variables the way pip does, along with the certificates that this machine
- * trusts.
+ * Reads pip's config files and environment variables in the same way as pip. Also collects the certificates
+ * that this machine trusts.
  */
 export function pipSettings(machine: PipMachine): PipSettings {
   const { env, read } = machine;

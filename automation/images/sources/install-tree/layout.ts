@@ -9,8 +9,8 @@ export interface InstallTree {
   /** The tree's path on this machine. */
   readonly folder: string;
   /**
-   * The tree's location in the image: `/` for a DESTDIR, or the same path if the folder was the install
-   * prefix.
+   * The tree's location in the image. This is `/` if `folder` is a DESTDIR, and `folder` itself if it is the
+   * install prefix.
    */
   readonly place: string;
   /** The files and links to copy into the image, relative to the folder. */

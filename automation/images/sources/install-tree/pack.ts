@@ -110,8 +110,9 @@ export function inImage({ place }: InstallTree, file: string): string {
 }
 
 /**
- * Whether an existing image can be reused. Earlier releases built an image of the same name with the user's umask, so
- * its files may be readable only by root. A running cluster may still use it, so it is rebuilt only on request.
+ * Whether an existing image can be reused. Older mesos-matrix releases built the image with the user's umask,
+ * so its files may be readable only by root. Such an image is rebuilt only on request, because a running
+ * cluster may still be using it.
  */
 export async function isReusable(reference: string, { refresh, say }: ImageOptions): Promise<boolean> {
   const mode = await runIn(reference, "stat", ["-c", "%a", `/${linkerConfig}`]);
