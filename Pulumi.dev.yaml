@@ -1,10 +1,10 @@
-# The config of the stack `dev`: one small cluster on this machine's Docker. `pulumi up` creates it,
+# The config of the `dev` stack: one small cluster on this machine's Docker. `pulumi up` creates it,
 # `pulumi preview` shows what a change to this file would do, and `pulumi destroy` removes it.
 config:
   mesos-matrix:cluster:
     target: local
-    # `apache` is a real Mesos, built from what the Apache Mesos project published. Others: docs/images.md.
-    # Quote versions: YAML would read 1.10 as the number 1.1.
+    # The `apache` image is real Mesos, built from Apache's published artefacts. See docs/images.md for other images.
+    # Quote versions, or YAML will read 1.10 as the number 1.1.
     mesos:
       version: "1.11.0"
       image: apache

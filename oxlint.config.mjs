@@ -9,7 +9,7 @@ const folders = [
 ];
 const impure = ["@pulumi/*", "child_process", "node:child_process", "node:http", "node:net", "node:os"];
 
-// Modules that only the planner, or only the state reader, may import (see CONTRIBUTING.md).
+// Restricted imports: some modules are reserved for the planner and others for the state reader (see CONTRIBUTING.md).
 const planning = [
   {
     regex: "(^|/)cluster/prepare(\\.js)?$",
@@ -171,8 +171,8 @@ export default defineConfig({
     never("index.ts", []),
     never("automation/cluster/*.ts", [...inside("cluster"), ...planningNextDoor]),
     never("automation/cluster/change.ts", inside("cluster"), [...reading, processes]),
-    // These files may read the state directly. They need volume labels (for a stack's expiry) and the names and
-    // providers of resources, all of which exist even if the stack has no plan yet.
+    // These files may read the state directly. They need resource names, providers and the volume labels that hold a
+    // stack's expiry time. These exist even if the stack has no plan yet.
     never("automation/inventory/{deployed,planned-expiry,resource-history}.ts", inside("inventory"), [
       ...planning,
       processes,

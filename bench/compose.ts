@@ -23,8 +23,8 @@ export async function composeCommand(): Promise<readonly string[] | undefined> {
 }
 
 /**
- * Times Docker Compose on the planned containers: starting them until Mesos is ready, running `up` again, and running
- * `down`.
+ * Times three Docker Compose operations on the planned containers: the first `up` (until Mesos is ready), a second
+ * `up`, and `down`.
  */
 export async function measureCompose(
   [command = "", ...words]: readonly string[],

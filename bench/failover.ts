@@ -7,9 +7,9 @@ import { bringUpByDocker, floorPlan } from "./docker-baseline";
 
 /**
  * The failover benchmark kills the leading master, and measures the time until all agents have registered
- * with a new leader. It uses a simulated cluster on local Docker with `timings: fast` and three each of
- * ZooKeeper servers, masters and agents. It exits with 1 if a failover takes {@link MAX_SECONDS} or more. It
- * needs Linux, where containers are reachable by address.
+ * with a new leader. It uses a simulated cluster on local Docker with `timings: fast`, three ZooKeeper servers, three
+ * masters and three agents. It exits with 1 if a failover takes {@link MAX_SECONDS} or more. It needs Linux, where
+ * containers are reachable by address.
  */
 const MAX_SECONDS = 3;
 const AGENTS = 3;

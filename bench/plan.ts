@@ -6,8 +6,8 @@ import { parseMatrix } from "../config/matrix";
 
 /**
  * `npm run bench:plan [-- RUNS]` measures the time to read, validate and plan a matrix of 200 cells with 12
- * containers each. It prints the median of several runs in one process. To show the machine's speed, it also
- * times a fixed task: parsing the flag table.
+ * containers each. It prints the median of several runs in one process. As a reference for the machine's speed, it also
+ * times how long the flag table takes to parse.
  */
 const runs = Number(process.argv[2] ?? 9);
 const cells = 200;

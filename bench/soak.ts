@@ -24,8 +24,7 @@ const limits = { testing: 150 * 2 ** 20, busy: 700 * 2 ** 20 };
 interface Sample {
   readonly runner: number;
   /**
-   * One entry per running cell: the memory used by its worker and the worker's descendants, and whether
-   * Pulumi is one of those processes.
+   * The memory that each running cell's process tree uses, and whether that tree includes a Pulumi process.
    */
   readonly cells: readonly { readonly bytes: number; readonly pulumi: boolean }[];
 }

@@ -25,7 +25,7 @@ export interface ClusterNodes {
 }
 
 /**
- * Declares every resource of a planned cluster. All containers are created at once.
+ * Declares every resource in a cluster's plan. The containers are created in parallel.
  * @param after resources that must exist before any of the cluster's resources is created
  */
 export function declareNodes(

@@ -23,7 +23,8 @@ const containerOptions: pulumi.CustomResourceOptions = {
 const volumeInUse = "/var/lib/mesos-volume";
 
 /**
- * Declares a planned container. Arguments use the form that the provider reads back, so that there is no spurious diff.
+ * Declares a container from the plan. To avoid spurious diffs, its arguments are written in the same form that the
+ * Docker provider reads back from the engine.
  * @param sharing the container whose network namespace the new container joins, if any
  */
 export function planContainer(
@@ -113,7 +114,8 @@ function imageName({ image, labels }: ContainerPlan): string {
 }
 
 /**
- * Returns a service's URL, which uses the host's address on the host network and a published loopback port otherwise.
+ * Returns a service's URL. The URL uses the host's address if the container is on the host network, and a port
+ * published on loopback otherwise.
  */
 export function serviceUrl(plan: ContainerPlan, container: docker.Container): pulumi.Output<string> {
   return plan.network === "host"

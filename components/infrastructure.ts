@@ -44,13 +44,13 @@ export function infrastructureOf(args: OnInfrastructure): ClusterInfrastructure 
 }
 
 /**
- * The resources that a cluster's containers need: a provider for each engine, a network, and volumes that outlive
- * containers.
+ * The resources that a cluster's containers depend on: one Docker provider per engine, a network, and persistent
+ * volumes.
  */
 export class ClusterInfrastructure extends pulumi.ComponentResource {
   /** The cluster's own network. Undefined if its containers use their hosts' networks. */
   readonly network: docker.Network | undefined;
-  /** The network name to use in containers. */
+  /** The name of the network that the containers join. */
   readonly networkName: pulumi.Input<string> | undefined;
   /** Generates the Pulumi names of the cluster's resources. */
   readonly names: ChildNames;
@@ -110,7 +110,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return retired;
   }
 
-  /** Creates the Docker volume resource for one of the cluster's planned volumes, which is looked up by `key`. */
+  /** Declares the Docker volume that has the given key in the cluster's plan. */
   volume(key: string, after: readonly pulumi.Resource[]): docker.Volume {
     const volume = this.#plan.volumes.find((one) => one.key === key);
     if (volume === undefined) throw new Error(`the plan mounts volume ${key} but has none of that key`);
@@ -127,8 +127,9 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
   }
 
   /**
-   * Declares the resource that cleans up an agent's Docker tasks on deletion, after the agent's container is removed
-   * and before its volumes are. Returns an empty list if the agent runs no Docker tasks.
+   * Declares the resource that cleans up an agent's Docker tasks when the agent is deleted. The cleanup runs after the
+   * agent's container is removed, but before its volumes are removed. Returns an empty list if the agent runs no Docker
+   * tasks.
    */
   tasks(container: ContainerPlan, volumes: readonly pulumi.Resource[]): pulumi.Resource[] {
     const plan = taskRemovalPlan(this.#plan, container);
@@ -147,7 +148,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
   }
 
   /**
-   * Returns a secret's value by its name in the plan, marked as a Pulumi secret so that it is encrypted in the state.
+   * Looks up a secret by name. The value is marked as a Pulumi secret, so that it is encrypted in the state.
    */
   secret(name: string): pulumi.Output<string> {
     const value = this.#secrets[name];
@@ -155,7 +156,9 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return pulumi.secret(value);
   }
 
-  /** Declares the setup scripts for an SSH host, and returns a connection whose resources wait for those scripts. */
+  /**
+   * Declares an SSH host's setup scripts. Resources that use the returned connection wait for the scripts to finish.
+   */
   #setUp(connection: HostConnection, host: HostPlan): HostConnection {
     const { shell, dependsOn = [], onMachine } = connection;
     const setup = this.#plan.setups.find((one) => one.host === host.key);

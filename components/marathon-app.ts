@@ -18,7 +18,7 @@ export interface MarathonAppArgs {
   readonly ready: pulumi.Resource;
 }
 
-/** A Marathon app or group. Deploys it, waits until it is healthy, updates it in place, and removes it. */
+/** Manages a Marathon app or group. Deployments wait until the app is healthy, and updates are applied in place. */
 export class MarathonApp extends pulumi.ComponentResource {
   constructor(name: string, args: MarathonAppArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:cluster:MarathonApp", name, {}, opts);

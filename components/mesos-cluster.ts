@@ -22,8 +22,8 @@ export class MesosCluster extends pulumi.ComponentResource implements ClusterNod
   constructor(name: string, args: MesosClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super(clusterType, name, {}, opts);
     Object.assign(this, declareNodes(args, this));
-    // Store the plan so that the next update can compare against it. The plan contains no secrets. It is not a stack
-    // output, because every `up` would then print several pages.
+    // Store the plan so that the next update can compare against it. The plan contains no secrets. It is not exported
+    // as a stack output, because every `up` would then print several pages of text.
     this.registerOutputs({ plan: args.plan, leader: this.leader });
   }
 }

@@ -35,7 +35,7 @@ export type MesosAgentArgs = MesosMasterArgs & {
 export class MesosNode extends pulumi.ComponentResource {
   readonly container: docker.Container;
   readonly proxy: docker.Container | undefined;
-  /** The URL of the node's web UI, API or health page, on this machine's loopback address or on the node's host. */
+  /** The URL of the node's web UI, API or health page. It points either to localhost or to the node's host. */
   readonly url: pulumi.Output<string>;
 
   constructor(role: NodeRole, name: string, args: MesosAgentArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -49,14 +49,14 @@ export class MesosNode extends pulumi.ComponentResource {
   }
 }
 
-/** One master of a planned cluster. */
+/** A Mesos master, created from its entry in the cluster's plan. */
 export class MesosMaster extends MesosNode {
   constructor(name: string, args: MesosMasterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("master", name, args, opts);
   }
 }
 
-/** One agent of a planned cluster. */
+/** A Mesos agent, created from its entry in the cluster's plan. */
 export class MesosAgent extends MesosNode {
   constructor(name: string, args: MesosAgentArgs, opts?: pulumi.ComponentResourceOptions) {
     super("agent", name, args, opts);

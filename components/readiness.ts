@@ -18,8 +18,8 @@ export interface ReadinessArgs {
 }
 
 /**
- * Waits for the cluster to become ready. On timeout, fails with the unmet conditions and the container at
- * fault.
+ * Waits for the cluster to become ready. On timeout, the error lists the unmet conditions and names the container that
+ * caused the failure.
  */
 export class Readiness extends pulumi.ComponentResource {
   /** The master that was the leader when the cluster became ready, such as `master-1`. */

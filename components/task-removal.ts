@@ -6,8 +6,8 @@ import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
 
 /**
- * Deleting this resource removes an agent's Docker tasks, cgroups and mounts. That happens after the agent's container
- * is removed and before the sandbox volume is. Creating the resource does nothing.
+ * Deleting this resource removes an agent's Docker tasks, cgroups and mounts. The cleanup runs after the agent's
+ * container is removed, but before the sandbox volume is removed. Creating the resource does nothing.
  */
 export function taskRemoval(
   name: string,

@@ -35,7 +35,7 @@ cluster:
   # Groups of identical agents.
   agents:
     - count: 1
-      # The resources that each agent offers. Default: the whole machine, which is too much if agents share it.
+      # The resources that each agent offers. Default: the whole machine, so set this if several agents share one.
       # resources: "cpus:1;mem:512;disk:1024;ports:[31000-31099]"
       # attributes: { rack: a }
       # Installs a Java runtime for executors and tasks that run on the JVM.
@@ -55,7 +55,7 @@ cluster:
   readyTimeout: 2m
   # The time after which `mesos-matrix gc` may remove the cluster. Default: never.
   # ttl: 8h
-  # Gives `up -- CMD` and `env` the native library that frameworks on the JVM need: true, or a release in quotes.
+  # Provides the native library for JVM frameworks to `up -- CMD` and `env`. Set it to true or to a quoted version.
   # libmesos: true
   # Optional services and apps, which are created only if you configure them.
   # marathon: { version: "1.8.222", count: 1 }

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schema/matrix.json
-# The sample framework in all seven failure drills. Run it from the project's folder: bin/mesos-matrix run examples/drills.yaml
+# Runs the sample framework through all seven failure drills.
+# Run from the repository root: bin/mesos-matrix run examples/drills.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: drills
@@ -24,6 +25,6 @@ axes:
     - connection-cut
 
 test:
-  # To see a drill catch a mistake, add an argument such as --mistake=new-framework-id. docs/claims.md lists them.
+  # To see a drill catch a mistake, add an argument such as --mistake=new-framework-id. See docs/claims.md for a list.
   command: [node, examples/node-framework/main.js]
   timeout: 5m

@@ -14,7 +14,7 @@ cluster:
   # Use Mesosphere's published images. The images from 2015 are converted locally if Docker rejects their
   # format.
   mesos: { version: "0.22.1", image: mesosphere }
-  # ZooKeeper officially supports the 3.4 client in Mesos only up to version 3.6.
+  # Mesos uses the ZooKeeper 3.4 client, which ZooKeeper servers newer than 3.6 do not officially support.
   zookeeper: { count: 3, version: "3.5" }
   masters: { count: 3 }
   agents:

@@ -43,9 +43,9 @@ test:
   # build: [make, tests]
   # Passes the master's address in another variable. For a URL, write "http://${MESOS_MATRIX_MASTER}".
   # env: { MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }
-  # JUnit files that the test writes below the folder MESOS_MATRIX_OUT; reports then list its test cases.
+  # The JUnit files that the test writes, relative to MESOS_MATRIX_OUT. Their test cases are listed in the reports.
   # junit: "**/*.xml"
   # Upgrades the cluster while the test runs. The test must keep running until the upgrade ends (see docs/matrix.md).
   # upgrade: { to: "1.11.0", after: 10s }
-  # Run the test in a container of this image, not on this machine.
+  # Runs the test in a container created from this image, instead of directly on this machine.
   # image: node:24

@@ -7,9 +7,9 @@ name: quickstart
 
 # The settings that all cells share.
 cluster:
-  # `apache` runs what the Apache Mesos project published for 14 releases, 1.4.3 to 1.11.0, on x86-64. Each release is the
-  # same commit as its last candidate, so those 14 candidates work too. For other versions there are images from registries,
-  # and `simulator`, a stand-in for every release and candidate, on every machine.
+  # The `apache` image is real Mesos, built from Apache's published artefacts. It covers 14 releases (1.4.3 to 1.11.0)
+  # on x86-64, and the last candidate of each, which is the same commit. For other versions, use an image from a
+  # registry, or `simulator`, which imitates every release and candidate on any machine.
   mesos: { image: apache }
   zookeeper: { count: 1 }
   masters: { count: 1 } # 1, 3 or 5: the masters elect a leader by majority

@@ -1,11 +1,12 @@
 // @ts-check
-// URLs of Pulumi's file backend, read as Pulumi reads them (pulumi/pulumi pkg/backend/diy/backend.go, massageBlobPath).
+// Builds and parses file backend URLs the same way as Pulumi (pulumi/pulumi pkg/backend/diy/backend.go,
+// massageBlobPath).
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
 
 /**
- * The backend URL for our own state folder.
+ * Returns the Pulumi backend URL for the mesos-matrix state folder.
  * @param {string} folder
  */
 function backendUrl(folder) {

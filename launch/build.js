@@ -59,7 +59,7 @@ function ensureBuilt(root = layout.root, begins = () => undefined) {
   begins();
   withLock(lockFile(root), () => {
     if (upToDate()) return;
-    // Fingerprint before compiling, so that edits made meanwhile trigger another build.
+    // Fingerprint the sources before compiling, so that edits made during the build trigger another build.
     const sources = fingerprint(root);
     fs.rmSync(stamp, { force: true });
     compile(root, ["-b", ".", "packages/simulator"]);

@@ -1,5 +1,5 @@
 // @ts-check
-// Records which Pulumi CLI and plugins the set-up chose on this machine.
+// Records which Pulumi CLI and plugins the setup script chose on this machine.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
@@ -12,14 +12,14 @@ const { decisionFile } = require("./layout");
  * @property {string} from the versions and sources that were required at the time
  */
 
-/** @returns {Decision | undefined} undefined if the set-up has not run, or its CLI has been removed */
+/** @returns {Decision | undefined} undefined if the setup script has not run, or its CLI has been removed */
 function readDecision() {
   try {
     /** @type {Decision} */
     const decision = JSON.parse(fs.readFileSync(decisionFile, "utf8"));
     return fs.existsSync(path.join(decision.pulumiRoot, "bin", "pulumi")) ? decision : undefined;
   } catch {
-    return undefined; // missing or corrupt: the set-up rewrites it
+    return undefined; // The file is missing or corrupt, so the setup script will rewrite it.
   }
 }
 

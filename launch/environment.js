@@ -1,6 +1,6 @@
 // @ts-check
 // The environment for our CLI and Pulumi. Variables that the user has set are left alone.
-// Run as a program, this prints the variables for bin/pulumi to export.
+// When run as a program, this file prints the variables for bin/pulumi to export.
 "use strict";
 const fs = require("node:fs");
 const os = require("node:os");
@@ -11,7 +11,7 @@ const { readDecision } = require("./decision");
 const { prepareState } = require("./secrets");
 
 /**
- * Returns the environment variables for the Pulumi toolchain that the set-up installed. PATH is not among them, so that
+ * Returns the environment variables for the Pulumi toolchain that the setup script installed. PATH is left out so that
  * test commands run the user's own programs.
  * @returns {Record<string, string> | undefined} the variables to set, or undefined if setup has not run
  */
@@ -70,8 +70,8 @@ function withoutProxy() {
 }
 
 /**
- * Sets environment variables in this process, and lists the added ones in MESOS_MATRIX_OWN_ENV, so that they can be
- * removed from the environment of test commands.
+ * Sets environment variables in this process. The names of newly added variables are recorded in MESOS_MATRIX_OWN_ENV,
+ * so that they can be removed again before a test command runs.
  * @param {Record<string, string>} variables
  */
 function applyEnvironment(variables) {

@@ -1,5 +1,6 @@
 // @ts-check
-// Paths and tool versions. Plain Node 20 without dependencies, because the set-up runs before `npm ci`.
+// Paths and tool versions. This file must run on Node 20 without dependencies, because the setup script runs before
+// `npm ci`.
 "use strict";
 const fs = require("node:fs");
 const os = require("node:os");
@@ -32,18 +33,21 @@ const cacheDir = xdg("XDG_CACHE_HOME", ".cache");
 const stateDir = path.join(xdg("XDG_STATE_HOME", ".local/state"), "pulumi");
 /** The passphrase file is stored separately from the state that it encrypts. */
 const passphraseFile = path.join(xdg("XDG_CONFIG_HOME", ".config"), "passphrase");
-/** The file that records which Pulumi CLI and plugins the set-up chose (see decision.js). */
+/** The file that records which Pulumi CLI and plugins the setup script chose (see decision.js). */
 const decisionFile = path.join(cacheDir, "toolchain.json");
 /** The PULUMI_HOME for plugins that we install. */
 const ownPulumiHome = path.join(cacheDir, "pulumi-home");
 
 /**
- * The versions that the set-up installs. @pulumi/command is pinned to 1.2.1, because the higher version on npm was
- * published by mistake.
+ * The versions that the setup script installs. @pulumi/command is pinned to 1.2.1, because the higher version on npm
+ * was published by mistake.
  */
 const versions = { pulumi: "3.259.0", docker: "5.2.0", command: "1.2.1" };
 
-/** The oldest user-installed Pulumi CLI that we accept. It introduced `replaceWith` (pulumi/pulumi CHANGELOG.md). */
+/**
+ * The oldest user-installed Pulumi CLI that we accept. That version introduced `replaceWith` (pulumi/pulumi
+ * CHANGELOG.md).
+ */
 const oldestPulumi = "3.207.0";
 
 /**

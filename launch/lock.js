@@ -1,16 +1,16 @@
 // @ts-check
-// Lock files that recover from a dead holder. Plain JavaScript, because builds need them before anything is
-// compiled. automation/system/lock-file.ts reuses them for clusters, images and runs.
+// Lock files that can be taken over if their holder has died. This is plain JavaScript, because the build needs locks
+// before anything is compiled. automation/system/lock-file.ts reuses this code for clusters, images and runs.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");
 const { randomBytes } = require("node:crypto");
 
-/** A build lock older than this many milliseconds is stale. This exceeds the timeouts of all build steps. */
+/** The age in milliseconds at which a build lock is considered stale. It exceeds the timeouts of all build steps. */
 const longestBuild = 480_000;
 /**
- * A process creates a claim file while it removes a stale lock. That is nearly instant, so a claim file older than this
- * many milliseconds is itself stale.
+ * The age in milliseconds at which a claim file is considered stale. A process holds a claim file only for the moment
+ * it takes to remove a stale lock.
  */
 const longestTakeover = 10_000;
 
@@ -54,8 +54,8 @@ function lockText(file) {
 }
 
 /**
- * Removes a stale lock. A claim file serialises this, since otherwise one process could remove the lock that another
- * has just taken.
+ * Removes a stale lock. A claim file ensures that only one process does so at a time. Otherwise one process could
+ * remove the lock that another has just taken.
  * @param {string} file @param {string} seen
  */
 function removeStale(file, seen) {

@@ -1,8 +1,8 @@
 // @ts-check
-// Makes a process load a single copy of Pulumi's SDK, however many npm installed.
+// Makes a process load a single copy of Pulumi's SDK, even if npm installed several.
 //
-// The SDK and the Docker provider only work together if they share one copy. If the project has a package
-// that the SDK does not accept, such as a newer TypeScript, npm installs a separate copy for each.
+// The SDK and the Docker provider only work together if they share one copy. However, npm installs a separate copy for
+// each of them if the project has a dependency that conflicts with the SDK, such as a newer TypeScript.
 "use strict";
 const Module = require("node:module");
 const path = require("node:path");
@@ -17,8 +17,8 @@ const resolve = internal._resolveFilename;
 let home;
 
 /**
- * Returns the module from which all imports of Pulumi's SDK are resolved. It points to the copy that is already loaded,
- * or to our own dependency if none is.
+ * Returns the module from which all imports of Pulumi's SDK are resolved. If a copy of the SDK is already loaded,
+ * imports resolve to that copy. Otherwise they resolve to the copy that mesos-matrix depends on.
  */
 function homeOfSdk() {
   if (home !== undefined) return home;

@@ -2,8 +2,8 @@
 "use strict";
 
 /**
- * An error for a prerequisite that the set-up cannot or must not install itself. It results in exit code 3, and lists
- * the commands that the user should run.
+ * An error for a prerequisite that the setup script cannot or must not install itself. It results in exit code 3, and
+ * lists the commands that the user should run.
  */
 class Precondition extends Error {
   /** @param {string} message what is missing and why @param {string[]} commands the commands that fix it */

@@ -7,14 +7,14 @@ const { folderOf } = require("./backend");
 const { passphraseFile, stateDir } = require("./layout");
 const { Precondition } = require("./precondition");
 
-/** Whether the state folder exists, along with a non-empty passphrase file that only this user can read. */
+/** Whether the state folder and the passphrase file exist. The file must be non-empty and private to this user. */
 function statePresent() {
   const file = fs.statSync(passphraseFile, { throwIfNoEntry: false });
   return fs.existsSync(stateDir) && file !== undefined && file.size > 0 && (file.mode & 0o077) === 0;
 }
 
 /**
- * Creates the state folder and, if missing, a random passphrase that only this user can read.
+ * Creates the state folder. If there is no passphrase yet, writes a random one to a file that only this user can read.
  * @param {(line: string) => void} say
  */
 function makeState(say) {
@@ -31,7 +31,7 @@ function makeState(say) {
 }
 
 /**
- * Creates the file backend's folder and our passphrase file if Pulumi needs them and they are missing. The set-up
+ * Creates the file backend's folder and our passphrase file if Pulumi needs them and they are missing. The setup script
  * creates both, but a CI job may restore only the cache, and a user may move the state.
  * @param {NodeJS.ProcessEnv} env
  * @param {(line: string) => void} say
@@ -63,7 +63,7 @@ function makeFolder(folder, purpose, variables) {
 function makePassphrase(say, state = stateDir) {
   const stacks = path.join(state, ".pulumi", "stacks");
   if (fs.existsSync(stacks)) say(`warning: ${stacks} may hold stacks that only an earlier passphrase opens`);
-  // Write to a temporary name and link it, so that concurrent set-ups end up with the same passphrase.
+  // Write a temporary file and hard-link it into place, so that concurrent setup runs end up with the same passphrase.
   const draft = `${passphraseFile}.${process.pid}`;
   fs.writeFileSync(draft, `${crypto.randomBytes(32).toString("base64url")}\n`, { mode: 0o600 });
   try {

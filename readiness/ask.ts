@@ -18,8 +18,7 @@ export async function queryNode(
 }
 
 /**
- * Returns the route and details needed to send requests to a node. Undefined if the node has no container or is
- * unreachable.
+ * Looks up how to send requests to a node. Returns undefined if the node has no container or is unreachable.
  */
 export async function queryTarget(
   seen: NodeObservation | undefined,

@@ -13,7 +13,7 @@ const rcodes: Readonly<Record<number, string>> = { 1: "FORMERR", 2: "SERVFAIL", 
 /** How to reach a DNS server: UDP to a local port, UDP through a tunnel, or TCP as a fallback. */
 export type DnsRoute = { readonly udp: number } | { readonly exchange: Exchange } | { readonly tcp: Route };
 
-/** Counts a name's A records (RFC 1035). Rejects with the reason if there are none. */
+/** Counts the A records for a DNS name (RFC 1035). If there are none, rejects with an error that explains why. */
 export async function countAddresses(name: string, route: DnsRoute): Promise<number> {
   const query = encodeQuery(name);
   const answer = await answerTo(query, route);

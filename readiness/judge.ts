@@ -18,7 +18,7 @@ export interface Judgement {
   readonly progress: string;
 }
 
-/** The services other than Mesos and Marathon. */
+/** The roles of the services other than Mesos and Marathon. */
 const services: readonly ReadinessNode["role"][] = ["mesos-dns", "load-balancer"];
 
 /** A container that has restarted this many times is considered to be crashing, rather than just slow to start. */
@@ -131,8 +131,8 @@ function isDead({ node, container }: NodeObservation): boolean {
   // it will soon exit again, and its exit code will then be available.
   if (container === undefined || container.status === "running") return false;
   if (container.status === "exited" || container.status === "dead") return true;
-  // Marathon exits at every master failover, and Docker never resets the restart count, so a high count after such an
-  // exit does not mean that Marathon is crashing.
+  // Ignore the restart count if Marathon exited because of a master failover. Marathon exits at every failover and
+  // Docker never resets the count, so a high count does not mean that it is crashing.
   const isExpected = node.role === "marathon" && isMarathonFailover(node.version, container.exitCode);
   return container.restarts >= crashLoopRestarts && !isExpected;
 }

@@ -5,8 +5,7 @@ import type { ReadinessNode } from "../plan/types";
 import { commandBeforeIdle, type Choice, idleCommand } from "./rollout-steps";
 
 /**
- * The file in which the keeper, the container's supervisor, records the pid of the Mesos process
- * (images/mesos/keeper.cpp).
+ * The file in which the container's supervisor (images/mesos/keeper.cpp) records the pid of the Mesos process.
  */
 export const keeperProcessFile = "/run/mesos-keeper/process";
 
@@ -32,7 +31,7 @@ export async function useChoice(
   await docker(["exec", container, keeperProgram, "--use", ...choice], { engine });
 }
 
-/** Kills a node's Mesos process, and keeps its container idle until `resumeProgram`. */
+/** Kills a node's Mesos process, and keeps its container idle until `resumeProgram` is called. */
 export async function stopProgram({ container }: ReadinessNode, engine: string | undefined): Promise<void> {
   const choice = await currentChoice(container, await createdWith(container, engine), engine);
   await useChoice(container, [...idleCommand, ...(commandBeforeIdle(choice) ?? choice)], engine);

@@ -59,7 +59,7 @@ async function leaderState(plan: ReadinessPlan, links: HostLinks): Promise<Opera
     : undefined;
 }
 
-/** The running tasks of frameworks that enabled checkpointing. */
+/** Returns the running tasks of all frameworks that have checkpointing enabled. */
 export function keptTasks({ get_tasks, get_frameworks }: OperatorState): KeptTasks {
   const frameworks = (get_frameworks?.frameworks ?? []).map(({ framework_info }) => framework_info);
   return new Map(

@@ -15,7 +15,7 @@ export interface NodeObservation {
   readonly commit?: string | undefined;
   /** Why the node did not respond. */
   readonly error: string | undefined;
-  /** For a service, its unmet readiness conditions. */
+  /** The unmet readiness conditions, if the node is a service. */
   readonly unmet: readonly string[];
   readonly marathon?: MarathonInfo | undefined;
 }
@@ -35,7 +35,7 @@ export interface Missing {
   readonly node: ReadinessNode | undefined;
   readonly condition: string;
   /**
-   * The condition as shown in progress output, without details that change on every attempt, such as a socket error.
+   * The condition as shown in progress output. It omits details that change on every attempt, such as socket errors.
    */
   readonly goal?: string;
 }

@@ -59,8 +59,8 @@ export async function observeNode(
     // Query /health first, so that a node that is not listening yet costs only one connection.
     const health = await httpGet(route, "/health");
     const error = health.status === 200 ? undefined : `/health answers ${describe(health.status)}`;
-    // Do not query the metrics until /health exists. Mesos serves its metrics a moment before it can authenticate
-    // requests, and crashes if a request arrives in that window (process::initialize in
+    // Do not query the metrics until /health exists. At startup, Mesos exposes the metrics endpoint just before
+    // authentication is ready, and crashes if a request arrives in between (process::initialize in
     // 3rdparty/libprocess/src/process.cpp).
     if (health.status === 404) return { ...silent, error };
     const [metrics, build] = await Promise.all([
@@ -89,8 +89,8 @@ function isAccessDenied(status: number): boolean {
 }
 
 /**
- * Fetches a node's version and commit. `/version` exists since 0.26. Older releases report them in `/state.json`, which
- * was removed in 1.8.
+ * Fetches a node's version and commit. `/version` was added in Mesos 0.26. Older releases report both values in
+ * `/state.json`, which was removed in 1.8.
  */
 async function reportedBuild(route: Route): Promise<Pick<NodeObservation, "version" | "commit">> {
   for (const path of ["/version", "/state.json"]) {

@@ -58,8 +58,8 @@ interface Time {
 export function isLost({ state, statuses }: OperatorTask): boolean {
   if (/^TASK_(?:LOST|GONE|DROPPED|UNREACHABLE|UNKNOWN)$/.test(state)) return true;
   const { source, reason = "" } = statuses?.at(-1) ?? {};
-  // A failure that the agent reports means either that the executor is gone, which counts as lost, or that the task
-  // exceeded its resource limits, which does not.
+  // An agent reports a failure if the executor has died or if the task exceeded its resource limits. Only the first
+  // case counts as a lost task.
   return (
     state === "TASK_FAILED" && source === "SOURCE_AGENT" && !reason.startsWith("REASON_CONTAINER_LIMITATION")
   );

@@ -114,8 +114,8 @@ async function notReady(
 }
 
 /**
- * Picks the container to report as the cause: a dead one if there is any, and otherwise the first node with an unmet
- * condition.
+ * Picks the container to report as the cause of the failure. Prefers a dead container, and falls back to the first node
+ * with an unmet condition.
  */
 async function findCulprit(
   links: HostLinks,
@@ -140,8 +140,8 @@ async function findCulprit(
 }
 
 /**
- * Describes the container that keeps a cluster from being ready. A line that repeats at each restart is
- * quoted once.
+ * Describes the container that keeps a cluster from being ready. Log lines that repeat at each restart are shown only
+ * once.
  */
 export function describeCulprit(blame: Culprit): string[] {
   const state = blame.status === "running" ? "runs" : `exited with code ${blame.exitCode}`;

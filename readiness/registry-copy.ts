@@ -6,7 +6,7 @@ import { type HostLinks, linkOf } from "../engine/hosts";
 
 /** The folder in work_dir where a master stores agents, quotas and weights. */
 const log = "replicated_log";
-/** The copy's timeout in seconds. The registry is only a few megabytes. */
+/** The timeout for copying the registry, in seconds. The registry is only a few megabytes in size. */
 const timeout = 300;
 
 /** Copies the registry to a master that has not started yet. The source master must be stopped during the copy. */

@@ -18,8 +18,8 @@ export function versionMismatch({ node, version, commit }: NodeObservation): str
   const asked = findVersion(node.version ?? "");
   if (!matchesVersion(node.reports, version) && version !== asked?.alsoReports) return version;
   if (asked === undefined || commit === undefined || sameCommit(asked.commit, commit)) return undefined;
-  // An unknown commit may be a vendor's build of the right version, so report only a commit that belongs to another
-  // Mesos tag.
+  // Report a mismatch only if the commit belongs to another Mesos tag. An unknown commit may be a vendor's build of the
+  // right version.
   const other = allVersions().findLast((known) => sameCommit(known.commit, commit));
   return other === undefined ? undefined : `${other.tag} (commit ${other.commit.slice(0, shown)})`;
 }

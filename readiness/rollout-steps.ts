@@ -3,8 +3,8 @@ import { waiting } from "../plan/containers/keeper";
 import type { ReadinessNode } from "../plan/types";
 
 /**
- * A command for the keeper, the supervisor in a Mesos container. It consists of the directory with libmesos (empty to
- * use the image's own), followed by the program and its flags.
+ * A command for the supervisor process in a Mesos container. The first item is the directory that contains libmesos, or
+ * an empty string to use the image's library. The remaining items are the program and its flags.
  */
 export type Choice = readonly string[];
 
@@ -31,7 +31,7 @@ export type Act<Change> =
 
 /**
  * The command that keeps a container idle, for example while a master's registry is copied. The container's previous
- * command is appended to it, so that it can be restored.
+ * command is appended as extra arguments, so that it can be restored later.
  */
 export const idleCommand: Choice = ["", "sh", "-c", "exec sleep infinity"];
 
@@ -54,7 +54,7 @@ export function stepsOf<Change extends ProgramChange>(
     .toSorted((a, b) => Number(a.node.key === leader) - Number(b.node.key === leader));
   const copies = Math.max(0, majorityOf(masters) - (masters - joining.length));
   if (copies === 0 || joining.length === 0) return [...running, ...joining].map(alone).concat(agents);
-  // If no running master is left to copy from, an earlier rollout was interrupted after it had made the copies.
+  // `source` is undefined if an earlier rollout was interrupted after it had already copied the registry.
   const [source, ...others] = running;
   const together = {
     changes: [...(source === undefined ? [] : [source]), ...joining.slice(0, copies)],
@@ -84,7 +84,7 @@ export function commandBeforeIdle(shown: Choice): Choice | undefined {
   return idleCommand.every((word, i) => shown[i] === word) ? shown.slice(idleCommand.length) : undefined;
 }
 
-/** Whether a change is for a new master that has not started Mesos yet. */
+/** Whether a change applies to a new master whose Mesos process has not been started yet. */
 export function isWaiting({ from }: Pick<ProgramChange, "from">): boolean {
   return from[1] === waiting.program;
 }

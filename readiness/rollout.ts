@@ -43,8 +43,8 @@ interface Rollout extends RolloutOptions {
 }
 
 /**
- * The time limit for one step, in seconds. It allows for the old leader's ZooKeeper session to expire, which must
- * happen before a new master can lead.
+ * The time limit for one step, in seconds. It includes time for the old leader's ZooKeeper session to expire, because
+ * no new leader can be elected until then.
  */
 const maxStepSeconds = 90;
 /**
@@ -58,7 +58,7 @@ const maxStarts = 5;
 const culpritLogLines = 8;
 
 /**
- * Brings masters and agents in line with the plan, step by step and without replacing their containers. Each step waits
+ * Updates masters and agents step by step to match the plan, without replacing their containers. Each step waits
  * until the cluster is healthy again.
  * @returns undefined on success, or the reason for the failure after the failed step has been rolled back
  */
@@ -121,8 +121,8 @@ function tasksLost(agent: string, lost: readonly string[]): NotReady {
 }
 
 /**
- * Determines the change that a node needs, with retries. A crashing container may exit while it is being queried, and a
- * retry then sees that it is not running.
+ * Determines the change that a node needs. Retries on failure, because a crashing container may exit while it is being
+ * queried. The next attempt then sees that the container is not running.
  */
 async function changeOf(node: KeptNode, links: HostLinks): Promise<Change | undefined> {
   for (let tries = maxStarts; ; tries--) {
@@ -176,7 +176,7 @@ async function apply(step: RolloutStep<Change>, rollout: Rollout): Promise<NotRe
   );
   if (outcome.ended === "ready") return undefined;
   const logs = await Promise.all(changes.map(({ node }) => lastLines(node, links)));
-  // Roll back in reverse order, so that a new master stops before the master whose registry it copied is restored.
+  // Roll back in reverse order, so that new masters stop before the master that supplied their registry is restored.
   for (const change of changes.toReversed()) await use(change, change.from);
   const names = changes.map(({ node }) => node.key).join(" and ");
   const what = outcome.ended === "hopeless" ? "could not become ready" : "did not become ready";
@@ -228,8 +228,8 @@ async function lastLines(node: KeptNode, links: HostLinks): Promise<string[]> {
 }
 
 /**
- * Copies the new release's libmesos into the volume of a node's container. A helper container runs the copy from the
- * release's image, which is already on the engine.
+ * Copies the new release's libmesos into the volume of a node's container. The copying is done by a helper container
+ * that runs the release's image, which is already on the engine.
  */
 async function copyLibrary({ node, to: [folder = ""] }: Change, links: HostLinks): Promise<void> {
   if (folder === "") return;

@@ -74,8 +74,8 @@ async function mesosDns(
 }
 
 /**
- * Chooses how to query Mesos-DNS. If it is on a network that this machine cannot reach, the query is sent from inside
- * that network, and TCP is used if UDP is unavailable.
+ * Chooses how to query Mesos-DNS. If this machine cannot reach the server's network, the query is sent from inside that
+ * network. TCP is used if UDP is unavailable.
  */
 async function dnsRoute(
   node: ReadinessNode,

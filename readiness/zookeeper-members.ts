@@ -24,7 +24,7 @@ export async function joinMembers(
   const program = ["exec", first.container, "sh", membersProgram];
   const members = (await docker([...program, "list"], { engine })).split("\n");
   for (const { key, member } of servers) {
-    // Compare entries without the client address, which ZooKeeper may spell in several ways.
+    // Ignore the client address when comparing entries, because ZooKeeper may format it in several ways.
     const start = member.split(";")[0] ?? member;
     if (members.some((line) => line.startsWith(start))) continue;
     onProgress(`${key} joins the ZooKeeper ensemble`);

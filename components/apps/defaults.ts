@@ -2,9 +2,9 @@ import type { JsonObject, JsonValue } from "../../config/spec";
 import { isObject, objects } from "./json";
 
 /**
- * Marathon's default for each app setting. A setting has several values if its default depends on the release. An
- * unlisted setting is compared only if both the definition and the deployed app have it, so that a default added by a
- * later release does not count as a change.
+ * Marathon's default for each app setting. A setting has several values if its default depends on the release. Settings
+ * that are not listed here are compared only if both the definition and the deployed app have them. That way, a default
+ * added by a later release does not count as a change.
  * Source: mesosphere/marathon docs/docs/rest-api/public/api/v2/types/ at 1.7.216 and 1.10.26.
  */
 export const DEFAULTS: ReadonlyMap<string, readonly JsonValue[]> = new Map(

@@ -44,8 +44,8 @@ function groupBody(group: JsonObject): JsonObject {
 }
 
 /**
- * Sets `portIndex: 0` on health checks that name no port. Marathon adds this default to a single app, but not to an app
- * inside a group, whose check would then never pass.
+ * Sets `portIndex: 0` on health checks that do not specify a port. Marathon applies this default to standalone apps
+ * only, so the health check of an app inside a group would otherwise never pass.
  */
 function withPortIndex(app: JsonObject): JsonObject {
   if (!Array.isArray(app.healthChecks)) return app;

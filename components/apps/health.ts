@@ -28,7 +28,7 @@ export interface AppState {
   readonly text: string;
   /** What the user can do if the app does not become healthy. */
   readonly advice?: string | undefined;
-  /** The app's task ids. Set only if the app has no health checks, so that its health must be judged by uptime. */
+  /** The app's task ids. Set only for apps without health checks, whose health is judged by task uptime. */
   readonly tasks: string | undefined;
 }
 
@@ -54,7 +54,7 @@ export class Steadiness {
 }
 
 /**
- * Reports whether all instances of an app are running and healthy, with a line of progress text.
+ * Returns whether all instances of an app are running and healthy, along with a progress message.
  * @param queued the app's entry in `/v2/queue`, if it has one
  */
 export function stateOf(id: string, app: ShownApp, queued?: QueueEntry): AppState {

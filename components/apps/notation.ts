@@ -26,7 +26,7 @@ export function inNewNotation(app: JsonObject): JsonObject {
     fetch: fetch.length === 0 && isList(uris) ? uris.map((uri) => ({ uri })) : fetch,
     container: { ...container, docker: image },
   };
-  // Marathon keeps only portDefinitions on the host network, and only portMappings on other networks.
+  // Marathon stores an app's ports as portDefinitions if it uses the host network, and as portMappings otherwise.
   if (networks.every(({ mode }) => mode === "host")) {
     const definitions = portDefinitions ?? (isList(ports) ? ports : [0]).map((port) => ({ port }));
     return { ...common, requirePorts, portDefinitions: definitions };

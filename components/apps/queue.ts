@@ -16,7 +16,7 @@ export interface Obstacle {
 }
 
 /**
- * Plain descriptions of Marathon's reasons for declining an offer. Source: mesosphere/marathon
+ * Human-readable descriptions of Marathon's reasons for declining an offer. Source: mesosphere/marathon
  * src/main/scala/mesosphere/mesos/NoOfferMatchReason.scala.
  */
 const REASONS: Readonly<Record<string, string>> = {

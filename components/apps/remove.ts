@@ -22,7 +22,7 @@ export async function deleteApp(client: AppClient, app: AppPlan, say: (line: str
 }
 
 /**
- * Removes a group's apps and subgroups that are no longer in the config file. A PUT alone would keep them if the
+ * Removes a group's apps and subgroups that are no longer in the config file. A PUT request does not remove them if the
  * group's definition omits the `apps` or `groups` list.
  */
 export async function removeStrays(

@@ -20,7 +20,7 @@ export interface HostConnection {
   readonly login?: pulumi.Input<SshLogin>;
   /** The SSH connection for running setup scripts on the host. If undefined, no scripts are run. */
   readonly shell?: RemoteShell;
-  /** Resources that everything on the host depends on. */
+  /** The dependencies shared by all resources on the host. */
   readonly dependsOn?: readonly pulumi.Resource[];
   /**
    * The Pulumi options that tie the host's resources to its machine. Set only if this stack also creates the machine.

@@ -23,7 +23,7 @@ export interface GcpHostsArgs {
   readonly check?: (hosts: pulumi.Resource) => Promise<void>;
 }
 
-/** A machine that has been created, with the fields that the `ssh` target expects. */
+/** Describes a created machine, using the same fields as a host of the `ssh` target. */
 export interface MadeHost {
   /** The machine's short name, such as `h1`. */
   readonly name: string;
@@ -43,7 +43,7 @@ export interface MadeHost {
   readonly prepared: pulumi.Resource;
 }
 
-/** One machine in the stack's `hosts` output, which other stacks read through their `hostsFrom` setting. */
+/** A machine's entry in the stack's `hosts` output. Other stacks read that output through their `hostsFrom` setting. */
 export interface PoolHost extends Pick<MadeHost, "name" | "port" | "user" | "privateAddress"> {
   readonly address: string;
   readonly hostKey: string;
@@ -152,9 +152,9 @@ export class GcpHosts extends pulumi.ComponentResource {
       until: made.creationTimestamp.apply((at) =>
         new Date(Date.parse(at) + machine.ttl * 1000).toISOString(),
       ),
-      // Point `deletedWith` at `prepared` rather than at the machine. Pulumi ignores the option if it names the machine
-      // that is being replaced, but honours it for a resource that is replaced along with the machine. Otherwise Pulumi
-      // would delete the old machine's resources one by one, in arbitrary order.
+      // Point `deletedWith` at `prepared` rather than at the machine. When a machine is replaced, Pulumi ignores a
+      // `deletedWith` that names the machine itself, and deletes the old machine's resources one by one in arbitrary
+      // order. It does honour the option for `prepared`, which is replaced along with the machine.
       onMachine: { deletedWith: prepared, replaceWith: [made] },
       prepared,
     };
@@ -167,7 +167,7 @@ interface MachineBase {
   readonly account: Account;
 }
 
-/** With 5 s between attempts, this allows 15 minutes: enough to boot, install Debian packages and reboot. */
+/** The number of login attempts. At 5 s apart, they give a machine 15 minutes to boot, install packages and reboot. */
 const prepareAttempts = 180;
 
 function sshKey(key: string, names: ChildNames, parent: pulumi.Resource): PrivateKey {

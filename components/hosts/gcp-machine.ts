@@ -42,7 +42,7 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
       scheduling: {
         provisioningModel: spot ? "SPOT" : "STANDARD",
         preemptible: spot,
-        // An automatic restart would reset the machine's lifetime.
+        // Disable automatic restarts, because a restart would reset the machine's time limit.
         automaticRestart: false,
         onHostMaintenance: spot ? "TERMINATE" : "MIGRATE",
         maxRunDuration: { seconds: machine.ttl },

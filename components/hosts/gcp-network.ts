@@ -28,8 +28,8 @@ export function gcpNetwork(
 ): GcpNetwork {
   const project = plan.project === undefined ? {} : { project: plan.project };
   // Add a random suffix, because names must be unique in a project and two people may both call their stack `dev`. An
-  // existing network keeps its name (earlier releases added no suffix), and all other names are derived from the
-  // network's.
+  // existing network keeps its name, even if an earlier release created it without a suffix. All other resource names
+  // are derived from the network's name.
   const unique = `${plan.network}-${randomBytes(3).toString("hex")}`;
   const network = new Network(
     names.name("network"),

@@ -17,7 +17,7 @@ export interface ImageDeliveryArgs {
   /** The program that uploads the image. It reads the image and the target host from stdin. */
   readonly program: string;
   /**
-   * The registry that the host first tries to pull from, and its credentials. If undefined, the host pulls anonymously
+   * The address and credentials of the registry that the host tries first. If undefined, the host pulls anonymously
    * from the image's own registry.
    */
   readonly registry: RegistryLogin | undefined;

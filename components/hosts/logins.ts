@@ -3,8 +3,8 @@ import type { HostPlan } from "../../plan/types";
 import type { HostConnection } from "./connection";
 
 /**
- * Serialises a plan for a helper program's stdin, filling in logins that are only known once their hosts
- * exist.
+ * Serialises a plan for a helper program's stdin. Fills in any SSH logins that are not known until the hosts have been
+ * created.
  */
 export function withLogins(
   plan: { readonly hosts: readonly HostPlan[] },

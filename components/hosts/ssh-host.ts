@@ -82,8 +82,8 @@ export class SshHost extends pulumi.ComponentResource {
 }
 
 /**
- * The numbers of SSH connection attempts. With a backoff of up to 5 s, `dialAttempts` covers an outage of about half a
- * minute, and `bootAttempts` covers a reboot of ten minutes.
+ * The limits on SSH connection attempts. With a backoff of up to 5 s, `dialAttempts` covers an outage of about half a
+ * minute, and `bootAttempts` covers a ten-minute reboot.
  */
 const dialAttempts = 8;
 const bootAttempts = 120;

@@ -2,7 +2,7 @@
 name: mesos-matrix
 on:
   push: { branches: [main] }
-  pull_request: # a fork's as well: it runs without secrets
+  pull_request: # includes pull requests from forks, which run without secrets
 
 permissions: { contents: read }
 
@@ -10,14 +10,14 @@ jobs:
   cells:
     runs-on: ubuntu-latest
     strategy:
-      fail-fast: false # the other shards' verdicts are wanted as well
+      fail-fast: false # let the other shards finish if one fails
       matrix:
         shard: [1, 2, 3]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with: { node-version: 24 }
-      - uses: pulumi/actions@v7 # without a command: it installs the CLI
+      - uses: pulumi/actions@v7 # only installs the CLI, because no command is given
         with: { pulumi-version: 3.259.0 }
       - run: npm ci
       - run: npx --no -- mesos-matrix run matrix.yaml --shard ${{ matrix.shard }}/3 --retry 1 --out runs

@@ -22,7 +22,7 @@ jobs:
       MARK: "<!-- mesos-matrix preview -->" # used to find the comment again; GitHub does not show it
     steps:
       - run: gh run download "$RUN" --name mesos-matrix-preview --dir preview
-      # The event does not include the number of a fork's pull request, so look it up. An artifact from the
+      # Look up the pull request number, because the event omits it for forks. An artifact from the
       # fork's run cannot be trusted to supply it.
       - run: >-
           gh api --method GET "repos/$GH_REPO/pulls" -f state=open -f head="$HEAD"

@@ -1,6 +1,6 @@
-# Previews what a pull request changes about a cluster. Copy it to .github/workflows/, together with
+# Previews how a pull request would change a cluster. Copy this file to .github/workflows/, together with
 # github-preview-comment.yml, which posts the result.
-# It runs the pull request's code, even from forks, so it has no secrets and only read access. It compares
+# This workflow runs the pull request's code, even from forks, so it has no secrets and only read access. It compares
 # two revisions of a file, and contacts no cluster.
 name: mesos-matrix preview
 on: pull_request

@@ -1,5 +1,6 @@
-# A matrix on GitLab's Docker executor, with Docker-in-Docker. The runner needs privileged = true and the volume /certs/client,
-# which GitLab.com's runners have. If your runner mounts /var/run/docker.sock instead, delete `services` and the DOCKER_ variables.
+# Runs a matrix on GitLab's Docker executor, using Docker-in-Docker. The runner needs privileged = true and the volume
+# /certs/client. GitLab.com's runners have both. If your runner mounts /var/run/docker.sock instead, delete `services`
+# and the DOCKER_ variables.
 matrix:
   image: node:24-trixie
   services: [docker:28-dind]
@@ -12,7 +13,7 @@ matrix:
     NODE_USE_ENV_PROXY: "1" # Pulumi's installer ignores https_proxy without this
   before_script:
     - apt-get update && apt-get install --yes --no-install-recommends docker-cli docker-buildx
-    - npx --yes pulumi@3.265.0 version # the installer: it downloads the CLI of PULUMI_VERSION
+    - npx --yes pulumi@3.265.0 version # downloads the CLI version set in PULUMI_VERSION
     - export PATH="${PULUMI_HOME:-$HOME/.pulumi}/versions/$PULUMI_VERSION/bin:$PATH"
   script:
     - npm ci

@@ -8,7 +8,7 @@ cells:
     PULUMI_VERSION: 3.259.0
     NODE_USE_ENV_PROXY: "1" # Pulumi's installer ignores https_proxy without this
   before_script:
-    - npx --yes pulumi@3.265.0 version # the installer: it downloads the CLI of PULUMI_VERSION
+    - npx --yes pulumi@3.265.0 version # downloads the CLI version set in PULUMI_VERSION
     - export PATH="${PULUMI_HOME:-$HOME/.pulumi}/versions/$PULUMI_VERSION/bin:$PATH"
   script:
     - npm ci

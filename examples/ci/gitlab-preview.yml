@@ -1,5 +1,5 @@
-# Previews what a merge request changes about a cluster, in one note that is kept up to date. Include it in
-# .gitlab-ci.yml.
+# Previews how a merge request would change a cluster, and posts the result as a single note that is kept up to date.
+# Include this file in .gitlab-ci.yml.
 # PREVIEW_TOKEN is a masked variable with a project access token (scope api). GitLab withholds it from forks'
 # pipelines, so their preview is only in the job's log and artifact. Running a fork's pipeline in the parent
 # project exposes the token to the fork's code.

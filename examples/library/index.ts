@@ -1,4 +1,4 @@
-// Two real Mesos clusters in one stack: the oldest release that a framework supports, and the newest.
+// Creates two real Mesos clusters in one stack, running the oldest and newest releases that a framework supports.
 import { MesosCluster } from "mesos-matrix";
 
 const oldest = new MesosCluster("oldest", {

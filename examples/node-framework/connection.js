@@ -44,8 +44,9 @@ class Connection extends EventEmitter {
   }
 
   /**
-   * Sends a call. Any call can get lost, so a failure is only logged: agents resend updates, and the scheduler
-   * reconciles. @param {string} type @param {object} [contents]
+   * Sends a call to the master, and only logs any failure. A lost call is harmless, because agents resend their updates
+   * and the scheduler reconciles its tasks.
+   * @param {string} type @param {object} [contents]
    */
   async call(type, contents) {
     if (!this.#session) return;

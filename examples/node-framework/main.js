@@ -32,7 +32,7 @@ const { MESOS_MATRIX_MASTERS: masters, MESOS_MATRIX_DRILL: drill, MESOS_MATRIX_O
 /**
  * Prints a message and exits.
  * @param {number} code
- * @param {string} text the message, whose last line appears in the verdict table
+ * @param {string} text the message; its last line appears in the table of results
  * @returns {never}
  */
 function end(code, text) {

@@ -91,11 +91,11 @@ class Scheduler extends EventEmitter {
   }
 
   /**
-   * Requests the state of every task that the master knows, and then of this scheduler's tasks by id, because the
-   * master may not know all of them.
+   * Requests the state of every task that the master knows about. Then asks for this scheduler's tasks by id, because
+   * the master may not know about all of them.
    */
   #reconcile() {
-    // Skip recently launched tasks, because the master does not know a task whose launch is still in transit.
+    // Skip recently launched tasks, because their launch requests may not have reached the master yet.
     const settled = Date.now() - 2 * reconcileSeconds * 1000;
     const tasks = this.slots.flatMap(({ task }) =>
       task && active.test(task.state) && task.launched < settled ? [{ task_id: { value: task.id } }] : [],

@@ -18,8 +18,8 @@ function debianVersion() {
 
 let updated = false;
 /**
- * The most recent package installation. Each installation waits for the previous one, because set-up steps
- * run in parallel but apt-get cannot.
+ * The most recent package installation. Each installation waits for the previous one, because setup steps run in
+ * parallel but only one apt-get can run at a time.
  * @type {Promise<unknown>}
  */
 let earlier = Promise.resolve();
@@ -53,7 +53,7 @@ async function installNow(packages, what) {
 }
 
 /**
- * Builds and caches a tarball of a minimal Debian, shared by the base image and the test hosts. Needs root.
+ * Builds and caches a tarball of a minimal Debian system, for the base image and the test hosts. Needs root.
  * @returns {Promise<string>} its path
  */
 async function minimalSystem() {
@@ -73,7 +73,7 @@ async function minimalSystem() {
   }
 }
 
-/** Installs a minimal Debian into a folder. Needs root. @param {string} suite @param {string} folder */
+/** Installs a minimal Debian system into a folder. Needs root. @param {string} suite @param {string} folder */
 async function bootstrap(suite, folder) {
   if ((await run(["debootstrap", "--version"])).code !== 0)
     await install(["debootstrap"], "debootstrap is not installed");

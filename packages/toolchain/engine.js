@@ -23,7 +23,7 @@ async function engineVersion() {
 }
 
 /**
- * Installs what is missing, starts the engine and waits until it responds.
+ * Installs Docker if necessary, starts the engine and waits until it responds.
  * @param {(line: string) => void} say
  */
 async function startEngine(say) {
@@ -52,7 +52,7 @@ async function startEngine(say) {
   await startDockerd(say);
 }
 
-/** Throws if the engine is remote or is Docker Desktop, because the user has to start those. */
+/** Throws if the engine is remote or is Docker Desktop, because only the user can start such an engine. */
 async function refuseExternalEngine() {
   const { DOCKER_HOST: host = "" } = process.env;
   if (host !== "") {
@@ -92,7 +92,7 @@ async function startDockerd(say) {
   const logFile = path.join(cacheDir, "dockerd.log");
   say(`starting dockerd (its output goes to ${logFile})`);
   const log = fs.openSync(logFile, "w");
-  // Detach dockerd and redirect its output, or the caller of the set-up would wait until dockerd exits.
+  // Detach dockerd and redirect its output, or the caller of the setup script would wait until dockerd exits.
   const daemon = spawn("dockerd", [], { detached: true, stdio: ["ignore", log, log] });
   daemon.unref();
   fs.closeSync(log);
@@ -101,7 +101,7 @@ async function startDockerd(say) {
   daemon.once("error", (error) => (end = error.message));
   daemon.once("exit", (code, signal) => (end = `it ended with ${signal ?? `exit code ${code}`}`));
   const tail = () => fs.readFileSync(logFile, "utf8").trim().split("\n").slice(-10).join("\n");
-  // If a concurrent set-up started dockerd first, our dockerd exits but an engine still comes up.
+  // If another setup run started dockerd first, the daemon spawned here exits, but the engine still becomes available.
   await waitForEngine(
     () => (dockerdRuns() ? undefined : end),
     () => `the end of ${logFile}:\n${tail()}`,

@@ -1,6 +1,6 @@
 // @ts-check
-// Preloaded into Pulumi's npm installer behind a proxy. The installer fetches one shell script, which needs curl anyway, and
-// curl knows the proxy variables and the system's certificates.
+// Makes Pulumi's npm installer download with curl, which honours the proxy variables and the system's certificates.
+// This file is preloaded only if a proxy is set. The installer fetches a single shell script, which needs curl anyway.
 "use strict";
 const { must } = require("../../launch/run");
 

@@ -43,7 +43,7 @@ function cached(name, recipe) {
   return path.join(cacheDir, "gcp", `${name}-${hash.slice(0, 12)}`);
 }
 
-/** Returns the cache paths of everything that the Google Cloud tests need, whether or not it exists yet. */
+/** Returns the cache paths of everything that the Google Cloud tests need. The paths may not exist yet. */
 function gcpRig() {
   const image = cached("image", [labBase.system, cloudSources, imagePackages]);
   return {

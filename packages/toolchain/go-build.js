@@ -29,7 +29,7 @@ const machine = ({ system = process.platform }) => ({
   GOARCH: process.arch === "x64" ? "amd64" : process.arch,
 });
 
-/** Large Go packages that are imported but barely used. Optimising them would take most of the compile time. */
+/** Large Go packages that are barely used. They are not optimised, because that would take most of the compile time. */
 const rarelyUsed = [
   "github.com/docker/buildx/...",
   "github.com/felixge/httpsnoop",
@@ -68,7 +68,7 @@ function goBinaryPath(binary) {
   return path.join(cacheDir, "go", `${binary.name}-${hash.digest("hex").slice(0, 16)}`, binary.name);
 }
 
-/** Builds the binary unless the cache has it. @param {GoBinary} binary @returns {Promise<string>} its path */
+/** Builds the binary unless it is cached. @param {GoBinary} binary @returns {Promise<string>} its path */
 async function buildGoBinary(binary) {
   const target = goBinaryPath(binary);
   if (fs.existsSync(target)) return target;

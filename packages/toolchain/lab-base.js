@@ -10,7 +10,9 @@ const { run, must } = require("../../launch/run");
 const debian = require("./debian");
 const { Precondition } = require("../../launch/precondition");
 
-/** The Debian packages for emulated test hosts: the packages of a typical rented server, and optionally Docker's. */
+/**
+ * The Debian packages for emulated test hosts. One list imitates a typical rented server, and the other adds Docker.
+ */
 const packages = {
   system: ["openssh-server", "iproute2", "procps", "ca-certificates"],
   docker: ["docker.io", "iptables"],
@@ -20,8 +22,8 @@ const name = crypto.createHash("sha256").update(JSON.stringify(packages)).digest
 const folder = path.join(cacheDir, "lab", name);
 
 /**
- * The apt suites that Google's Debian 12 image enables. Backports matter, because they make apt list package
- * names that cannot be installed.
+ * The apt suites that Google's Debian 12 image enables. The backports suite is included because it makes apt list
+ * packages that cannot be installed.
  */
 const cloudSources = [
   ...["bookworm", "bookworm-updates", "bookworm-backports"].map((suite) => `debian ${suite}`),
@@ -59,7 +61,7 @@ async function provideLabBase(say) {
     fs.chmodSync(draft, 0o755);
     fs.renameSync(draft, folder);
   } catch (error) {
-    // Ignore the error if a concurrent set-up has already built the same layers.
+    // Ignore the error if a concurrent setup run has already built the same layers.
     if (!labBasePresent()) throw error;
   } finally {
     fs.rmSync(draft, { recursive: true, force: true });
@@ -123,7 +125,7 @@ async function installInto(system, names) {
   for (const file of fs.readdirSync(ssh)) if (file.startsWith("ssh_host_")) fs.rmSync(path.join(ssh, file));
 }
 
-/** Returns the apt settings of this machine that configure a proxy or allow an outdated mirror. */
+/** Returns this machine's apt settings for using a proxy and for accepting an outdated mirror. */
 async function mirrorSettings() {
   const keys = ["http::Proxy", "Check-Valid-Until", "Check-Date"].map((key) => `Acquire::${key}`);
   return (await run(["apt-config", "dump", ...keys])).stdout;

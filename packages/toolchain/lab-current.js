@@ -66,7 +66,7 @@ async function provideCurrentSystem(release, say) {
     fs.writeFileSync(path.join(draft, "etc/docker/daemon.json"), JSON.stringify(settings));
     fs.renameSync(draft, folder);
   } catch (error) {
-    // Ignore the error if a concurrent set-up has already built the same file system.
+    // Ignore the error if a concurrent setup run has already built the same file system.
     if (!currentSystemPresent(release)) throw error;
   } finally {
     fs.rmSync(draft, { recursive: true, force: true });

@@ -41,9 +41,8 @@ async function writeOverlay(file, folder) {
 }
 
 /**
- * Adds the files of an upstream Go package to the overlay, except those that we replace. If our folder has a
- * package.go, it replaces the whole package. Any other file of ours replaces the upstream file of the same
- * name.
+ * Adds the files of an upstream Go package to the overlay, except those that have a replacement. A replacement named
+ * package.go replaces the whole package. Any other replacement overrides the upstream file of the same name.
  * @param {Record<string, string>} list
  * @param {string} original
  * @param {string} ours

@@ -39,7 +39,7 @@ async function providePlugins(pulumiRoot, say) {
   return ownPulumiHome;
 }
 
-/** Returns whether the plugins that the set-up manages are installed and up to date. */
+/** Returns whether the plugins that the setup script manages are installed and up to date. */
 const ownPluginsPresent = () => plugins.every(pluginIsCurrent);
 
 /** @param {string} cli @returns {Promise<Set<string>>} the user's own plugins as "name version" */

@@ -1,5 +1,5 @@
 // @ts-check
-// Makes the set-up's downloads work behind a proxy.
+// Makes the setup script's downloads work behind a proxy.
 "use strict";
 const path = require("node:path");
 
@@ -11,8 +11,8 @@ const fromNpm = {
 };
 
 /**
- * Returns the user's proxy settings as lower-case variables, which all our tools read: apt and wget ignore
- * the upper-case variables, and only npm reads .npmrc.
+ * Returns the user's proxy settings as lower-case environment variables. That is the only form that every tool reads:
+ * apt and wget ignore the upper-case variables, and only npm reads .npmrc.
  * @param {NodeJS.ProcessEnv} env
  * @returns {Record<string, string>}
  */
@@ -27,7 +27,7 @@ function proxyVariables(env) {
 
 /**
  * Returns the variables that make a Node program's `fetch` use the proxy. NODE_USE_ENV_PROXY can replace this once the
- * set-up no longer has to support Node 20.
+ * setup script no longer has to support Node 20.
  * @param {NodeJS.ProcessEnv} env
  * @returns {Record<string, string>}
  */

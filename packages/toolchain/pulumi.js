@@ -38,7 +38,7 @@ async function providePulumi(say, { full = false } = {}) {
 }
 
 /**
- * Returns a cache key for the required Pulumi versions and sources. When the key changes, the set-up selects
+ * Returns a cache key for the required Pulumi versions and sources. When the key changes, the setup script selects
  * a Pulumi CLI again.
  */
 const provided = () =>

@@ -1,5 +1,5 @@
 // @ts-check
-// Installs whatever mesos-matrix needs and this machine lacks. Runs on plain Node 20, before `npm ci`.
+// Installs any missing prerequisites of mesos-matrix. Runs on plain Node 20, before `npm ci`.
 // Usage: node packages/toolchain/setup.js [--only STEP,STEP] [--tests] [--full-pulumi]
 // Exit codes: 0 ready, 1 failed, 2 usage, 3 the user must act
 "use strict";
@@ -162,7 +162,7 @@ async function main(args) {
       else await provide(step);
     }
   };
-  // Report a failed step at once, even if steps that run in parallel need a few more minutes.
+  // Report a failed step immediately, because the other steps may keep running for several minutes.
   const codes = await Promise.all(
     [undefined, "builds"].map((group) =>
       oneByOne(wanted.filter((step) => step.group === group)).then(() => 0, reportError),

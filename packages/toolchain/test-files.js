@@ -1,6 +1,6 @@
 // @ts-check
-// Scheduling hints for test files: which start first, and which must not overlap. All others run in parallel,
-// since each uses only its own uniquely named clusters and hosts.
+// Scheduling hints for test files: which start first, and which must not overlap. All other files can run in parallel,
+// because each uses its own uniquely named clusters and hosts.
 "use strict";
 
 /** The slowest files start first, so that none of them holds up the end of the run. */
@@ -22,7 +22,7 @@ const longest = [
   "test/e2e/secrets.test.ts",
 ];
 
-/** Unit test files that take seconds, slowest first. They are assigned to cores before the others. */
+/** The unit test files that take several seconds, slowest first. They are assigned to cores before the faster files. */
 const slowUnits = [
   "test/unit/config/hostile.test.ts",
   "test/unit/setup/build.test.ts",

@@ -15,8 +15,8 @@ const { countsLine } = require("./test-counts");
  * @property {boolean} [compiled] whether it needs the compiled sources
  * @property {string[]} [uses] the exclusive resources that it needs
  * @property {boolean} [alone] whether it runs after all others have finished
- * @property {boolean} [setUp] whether it is a set-up job
- * @property {boolean} [needsSetUp] whether it waits for the set-up jobs, and is dropped if one fails
+ * @property {boolean} [setUp] whether it is a setup job
+ * @property {boolean} [needsSetUp] whether it waits for the setup jobs, and is dropped if one fails
  */
 
 /**

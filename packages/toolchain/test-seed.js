@@ -1,6 +1,6 @@
 // @ts-check
-// Fixes the seed of property-based tests, so that a failure comes from the change and not from chance. For
-// other seeds, use `npm run explore` or SEED=<the seed of a failed run>.
+// Pins the seed of property-based tests, so that they do not fail at random.
+// For other seeds, use `npm run explore` or SEED=<the seed of a failed run>.
 "use strict";
 const { randomInt } = require("node:crypto");
 const fc = require("fast-check");

@@ -133,7 +133,7 @@ const withDocker = 0.5;
 const most = Math.ceil(cores * 1.5);
 
 /**
- * Docker tests spend much of their time waiting, so this creates a separate job for each file.
+ * Creates a separate job for each test file, because Docker tests spend much of their time waiting.
  * @param {string} phase
  * @param {string[]} files
  * @param {Request} request
@@ -173,11 +173,11 @@ async function plugin() {
  * @typedef {object} Request
  * @property {string | undefined} grep
  * @property {string} file a regular expression that selects test files by name
- * @property {boolean} long selects the files with long tests; each runs in full, as a test may depend on earlier ones
+ * @property {boolean} long selects the files with long tests; whole files run, as tests may depend on earlier ones
  * @property {boolean} show whether to stream the output
  */
 
-/** Runs the set-up, in parallel with the tests that do not need it. @type {Job} */
+/** Runs the setup script, in parallel with the tests that do not need it. @type {Job} */
 const setUp = {
   ...{ phase: "set-up", name: "set-up", cores: 1, setUp: true },
   work: async () => {
@@ -270,7 +270,7 @@ const optInPhases = [
 ];
 
 /**
- * Orders the jobs so that each CPU-bound job gets a core, while the Docker tests run alongside, longest first.
+ * Orders the jobs so that CPU-bound jobs run at the same time as Docker tests. The longest Docker tests start first.
  * @param {Job[]} jobs
  */
 function inOrder(jobs) {

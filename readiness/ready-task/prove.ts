@@ -98,7 +98,7 @@ export async function proveByTasks(
   return failures;
 }
 
-/** Formats the failures as list items for the "missing" message. */
+/** Formats task failures as items for the list of unmet readiness conditions. */
 export function failureLines(failures: readonly TaskFailure[]): string[] {
   return failures.flatMap(({ condition, stderr }) => [
     `  - ${condition}`,

@@ -31,7 +31,7 @@ const minimum = { cpus: 0.01, mem: 32 };
 const maximum = { cpus: 0.1, mem: 64 };
 const kinds = ["cpus", "mem"] as const;
 
-/** Whether an agent is too busy to fit a readiness task. In that case, its running tasks already show that it works. */
+/** Whether an agent has no room for a readiness task. Such an agent is already running tasks, so it needs no test. */
 export function isFull({ resources, used_resources: used = {} }: ListedAgent): boolean {
   return kinds.some(
     (kind) => (used[kind] ?? 0) > 0 && (resources[kind] ?? 0) - (used[kind] ?? 0) < minimum[kind],
@@ -48,7 +48,7 @@ export function roleFor({
   return [["*", {}] as const, ...Object.entries(reserved)].find(suffices)?.[0] ?? "*";
 }
 
-/** Builds the TaskInfo that runs a task on an offer. Returns undefined if the offer is too small. */
+/** Builds the TaskInfo for launching a task with an offer's resources. Returns undefined if the offer is too small. */
 export function taskInfo({ id, image }: ReadyTask, offer: Offer): object | undefined {
   const resources = kinds.flatMap((kind) => {
     const offered = offer.resources.find(

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A framework on Python's avmesos. In this folder: mesos-matrix run matrix.yaml
+# Tests a framework built on the Python library avmesos. Run in this folder: mesos-matrix run matrix.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: avmesos

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# Tests the oldest and newest drivers against the oldest and newest masters. The test kills the leader of three masters.
+# Tests the oldest and newest drivers against the oldest and newest masters.
+# The cluster has three masters, and the test kills the leader.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: java-failover

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A service on npm's mesos-framework in every failure drill. In this folder: npm ci, then mesos-matrix run drills.yaml
+# Runs a service built on the npm package mesos-framework through every failure drill.
+# In this folder, run `npm ci` and then `mesos-matrix run drills.yaml`.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: mesos-framework-drills

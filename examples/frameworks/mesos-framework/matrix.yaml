@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A framework on npm's mesos-framework. In this folder: npm ci, then mesos-matrix run matrix.yaml
+# Tests a framework built on the npm package mesos-framework.
+# In this folder, run `npm ci` and then `mesos-matrix run matrix.yaml`.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: mesos-framework

@@ -1,4 +1,4 @@
-/** The part of npm's untyped `mesos-framework` that the example uses. */
+/** Types for the parts of the npm package `mesos-framework` that the example uses. The package has no types. */
 declare module "mesos-framework" {
   import type { EventEmitter } from "node:events";
 

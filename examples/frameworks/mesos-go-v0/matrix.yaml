@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A framework on mesos-go's driver, which uses the same protocol as libmesos.
-# In this folder: mesos-matrix run matrix.yaml
+# Tests a framework built on mesos-go's driver, which uses the same protocol as libmesos.
+# Run in this folder: mesos-matrix run matrix.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: mesos-go-v0

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A service on mesos-go in every failure drill. In this folder: mesos-matrix run drills.yaml
+# Runs a service built on mesos-go through every failure drill. Run in this folder: mesos-matrix run drills.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: mesos-go-drills

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A framework on mesos-go's scheduler for the HTTP API. In this folder: mesos-matrix run matrix.yaml
+# Tests a framework built on mesos-go's HTTP API scheduler. Run in this folder: mesos-matrix run matrix.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: mesos-go

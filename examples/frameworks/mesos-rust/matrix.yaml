@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A framework on the crate mesos, built by micromamba. In this folder: mesos-matrix run matrix.yaml
+# Tests a framework that uses the Rust crate `mesos`. Needs micromamba. Run in this folder: mesos-matrix run matrix.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: mesos-rust

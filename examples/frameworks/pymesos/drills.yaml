@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A service on pymesos in every failure drill. In this folder: mesos-matrix run drills.yaml
+# Runs a service built on pymesos through every failure drill. Run in this folder: mesos-matrix run drills.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: pymesos-drills

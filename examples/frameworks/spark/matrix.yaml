@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# A job on Spark 3.5, the last release series that supports Mesos. It needs JDK 17. Run ./install.sh to download Spark.
+# Runs a job on Spark 3.5, the last series that supports Mesos. It needs JDK 17. Run ./install.sh to download Spark.
 # Then, in this folder: mesos-matrix run matrix.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.mesos.Protos.CommandInfo;
 
-/** Serves the executor's jars, which agents fetch into its sandbox. */
+/** Serves the executor's jars, so that agents can download them into the executor's sandbox. */
 public class JarServer implements AutoCloseable {
   private final HttpServer server;
   private final CommandInfo.Builder command = CommandInfo.newBuilder();

@@ -12,7 +12,7 @@ import org.apache.mesos.SchedulerDriver;
 public class PrimesScheduler implements Scheduler {
   private record Job(String range, CompletableFuture<Long> result) {}
 
-  /** With a failover timeout and checkpoints, tasks survive while the scheduler or their agent is disconnected. */
+  /** The failover timeout and checkpointing keep tasks running while the scheduler or an agent is disconnected. */
   public static final FrameworkInfo FRAMEWORK =
       FrameworkInfo.newBuilder().setName("primes").setUser("root").setFailoverTimeout(60).setCheckpoint(true).build();
 

@@ -14,7 +14,7 @@ import org.apache.mesos.Protos.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
-/** These tests are skipped without a cluster, so that "mvn package" works anywhere. */
+/** These tests are skipped if there is no cluster, so that "mvn package" works anywhere. */
 @EnabledIfEnvironmentVariable(named = "MESOS_MATRIX_ZK", matches = ".+")
 @Timeout(120)
 class PrimesTest {
