@@ -15,7 +15,7 @@ interface Declarations {
  */
 export function needsRoot(reason: string): Declarations {
   // Look up Mocha's globals at call time, because Mocha redefines them for each file and has not yet defined
-  // them during a global set-up.
+  // them during global setup.
   if (isRoot)
     return { describe: (title, body) => describe(title, body), it: (title, body) => it(title, body) };
   const skipReason = `needs root to ${reason}`;

@@ -13,7 +13,7 @@ const afterUnzip = (shell: string): string => `exec > stdout; ${shell}`;
 
 export const archives: readonly Behaviour[] = [
   {
-    title: "an archive with any documented suffix is unpacked and kept",
+    title: "an archive with any documented suffix is unpacked without being deleted",
     source: "docs/fetcher.md",
     sample: true,
     test: async (scene) => {
@@ -78,7 +78,7 @@ export const archives: readonly Behaviour[] = [
     },
   },
   {
-    title: "files in a zip file keep their times",
+    title: "files in a zip file keep their timestamps",
     source: libarchive,
     test: async (scene) => {
       assert.equal(
@@ -142,7 +142,7 @@ export const archives: readonly Behaviour[] = [
     },
   },
   {
-    title: "a cached archive leaves only its content in the sandbox",
+    title: "a cached archive is unpacked into the sandbox without being copied there",
     source: "src/tests/fetcher_cache_tests.cpp LocalCachedExtract",
     test: async (scene) => {
       const uris = [scene.uri("cached/one.tgz", { cache: true })];

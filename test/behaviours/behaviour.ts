@@ -13,7 +13,7 @@ export interface Behaviour {
    */
   readonly source: string;
   /**
-   * Whether `npm test` includes this test case. That run uses a single agent that has only the Mesos
+   * Whether this test case is part of `npm test`, which runs it on a single agent that has only the Mesos
    * containerizer.
    */
   readonly sample?: true;

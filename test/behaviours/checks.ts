@@ -21,7 +21,7 @@ export const checks: readonly Behaviour[] = [
     },
   },
   {
-    title: "an exit status is reported when it changes, and never kills the task",
+    title: "a change in the check's exit status is reported without killing the task",
     source: `${tests} CommandCheckStatusChange`,
     test: async (scene) => {
       const info = commandCheck("echo >> runs; test $(wc -l < runs) -gt 5 || exit 42");
@@ -56,7 +56,7 @@ export const checks: readonly Behaviour[] = [
     },
   },
   {
-    title: "an HTTP check reports the status code, and nothing while the port is closed",
+    title: "an HTTP check reports a status code only once the port is open",
     source: `${tests} HTTPCheckDelivered`,
     test: async (scene) => {
       const info = check({ type: "HTTP", http: { port: scene.port, path: "/status/418" } });

@@ -105,7 +105,7 @@ export const commandExecutor: readonly Behaviour[] = [
     },
   },
   {
-    title: "a killed task gets SIGTERM, and no TASK_KILLING is sent if the framework lacks that capability",
+    title: "a task is killed without a TASK_KILLING update if the framework lacks that capability",
     source: `${tests} NoTaskKillingCapability`,
     test: async (scene) => {
       const task = await scene.launch({ shell: forever });

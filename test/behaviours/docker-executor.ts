@@ -117,7 +117,7 @@ export const dockerExecutor: readonly Behaviour[] = [
     },
   },
   {
-    title: "a relative host_path is in the sandbox, and RO makes a volume read-only",
+    title: "a volume can mount a path relative to the sandbox, and can be read-only",
     source: options,
     test: async (scene) => {
       const volumes = [{ host_path: "conf", container_path: "/conf", mode: "RO" }];
@@ -138,7 +138,7 @@ export const dockerExecutor: readonly Behaviour[] = [
     },
   },
   {
-    title: "a parameter that Docker does not know fails the task with status 125",
+    title: "an unknown Docker parameter fails the task with status 125",
     source: executor,
     test: async (scene) => {
       const spec = inDocker(

@@ -15,7 +15,7 @@ const cacheTests = "src/tests/fetcher_cache_tests.cpp";
 
 export const fetcher: readonly Behaviour[] = [
   {
-    title: "a download is named after the last part of its URL and is not executable",
+    title: "a download is saved as a non-executable file named after the last part of its URL",
     source: `${tests} OSNetUriTest, NoExtractNotExecutable`,
     test: async (scene) => {
       const uris = [scene.uri("some/folder/text"), scene.uri("empty")];
@@ -135,7 +135,7 @@ export const fetcher: readonly Behaviour[] = [
     },
   },
   {
-    title: "downloads use the agent's http_proxy and no_proxy and ignore the task's",
+    title: "downloads use the agent's http_proxy and no_proxy variables rather than the task's",
     source: `${agent}, ${libcurl}`,
     test: async (scene) => {
       await startServer(scene, "http", inlineServer(31_999));
@@ -210,7 +210,7 @@ export const fetcher: readonly Behaviour[] = [
     },
   },
   {
-    title: "files are read as the task's user, who then owns them",
+    title: "files are fetched with the permissions of the task's user",
     source: `${tests} ROOT_UNPRIVILEGED_USER_RootProtectedFileURI`,
     test: async (scene) => {
       const command = { user: "nobody" };
@@ -280,8 +280,8 @@ export const fetcher: readonly Behaviour[] = [
 ];
 
 /**
- * Returns a task that runs server.py on the agent that uses an HTTP proxy. That agent cannot download the
- * script from this machine, so the script is passed in an environment variable.
+ * Returns a task that runs server.py on the "proxy" agent. The script is passed in an environment variable,
+ * because that agent's HTTP proxy prevents it from downloading the script from this machine.
  */
 function inlineServer(port: number): TaskSpec {
   const env = { SERVER: readFileSync(path.join(packageRoot, "test", "behaviours", "server.py"), "utf8") };

@@ -79,7 +79,7 @@ export const healthChecks: readonly Behaviour[] = [
     },
   },
   {
-    title: "a command that exceeds timeout_seconds fails, and 0 means no timeout",
+    title: "a check command fails if it exceeds a non-zero timeout_seconds",
     source: `${tests} CheckCommandTimeout`,
     test: async (scene) => {
       const late = commandHealth("sleep 600", { ...noGrace, timeout_seconds: 0.5 });

@@ -27,9 +27,7 @@ export class Scene implements AsyncDisposable {
   readonly port = ++lastPort;
   #launched = 0;
   #declining: NodeJS.Timeout | undefined;
-  /**
-   * A callback that is set while a launch is waiting for an offer. It returns whether it accepted the offer.
-   */
+  /** Receives offers while a task is waiting to be launched, and returns whether it accepted the offer. */
   #wanted: ((offer: Offer) => boolean) | undefined;
 
   private constructor(

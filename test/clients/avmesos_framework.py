@@ -44,7 +44,7 @@ class Framework:
         self.client.on(MesosClient.ERROR, lambda text: say("error", text))
 
     def follow_leader(self):
-        """Look up the leader periodically, because the client keeps retrying its addresses even if none of
+        """Look up the leader periodically, because the client keeps retrying the same masters even if none of
         them is the leader.
         """
         while not self.ended.wait(1):

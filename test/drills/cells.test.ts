@@ -20,7 +20,7 @@ const cases = [
     reason: /^the test timed out after 20 s\nthe test ended before the drill agent-partitioned was over$/,
   },
   {
-    what: "passes between the undo and the claims",
+    what: "exits before the drill has run its checks",
     command: ["sh", "-c", untilRestarted],
     test: { framework: false, drill: { name: "agent-restarts", when: "now" } },
     reason:

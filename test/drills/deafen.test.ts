@@ -16,7 +16,7 @@ const echoServer = `use IO::Socket::INET; $| = 1;
   my $client = $server->accept; print $client $_ while <$client>;`;
 
 describe("the connection-cut fault on a host network", () => {
-  it("blocks a connection without closing it, and loses no data when the fault is undone", async () => {
+  it("blocks a connection temporarily without closing it or losing data", async () => {
     const { id } = await drillToolsImage(quietOptions);
     const container = uniqueName("drills-echo");
     const node = { container, host: "local", role: "master", port: 5050 } as ReadinessNode;

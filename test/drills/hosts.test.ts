@@ -7,7 +7,7 @@ import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
 import { bringUp, drillCluster, passesDrill } from "./scenes";
 
-needsLab.describe("drills on SSH hosts", function () {
+needsLab.describe("the drill command on SSH hosts", function () {
   this.timeout(900_000);
   const name = uniqueName("drills");
   let lab: Lab;
@@ -29,7 +29,7 @@ needsLab.describe("drills on SSH hosts", function () {
 
   for (const drill of drillNames) it(`completes the ${drill} drill`, () => passesDrill(name, drill));
 
-  it("resumes the agent after a killed drill without changing the hosts' firewalls or routes", async () => {
+  it("resumes a suspended agent if the drill is killed, leaving the hosts' networking unchanged", async () => {
     const onHosts = async (script: string): Promise<string> =>
       (await Promise.all(lab.hosts.map((host) => host.must("sh", "-ec", script)))).join("");
     const network = (): Promise<string> => onHosts("iptables -S; iptables -t mangle -S; ip route; ip rule");

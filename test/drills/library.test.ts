@@ -16,7 +16,7 @@ import { shortTimeouts } from "./scenes";
 describe("the drill function of withCluster", function () {
   this.timeout(600_000);
 
-  it("resolves with the drill's check results, and rejects if a check fails", async () => {
+  it("resolves with the drill's results only if all its checks pass", async () => {
     const spec = clusterSpec(
       {
         mesos: { version: "1.11.0", image: "apache" },

@@ -6,7 +6,7 @@ for (const [version, times] of [
   ["1.11.0", 10],
   ["1.4.3", 1],
 ] as const) {
-  describe(`drills on Mesos ${version}`, function () {
+  describe(`a cluster running Mesos ${version}`, function () {
     this.timeout(1_200_000);
     const name = uniqueName("drills");
     before(() => bringUp(name, drillCluster(version)));

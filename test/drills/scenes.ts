@@ -65,7 +65,7 @@ const traces: Readonly<Record<DrillName, readonly (keyof ReturnType<typeof aspec
   "connection-cut": ["subscription"],
 };
 
-/** The parts of the Mesos state that each drill may or may not change. */
+/** The parts of the Mesos state that each drill is allowed, but not required, to change. */
 const mayChange: Partial<typeof traces> = {
   // The leader may stay the same, because the same master can win the new election.
   "zookeeper-quorum-lost": ["leader", "givenUp"],

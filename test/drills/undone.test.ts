@@ -38,7 +38,7 @@ describe("an interrupted drill", function () {
   };
 
   for (const [drill, mark] of faults) {
-    it(`undoes the ${drill} fault after Ctrl-C and after kill -9`, async () => {
+    it(`undoes the ${drill} fault whether it is stopped by Ctrl-C or by kill -9`, async () => {
       const interrupted = await inEffect(drill, mark);
       interrupted.child.kill("SIGINT");
       assert.equal((await interrupted.ended).code, 130);

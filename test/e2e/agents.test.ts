@@ -23,7 +23,7 @@ describe("an agent that runs Docker tasks", () => {
   });
   after(() => cluster[Symbol.asyncDispose]());
 
-  it("runs one readiness task per containerizer and then unregisters the readiness framework", async () => {
+  it("is checked with one task per containerizer by a temporary readiness framework", async () => {
     const answer = await fetch(`http://127.0.0.1:${await cluster.masterPort()}/frameworks`);
     const { frameworks, completed_frameworks } = (await answer.json()) as Record<
       string,
@@ -36,7 +36,7 @@ describe("an agent that runs Docker tasks", () => {
     assert.deepEqual(tasks.sort(), ["agent-1-docker TASK_FINISHED", "agent-1-mesos TASK_FINISHED"]);
   });
 
-  it("is reported as down after it stops, and is restarted by the start command", async () => {
+  it("can be restarted with the start command after it has stopped", async () => {
     await docker(["kill", `${cluster.name}-agent-1`]);
     await docker(["kill", `${cluster.name}-agent-1-docker`]);
     const commands = [["kill", "agent-1"], ["logs", "agent-1", "--tail", "1"], ["wait"], ["status"]] as const;
@@ -77,7 +77,7 @@ describe("an agent that runs Docker tasks", () => {
 });
 
 describe("the readiness task @long", () => {
-  it("fails on an agent that cannot run tasks and shows the task's stderr", async () => {
+  it("reports its stderr if it fails on a broken agent", async () => {
     await using cluster = new AgentCluster();
     const resources = "cpus:1;mem:256";
     const broken = cluster.scratch.file(
@@ -100,7 +100,7 @@ describe("the readiness task @long", () => {
     }
   });
 
-  it("authenticates and uses resources that are reserved for a role", async () => {
+  it("runs on a cluster that requires authentication and reserves resources for a role", async () => {
     await using cluster = new AgentCluster();
     const credentials = JSON.stringify({ credentials: [{ principal: "ann", secret: "made-up" }] });
     const flags = {

@@ -30,8 +30,8 @@ async function refused(
   return ended;
 }
 
-describe("mesos-matrix command-line input", function () {
-  it("exits with 2 and lists every error in a matrix file without calling Docker", async () => {
+describe("the mesos-matrix command line", function () {
+  it("lists every error in an invalid matrix file without calling Docker", async () => {
     const { code, stderr, stdout } = await refused(
       matrix("  timeout: 30\n").replace("image: simulator", "image: simulatr").replace('"1.11.0"', "1.10"),
     );

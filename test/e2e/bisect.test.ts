@@ -15,7 +15,7 @@ fetch("http://" + host + "/state.json").then((response) => {
 
 describe("mesos-matrix bisect", function () {
   // This test uses the simulator, because there are no images of these release candidates.
-  it("finds that 1.8.0-rc1 removed /state.json, and reuses earlier verdicts on a second run", async () => {
+  it("identifies 1.8.0-rc1 as the release that removed /state.json", async () => {
     using scratch = new Scratch();
     const script = scratch.file("test.js", readsState);
     const file = scratch.file(

@@ -4,8 +4,8 @@ import * as path from "node:path";
 import { cli, Scratch, start } from "./harness";
 import { matrixFile } from "./matrix-file";
 
-describe("mesos-matrix commands that need no cluster", function () {
-  it("lists a matrix's cells and the reasons for rejecting any, without calling Docker", async () => {
+describe("mesos-matrix without a cluster", function () {
+  it("lists a matrix's cells, including incompatible ones, without calling Docker", async () => {
     using scratch = new Scratch();
     const called = path.join(scratch.path, "called");
     chmodSync(scratch.file("docker", `#!/bin/sh\ntouch ${called}\nexit 1\n`), 0o755);
@@ -38,7 +38,7 @@ describe("mesos-matrix commands that need no cluster", function () {
     );
   });
 
-  it("exits with 2 and lists every problem of an invalid file", async () => {
+  it("lists every problem in an invalid file", async () => {
     using scratch = new Scratch();
     const file = scratch.file(
       "c.yaml",
@@ -82,7 +82,7 @@ describe("mesos-matrix commands that need no cluster", function () {
     assert.deepEqual([code, stderr], [0, ""]);
   });
 
-  it("explains a known term, and suggests alternatives for an unknown term", async () => {
+  it("explains a term, or suggests alternatives if the term is unknown", async () => {
     const flag = await cli(["explain", "--zk_session_timeout"]);
     assert.match(flag.stdout, /^flag zk_session_timeout: [^]*^ {2}agents +since 1\.5\.0-rc1 /m, flag.stderr);
     const json = await cli(["explain", "agent-ignored", "--json"]);

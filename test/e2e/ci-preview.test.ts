@@ -31,7 +31,7 @@ const config = (masters: number): string =>
   ].join("\n");
 
 describe("the example CI configuration for previews", function () {
-  it("passes the GitHub workflow linter and never runs a fork's code with secrets", async () => {
+  it("contains valid GitHub workflows that never expose secrets to a fork's code", async () => {
     const lint = await createLinter();
     const files = readdirSync(folder).filter((name) => name.startsWith("github-"));
     assert.ok(files.length >= 2);
@@ -86,7 +86,7 @@ describe("the example CI configuration for previews", function () {
     assert.match(said, /^::warning file=cluster\.yaml,line=6::masters\.count: count 1 -> 3/m);
   });
 
-  it("annotates the errors in an invalid config and fails the job", () => {
+  it("fails the job with error annotations if the config is invalid", () => {
     using place = new UserRepository("cluster.yaml", config(1), config(2));
     const event = recorded("github-pull-request.json", place);
     const ran = githubSteps(example("github-preview.yml"), "preview", { github: { event } }).map((step) => ({
@@ -102,7 +102,7 @@ describe("the example CI configuration for previews", function () {
     assert.match(place.read("preview/preview.md"), /1 problem/);
   });
 
-  it("posts the preview for a fork's pull request as one comment without running the fork's code", () => {
+  it("posts the preview as a comment on a fork's pull request without running the fork's code", () => {
     using place = new UserRepository("cluster.yaml", config(1), config(3));
     const event = recorded("github-workflow-run.json", place);
     place.write("../artifact.md", "## the preview");

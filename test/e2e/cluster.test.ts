@@ -7,10 +7,10 @@ import { cli, labelled, Scratch, uniqueName } from "./harness";
 
 const up = ["--mesos", "1.8.1", "--image", "apache"];
 
-describe("mesos-matrix cluster commands (up, env, logs, ls, down)", function () {
+describe("mesos-matrix with a local cluster", function () {
   const name = uniqueName("cl");
 
-  it("starts a cluster without a config file and explains how to use and remove it", async () => {
+  it("starts a cluster without a config file", async () => {
     const { code, stdout, stderr } = await cli(["up", ...up, "--name", name]);
     assert.equal(code, 0, stderr);
     assert.match(
@@ -52,7 +52,7 @@ describe("mesos-matrix cluster commands (up, env, logs, ls, down)", function () 
     assert.match(stderr, /^no framework registered .* MESOS_MATRIX_MASTER$/m);
   });
 
-  it("restarts a manually stopped container on the next up", async () => {
+  it("restarts a manually stopped container when the up command runs again", async () => {
     await docker(["stop", "--time", "0", `${name}-agent-1`]);
     const { code, stderr } = await cli(["up", ...up, "--name", name]);
     assert.equal(code, 0, stderr);
@@ -67,7 +67,7 @@ describe("mesos-matrix cluster commands (up, env, logs, ls, down)", function () 
     assert.equal((await fetch(`http://${master}/health`)).status, 200);
   });
 
-  it("prints the logs of one or all nodes, and lists the valid nodes for an unknown name", async () => {
+  it("prints the logs of a single node or of all nodes", async () => {
     const one = await cli(["logs", name, "master-1"]);
     assert.equal(one.code, 0);
     assert.match(one.stdout, /Elected as the leading master/);
@@ -106,7 +106,7 @@ describe("mesos-matrix cluster commands (up, env, logs, ls, down)", function () 
     assert.match(env.stderr, new RegExp(`there is no cluster ${name}`));
   });
 
-  it("explains why a cluster did not become ready and how to keep it for debugging", async () => {
+  it("explains why a cluster did not become ready", async () => {
     using scratch = new Scratch();
     const other = uniqueName("cl");
     const masters = { flags: { acls: { secret: { env: "BROKEN" } } } };
@@ -136,7 +136,7 @@ describe("mesos-matrix cluster commands (up, env, logs, ls, down)", function () 
     }
   });
 
-  it("runs a command against a temporary cluster and returns the command's exit code", async () => {
+  it("returns the exit code of a command that it runs against a temporary cluster", async () => {
     using scratch = new Scratch();
     const other = uniqueName("cl");
     const file = scratch.file(

@@ -59,7 +59,7 @@ const unrelatedRequest = /^question \/containers\/[0-9a-f]{64}\/json$/;
 const sharedSession = /^ssh (.* -oControlMaster=auto -oControlPath=.* docker system dial-stdio)$/;
 
 /** These tests count calls instead of timing them, so that a busy machine does not affect the result. */
-describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
+describe("mesos-matrix resource usage", () => {
   const scratch = new Scratch();
   const log = scratch.file("calls", "");
   const folder = (...names: string[]): string => {
@@ -70,7 +70,7 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
   const note = (line: string): void => {
     appendFileSync(log, `${line}\n`);
   };
-  /** Writes a wrapper that logs its start and then execs the real program. */
+  /** Writes a wrapper script that logs each invocation and then execs the real program. */
   const counted = (into: string, name: string, real: string): void => {
     const lines = ["#!/bin/sh", `printf '%s\\n' "${name} $*" | head -n 1 >>'${log}'`, `exec '${real}' "$@"`];
     writeFileSync(path.join(into, name), lines.join("\n"), { mode: 0o755 });
@@ -100,7 +100,7 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     images = await clusterImages();
     const bin = folder("bin");
     for (const name of ["docker", "ssh"]) counted(bin, name, run("which", name).trim());
-    // Find the real Pulumi CLI by reading the file in which the set-up script recorded its choice.
+    // Find the real Pulumi CLI, whose location the setup script has recorded in a file.
     const { cacheDir, decisionFile } = createRequire(__filename)(
       path.join(packageRoot, "launch", "layout.js"),
     ) as { readonly cacheDir: string; readonly decisionFile: string };
@@ -143,7 +143,7 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     }
   };
 
-  it("stays within the call budget when a cluster is created, updated and removed", async () => {
+  it("makes a limited number of Docker and Pulumi calls over a cluster's lifetime", async () => {
     const name = uniqueName("costs");
     const up = ["up", "--mesos", "1.11.0", "--image", "apache", "--name", name];
     await costs(up, { pulumi: 6, docker: 3, question: 17, engine: 60, ssh: 0, session: 0, state: 4 });
@@ -161,7 +161,7 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     });
   });
 
-  it("stays within the call budget for a matrix cell", async () => {
+  it("makes a limited number of Docker and Pulumi calls for a matrix cell", async () => {
     const file = scratch.file("matrix.yaml", matrixFile({ command: ["true"] }));
     const limits = { pulumi: 6, docker: 7, question: 28, engine: 60, ssh: 0, session: 0, state: 5 };
     await costs(["run", file, "--out", folder("runs")], limits);
@@ -191,7 +191,7 @@ describe("the cost of each command in Docker, Pulumi and SSH calls", () => {
     });
   });
 
-  it("keeps the Pulumi resources and state size linear in the number of agents", async () => {
+  it("produces a Pulumi state that grows at most linearly with the number of agents", async () => {
     const perAgent = async (count: number): Promise<Readonly<Record<string, number>>> => {
       const plan = planCluster(clusterSpec({ agents: [agentGroup({ count })] }), planInputs());
       const args = { plan, secrets: {}, files: {}, hosts: {} };

@@ -26,7 +26,7 @@ needsLab.describe("a machine with a recent Docker and a non-root user", function
     assert.ok(Number.parseInt(docker) >= 26, docker);
   });
 
-  it("builds images with BuildKit, passes a cell with a Docker task and cleans up", async () => {
+  it("can run a matrix cell that launches a Docker task, using images built with BuildKit", async () => {
     assert.ok(machine);
     await loadSlowImages(machine, version);
     const matrix = matrixFile({
@@ -55,7 +55,7 @@ needsLab.describe("a machine with a recent Docker and a non-root user", function
     assert.equal(await machine.must("find . ! -user $USER"), "");
   });
 
-  it("resets and reuses a cell's cluster with --reuse @long", async () => {
+  it("can reuse a cell's cluster when --reuse is given @long", async () => {
     assert.ok(machine);
     const cli = `${inProject} node dist/automation/cli/main.js`;
     for (const reused of [false, true]) {

@@ -57,7 +57,7 @@ interface Inspected {
 
 const apps = { bridged: "BRIDGE", hosted: "HOST" } as const;
 
-describe("Docker task networking on Mesos 1.7.3", () => {
+describe("a Docker task on Mesos 1.7.3", () => {
   const name = uniqueName("da");
   let endpoints: Endpoints;
   /** The `host:port` of each app's task, as reported by Mesos-DNS. */
@@ -99,7 +99,7 @@ describe("Docker task networking on Mesos 1.7.3", () => {
       place,
     ]);
 
-  it("resolves each task through Mesos-DNS to an agent address that responds", async () => {
+  it("is reachable at the agent address that Mesos-DNS returns", async () => {
     const agents = endpoints.agents.map(({ address }) => address.split(":")[0]);
     for (const id of Object.keys(apps)) {
       const [record = ""] = await eventually(`the place of ${id}`, 60, async () => {
@@ -114,7 +114,7 @@ describe("Docker task networking on Mesos 1.7.3", () => {
     }
   });
 
-  it("reaches each task through the load balancer", async () => {
+  it("is reachable through the load balancer", async () => {
     const [host = "", port = ""] = (endpoints.loadBalancer?.address ?? "").split(":");
     for (const id of Object.keys(apps)) {
       const received = await eventually(`${id} through HAProxy`, 60, () =>
@@ -124,7 +124,7 @@ describe("Docker task networking on Mesos 1.7.3", () => {
     }
   });
 
-  it("does not expose task ports on this machine's other addresses", async () => {
+  it("does not expose its ports on this machine's other addresses", async () => {
     const agents = endpoints.agents.map(({ key }) => `label=mesos-matrix.task-of=${name}-${key}`);
     const listed = await Promise.all(agents.map((filter) => docker(["ps", "--quiet", "--filter", filter])));
     const tasks = listed.join("").split("\n").filter(Boolean);
@@ -137,8 +137,8 @@ describe("Docker task networking on Mesos 1.7.3", () => {
   });
 });
 
-describe("Docker tasks with containerised executors @long", () => {
-  it("keeps tasks running at the same address after an agent restart", async () => {
+describe("a Docker task with a containerised executor @long", () => {
+  it("keeps running at the same address after an agent restart", async () => {
     using scratch = new Scratch();
     const name = uniqueName("da");
     const { reference } = await apacheImage("1.11.0", quietOptions);

@@ -36,8 +36,8 @@ async function tasksOf(cluster: string): Promise<string[]> {
   return found.flat();
 }
 
-describe("Docker tasks", () => {
-  it("runs tasks as containers on the local engine and removes them with the cluster", async () => {
+describe("mesos-matrix with the Docker containerizer", () => {
+  it("runs tasks in local containers that are removed with the cluster", async () => {
     using scratch = new Scratch();
     const name = uniqueName("dk");
     const file = scratch.file(

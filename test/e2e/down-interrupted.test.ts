@@ -11,7 +11,7 @@ import { type Ended, labelled, Scratch, start, uniqueName } from "./harness";
  * For a local cluster, `down` runs in the CLI process itself. The docker commands that it starts therefore
  * also receive Ctrl-C from the terminal.
  */
-describe("interrupting mesos-matrix down", () => {
+describe("an interrupted mesos-matrix down command", () => {
   const name = uniqueName("down");
   const label = `mesos-matrix.cluster=${name}`;
 
@@ -47,7 +47,7 @@ describe("interrupting mesos-matrix down", () => {
     assert.deepEqual([code, recorded, await labelled(label)], [0, false, []]);
   });
 
-  it("stops on a second Ctrl-C even if Docker hangs, and keeps the cluster's metadata file", async () => {
+  it("stops on a second Ctrl-C even if Docker hangs", async () => {
     const { code, stderr, recorded } = await down("while kill -INT $PPID; do sleep 0.4; done; exit 1");
     assert.match(stderr, new RegExp(`to remove the rest: \\S+ down ${name}`));
     assert.deepEqual([code, recorded, (await labelled(label)).length], [null, true, 1]);

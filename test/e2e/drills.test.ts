@@ -5,7 +5,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { cli, patient, Scratch } from "./harness";
 
 describe("a matrix with a drill", function () {
-  it("partitions an agent until the master drops it, and notifies the test after recovery", async () => {
+  it("notifies the test once the cluster has recovered from an agent partition", async () => {
     using scratch = new Scratch();
     const matrix = {
       ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix", name: "drills" },

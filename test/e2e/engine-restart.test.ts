@@ -19,7 +19,7 @@ needsLab.describe("mesos-matrix run during a Docker engine restart @long", funct
     await lab[Symbol.asyncDispose]();
   });
 
-  it("keeps the test's verdict and continues with the next cell after cleaning up", async () => {
+  it("continues with the next cell after recording the interrupted test's result", async () => {
     using scratch = new Scratch();
     const host = lab.host(1);
     const [begun, again] = [path.join(scratch.path, "begun"), path.join(scratch.path, "again")];

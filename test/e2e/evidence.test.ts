@@ -36,7 +36,7 @@ describe("a failed matrix cell", function () {
     scratch[Symbol.dispose]();
   });
 
-  it("shows its likely cause in every report, or points to the logs if the cause is unknown", () => {
+  it("is shown with its likely cause, if known, in every report", () => {
     assert.equal(cell("1.11.0").cause?.id, "unknown");
     assert.equal(cell("1.4.3").cause?.id, "killed");
     assert.equal(cell("1.8.1").cause, null);
@@ -50,7 +50,7 @@ describe("a failed matrix cell", function () {
     assert.ok(table.includes(`likely cause: ${says}`), table);
   });
 
-  it("lists Docker, node and test events in one timeline", () => {
+  it("has a single timeline of Docker, node and test events", () => {
     const { events } = cell("1.4.3");
     const place = (source: string, text: string): number => {
       const found = events.findIndex((event) => event.source === source && event.text.includes(text));
@@ -66,7 +66,7 @@ describe("a failed matrix cell", function () {
     assert.ok(place("agent-1", "exits with code 137") < place("test", "the test exits with code 1"));
   });
 
-  it("keeps its cluster for debugging with --keep on-failure", async () => {
+  it("keeps its cluster for debugging if --keep on-failure is given", async () => {
     const kept = report.cells.filter((one) => one.kept).map(({ coordinates }) => coordinates.mesos);
     assert.deepEqual(kept, ["1.11.0", "1.4.3"]);
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${cell("1.8.1").name}`), []);

@@ -90,7 +90,7 @@ describe("an unreachable cluster on Google Cloud", () => {
   });
 });
 
-/** Returns a process identifier from the current boot that matches no running process. */
+/** Returns a process identifier that belongs to the current boot but matches no running process. */
 function deadProcess(): string {
   return ownProcess().replace(/^[\d.]+/, "999999.1");
 }

@@ -25,8 +25,8 @@ export const quietOptions: ImageOptions = {
 export const patient = { zk_session_timeout: "10secs", agent_ping_timeout: "10secs" };
 
 /**
- * Returns an `image` setting that treats the locally built Mesos images as custom images. A version change
- * replaces containers that use a custom image, whereas containers that use `image: apache` are upgraded in
+ * Returns an `image` setting that treats the locally built Mesos images as custom images. Containers with a
+ * custom image are replaced when the version changes, whereas those with `image: apache` are upgraded in
  * place.
  */
 export async function vendorImage(versions: readonly string[]): Promise<object> {

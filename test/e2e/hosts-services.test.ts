@@ -13,7 +13,7 @@ import { needsLab } from "../needs-root";
 import { cli, Scratch, start, uniqueName, type Running } from "./harness";
 import { services, serviceSteps, split } from "./service-steps";
 
-needsLab.describe("Marathon, Mesos-DNS, the load balancer and Docker tasks on SSH hosts @long", () => {
+needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH hosts @long", () => {
   const name = uniqueName("hosts-sv");
   let lab: Lab;
   let scratch: Scratch;
@@ -97,7 +97,7 @@ needsLab.describe("Marathon, Mesos-DNS, the load balancer and Docker tasks on SS
       Promise.all(keys.map(async (key) => (await hostOf(key)).must("docker", ...verb, `${name}-${key}`))),
   }));
 
-  it("runs a Docker task on a host and removes its container with the cluster", async () => {
+  it("runs a Docker task in a container that is removed with the cluster", async () => {
     const [, port] = split(endpoints.leader.published ?? "");
     using scheduler = await TestScheduler.subscribe({ port: Number(port) });
     const container = { type: "DOCKER", docker: { image: localBase, network: "HOST" } };

@@ -9,7 +9,7 @@ import { finish } from "../lab/run";
 import { needsLab } from "../needs-root";
 import { cli, Scratch, start, uniqueName } from "./harness";
 
-needsLab.describe("clusters on SSH hosts", function () {
+needsLab.describe("mesos-matrix on SSH hosts", function () {
   // Use the same timeout as the commands in these tests.
   this.timeout(600_000);
   let lab: Lab;
@@ -58,7 +58,7 @@ needsLab.describe("clusters on SSH hosts", function () {
     return all.flatMap((text) => text.split("\n").filter(Boolean));
   };
 
-  it("starts an 11-node cluster on five hosts and uploads missing images over SSH", async () => {
+  it("starts an 11-node cluster on five hosts, uploading any missing images", async () => {
     const up = await cli(["up", cluster(`${three}\n  ${agents("a")}`)], { seconds: 600 });
     assert.equal(up.code, 0, up.stderr);
     // Both agent groups share one image, so it is uploaded once. The pattern does not match progress lines.
@@ -90,7 +90,7 @@ needsLab.describe("clusters on SSH hosts", function () {
     assert.deepEqual(changed, [`${name}-agent-2-1`]);
   });
 
-  it("lists the cluster and prints its logs on the local machine", async () => {
+  it("shows a remote cluster and its logs from the local machine", async () => {
     const { stdout } = await cli(["ls", "--json"], { seconds: 300 });
     const listed = JSON.parse(stdout) as {
       name: string;
@@ -113,7 +113,7 @@ needsLab.describe("clusters on SSH hosts", function () {
     assert.match(run.stdout, /finished/i);
   });
 
-  it("forwards the master web UIs and opens a proxy to the cluster's internal addresses", async () => {
+  it("makes the master web UIs and the cluster's internal addresses reachable locally", async () => {
     const connected = start(["bin/mesos-matrix", "connect", name], { seconds: 300 });
     let printed = "";
     connected.child.stdout?.on("data", (chunk: Buffer) => (printed += chunk.toString()));
@@ -140,7 +140,7 @@ needsLab.describe("clusters on SSH hosts", function () {
     await assert.rejects(fetch(`${page[1] ?? ""}/health`));
   });
 
-  it('reports a host whose engine dies during "up", and recovers on the next "up" @long', async () => {
+  it('recovers on the next "up" if a host\'s Docker engine dies during "up" @long', async () => {
     const file = cluster(`${three}\n  agents: [{ count: 10, resources: "cpus:1;mem:128" }]`);
     const up = start(["bin/mesos-matrix", "up", "--yes", file], { seconds: 600 });
     await up.sees(/1\/\d+ containers/);
@@ -173,7 +173,7 @@ needsLab.describe("clusters on SSH hosts", function () {
     assert.equal((await containers(lab.host(2))).length, 20);
   });
 
-  it("removes an expired cluster from its hosts with gc", async () => {
+  it("removes an expired cluster from its hosts when gc runs", async () => {
     const file = path.join(stateDir(), "stacks", name, "cluster.json");
     const record = JSON.parse(readFileSync(file, "utf8")) as { ownership: object };
     const ownership = { ...record.ownership, expires: "2026-01-01T00:00:00.000Z" };
@@ -184,7 +184,7 @@ needsLab.describe("clusters on SSH hosts", function () {
     assert.deepEqual(await traces(), []);
   });
 
-  it('skips an unreachable host during "down" only with --forget-host @long', async () => {
+  it('skips an unreachable host during "down" only if --forget-host is given @long', async () => {
     const up = await cli(["up", cluster("agents: [{ count: 2 }]", [3, 4])], { seconds: 600 });
     assert.equal(up.code, 0, up.stderr);
     lab.host(4).cable("down");

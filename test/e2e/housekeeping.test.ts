@@ -57,7 +57,7 @@ function deadProcess(): string {
   return ownProcess().replace(/^\d+\.\d+/, `${pid}.1`);
 }
 
-describe("mesos-matrix housekeeping commands (gc, ls, extend, status, wait)", function () {
+describe("mesos-matrix housekeeping", function () {
   const scratch = new Scratch();
   // Use a separate state folder, so that other tests' clusters do not interfere. The Docker engine is still
   // shared.
@@ -188,7 +188,7 @@ describe("mesos-matrix housekeeping commands (gc, ls, extend, status, wait)", fu
     }
   });
 
-  it("shows the state of every node, and waits until a cluster is ready again", async () => {
+  it("tracks a cluster's readiness while an agent is stopped and restarted", async () => {
     const good = await cli(["status", live], { env });
     assert.equal(good.code, 0, good.stderr);
     assert.match(good.stdout, /^master-1 +running +1\.11\.0 +http:\/\/127\.0\.0\.1:\d+ +leads$/m);
@@ -205,7 +205,7 @@ describe("mesos-matrix housekeeping commands (gc, ls, extend, status, wait)", fu
     assert.deepEqual(JSON.parse(json.stdout), { cluster: live, ready: true, leader: "master-1" });
   });
 
-  it("removes only expired or abandoned clusters, and explains why it keeps the others", async () => {
+  it("removes only expired or abandoned clusters", async () => {
     const dry = await cli(["gc", "--dry-run"], { env });
     assert.equal(dry.code, 0, dry.stderr);
     for (const name of [expired, ownerless])
@@ -249,8 +249,8 @@ describe("mesos-matrix housekeeping commands (gc, ls, extend, status, wait)", fu
   });
 });
 
-describe("two runs with the same output folder", function () {
-  it("refuses the second run and names the process that holds the lock", async () => {
+describe("the lock on an output folder", function () {
+  it("blocks a second run with an error that names the process holding the lock", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", "sleep 600"] }));
     const out = path.join(scratch.path, "out");

@@ -12,8 +12,8 @@ import { matrixFile } from "./matrix-file";
 
 const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 
-describe("interrupting mesos-matrix run", function () {
-  it("stops immediately on a second Ctrl-C and explains how to remove the leftovers", async () => {
+describe("an interrupted mesos-matrix run", function () {
+  it("stops immediately on a second Ctrl-C", async () => {
     using scratch = new Scratch();
     // The test command ignores the first signal, which keeps the cluster alive until the second signal.
     const file = scratch.file(
@@ -24,8 +24,8 @@ describe("interrupting mesos-matrix run", function () {
     await running.sees(/ignoring$/m);
     running.child.kill("SIGINT");
     await running.sees(/interrupted: removing 1 cluster;/);
-    // Pause between the signals. Two signals in quick succession count as one Ctrl-C that a parent process
-    // forwarded.
+    // Pause between the signals, because two signals in quick succession are treated as a single Ctrl-C that
+    // a parent process also forwarded.
     running.child.kill("SIGINT");
     await pause(500);
     running.child.kill("SIGINT");
@@ -106,7 +106,7 @@ describe("interrupting mesos-matrix run", function () {
   });
 
   needsRoot("mount a small file system").it(
-    "keeps the verdicts and warns of incomplete reports if the disk is full",
+    "still reports the cells' results if the disk is too full to write the reports",
     async () => {
       using scratch = new Scratch();
       const out = path.join(scratch.path, "small");

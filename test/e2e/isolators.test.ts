@@ -44,7 +44,7 @@ async function startBystander(framework: TestScheduler, agent = 1): Promise<stri
   return name;
 }
 
-needsRoot("read the host's cgroups and mounts").describe("agents with the Linux launcher @long", function () {
+needsRoot("read the host's cgroups and mounts").describe("Mesos with the Linux launcher @long", function () {
   this.timeout(900_000);
 
   it("keeps tasks running while another cluster is started, restarted and removed", async () => {
@@ -104,7 +104,7 @@ needsRoot("read the host's cgroups and mounts").describe("agents with the Linux 
     }
   });
 
-  it("shows no drift on refresh and leaves nothing behind after pulumi destroy", async () => {
+  it("leaves nothing behind after pulumi destroy", async () => {
     await using stack = new TestStack();
     stack.configure({
       mesos: { version: "1.11.0", image: "apache" },
@@ -252,14 +252,14 @@ needsRoot("read the host's cgroups and mounts").describe(
   },
 );
 
-needsLab.describe("agents on SSH hosts @long", function () {
+needsLab.describe("an agent on an SSH host @long", function () {
   this.timeout(900_000);
   const hosts: [string, HostOptions, object][] = [
     ["cgroup v1", {}, linux],
     ["Docker 26 and cgroup v2", { current: "stable" }, {}],
   ];
   for (const [kind, options, flags] of hosts) {
-    it(`runs Docker tasks with volumes and cleans up after them on a host with ${kind}`, async () => {
+    it(`runs Docker tasks with volumes on a host that has ${kind}`, async () => {
       // A host that uses containerd's image store cannot share this machine's images, so they are uploaded
       // over SSH.
       await using lab = await Lab.start([

@@ -35,7 +35,7 @@ async function runCell(change: Parameters<typeof matrixFile>[0]) {
   return { ...cell, log: readFileSync(log, "utf8") };
 }
 
-describe("libmesos precondition checks", () => {
+describe("a matrix run that uses libmesos", () => {
   const file = (test = {}): string => matrixFile({ command: ["true"], cluster: { libmesos: true }, test });
 
   needsRoot("create network namespaces").it(
@@ -107,7 +107,7 @@ describe("a JVM framework @long", function () {
     assert.deepEqual(drivers, ["1.4.3", "1.11.0"]);
   });
 
-  it("survives a failover and a session loss with the oldest driver and the newest masters", async () => {
+  it("survives a failover when the oldest driver is used with the newest masters", async () => {
     using scratch = new Scratch();
     const only = ["--only", "mesos=1.11.0 libmesos=1.4.3"];
     const { code, stdout, stderr } = await cli(
@@ -125,7 +125,7 @@ describe("a JVM framework @long", function () {
     );
   });
 
-  it("authenticates from a test.image that has no SASL plugins and no libevent", async () => {
+  it("authenticates even if its test.image lacks the SASL plugins and libevent", async () => {
     using scratch = new Scratch();
     const { reference } = await withJava(
       { ...(await apacheImage("1.11.0", quietOptions)), env: {} },
@@ -202,7 +202,7 @@ describe("a JVM framework @long", function () {
     },
   };
   for (const [id, change] of Object.entries(planted)) {
-    it(`fails with the likely cause "${id}"`, async () => {
+    it(`has its failure diagnosed as "${id}"`, async () => {
       const { cause, log } = await runCell(change);
       assert.equal(cause?.id, id, `${cause?.text}\n${log}`);
     });

@@ -7,8 +7,8 @@ import { until } from "../integration/until";
 import { cli, patient, Scratch, start, uniqueName } from "./harness";
 import { SteadyFramework } from "./steady-framework";
 
-describe("mesos-matrix kill and drill", function () {
-  it("injects faults into a running cluster, which then recovers", async () => {
+describe("a running cluster", function () {
+  it("recovers from the faults that the kill and drill commands inject", async () => {
     using scratch = new Scratch();
     const name = uniqueName("kill");
     const file = scratch.file(

@@ -126,7 +126,7 @@ describe("a cluster with two Marathon instances and apps", function () {
     assert.ok((await restartsOf(container)) <= before, "it did not exit with 104");
   });
 
-  it("recovers with the same tasks after the master is killed and the Marathon leader exits", async () => {
+  it("keeps its tasks when the master is killed and the Marathon leader restarts", async () => {
     const leader = `${name}-${endpoints.marathon?.leader?.key ?? ""}`;
     const [tasks, restarts] = [await tasksOf(marathon, "/shop/db"), await restartsOf(leader)];
     for (const command of [
@@ -169,7 +169,7 @@ describe("a cluster with two Marathon instances and apps", function () {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("reports an app that stays unhealthy, and removes it once it is deleted from the config", async () => {
+  it("is not ready while its config includes an unhealthy app", async () => {
     const other = uniqueName("ma");
     const bad = { id: "/bad", cmd: "echo broken; exit 3", cpus: 0.1, mem: 32, backoffSeconds: 1 };
     const one = { agents: [{ ...agents, count: 1 }], marathon: { version: "1.7.216", image: "simulator" } };
@@ -210,7 +210,7 @@ describe('an app whose first deployment with "pulumi up" failed @long', function
 });
 
 describe("a matrix with a Marathon axis", function () {
-  it("runs each compatible Mesos and Marathon pair and refuses the others", async () => {
+  it("runs only the compatible pairs of Mesos and Marathon versions", async () => {
     using scratch = new Scratch();
     const script =
       'fetch(process.env.MESOS_MATRIX_MARATHON + "/v2/info").then((r) => r.json()).then((info) => process.exit(info.version === "1.4.13" && info.frameworkId ? 0 : 9))';

@@ -70,11 +70,11 @@ async function run(mistake: string, drill: string) {
   return await cli(["run", file, "--out", scratch.path, "--json"], { seconds: 480 });
 }
 
-describe("deliberate mistakes in the sample framework", function () {
+describe("a deliberate bug in the sample framework", function () {
   this.timeout(500_000);
 
   for (const [mistake, { drill, fails }] of Object.entries(mistakes)) {
-    it(`detects the "${mistake}" mistake with the ${drill} drill and suggests a remedy @long`, async () => {
+    it(`is detected by the ${drill} drill (${mistake}) @long`, async () => {
       const { code, stdout, stderr } = await run(mistake, drill);
       assert.equal(code, 5, stdout + stderr);
       const [cell] = (JSON.parse(stdout) as RunReport).cells;

@@ -16,7 +16,7 @@ function cellFile(report: RunReport, file: string): string {
 }
 
 needsRoot("create network namespaces").describe("a Docker engine on an unreachable network", () => {
-  it("uses a relay to reach the cluster from a CI job that has only the Docker socket", async () => {
+  it("is reached through a relay from a CI job that has only the Docker socket", async () => {
     using scratch = new Scratch();
     const script = `set -e
       "${process.execPath}" "${root}/examples/node-framework/main.js"
@@ -45,7 +45,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
-  describe("with Docker-in-Docker over TLS and no shared file system", () => {
+  describe("a run on Docker-in-Docker with TLS and no shared file system", () => {
     let scratch: Scratch;
     let engine: OwnEngine;
 
@@ -119,7 +119,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
       assert.equal((await engine.run(["docker", "ps", "--all", "--quiet"])).stdout, "");
     });
 
-    it("rejects a mount that the engine cannot see before creating anything", async () => {
+    it("fails early if the Docker engine cannot see a mounted folder", async () => {
       const cluster = { mesos: "1.11.0", agents: [{ mounts: [{ source: "/mnt/jars", target: "/jars" }] }] };
       const file = scratch.file(
         "c.yaml",

@@ -144,7 +144,7 @@ describe("the npm package installed in an empty project", function () {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("starts a cluster for a Mocha test and removes it afterwards", async () => {
+  it("provides a temporary cluster for a Mocha test", async () => {
     cpSync(example("library", "cluster.test.js"), path.join(project, "cluster.test.js"));
     const mocha = path.join(root, "node_modules", "mocha", "bin", "mocha.js");
     const { code, stdout, stderr } = await outside(project, [

@@ -36,7 +36,7 @@ needsLab.describe("a matrix on hosts from another stack", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("runs three cells concurrently on separate ports of the same hosts and cleans up", async () => {
+  it("runs three cells concurrently on the same hosts, using separate ports", async () => {
     // Make each cell's test wait for the other two tests to start, so that the run passes only if all three
     // run concurrently.
     const meet = path.join(scratch.path, "begun");
@@ -85,7 +85,7 @@ test: { command: [node, ${test}], timeout: 5m }
     assert.deepEqual(left, ["", ""]);
   });
 
-  describe("when the run creates its own machines", () => {
+  describe("a run that creates its own machines", () => {
     const machines = path.join(__dirname, "..", "lab", "run-matrix.js");
     let log: string;
     let lastRun = "";
@@ -134,7 +134,7 @@ test: { command: [node, ${test}], timeout: 5m }
         .map((one) => one.name);
     };
 
-    it("shares the machines between cells and deletes them after collecting failure evidence", async () => {
+    it("deletes the shared machines only after collecting the logs of failed cells", async () => {
       const passes = `[ "$MESOS_MATRIX_MESOS_VERSION" != ${versions[0] ?? ""} ]`;
       const { code, stderr } = await run(matrix("whole", passes, versions.slice(0, 2))).ended;
       assert.equal(code, 5, stderr);
@@ -167,7 +167,7 @@ test: { command: [node, ${test}], timeout: 5m }
       assert.deepEqual(await ofRun(), []);
     });
 
-    it("lets gc remove the machines and their clusters after the runner is killed @long", async () => {
+    it("has its machines and clusters removed by gc if it is killed @long", async () => {
       const going = run(matrix("killed", "sleep 300", versions.slice(0, 1)));
       await going.sees(/mesos=1\.4\.3: test\n/);
       going.child.kill("SIGKILL");

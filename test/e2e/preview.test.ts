@@ -32,7 +32,7 @@ describe("mesos-matrix preview", function () {
     scratch[Symbol.dispose]();
   });
 
-  it('shows everything as new before the first "up", and creates nothing', async () => {
+  it('shows everything as new before the first "up"', async () => {
     const file = write(agents("a"));
     const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);
     assert.equal(code, 10, stderr);
@@ -58,7 +58,7 @@ describe("mesos-matrix preview", function () {
     assert.equal(code, 0, stdout + stderr);
   });
 
-  it('exits with 11 for a dangerous change, which "up" applies only after confirmation', async () => {
+  it('exits with 11 for a dangerous change that "up" would ask the user to confirm', async () => {
     const file = write(agents("b"));
     const { code, stdout } = await cli(["preview", file, "--detailed-exitcode", "--json"]);
     assert.equal(code, 11, stdout);

@@ -6,7 +6,7 @@ import { sampleReport } from "../unit/report/fixtures";
 import { cli, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
-describe("mesos-matrix report and merge", function () {
+describe("mesos-matrix reporting", function () {
   it("reproduces a run's reports byte for byte", async () => {
     using scratch = new Scratch();
     writeReports(sampleReport(), scratch.path);
@@ -21,7 +21,7 @@ describe("mesos-matrix report and merge", function () {
     assert.match(table.stdout, /^20 of 24 cells passed/m);
   });
 
-  it("exits with 2 for a damaged report, naming the file and a remedy", async () => {
+  it("rejects a damaged report with an error that names the file", async () => {
     using scratch = new Scratch();
     scratch.file("report.json", '{"schema": 1, "run": ');
     const damaged = await cli(["report", scratch.path, "--format", "junit"]);
@@ -34,7 +34,7 @@ describe("mesos-matrix report and merge", function () {
     assert.match(newer.stderr, /its schema is 9, and this program reads schema 1/);
   });
 
-  it("merges the reports and evidence of several shards into one report", async () => {
+  it("merges the results of several shards into one report", async () => {
     using scratch = new Scratch();
     const whole = sampleReport();
     const folders = [0, 1, 2].map((n) => {

@@ -49,7 +49,7 @@ async function settingsOf(cluster: string | undefined): Promise<unknown> {
 }
 
 describe("run --reuse", () => {
-  it("reuses a cluster after resetting it, and removes it after the idle timeout", async () => {
+  it("reuses a cluster until its idle timeout expires", async () => {
     await using project = new Project();
     project.write({ cluster: fullCluster, command: messyTest, test: { timeout: "3m" } });
     const [first] = await project.run();
@@ -73,7 +73,7 @@ describe("run --reuse", () => {
 });
 
 describe("cluster reuse between runs @long", () => {
-  it("restores the original container settings on reset", async () => {
+  it("restores the original container settings when it resets a cluster", async () => {
     await using project = new Project();
     project.write({
       ...waiting,
@@ -92,7 +92,7 @@ describe("cluster reuse between runs @long", () => {
     assert.deepEqual(await settingsOf(cluster), created);
   });
 
-  it("clears the fault of a killed drill on reset", async () => {
+  it("undoes a killed drill's fault when it resets a cluster", async () => {
     await using project = new Project();
     project.write(waiting);
     const run = project.run();
@@ -148,7 +148,7 @@ describe("cluster reuse between runs @long", () => {
     await vanishes(first.cluster);
   });
 
-  it('does not share a cluster between concurrent runs or let "down --warm" remove a busy cluster', async () => {
+  it('protects a busy cluster from concurrent runs and from "down --warm"', async () => {
     await using project = new Project();
     project.write(quiet);
     const [first] = await project.run();
@@ -169,7 +169,7 @@ describe("cluster reuse between runs @long", () => {
     assert.deepEqual(await partsOf(first.cluster), []);
   });
 
-  it("replaces a cluster when its plan or a secret changes, without storing the secret", async () => {
+  it("replaces a cluster when its plan or a secret changes", async () => {
     await using project = new Project();
     const flags = { ...patient, credentials: { secret: { env: "LOGIN" } } };
     project.write({ ...quiet, cluster: { masters: { flags } } });
@@ -189,7 +189,7 @@ describe("cluster reuse between runs @long", () => {
     assert.deepEqual(project.clusters(), [third.cluster]);
   });
 
-  it("resets an idle cluster again if a framework has registered or a mounted folder was rebuilt", async () => {
+  it("resets an idle cluster again if a framework registered or a mounted folder changed", async () => {
     await using project = new Project();
     const built = path.join(project.scratch.path, "built");
     const build = (text: string): void => {
@@ -247,7 +247,7 @@ describe("cluster reuse between runs @long", () => {
     }
   });
 
-  it("restores the original Mesos release after test.upgrade", async () => {
+  it("restores the original Mesos release after a test has upgraded the cluster", async () => {
     await using project = new Project();
     const script =
       'curl -s "$MESOS_MATRIX_MASTER/version"; until [ -e "$MESOS_MATRIX_OUT/upgraded" ]; do sleep 0.1; done';
@@ -317,7 +317,7 @@ describe("cluster reuse between runs @long", () => {
     assert.equal((await project.run())[0].reused, true);
   });
 
-  it("collects a failed test's logs and takes its cluster out of reuse if --keep is given", async () => {
+  it("stops reusing the cluster of a failed test if --keep is given", async () => {
     await using project = new Project();
     project.write(quiet);
     const [{ cluster = "" }] = await project.run();

@@ -96,7 +96,7 @@ describe("mesos-matrix under adverse conditions", function () {
     }
   });
 
-  it("exits with 3 and prints a remedy instead of a stack trace if Docker is unreachable", async () => {
+  it("prints advice instead of a stack trace if Docker is unreachable", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["true"] }));
     const env = { DOCKER_HOST: `unix://${scratch.path}/nowhere.sock` };

@@ -23,7 +23,7 @@ const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const framework = ["node", "examples/node-framework/main.js"];
 
 describe("mesos-matrix run", function () {
-  it("passes the quickstart matrix on real Mesos and leaves nothing behind", async () => {
+  it("runs the quickstart matrix successfully on real Mesos", async () => {
     const { code, stdout, stderr } = await cli(["run", "examples/quickstart.yaml"]);
     assert.equal(code, 0, stderr + stdout);
     for (const version of ["1.4.3", "1.8.1", "1.11.0-rc1"]) {
@@ -39,7 +39,7 @@ describe("mesos-matrix run", function () {
     assert.equal((JSON.parse(ls.stdout) as { run: string }[]).filter((c) => c.run === run).length, 0);
   });
 
-  it("fails the cell and exits with 5 when agents cannot launch tasks", async () => {
+  it("fails a cell whose agents cannot launch tasks", async () => {
     using scratch = new Scratch();
     // Use the simulator, because a real agent cannot be made to fail this way.
     const agents = [{ count: 1, resources: "cpus:1;mem:512", env: { SIMULATED_FAULT: "task-launch" } }];
@@ -93,7 +93,7 @@ describe("mesos-matrix run", function () {
     }
   });
 
-  it("runs two matrices concurrently without interference between them or with other clusters", async () => {
+  it("runs two matrices concurrently without affecting other clusters", async () => {
     using scratch = new Scratch();
     const command = ["sh", "-c", `env && exec ${framework.join(" ")}`];
     const file = scratch.file("m.yaml", matrixFile({ command, versions: ["1.8.1"] }));
@@ -114,7 +114,7 @@ describe("mesos-matrix run", function () {
     }
   });
 
-  it("removes everything and exits with 130 on Ctrl-C during creation", async () => {
+  it("removes everything if Ctrl-C is pressed while a cluster is being created", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
     const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);

@@ -21,8 +21,8 @@ function withoutDocker(scratch: Scratch): {
   return { file, env, called: () => existsSync(note) };
 }
 
-describe("cell selection in mesos-matrix run", function () {
-  it("prints the cells in run order for --dry-run without calling Docker or writing files", async () => {
+describe("mesos-matrix run with cell selection options", function () {
+  it("lists the cells without running them if --dry-run is given", async () => {
     using scratch = new Scratch();
     const { file, env, called } = withoutDocker(scratch);
     const earlier = path.join(scratch.path, "earlier");
@@ -48,7 +48,7 @@ describe("cell selection in mesos-matrix run", function () {
     assert.equal(called() || existsSync(out), false);
   });
 
-  it("exits with 2 and suggests valid values for an invalid selection", async () => {
+  it("suggests valid values if the selection is invalid", async () => {
     using scratch = new Scratch();
     const { file, env, called } = withoutDocker(scratch);
     const spoilt = path.join(scratch.path, "0badbad0");

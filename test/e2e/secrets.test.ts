@@ -53,11 +53,11 @@ function clusterFile(scratch: Scratch, name: string, masters: object): string {
 
 describe("a secret in the config", function () {
   const secret = `planted-${randomBytes(8).toString("hex")}`;
-  /** Wrap the secret in a valid ACL, because a master does not start with an invalid one. */
+  /** The secret, wrapped in a valid ACL because a master does not start with an invalid ACL. */
   const acls = JSON.stringify({ run_tasks: [{ principals: { values: [secret] }, users: { type: "ANY" } }] });
   const backend = path.join(stateDir(), "pulumi");
 
-  it("reaches the test and Mesos without leaking into state, logs, reports or arguments", async () => {
+  it("is passed to the test and to Mesos without being leaked", async () => {
     using scratch = new Scratch();
     const script = 'test "$TOKEN" = "$(cat "$0")" && test -n "$TOKEN" && sleep 4';
     const tokenFile = scratch.file("token", secret);

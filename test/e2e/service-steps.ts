@@ -20,8 +20,8 @@ export const web = {
 export const services = {
   mesos: { version: "1.7.3", image: "apache" },
   timings: "fast",
-  // Use a longer ping timeout, so that a busy machine does not lose agents. Their tasks could not be replaced
-  // while Marathon is down.
+  // Use a longer ping timeout, so that agents are not lost on a busy machine. A lost agent's tasks could not
+  // be replaced while Marathon is down.
   masters: { flags: { agent_ping_timeout: "10secs" } },
   marathon: { version: "1.7.216", image: "simulator", count: 2 },
   mesosDns: "0.6.0",
@@ -155,7 +155,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
   });
 
   if (outage === undefined) return;
-  it("keeps the last known routes and marks them stale while all Marathon instances are down", async () => {
+  it("keeps serving the last known routes while all Marathon instances are down", async () => {
     const { endpoints, docker } = scene();
     const keys = (endpoints.marathon?.all ?? []).map(({ key }) => key);
     await docker(["stop", "--time", "1"], keys);

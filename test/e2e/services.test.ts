@@ -75,7 +75,7 @@ describe("a cluster with Marathon, Mesos-DNS and a load balancer", () => {
 });
 
 describe("Mesos-DNS 0.6.0 with Mesos 1.8", () => {
-  it("is rejected with a reason and a remedy before anything starts", async () => {
+  it("is rejected with an explanation before anything starts", async () => {
     using scratch = new Scratch();
     const file = scratch.file("c.yaml", clusterFile({ mesos: { version: "1.8.0", image: "simulator" } }));
     const { code, stderr } = await cli(["up", file, "--name", uniqueName("sv")]);

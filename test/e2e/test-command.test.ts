@@ -16,7 +16,7 @@ function readOutput(report: RunReport, file: string): string {
 }
 
 describe("the test command in a matrix", function () {
-  it("runs in test.image with access to the cluster network, the source and the output folder", async () => {
+  it("can access the cluster and the project's files when it runs in test.image", async () => {
     using scratch = new Scratch();
     const script = `set -e
       test "$PWD" = ${root} && test -f package.json
@@ -119,7 +119,7 @@ describe("the test command in a matrix", function () {
     assert.doesNotMatch(stderr, /: create/);
   });
 
-  it("does not break the reports by printing 200 MB with invalid UTF-8 and escape codes", async () => {
+  it("can print 200 MB of invalid UTF-8 and escape codes without breaking the reports", async () => {
     using scratch = new Scratch();
     const script = `head -c 100000000 /dev/zero | tr '\\0' x
       yes "a line of the test" | head -c 100000000

@@ -14,7 +14,7 @@ import { cli, clustersIn, quietOptions, Scratch, start, uniqueName } from "./har
 import { SteadyFramework } from "./steady-framework";
 import { ZookeeperWriter } from "./zookeeper-writer";
 
-describe("upgrading real Mesos with running tasks", () => {
+describe("a real Mesos cluster with running tasks", () => {
   const name = uniqueName("upgrade");
   const scratch = new Scratch();
   let framework: SteadyFramework | undefined;
@@ -135,7 +135,7 @@ describe("upgrading real Mesos with running tasks", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("keeps all tasks and containers during an upgrade from 1.4.3 to 1.11.0 and a downgrade back", async () => {
+  it("keeps all tasks and containers when upgraded from 1.4.3 to 1.11.0 and back", async () => {
     const first = await cli(["up", cluster("1.4.3")], { seconds: 600 });
     assert.equal(first.code, 0, first.stderr);
     const before = await containers();
@@ -162,7 +162,7 @@ describe("upgrading real Mesos with running tasks", () => {
     }
   });
 
-  it("loses no tasks or ZooKeeper writes while masters and ZooKeeper are resized @long", async () => {
+  it("loses no tasks or data when the number of masters and ZooKeeper servers changes @long", async () => {
     const steady = framework;
     assert.ok(steady);
     const server = (await deployedPlan(name)).containers.find(({ role }) => role === "zookeeper");
@@ -188,7 +188,7 @@ describe("upgrading real Mesos with running tasks", () => {
     assert.deepEqual(await writer.lost(), []);
   });
 
-  it("refuses to resize while a ZooKeeper server that the quorum needs is down @long", async () => {
+  it("cannot be resized while a ZooKeeper server needed for the quorum is down @long", async () => {
     await docker(["stop", "--time", "1", `${name}-zookeeper-2`]);
     const up = await cli(["up", cluster("1.4.3", { masters: 1, servers: 1 })], { seconds: 300 });
     assert.equal(up.code, 3, up.stderr);
@@ -228,7 +228,7 @@ describe("a test that runs during an upgrade", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("passes after the upgrade completes, and its report lists the upgrade steps", async () => {
+  it("has the upgrade steps listed in its report", async () => {
     const file = scratch.file(
       "matrix.yaml",
       [

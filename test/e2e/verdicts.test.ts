@@ -28,7 +28,7 @@ function matrix(script: string): string {
   });
 }
 
-describe("a matrix with passing, failing, flaky and refused cells", function () {
+describe("a matrix run with passing, failing, flaky and incompatible cells", function () {
   // The timeout is generous because the machine may be busy.
   this.timeout(600_000);
   let scratch: Scratch;
@@ -66,7 +66,7 @@ describe("a matrix with passing, failing, flaky and refused cells", function () 
     return found;
   };
 
-  it("gives each cell a verdict and exits with 5", async () => {
+  it("reports the correct result for each cell", async () => {
     const expected = new Map<string, Verdict>([
       ["mesos=1.4.3", "failed"],
       ["mesos=1.7.3", "failed"],
@@ -100,7 +100,7 @@ describe("a matrix with passing, failing, flaky and refused cells", function () 
     assert.equal(cellOf("1.3.0", "0.28.3").started, null);
   });
 
-  it("keeps the files of a retried attempt, and reports the retry as it happens", () => {
+  it("keeps the files from a failed attempt when it retries a cell", () => {
     const flaky = cellOf("1.8.1");
     assert.deepEqual(
       flaky.attempts.map(({ verdict, testTail }) => [verdict, testTail]),
@@ -124,7 +124,7 @@ describe("a matrix with passing, failing, flaky and refused cells", function () 
     assert.notEqual(rerun.run, report.run);
   });
 
-  it("writes reproducible reports in every format, with schema-valid JUnit", async () => {
+  it("writes reproducible reports in every format", async () => {
     const readOutput = (name: string): string => readFileSync(path.join(report.out, name), "utf8");
     const files = { json: "report.json", junit: "junit.xml", markdown: "report.md", html: "report.html" };
     for (const [format, file] of Object.entries(files)) {

@@ -21,7 +21,7 @@ const summary = ({ cells }: RunReport): string[] =>
   cells.map(({ verdict, reused }) => `${verdict} on a ${reused === true ? "warm" : "new"} cluster`);
 
 describe("run --watch", () => {
-  it("reruns failed cells first when a file is saved, ignoring files that the test writes", async () => {
+  it("reruns the failed cells first when the user saves a file", async () => {
     await using project = new Project();
     const script = 'date >"log-$$"; date >>ignored; ! grep -qx "$MESOS_MATRIX_MESOS_VERSION" broken';
     project.write({ ...settings, versions: ["1.8.1", "1.11.0"], command: ["sh", "-c", script] });
@@ -54,7 +54,7 @@ describe("run --watch", () => {
     assert.match(stderr, /^ignoring log-\d+, log-\d+, which the test seems to write/m);
   });
 
-  it("survives an invalid matrix file and replaces only the clusters whose settings changed @long", async () => {
+  it("replaces only the affected clusters when the matrix file is edited @long", async () => {
     await using project = new Project();
     const both = { ...settings, versions: ["1.8.1", "1.11.0"], command: ["echo"] };
     project.write({ ...settings, command: ["true"] });
@@ -76,7 +76,7 @@ describe("run --watch", () => {
     assert.equal(project.clusters().length, 2);
   });
 
-  it("cancels a running test when a file is saved again, and keeps its cluster @long", async () => {
+  it("cancels a running test when a file is saved again @long", async () => {
     await using project = new Project();
     project.write({ ...settings, command: ["sleep", "600"], test: { ...settings.test, timeout: "10m" } });
     const running = project.start("run", "matrix.yaml", "--watch", "--json");

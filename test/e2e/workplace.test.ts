@@ -40,7 +40,7 @@ async function refusingProxy(): Promise<{ env: Record<string, string>; asked: st
 describe("mesos-matrix in a corporate environment", function () {
   this.timeout(600_000);
 
-  describe("with a proxy and a new state folder with special characters in its name", () => {
+  describe("mesos-matrix behind a proxy, with special characters in its state path", () => {
     const name = uniqueName("work");
     let scratch: Scratch;
     let proxy: Awaited<ReturnType<typeof refusingProxy>>;
@@ -112,7 +112,7 @@ describe("mesos-matrix in a corporate environment", function () {
     });
   });
 
-  it("runs cells one at a time in a small subnet and exempts them from Docker's proxy settings", async () => {
+  it("runs cells in a small subnet, bypassing Docker's proxy settings", async () => {
     using scratch = new Scratch();
     // Give the docker client a proxy address at which nothing listens, so that any proxied request from the
     // test container fails.
@@ -142,7 +142,7 @@ urllib.request.urlopen("http://" + os.environ["MESOS_MATRIX_MASTER"] + "/version
   });
 
   needsRoot("start an engine with routes of its own").it(
-    "names the failed container even if a VPN is active, logging is off and the user has no name",
+    "names the failed container on a machine that has a VPN and no Docker logs",
     async () => {
       using scratch = new Scratch();
       await using engine = await OwnEngine.start({ flags: ["--log-driver=none"] });

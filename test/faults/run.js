@@ -26,7 +26,7 @@ function copyTree(copy) {
 }
 
 /**
- * Runs the tests that should catch these faults. A fault with a `grep` filter must be tested alone.
+ * Runs the tests that should catch the given faults. A fault with a `grep` filter must be tested alone.
  * @param {string} copy @param {Fault[]} faults
  */
 async function test(copy, faults) {

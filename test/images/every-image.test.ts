@@ -53,7 +53,7 @@ const master = serving(
   get("/version"),
 );
 
-describe("local image builds", function () {
+describe("the local image builder", function () {
   this.timeout(1_800_000);
   const apache = (): ReturnType<typeof apacheImage> => apacheImage("1.11.0", options);
   /**
@@ -65,7 +65,7 @@ describe("local image builds", function () {
     for (const reference of createdImages) await docker(["rmi", reference]);
   });
 
-  it("builds an apache image with a working master and executors that any user can load", async () => {
+  it("builds an apache image with a working master and executors", async () => {
     const image = await apache();
     assert.match(await shell(image, master), /"version":"1\.11\.0"/);
     const load =
@@ -149,7 +149,7 @@ describe("local image builds", function () {
     assert.match(await shell(image, "hello; mesos-agent --version"), /Hello, world!\nmesos 1\.11\.0/);
   });
 
-  it("adds a Java runtime that any user can run to both the apache image and a custom image", async () => {
+  it("adds a Java runtime for all users to both apache and custom images", async () => {
     const script = "java -version; cat /usr/lib/mesos/VERSION; test -r /usr/lib/libmesos-1.11.0.so";
     const image = await withJava({ ...(await apache()), env: {} }, options);
     assert.match(await shell(image, script), /^1\.11\.0$/m);
@@ -184,7 +184,7 @@ describe("local image builds", function () {
     assert.match(await shell(image, master), /"version":"1\.11\.0"/);
   });
 
-  it("passes build arguments to a user's Dockerfile and reuses the cached image", async () => {
+  it("passes build arguments to a user's Dockerfile", async () => {
     using scratch = new Scratch();
     const note = uniqueName("build");
     scratch.file("Dockerfile", `FROM ${localBase}\nARG NOTE\nRUN echo "$NOTE" >/note\n`);

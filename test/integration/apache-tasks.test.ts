@@ -13,7 +13,7 @@ import { runTasks, type TaskUpdate } from "./run-tasks";
 const of = (updates: readonly TaskUpdate[], id: string): TaskUpdate[] =>
   updates.filter(({ task }) => task === id);
 
-describe("task execution on real Mesos with executor authentication and domain sockets", function () {
+describe("a real Mesos cluster with executor authentication and domain sockets", function () {
   this.timeout(900_000);
   const name = uniqueName("it");
   const scratch = new Scratch();
@@ -80,7 +80,7 @@ describe("task execution on real Mesos with executor authentication and domain s
     });
   });
 
-  it("saves task output as evidence and gives the first failure as the likely cause", async () => {
+  it("reports the first task failure as the likely cause of a failed test", async () => {
     const plan = localPlan(name);
     assert.ok(plan);
     const now = new Date().toISOString();

@@ -117,14 +117,14 @@ describe("likelyCause with faults injected into real containers", function () {
     ["agent-2-1", "old-agent", /agent-2-1 of Mesos 0\.28\.3 is ignored by masters of 1\.11\.0/],
   ];
   for (const [agent, id, says] of planted) {
-    it(`diagnoses "${id}" for ${agent}`, () => {
+    it(`diagnoses the fault on ${agent} as "${id}"`, () => {
       const cause = likelyCause(only(evidence, "zookeeper-1", master, agent));
       assert.equal(cause.id, id, cause.text);
       assert.match(cause.text, says);
     });
   }
 
-  it('diagnoses "offers" if a framework declines every offer', async () => {
+  it('reports the cause "offers" if a framework declines every offer', async () => {
     const { plan } = cluster;
     const started = new Date().toISOString();
     const address = plan.containers.find((c) => c.key === master)?.address ?? "";
@@ -141,7 +141,7 @@ describe("likelyCause with faults injected into real containers", function () {
     );
   });
 
-  it('diagnoses "hostname" for a failed name lookup and "unknown" if nothing matches', async () => {
+  it("distinguishes a failed hostname lookup from an unknown cause", async () => {
     const failing = async (script: string): Promise<TestEvidence> => {
       const started = new Date().toISOString();
       const testOutput = new TestLines();
@@ -171,7 +171,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.match(unknown.text, /^not known\n/);
   });
 
-  it("collects the cluster's diagnostics and merges its events into a timeline", async () => {
+  it("merges the cluster's events into a timeline", async () => {
     const { out } = jobOf(cluster);
     const kept = await keepEvidence(jobOf(cluster), notReady, undefined, ["out of order"]);
     assert.deepEqual(kept.warnings, []);
@@ -215,7 +215,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.deepEqual(order, order.toSorted());
   });
 
-  it('diagnoses "loopback" if a third-party libprocess driver listens on 127.0.0.1', async () => {
+  it('reports the cause "loopback" if a third-party libprocess driver listens on 127.0.0.1', async () => {
     const kind = foreignKinds.find(({ name }) => name === "mesos-go-driver");
     assert.ok(kind);
     const address = (key: string): string =>
@@ -241,7 +241,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.deepEqual(driver.said("subscribed"), []);
   });
 
-  it('diagnoses "quorum", "offers" and "zookeeper-down" in turn as the faults change', async () => {
+  it("updates its diagnosis as the injected faults change", async () => {
     const resources = "cpus(prod):1;mem(prod):128;disk(prod):10;ports:[31000-31001]";
     const spec = clusterSpec({
       name: uniqueName("why"),

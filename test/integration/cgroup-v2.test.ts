@@ -10,7 +10,7 @@ import { needsLab } from "../needs-root";
 describe("the cgroup v2 compatibility library", function () {
   this.timeout(600_000);
 
-  it("requires no symbol versions, so it loads with any C library", async () => {
+  it("requires no versioned symbols, so that it loads with any C library", async () => {
     const library = Buffer.from(await cgroupViewLibrary("x86_64", quietOptions), "base64");
     assert.ok(library.includes("libdl.so.2"));
     assert.ok(!library.includes("GLIBC_"));
@@ -59,7 +59,7 @@ needsLab.describe("an SSH host with only cgroup v2", function () {
     assert.equal(code, 0, stderr);
   });
 
-  it("removes LD_PRELOAD from the agent's environment so that tasks do not inherit it", async () => {
+  it("does not let tasks inherit the agent's LD_PRELOAD", async () => {
     assert.match((await runAs("wrapper", "env")).stdout, /^LD_PRELOAD=.*cgroup-view/m);
     const { stdout } = await runAs("mesos-slave", "env");
     assert.match(stdout, /^PATH=/m);

@@ -33,7 +33,7 @@ describe("the Clusterd package image", function () {
     assert.equal(code, 0, stderr);
   });
 
-  it("runs a cluster and its tasks with a signing key stored next to the config file", async () => {
+  it("runs a cluster when built with a signing key stored next to the config file", async () => {
     const packages = await repository.publish("noble", {
       deb,
       release,
@@ -61,7 +61,7 @@ describe("the Clusterd package image", function () {
       (error: unknown) => (error instanceof Error ? error.message : String(error)),
     );
 
-  it("fails with a one-line error if the packages are not signed by the given key", async () => {
+  it("fails to build if the packages are not signed with the given key", async () => {
     await repository.key("expired", { expired: true });
     await repository.key("other");
     const of = (suite: string, signedBy: string): Promise<string> =>
@@ -84,7 +84,7 @@ describe("the Clusterd package image", function () {
     );
   });
 
-  it("fails with a one-line error if no package matches the architecture or release", async () => {
+  it("fails to build if no package matches the architecture or release", async () => {
     const key = `${repository.address}/publisher.asc`;
     const arm = await repository.publish("arm", { deb, release, processor: "arm64", signedBy: "publisher" });
     assert.match(

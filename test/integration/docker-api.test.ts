@@ -7,7 +7,7 @@ import { engineRequest } from "../../engine/docker-api";
 import { withEnv } from "./with-env";
 
 describe("an API request to a Docker engine without a local socket", () => {
-  it("goes through the docker client and reports the engine's error message", async () => {
+  it("falls back to the docker client without losing the engine's error message", async () => {
     // Use the real docker client with a fake engine, so that no real engine has to listen on a TCP port.
     const engine = createServer((request, response) => {
       if (request.url === "/refused") response.writeHead(409).end('{"message":"the name is taken"}\n');

@@ -61,7 +61,7 @@ describe("Docker engine queries", () => {
   });
 
   for (const way of ["socket", "client"] as const) {
-    describe(`through the Docker ${way}`, () => {
+    describe(`a query through the Docker ${way}`, () => {
       before(() => (refuseOurs = way === "client"));
       afterEach(() => assert.deepEqual([...served], [way]));
 

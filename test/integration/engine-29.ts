@@ -92,7 +92,7 @@ function changeOf(url: string): ((body: Json) => Json) | undefined {
   return undefined;
 }
 
-/** Drops empty values. */
+/** Returns the config without its null and empty-string values. */
 function filled(config: Json): Json {
   return Object.fromEntries(Object.entries(config).filter(([, value]) => value !== null && value !== ""));
 }

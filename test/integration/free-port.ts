@@ -1,8 +1,8 @@
 import { createServer } from "node:net";
 
 /**
- * Use ports below the ephemeral range, so that another program does not take a port before the test listens
- * on it.
+ * The range of ports to hand out. It is below the ephemeral range, so that another program does not take a
+ * port before the test listens on it.
  */
 const [first, count] = [11_000, 19_000];
 let tried = process.pid * 61;

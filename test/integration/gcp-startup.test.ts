@@ -73,7 +73,7 @@ needsLab.describe("the Google Cloud startup script", () => {
         ...["sh", `/home/${gcpUser}`, gcpUser],
       );
 
-  it("prepares a bare Debian system and then presents the pinned host key", async () => {
+  it("sets up a bare Debian system to use the pinned SSH host key", async () => {
     assert.equal((await login()).code, 255, "before, another key answers");
     // Simulate a Google guest agent that starts late. The startup script must wait for it to create the user,
     // and must not create the user itself.

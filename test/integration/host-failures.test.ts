@@ -20,7 +20,7 @@ import { eventually } from "./mesos";
 /** Overrides for a host's SSH login settings, which tests use to make the login fail. */
 type Change = Partial<SshHostSpec["login"]>;
 
-needsLab.describe("SSH host checks", () => {
+needsLab.describe("the SSH host check", () => {
   let lab: Lab;
   let scratch: Scratch;
 
@@ -77,14 +77,14 @@ needsLab.describe("SSH host checks", () => {
     assert.match(unreachable.map(({ why }) => why).join(), /^host h1 .*gone/);
   });
 
-  it("accepts a healthy host and returns its address and port information", async () => {
+  it("returns the address and ports of a healthy host", async () => {
     const remote = await site(host(1));
     assert.equal(remote.hosts[0]?.ip, lab.host(1).address);
     assert.deepEqual(remote.ports["master-1"]?.listen, [5050]);
     assert.equal(remote.callerIp, lab.network.caller);
   });
 
-  it("accepts a key from ssh-agent, and fails if ssh-agent has no keys", async () => {
+  it("accepts a key from ssh-agent, if ssh-agent has one", async () => {
     const socket = path.join(scratch.path, "agent");
     const agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: "ignore" });
     const before = process.env.SSH_AUTH_SOCK;
@@ -104,7 +104,7 @@ needsLab.describe("SSH host checks", () => {
     }
   });
 
-  it("reports a rejected login with the user name and key file", async () => {
+  it("names the user and the key file when a login is rejected", async () => {
     const { identity } = lab;
     assert.match(
       await errorFor(1, { user: "nobody-here" }),
@@ -141,7 +141,7 @@ needsLab.describe("SSH host checks", () => {
     );
   });
 
-  it("reports an unknown host key with its fingerprint and how to accept it", async () => {
+  it("explains how to accept an unknown host key", async () => {
     const unknown = await errorFor(1, { hostKey: undefined, knownHosts: scratch.file("empty", "") });
     const key = lab.host(1).hostKey;
     const fingerprint = run("ssh-keygen", "-lf", scratch.file("key.pub", `${key}\n`)).split(" ")[1] ?? "";
@@ -191,7 +191,7 @@ needsLab.describe("SSH host checks", () => {
     }
   });
 
-  it("reports an operating system that cannot be prepared", async () => {
+  it("reports an operating system that it cannot set up automatically", async () => {
     const release = await lab.host(2).must("cat", "/etc/os-release");
     lab.host(2).write("/etc/os-release", 'PRETTY_NAME="Alpine Linux v3.19"\nID=alpine\n');
     try {

@@ -10,7 +10,7 @@ import { eventually } from "./mesos";
 
 const needs: HostNeeds = { cgroupV1: false, engineBelow: undefined };
 
-needsLab.describe("the host preparation scripts", () => {
+needsLab.describe("host preparation", () => {
   let lab: Lab;
   /**
    * Host 1 is a minimal Debian system, host 2 has a user without Docker access, and host 3 has a full disk.
@@ -72,7 +72,7 @@ needsLab.describe("the host preparation scripts", () => {
     assert.deepEqual(await check(user, { now: now() }), { code: 0, stdout: "", stderr: "" });
   });
 
-  it("reports that Docker is missing and suggests installing it or setting `prepare: true`", async () => {
+  it("suggests installing Docker or setting `prepare: true` if Docker is missing", async () => {
     const { code, stderr } = await check(bare);
     assert.equal(code, 1);
     assert.equal(
@@ -84,7 +84,7 @@ needsLab.describe("the host preparation scripts", () => {
     assert.equal(preparing.stdout, "h1: will install Docker from Debian's packages\n");
   });
 
-  it("refuses to prepare an unsupported operating system and names it", async () => {
+  it("names the operating system if it is unsupported", async () => {
     const release = await lab.host(bare).must("cat", "/etc/os-release");
     lab.host(bare).write("/etc/os-release", 'PRETTY_NAME="Alpine Linux v3.19"\nID=alpine\n');
     try {
@@ -137,7 +137,7 @@ needsLab.describe("the host preparation scripts", () => {
     assert.match(stderr, /^h2: Docker 20\.10\S* cannot run the images .* need an engine before 20;/);
   });
 
-  it("installs Docker and raises sshd's session limits, and can safely be run twice", async () => {
+  it("installs Docker and configures sshd idempotently", async () => {
     // Add an unreachable apt source, like the old Debian backports that cloud images still list.
     lab.host(bare).write("/etc/apt/sources.list.d/gone.list", "deb file:/nonexistent gone main\n");
     const first = await prepare(bare, "prepare");
@@ -178,7 +178,7 @@ needsLab.describe("the host preparation scripts", () => {
     assert.match(broken.stderr, /NoSuchOption[^]*^h3: sshd does not take its configuration any more/m);
   });
 
-  it("refuses logins until it has rebooted the host once to enable cgroup v1", async () => {
+  it("blocks logins until the host has rebooted with cgroup v1 enabled", async () => {
     const host = lab.host(user);
     // Simulate a kernel that booted with only cgroup v2. A lab host has no boot loader, and always boots with
     // cgroup v1.
@@ -251,7 +251,7 @@ needsLab.describe("the host preparation scripts", () => {
       return `${/inet6 ([^/]+)/.exec(shown)?.[1] ?? ""}%eth0`;
     };
 
-    it("limits outside machines to SSH and explicitly opened ports, but lets peers reach every port", async () => {
+    it("blocks outside machines from all ports except SSH and those explicitly opened", async () => {
       const before = await rules(user);
       const outside = lab.network.outsider();
       const { address } = lab.host(user);

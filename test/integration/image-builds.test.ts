@@ -33,7 +33,7 @@ for (const buildKit of ["0", "1"]) {
     });
     after(() => environment[Symbol.dispose]());
 
-    it("builds from a base image id and reports progress regardless of builder settings", async () => {
+    it("accepts a base image id regardless of the builder settings", async () => {
       const progress: string[] = [];
       await build(`RUN echo "--- halfway" # ${uniqueName("x")}`, {
         ...quietOptions,

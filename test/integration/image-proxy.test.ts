@@ -27,7 +27,7 @@ const egg = "mesos.scheduler-1.4.3.linux-x86_64.tar.gz";
 
 // These tests use tinyproxy. It forwards every request to the test server, so packages.test is reachable only
 // through the proxy.
-describe("image builds behind an authenticated proxy on localhost", () => {
+describe("an image build behind an authenticated proxy on localhost", () => {
   const scratch = new Scratch();
   const files = new Map<string, string | Buffer>([
     ["/hello", "hello through the proxy\n"],
@@ -116,7 +116,7 @@ describe("image builds behind an authenticated proxy on localhost", () => {
 
   const apt = "/usr/lib/apt/apt-helper download-file http://packages.test/hello /tmp/hello";
 
-  it("lets apt download through the proxy and leaves no proxy settings in the image", async () => {
+  it("lets apt use the proxy without leaving proxy settings in the image", async () => {
     using _ = withEnv({ HTTP_PROXY: address() });
     const { reference } = await install(`${apt}\necho "--- using $http_proxy"`);
     await assertNoProxyIn(reference);
@@ -124,7 +124,7 @@ describe("image builds behind an authenticated proxy on localhost", () => {
     assert.match(progress.join("\n"), /using http:\/\/ann:\[secret\]@127/);
   });
 
-  it("names the proxy and hides the password when the password is wrong", async () => {
+  it("reports a wrong proxy password without revealing it", async () => {
     using _ = withEnv({ http_proxy: address(`wrong${password}`) });
     await assert.rejects(install(`echo $http_proxy\n${apt}`), (error: Error) => {
       assert.match(error.message, /40[17][^]*\nA download failed with the proxy http:\/\/ann:\[secret\]@127/);
@@ -150,7 +150,7 @@ describe("image builds behind an authenticated proxy on localhost", () => {
     await assertNoProxyIn(reference);
   });
 
-  it("names the proxy when it rejects pip's request", async () => {
+  it("names the proxy in the error if the proxy rejects pip's request", async () => {
     using _ = withEnv({
       https_proxy: address(`wrong${password}`),
       PIP_INDEX_URL: "https://packages.test/simple",

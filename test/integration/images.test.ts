@@ -64,7 +64,7 @@ describe("resolveImages with a registry", function () {
     assert.equal((await resolveImages(cluster, quiet)).masters?.source, "engine");
   });
 
-  it("falls back to a local build only if the unreachable image source is the default", async () => {
+  it("builds locally if the registry is unreachable, but only for the default image source", async () => {
     const nowhere: RegistrySpec = { address: "127.0.0.1:1", login: undefined };
     const { masters } = await resolveImages(
       spec("1.7.1", { kind: "mesosphere", usual: true }, nowhere),
@@ -81,7 +81,7 @@ describe("resolveImages with a registry", function () {
     assert.equal(masters?.reference, `${registry.address}/mesosphere/mesos-master:1.4.0-2.0.1.ubuntu1404`);
   });
 
-  it("reports a missing image with similar tags and alternative sources", async () => {
+  it("suggests similar tags and other sources if an image is missing", async () => {
     const text = await refusal(resolveImages(spec("1.5.3", mesosphere, mirror), quiet));
     assert.match(text, /there is no image 127\.0\.0\.1:\d+\/mesosphere\/mesos-master:1\.5\.3/);
     assert.match(text, /the tags near 1\.5\.3 are 1\.5\.0, 1\.7\.1/);
@@ -142,7 +142,7 @@ describe("resolveImages with a registry", function () {
     assert.match(text, /^no real image of Mesos 1\.9\.0-rc1 .*\n.*own build.*\n.*simulator$/);
   });
 
-  it("keeps the pinned image when a tag moves, and reports the move on refresh", async () => {
+  it("keeps the pinned image until a refresh, even if its tag has moved", async () => {
     const tag = uniqueName("moving");
     const second = await tinyImage(uniqueName("second"));
     await registry.push(`my/mesos:${tag}`, first);
@@ -241,7 +241,7 @@ describe("resolveImages with a registry that requires a login", function () {
     await docker(["rmi", "--force", image]).catch(() => undefined);
   });
 
-  it("fails with a remedy if the credentials are missing or wrong", async () => {
+  it("explains what to do if the credentials are missing or wrong", async () => {
     const without = { address: registry.address, login: undefined };
     const text = await refusal(resolveImages(spec("1.7.1", custom, without), quiet));
     assert.match(
@@ -253,7 +253,7 @@ describe("resolveImages with a registry that requires a login", function () {
     assert.doesNotMatch(wrong, /wrong-one-9/);
   });
 
-  it("pulls with valid credentials without leaking them into arguments, settings or results", async () => {
+  it("pulls with valid credentials without leaking them", async () => {
     using scratch = new Scratch();
     const log = path.join(scratch.path, "words");
     const real = (process.env.PATH ?? "")

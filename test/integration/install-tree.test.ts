@@ -113,7 +113,7 @@ describe("an image built from a `make install` tree", function () {
     }
   });
 
-  it("fails before calling Docker and lists each missing library with the files that need it", async () => {
+  it("fails early with a list of missing libraries and the files that need them", async () => {
     using tree = new SmallTree();
     rmSync(path.join(tree.folder, "usr/local/lib/libown.so.1"));
     rmSync(path.join(tree.borrowed, "libborrowed.so.1"));

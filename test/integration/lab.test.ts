@@ -5,7 +5,7 @@ import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { needsLab } from "../needs-root";
 
-needsLab.describe("the SSH host lab", () => {
+needsLab.describe("the lab of emulated SSH hosts", () => {
   let lab: Lab;
 
   before(async () => {

@@ -35,7 +35,7 @@ describe("MesosCluster in a user's Pulumi program", () => {
   let stack: Stack | undefined;
   after(() => remove(stack, name));
 
-  it("uses the Docker provider from its options and becomes ready before its dependents start", async () => {
+  it("becomes ready before the resources that depend on it are created", async () => {
     ({ stack } = await openStack(name, () => {
       const providers = [new docker.Provider("mine")];
       const cluster = new MesosCluster("ci", { ...settings, name }, { providers });

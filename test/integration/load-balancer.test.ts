@@ -122,7 +122,7 @@ describe("the load balancer", () => {
     );
   });
 
-  it("fails over to the other Marathon instance and subscribes to its events", async () => {
+  it("fails over to the other Marathon instance", async () => {
     const [first, second] = scene.marathons;
     const gone = first.followers > 0 ? first : second;
     const other = gone === first ? second : first;
@@ -143,7 +143,7 @@ describe("the load balancer", () => {
     }
   });
 
-  it("reports an app with an invalid label and keeps serving the other apps", async () => {
+  it("keeps serving the other apps if one app has an invalid label", async () => {
     const bad = webApp({ HAPROXY_0_VHOST: "bad host }\n  bind *:2222" }, "/bad", 10_001);
     scene.say([bad, webApp()], scene.tasks.slice(0, 1));
     const status = await scene.balancer.until("bad is refused", ({ refused }) => refused.length > 0);
@@ -159,7 +159,7 @@ describe("the load balancer", () => {
     assert.match(page, /\/bad/);
   });
 
-  it("rejects an app whose port is already in use and keeps serving the other apps", async () => {
+  it("keeps serving the other apps if one app's port is already in use", async () => {
     const taken = webApp({ HAPROXY_0_PORT: "9999" }, "/taken", 10_002);
     const listener = 'require("http").createServer((_, answer) => answer.end()).listen(9999, "0.0.0.0")';
     await docker(["exec", "--detach", scene.balancer.container, "node", "-e", listener]);
@@ -171,7 +171,7 @@ describe("the load balancer", () => {
     assert.deepEqual(await scene.answering(6), ports(scene.tasks));
   });
 
-  it("serves the last known routes, marked as stale, if it restarts while Marathon is down", async () => {
+  it("serves the last known routes if it restarts while Marathon is down", async () => {
     await Promise.all(scene.marathons.map((marathon) => marathon.stop()));
     try {
       const stale = await scene.balancer.until("the routes are stale", (status) => status.stale);

@@ -53,7 +53,7 @@ describe("SSH key selection for Pulumi", () => {
     return (await remoteShell(host)).privateKey as string | undefined;
   };
 
-  it("prefers ssh-agent, but uses the default key file if ssh-agent has no keys or is not running", async () => {
+  it("uses the default key file only if ssh-agent has no keys or is not running", async () => {
     const usual = key("id_ed25519");
     assert.equal(await chosen(), readFileSync(usual, "utf8"));
     run("ssh-add", "-q", usual);
@@ -100,7 +100,7 @@ describe("SSH key selection for Pulumi", () => {
     assert.equal(await hostKey("ssh-rsa"), "ssh-rsa");
   });
 
-  it("uses ssh-agent for a passphrase-protected key that ssh-agent holds", async () => {
+  it("uses a passphrase-protected key if it is loaded in ssh-agent", async () => {
     const locked = key("locked", "secret");
     run("ssh-add", "-q", key("other"));
     await assert.rejects(chosen(locked), /cannot use the private key \S+locked, .*\n.* \(ssh-add\)/);

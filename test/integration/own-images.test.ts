@@ -62,7 +62,7 @@ async function resolved(image: ImageSource, messages: string[] = []): Promise<st
   );
 }
 
-describe("custom images", function () {
+describe("a cluster with custom images", function () {
   const sources = new Sources();
   const name = uniqueName("own");
   const images = new Set<string>();
@@ -95,7 +95,7 @@ describe("custom images", function () {
     return { id, image: label };
   };
 
-  it("runs a Mesos commit with masters from an archive and agents from a Dockerfile", async () => {
+  it("can take its master image from an archive and its agent image from a Dockerfile", async () => {
     await sources.archive(`mesos-${commit}.tar`, await sources.image("1.8.0-rc3"));
     const dockerfile = `FROM ${base}\nARG FROM\nENV SIMULATED_MESOS=$FROM\nCOPY note /note\n`;
     sources.context(`agent-${commit}`, dockerfile);
@@ -140,7 +140,7 @@ describe("custom images", function () {
     );
   });
 
-  it("rejects a missing, invalid or multi-image archive and suggests a remedy", async () => {
+  it("fails to start if an archive is missing, is invalid or contains several images", async () => {
     const archive = (file: string): ImageSource => ({ kind: "archive", file: path.join(sources.path, file) });
     assert.match(
       await resolved(archive("none.tar")),
@@ -159,7 +159,7 @@ describe("custom images", function () {
     );
   });
 
-  it("reports a broken Dockerfile with the last lines of the build output", async () => {
+  it("shows the end of the build output if a Dockerfile is broken", async () => {
     const build = (context: string): ImageSource => ({
       kind: "build",
       context,

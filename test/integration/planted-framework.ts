@@ -1,7 +1,7 @@
 import { recordsOf } from "./record-io";
 
 /**
- * Runs a v1 HTTP framework that declines every offer until it reaches an offer limit or times out.
+ * Runs a v1 HTTP framework that declines every offer, until it has declined enough offers or times out.
  * @param role the framework's role
  * @returns how many offers it declined
  */

@@ -45,7 +45,7 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
     await lab[Symbol.asyncDispose]();
   });
 
-  it("reports a host's missing prerequisites and their remedies in the preview", async () => {
+  it("lists a host's missing prerequisites in the preview", async () => {
     const { code, stdout, stderr } = await stack.pulumi("preview");
     assert.notEqual(code, 0);
     const output = `${stdout}${stderr}`;
@@ -69,7 +69,7 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
       );
   });
 
-  it("prepares the hosts, starts the cluster and exposes only SSH", async () => {
+  it("starts a cluster on hosts that expose only their SSH port", async () => {
     await stack.must("up", "--yes", "--skip-preview");
     for (const host of [1, 3])
       assert.match(await lab.host(host).must("docker", "ps", "--format", "{{.Names}}"), /agent|master/);
@@ -88,7 +88,7 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
     assert.deepEqual(await closedPorts(second, first, [2181, 5050]), [], "the hosts reach each other");
   });
 
-  it('changes nothing on a second "up" and stores the private key only as a secret', async () => {
+  it('changes nothing on a second "up"', async () => {
     assert.deepEqual(Object.keys(changes(await stack.must("up", "--yes", "--skip-preview", "--json"))), [
       "same",
     ]);
@@ -97,7 +97,7 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
     assert.doesNotMatch(state, /PRIVATE KEY/);
   });
 
-  it("removes its firewall rules and sshd config on destroy but leaves Docker installed", async () => {
+  it("makes firewall and sshd changes that pulumi destroy reverts", async () => {
     for (const host of [1, 2, 3]) assert.notDeepEqual(await rules(host), []);
     await stack.must("destroy", "--yes", "--skip-preview");
     for (const host of [1, 2, 3]) {

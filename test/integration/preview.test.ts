@@ -83,7 +83,7 @@ function kinds(base: Config, scene: ChangeScene): Set<string> {
 const shown = new Set<string>();
 
 /**
- * Selects as few scenarios as possible to cover every kind of change that earlier suites have not covered.
+ * Selects the fewest scenarios that cover the kinds of change not yet covered by earlier suites.
  * test/unit/plan/changes.test.ts checks all the scenarios without Docker.
  */
 function needed(base: Config, scenes: readonly ChangeScene[]): ChangeScene[] {

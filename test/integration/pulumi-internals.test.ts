@@ -16,7 +16,7 @@ import type { StackState } from "../../automation/pulumi/state";
 import { ImageDelivery } from "../../components/hosts/image-delivery";
 import { Scratch, uniqueName } from "../e2e/harness";
 
-describe("Pulumi behaviour that mesos-matrix depends on", () => {
+describe("Pulumi (internals that mesos-matrix relies on)", () => {
   const name = uniqueName("internals");
   const [imageHere, imageThere] = ["a", "b"].map((digit) => `sha256:${digit.repeat(64)}`) as [string, string];
   const usualBackend = process.env.PULUMI_BACKEND_URL;
@@ -70,7 +70,7 @@ describe("Pulumi behaviour that mesos-matrix depends on", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("reports through `Output.isKnown` whether a remote image id is known during a preview", () => {
+  it("exposes `Output.isKnown`, which shows whether a value is known during a preview", () => {
     assert.deepEqual(
       runs.map(({ image }) => image),
       [imageHere, imageThere, imageThere],
@@ -84,19 +84,19 @@ describe("Pulumi behaviour that mesos-matrix depends on", () => {
     );
   });
 
-  it("records the updating process in a lock file", () => {
+  it("writes a lock file that identifies the process running an update", () => {
     assert.match(runs[1]?.holder ?? "", /pulumi\0up\0/);
     assert.equal(lockHolder(name), undefined);
   });
 
-  it("stores the same resources in the state file that `pulumi stack export` prints", async () => {
+  it("keeps a state file whose resources match the output of `pulumi stack export`", async () => {
     const { resources = [] } = (await stack.exportStack()).deployment as StackState;
     assert.ok(resources.length > 2);
     assert.equal(isKnown(name), true);
     assert.deepEqual(readStateFile(name)?.resources, resources);
   });
 
-  it("runs every command through `PulumiCommand.run` and includes its output in errors", async () => {
+  it("runs every command through `PulumiCommand.run`", async () => {
     await assert.rejects(stack.getConfig("absent"), { message: /^pulumi config failed: [^\n]*absent/ });
   });
 

@@ -37,7 +37,7 @@ describe("pulumi up", function () {
     await stack[Symbol.asyncDispose]();
   });
 
-  it("returns when the cluster is ready and prints the masters' local web UI addresses", async () => {
+  it("returns once the cluster is ready", async () => {
     const text = await stack.must("up", "--yes", "--skip-preview");
     const url = /master-1: "(http:\/\/127\.0\.0\.1:\d+)"/.exec(text)?.[1];
     assert.ok(url, text);
@@ -49,7 +49,7 @@ describe("pulumi up", function () {
     assert.equal(state.version, "1.4.3");
   });
 
-  it("changes nothing on a second run and shows no drift on refresh", async () => {
+  it("changes nothing on a second run", async () => {
     const events = await stack.must("up", "--yes", "--skip-preview", "--json");
     assert.deepEqual(Object.keys(changes(events)), ["same"]);
     // Check that no RPC responses were logged, because the Pulumi SDK's debug log would include their
@@ -97,7 +97,7 @@ describe("pulumi up", function () {
     }
   });
 
-  it("adds a third agent without touching the other containers, and rechecks readiness", async () => {
+  it("adds a third agent without touching the other containers", async () => {
     const before = await ids();
     stack.configure(await cluster("1.4.3", 3));
     const preview = JSON.parse(await stack.must("preview", "--json")) as {
@@ -119,7 +119,7 @@ describe("pulumi up", function () {
     assert.equal((await leadingState([await master()]))?.slaves.length, 3);
   });
 
-  it("replaces masters and agents for a new version but keeps ZooKeeper data and agent ids", async () => {
+  it("keeps ZooKeeper data and agent ids when the Mesos version changes", async () => {
     const before = await ids();
     const agentIds = (await leadingState([await master()]))?.slaves.map((s) => s.id).sort();
     const frameworkId = await subscribeOnce(await master());
@@ -139,7 +139,7 @@ describe("pulumi up", function () {
     assert.equal(await readNode(zookeeper, "/planted"), "by the test");
   });
 
-  it("warns about a dangerous change and gives an agent with new attributes a fresh work_dir", async () => {
+  it("warns that changing an agent's attributes causes its running tasks to be lost", async () => {
     const before = (await leadingState([await master()]))?.slaves.map((s) => s.id) ?? [];
     const changed = await cluster("1.8.1", 3);
     stack.configure({

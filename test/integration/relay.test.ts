@@ -68,7 +68,7 @@ describe("the cluster network relay", function () {
     await removeLeftovers(cluster);
   });
 
-  it("handles large concurrent transfers and half-closed connections while a client is stalled", async () => {
+  it("keeps handling large transfers while another client is stalled", async () => {
     const echo = await tunnels.publish(server, 7);
     const stalled = dial(echo).pause();
     stalled.write(Buffer.alloc(20e6));
@@ -99,7 +99,7 @@ describe("the cluster network relay", function () {
     await assert.rejects(buffer(dial(proxy).end("GET / HTTP/1.0\r\n\r\n")), /ECONNRESET/);
   });
 
-  it("exchanges UDP datagrams and reports a port that does not respond", async () => {
+  it("relays UDP datagrams and their responses", async () => {
     for (let i = 0; i < 200; i++)
       assert.equal(
         String(await tunnels.relay.exchange(server, 53, Buffer.from(`ab${i % 10}`))),

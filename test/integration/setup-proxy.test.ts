@@ -26,7 +26,7 @@ const installScript = `
  */
 const noDirectFetch = 'globalThis.fetch = () => Promise.reject(new Error("fetch ignored the proxy"));';
 
-describe("the set-up script behind a proxy", () => {
+describe("the setup script behind a proxy", () => {
   it("downloads Pulumi through the proxy with the real npm installer", async () => {
     using scratch = new Scratch();
     const [key, cert] = [path.join(scratch.path, "key.pem"), path.join(scratch.path, "cert.pem")];
@@ -55,7 +55,7 @@ describe("the set-up script behind a proxy", () => {
       kind: "resource",
       version: dependencies[`@pulumi/${name}`],
     }));
-    // Restrict the PATH, so that the set-up finds neither Pulumi nor Go on this machine.
+    // Restrict the PATH, so that the setup script finds neither Pulumi nor Go on this machine.
     const programs = "node npm sh env curl mkdir touch chmod";
     const link = `mkdir bin && for name in ${programs}; do ln -s "$(command -v $name)" bin/; done`;
     assert.equal((await outside(scratch.path, ["sh", "-ec", link])).code, 0);

@@ -21,7 +21,7 @@ describe("pulumi up with fewer masters and agents", function () {
     await stack[Symbol.asyncDispose]();
   });
 
-  it("stops the surplus nodes before replacing the others, and removes them completely", async () => {
+  it("stops the surplus nodes before replacing the remaining nodes", async () => {
     stack.configure(await cluster(1, 1));
     await stack.must("up", "--yes", "--skip-preview");
     const state = await leadingState([await addressOf(`${stack.name}-master-1`, 5050)]);

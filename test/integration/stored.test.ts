@@ -46,7 +46,7 @@ describe("pulumi preview on a stack from an earlier release", () => {
     });
   }
 
-  it("detects a command resource whose triggers have changed", async () => {
+  it("plans to replace a command resource whose triggers have changed", async () => {
     const stored = storedStacks[1]!;
     const text = JSON.stringify(stateOf(stored)).replaceAll(
       '"triggers":["made-zookeeper-1 ',

@@ -8,8 +8,8 @@ import { isRoot, needsRoot } from "../needs-root";
 
 const uid = isRoot ? 4242 : (process.getuid?.() ?? 0);
 
-describe("ownership of files created in test.image", () => {
-  it("gives new files to the user even though the test runs as root", async () => {
+describe("a test that runs in test.image", () => {
+  it("creates files that belong to the user, even though it runs as root", async () => {
     using scratch = new Scratch();
     const [source = "", out = "", cache = ""] = ["project", "out", "cache"].map(
       (name) => `${scratch.path}/${name}`,
@@ -46,7 +46,7 @@ describe("ownership of files created in test.image", () => {
   });
 
   needsRoot("create files of other users").it(
-    "leaves older files and files in other users' folders unchanged",
+    "does not change the owner of older files or of files in other users' folders",
     () => {
       using scratch = new Scratch();
       const [own = "", shared = ""] = ["own", "shared"].map((name) => path.join(scratch.path, name));

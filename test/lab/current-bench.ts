@@ -13,7 +13,7 @@ async function main(args: readonly string[]): Promise<number> {
   process.stderr.write("booting the lab's current machine\n");
   await using machine = await startWithClone("testing");
   process.stderr.write("installing Compose, and loading the images\n");
-  // Copy this machine's apt proxy and mirror settings, as the set-up does.
+  // Copy this machine's apt proxy and mirror settings, as the setup script does.
   const keys = ["http::Proxy", "Check-Valid-Until", "Check-Date"].map((key) => `Acquire::${key}`);
   machine.host.write("/etc/apt/apt.conf.d/90mirror", run("apt-config", "dump", ...keys));
   const install = "apt-get update && apt-get install --yes --no-install-recommends docker-compose";

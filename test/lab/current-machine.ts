@@ -22,8 +22,8 @@ export const currentFacts = {
 /**
  * An emulated host that models a modern developer machine. It has Docker with buildx and containerd's image
  * store, only cgroup v2, and a non-root user in the `docker` group. It cannot reach image registries or
- * Pulumi's server, so those downloads are copied to it in advance. It shares the real machine's kernel. If
- * that kernel binds its controllers to cgroup v1, Docker on the host cannot set resource limits, and
+ * Pulumi's server, so those downloads are copied to it in advance. The host shares the real machine's kernel.
+ * If that kernel uses cgroup v1 for its controllers, the host's Docker cannot set resource limits, and
  * /proc/PID/cgroup still lists the v1 hierarchies.
  */
 export class CurrentMachine {

@@ -44,15 +44,15 @@ export interface HostOptions {
   /** An extra file system layer on top of Debian 12. */
   readonly layer?: string;
   /**
-   * Whether booting waits for sshd and Docker to respond. Defaults to true. Set it to false if a firewall
-   * blocks them.
+   * Whether to wait for sshd and Docker to respond when the host boots. Defaults to true. Set it to false if
+   * a firewall blocks them.
    */
   readonly waitForBoot?: boolean;
 }
 
 type HostNetwork = Pick<LabNetwork, "address" | "plug" | "cable" | "hostNamespace">;
 
-/** The file system layers of a host, which the set-up script builds. */
+/** Helpers for the hosts' file system layers, which the setup script builds. */
 const { labBase, cloudSources } = createRequire(__filename)(
   path.join(packageRoot, "packages", "toolchain", "lab-base.js"),
 ) as {
@@ -71,7 +71,7 @@ const shell = [
   "HOME=/root",
 ];
 
-/** The boot timeout, which allows for a busy machine with other labs on it. */
+/** The boot timeout. It is generous because other tests may be running emulated hosts at the same time. */
 const bootSeconds = 120;
 
 /**
@@ -102,8 +102,8 @@ export class LabHost {
   }
 
   /**
-   * Creates the host's file system and network. `key` is the public key file that may log in as any of the
-   * host's users.
+   * Creates the host's file system and network. `key` is the file of the public key that is authorised for
+   * all of the host's users.
    */
   async build(key: string): Promise<void> {
     for (const part of ["upper", "work", "root", "docker"])

@@ -15,7 +15,7 @@ const home = "/var/tmp/mesos-matrix-lab";
  * A lab is a group of emulated hosts that look like real machines to ssh and Docker. Each host has its own
  * root file system, processes, hostname, address and sshd (with Debian's settings), and can have its own
  * Docker engine. Several labs can run at once. Starting a lab cleans up any labs whose process was killed. A
- * lab needs root on Linux and the set-up step `lab-base`.
+ * lab needs root on Linux and the setup step `lab-base`.
  */
 export class Lab {
   readonly hosts: readonly LabHost[];
@@ -100,7 +100,7 @@ function sweep(): void {
   for (const name of readdirSync(home)) {
     const folder = path.join(home, name);
     const owner = readable(path.join(folder, "owner"));
-    // Skip a lab that has no owner file yet, because another process is reserving it.
+    // Skip a lab that has no owner file yet, because another process is still creating that lab.
     if (owner === undefined || owner === ownerOf(Number(owner.split(" ")[0]))) continue;
     const network = new LabNetwork(Number(name));
     const parts = readdirSync(folder).filter((part) => /^h\d+$/.test(part));

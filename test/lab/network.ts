@@ -2,8 +2,8 @@ import { run, tolerant } from "./run";
 
 /**
  * The network 10.77.<n>.0/24 that connects the emulated hosts of lab `n`. Its switch is in a separate
- * namespace, so that the local Docker firewall does not affect it. The real machine is the hosts' gateway at
- * .254, and the switch has its own router at .253.
+ * namespace, out of reach of the local Docker firewall. The real machine is the hosts' gateway at .254, and
+ * the switch has its own router at .253.
  */
 export class LabNetwork {
   readonly #switch: string;

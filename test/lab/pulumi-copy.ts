@@ -11,7 +11,7 @@ const { readDecision } = launch("./decision") as {
 };
 
 /**
- * Copies the local Pulumi CLI and plugins into another user's cache, as if the set-up had downloaded them.
+ * Copies the local Pulumi CLI and plugins into another user's cache, as if setup had downloaded them.
  * @param cache another user's XDG_CACHE_HOME
  * @returns the folder of the CLI, and the PULUMI_HOME with the plugins
  */

@@ -87,7 +87,7 @@ describe("schema 1 image conversion", function () {
       writeFileSync(file, execFileSync("tar", ["-cz", "-C", __dirname, path.basename(__filename)])),
   };
   for (const [kind, damage] of Object.entries(damages)) {
-    it(`loads nothing if a layer is ${kind}, and succeeds once it is repaired`, async () => {
+    it(`fails without loading an image while one of its layers is ${kind}`, async () => {
       const name = await published(open);
       const layer = await open.layerFile(name);
       const intact = readFileSync(layer);
@@ -171,7 +171,7 @@ describe("schema 1 image conversion", function () {
     assert.deepEqual([...hosts], ["registry.test"]);
   });
 
-  it("trusts a registry's certificate only if Docker's certs.d has it", async () => {
+  it("trusts a registry's certificate only if it is in Docker's certs.d folder", async () => {
     const name = await published(open);
     using scratch = new Scratch();
     const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=test";
@@ -198,7 +198,7 @@ describe("schema 1 image conversion", function () {
     assert.equal(await outcome(reference, {}), "converted");
   });
 
-  it("shows progress during a stalled download and cleans up when interrupted", async () => {
+  it("cleans up if it is interrupted during a stalled download", async () => {
     const server = http.createServer((request, response) => {
       if (request.url === "/v2/") response.end("{}");
     });

@@ -22,7 +22,7 @@ const clusterFile = (cluster: object): string =>
   JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster });
 
 for (const release of ["stable", "testing"] as const) {
-  needsLab.describe(`schema 1 images on Debian ${release}'s Docker`, function () {
+  needsLab.describe(`mesos-matrix with schema 1 images on Debian ${release}'s Docker`, function () {
     this.timeout(1_800_000);
     const cleanUp = new AsyncDisposableStack();
     let registry: LocalRegistry;
@@ -63,7 +63,7 @@ for (const release of ["stable", "testing"] as const) {
       );
     }
 
-    it("converts an image that the engine rejects, and pulls it again by digest if its tag has moved", async () => {
+    it("converts an image that the Docker engine rejects", async () => {
       await pushTiny("my/moving:1");
       const refused = await machine.shell(`docker pull ${registry.address}/my/moving:1`);
       assert.match(refused.stderr, /schema 1|prettyjws/);
@@ -84,7 +84,7 @@ for (const release of ["stable", "testing"] as const) {
     });
 
     for (const schema of [1, 2]) {
-      it(`reports a truncated layer in a schema ${schema} image and never uses that image`, async () => {
+      it(`rejects a schema ${schema} image that has a truncated layer`, async () => {
         const name = `my/cut-${schema}`;
         await pushTiny(`${name}:1`, schema === 1 ? pushOld : (...args) => registry.push(...args));
         const layer = await registry.layerFile(`${name}:1`);

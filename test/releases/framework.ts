@@ -50,7 +50,7 @@ export class Framework {
     private readonly info: Json = {},
   ) {}
 
-  /** Subscribes with the current leader, keeping its framework id. */
+  /** Subscribes to the current leading master, reusing the framework's id if it already has one. */
   async subscribe(): Promise<void> {
     await eventually("a leading master to subscribe at", async () => {
       this.#subscription?.destroy();

@@ -7,7 +7,8 @@ const { root, nodeBinary } = require("../../launch/layout");
 const folder = path.join(root, "examples", "frameworks");
 
 /**
- * The preparation command for each example that needs one, as given in its matrix file's header.
+ * The command that must be run before each example, if any. It is taken from the header of the example's
+ * matrix file.
  * @type {Record<string, string[]>}
  */
 const preparations = {

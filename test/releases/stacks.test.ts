@@ -1,5 +1,5 @@
-// An earlier release creates real stacks, and then the current code updates them. Run these tests with `npm
-// run test:released-stacks`. They need the git history.
+// These tests create real stacks with an earlier release, and then update them with the current code. Run
+// them with `npm run test:released-stacks`. They need the git history.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -49,7 +49,7 @@ describe(`updating a stack created by release 0.1 (${release})`, function () {
   });
   after(() => scratch[Symbol.dispose]());
 
-  /** Adds an agent, because an `up` without a change does not start Pulumi. */
+  /** Adds an agent to the cluster, because `up` does not start Pulumi unless something has changed. */
   async function growWithCli(settings: object, agent: object): Promise<string[]> {
     const name = uniqueName("components-old");
     const file = (count: number): string => {

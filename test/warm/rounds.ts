@@ -11,8 +11,8 @@ import { fullCluster, messyTest, Project } from "./project";
 
 const rounds = Number(process.argv[2] ?? 50);
 /**
- * The round from which memory and disk growth is measured. A process needs a few rounds to reach a steady
- * size.
+ * The first round that counts towards memory and disk growth. Earlier rounds are ignored, because a process
+ * needs a few rounds to reach a steady size.
  */
 const settled = Math.ceil(rounds / 5);
 
