@@ -52,7 +52,7 @@ describe("MesosCluster", () => {
     );
   });
 
-  it("passes the planned image, arguments, address, labels and port to each container", () => {
+  it("passes each container its planned image, arguments, address, labels and port", () => {
     for (const planned of plan.containers) {
       const { inputs } = container(planned.key);
       assert.equal(inputs.image, planned.image);
@@ -113,7 +113,7 @@ describe("MesosCluster", () => {
     }
   });
 
-  it("checks readiness once all containers exist, and again if any of them is replaced", () => {
+  it("checks readiness once all containers exist, and repeats the check if one is replaced", () => {
     const readinessCheck = of(commandType).find((r) => r.name === "ready");
     assert.deepEqual(
       [...(readinessCheck!.inputs.triggers as string[])].sort(),
@@ -135,7 +135,7 @@ describe("MesosCluster", () => {
     }
   });
 
-  it("uploads the file of a non-secret flag to the container in clear text", () => {
+  it("uploads a flag's file to the container in clear text if the file is not a secret", () => {
     for (const key of ["master-1", "master-3"]) {
       const { uploads } = container(key).inputs;
       const text = JSON.stringify(uploads);
@@ -144,7 +144,7 @@ describe("MesosCluster", () => {
     assert.equal(JSON.stringify(container("agent-1").inputs).includes("permissive"), false);
   });
 
-  it("fails if a planned file has no content", async () => {
+  it("fails if no content was provided for a file that it must upload", async () => {
     const secrets = { "masters.env.MESOS_CREDENTIALS": "planted-77aa" };
     await assert.rejects(
       graphOf(() => {
@@ -162,7 +162,7 @@ describe("MesosCluster", () => {
     assert.equal(cluster.zookeeper, "zk://10.192.16.11:2181,10.192.16.12:2181,10.192.16.13:2181/mesos");
   });
 
-  it("fails if a planned secret has no value", async () => {
+  it("fails if no value was provided for a secret that it needs", async () => {
     await assert.rejects(
       graphOf(() => {
         new MesosCluster("test", { plan, secrets: {}, files, hosts: {} });
@@ -224,7 +224,7 @@ describe("MesosCluster with agents that run Docker tasks", () => {
   const docker = agentGroup({ count: 1, flags: { containerizers: "docker,mesos" } });
   const planned = planCluster(clusterSpec({ agents: [docker] }), planInputs());
 
-  it("removes task containers after their agent and before its sandbox volume", async () => {
+  it("removes task containers after their agent is removed and before the sandbox volume is", async () => {
     const graph = await graphOf(() => {
       new MesosCluster("test", { plan: planned, secrets: {}, files: {}, hosts: {} });
     });

@@ -128,7 +128,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     assert.deepEqual(names, ["h1 198.51.100.1", "h2 198.51.100.2", "h3 198.51.100.3"]);
   });
 
-  it("saves the login key in a private file and never in clear text in the state", () => {
+  it("saves the SSH login key in a private file, and never stores it unencrypted in the state", () => {
     const file = path.join(state, "mesos-matrix", "keys", "cloud");
     assert.ok(readFileSync(file, "utf8").startsWith(plantedKey));
     assert.equal(statSync(file).mode & 0o777, 0o600);

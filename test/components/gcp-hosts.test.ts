@@ -56,7 +56,7 @@ describe("GcpHosts", () => {
     }
   });
 
-  it("allows only SSH from the given ranges and traffic between its own machines", () => {
+  it("allows only SSH from the given address ranges and traffic between its own machines", () => {
     const rules = of("gcp:compute/firewall:Firewall").map(({ inputs }) => inputs);
     for (const rule of rules) {
       assert.equal(rule.direction, "INGRESS");
@@ -111,7 +111,7 @@ describe("GcpHosts", () => {
     ]);
   });
 
-  it("configures Google to delete each machine when its ttl expires", () => {
+  it("has Google Cloud delete each machine when its time to live expires", () => {
     for (const { inputs } of of(instanceType)) {
       assert.deepEqual(inputs.scheduling, {
         provisioningModel: "STANDARD",
@@ -125,7 +125,7 @@ describe("GcpHosts", () => {
     }
   });
 
-  it("gives each machine a service account without scopes, a network tag and valid labels", () => {
+  it("gives each machine a network tag, valid labels and a service account that has no scopes", () => {
     const labels = {
       team: "schedulers",
       "mesos-matrix-run": "run-1",
@@ -172,7 +172,7 @@ describe("GcpHosts", () => {
     }
   });
 
-  it("waits until each machine is reachable over SSH, once the firewall rules exist", () => {
+  it("creates the firewall rules and then waits until each machine is reachable over SSH", () => {
     for (const { name, inputs, ...wait } of of(commandType)) {
       const key = name.replace("-prepared", "");
       const connection = (inputs.connection as { value: Record<string, unknown> }).value;

@@ -4,7 +4,7 @@ import { typeAndName } from "../../plan/logical-names";
 /** A resource that a Pulumi program registered with the mocks. */
 export interface Registered {
   readonly type: string;
-  /** The resource name without the cluster or host pool prefix. `urn` includes the prefix. */
+  /** The resource name without its cluster or host pool prefix. The full name is part of `urn`. */
   readonly name: string;
   readonly inputs: Readonly<Record<string, unknown>>;
   readonly urn: string;

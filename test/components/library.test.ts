@@ -34,7 +34,7 @@ const containers = (graph: Registered[]): unknown[] =>
   values(graph, "docker:index/container:Container", "name");
 const repeated = (all: string[]): string[] => all.filter((one, i) => all.indexOf(one) !== i);
 
-describe("multiple components in one stack", () => {
+describe("resource naming in a stack with several components", () => {
   it("gives the resources of two clusters different URNs", async () => {
     const settings = { marathon: "1.8.222", apps: [{ id: "/web", cmd: "sleep 9" }] };
     const graph = await graphOf(() => {

@@ -52,7 +52,7 @@ describe("SshHost", () => {
     assert.match(String(rules.inputs.stdin), /-A mesos-abc-bar -s 10\.0\.0\.2 -j RETURN/);
   });
 
-  it("prepares a host before checking it and setting up its firewall, and undoes this on destroy", async () => {
+  it("prepares a host before it checks the host and sets up the firewall", async () => {
     const all = await steps({ prepare: true });
     assert.deepEqual(names(all), ["h1-prepare", "h1-check", "h1-firewall"]);
     assert.match(String(all[0]?.inputs.delete), /sh -s undo; fi$/);

@@ -20,12 +20,12 @@ for (const stored of storedStacks) {
       assert.deepEqual([doubts, unknown], [[], []]);
     });
 
-    it("keeps its pinned images when it is planned again", () => {
+    it("keeps its pinned images when its config is planned again", () => {
       const asked = Object.entries(applied!.images).map(([owner, image]) => [owner, image.asked]);
       assert.deepEqual(imageRequestKeys(stored.spec()), Object.fromEntries(asked));
     });
 
-    it("shows no changes when it is planned again", () => {
+    it("shows no changes when its unchanged config is planned again", () => {
       assert.deepEqual(changesBetween(applied!, planAgain(stored.spec(), applied!).plan).operations, []);
     });
   });

@@ -17,7 +17,7 @@ const elected = (rest: Partial<Step>): Step[] => [
 ];
 
 describe("the cluster health check after a drill", () => {
-  it("reports which master took over, and when", () => {
+  it("reports which master became the new leader, and when", () => {
     assert.equal(
       verdict("leader", "leader-dies", elected({})),
       "passed: master-2 took over 2.5 s after the fault began",
@@ -35,7 +35,7 @@ describe("the cluster health check after a drill", () => {
     assert.match(verdict("subscription", "leader-freezes", steps), /^failed: web did not subscribe again/);
   });
 
-  it("blames the cluster rather than the framework if there is no leader or a node is missing", () => {
+  it("attributes a missing leader or node to the cluster rather than to the framework", () => {
     const after = { leader: undefined, missing: ["agent-2 is registered"] };
     const steps = elected({ frameworks: [away] });
     assert.match(verdict("leader", "leader-dies", steps, { after }), /^failed: no master leads 6\.0 s after/);
@@ -46,7 +46,7 @@ describe("the cluster health check after a drill", () => {
     assert.match(verdict("subscription", "leader-dies", steps, { after }), /^skipped/);
   });
 
-  it("skips the framework checks before Mesos 1.2", () => {
+  it("skips the framework checks on Mesos versions before 1.2", () => {
     const outcomes = (...args: Parameters<typeof scene>) =>
       judgeClaims(scene(...args))
         .map((c) => c.outcome)
@@ -113,7 +113,7 @@ describe("the framework subscription check after a drill", () => {
     );
   });
 
-  it("fails for a framework that ends during the drill, even if Mesos removes it at once", () => {
+  it("fails if the framework exits during the drill, even if Mesos removes it immediately", () => {
     const ending = (failover: number) => {
       const one = framework({ failover });
       return verdict("subscription", "agent-lost", [
@@ -138,7 +138,7 @@ describe("the framework subscription check after a drill", () => {
     );
   });
 
-  it("expects an HTTP framework, but not a driver, to notice a dead connection after five missed heartbeats", () => {
+  it("expects an HTTP framework to notice a dead connection after five missed heartbeats", () => {
     assert.match(cut({}, 79), /^passed: web stayed subscribed; it need not notice a cut of 79 s/);
     assert.match(
       cut({}, 80),
@@ -197,7 +197,7 @@ describe("the lost task check after a drill", () => {
     assert.match(verdict("tasks", "agent-lost", losing({}, "UNREACHABLE", 2)), /^failed/);
   });
 
-  it("does not count tasks that finished, failed or were killed on request", () => {
+  it("does not count tasks that finished, failed or were deliberately killed", () => {
     for (const state of ["FINISHED", "FAILED", "KILLED"])
       assert.match(verdict("tasks", "agent-restarts", losing({}, state)), /^passed/);
   });
@@ -210,7 +210,7 @@ describe("the lost task check after a drill", () => {
     assert.equal(verdict("tasks", "leader-dies", steps), "skipped: no task was running when the fault began");
   });
 
-  it("falls back to the agent's task state if the new leader does not know about a task", () => {
+  it("falls back to the task state reported by the agent if the new leader does not know the task", () => {
     const steps = elected({ frameworks: [web], tasks: [] });
     assert.match(verdict("tasks", "leader-dies", steps), /^failed: task a\.1 vanished/);
     const agentTasks = new Map([["agent-1", [task("a.1", "FINISHED")]]]);
@@ -264,7 +264,7 @@ describe("the orphaned task check after a drill", () => {
     return verdict("strays", "agent-partitioned", steps, { version });
   };
 
-  it("fails if a task and its replacement both run after a partition heals", () => {
+  it("fails if both a task and its replacement are running after a network partition ends", () => {
     assert.match(partition(true, [task("a.1")]), /^passed/);
     assert.match(partition(true, [task("a.2", "RUNNING", 2)]), /^passed/);
     assert.match(
@@ -273,12 +273,12 @@ describe("the orphaned task check after a drill", () => {
     );
   });
 
-  it("expects a reappearing task to be killed by Mesos before 1.5, and by the framework from 1.5 on", () => {
+  it("expects the framework, not Mesos, to kill a task that reappears on Mesos 1.5 or newer", () => {
     assert.match(partition(false, [task("a.1")], "1.5.0"), /^failed: .* the framework itself must kill/);
     assert.match(partition(false, [task("a.1")], "1.4.3"), /^failed: .* this Mesos should have killed it/);
   });
 
-  it("does not count the tasks of a framework that its agent has shut down", () => {
+  it("ignores a framework's tasks if the agent has shut that framework down", () => {
     const old = task("old", "RUNNING", 1, { framework_id: { value: "f0" } });
     const [running, finished] = [task("a.1"), task("a.2", "FINISHED")];
     const get_tasks = { launched_tasks: [old, running], completed_tasks: [old, finished] };
@@ -318,7 +318,7 @@ describe("drillResult", () => {
     );
   });
 
-  it("keeps the rows of lost tasks when it has to shorten the timeline", () => {
+  it("keeps the rows for lost tasks when it has to shorten the timeline", () => {
     const tasks = Array.from({ length: 100 }, (_, i) => task(`t${i}`));
     const end = { ...baseline, second: 3, tasks: tasks.slice(0, 99), completed: [task("t99", "LOST")] };
     const { lanes, omittedLanes } = drillResult(scene("agent-lost", [{ ...baseline, tasks }, end]));

@@ -61,8 +61,7 @@ interface Options {
 
 /**
  * Simulates a drill from a list of observed master states, and returns the input for the drill's checks. Steps with
- * a negative time describe the cluster before the fault. Each agent reports the tasks that are listed in the last
- * step.
+ * a negative time describe the cluster before the fault. Each agent reports the tasks listed in the last step.
  */
 export function scene(name: DrillName, steps: readonly Step[], options: Options = {}): Facts {
   const { version = "1.11.0", seconds = 5, drivers = [] } = options;

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { backend } from "../../../automation/cli/options";
 import { launchScript } from "../../../automation/system/launch";
 
-describe("--backend", () => {
+describe("the --backend option", () => {
   it("resolves a relative folder against the working directory", () => {
     for (const url of ["file://state", "file://./state", "file://state?metadata=skip"])
       assert.equal(launchScript("backend").folderOf(backend(url)), `${process.cwd()}/state`, url);
     assert.match(backend("file://state?metadata=skip"), /\?metadata=skip$/);
   });
 
-  it("leaves other URLs unchanged", () => {
+  it("leaves URLs such as file:///state and s3://bucket/state unchanged", () => {
     for (const url of ["file:///state", "file://~/state", "file://.", "s3://bucket/state"])
       assert.equal(backend(url), url);
   });

@@ -87,7 +87,7 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
     [],
   ],
   ["docker-engine", "block", findingsForEngine({ os: "windows" }), /docker context/, []],
-  // Docker Engine 29.3 and newer trigger the warning, unless they are configured to accept older API versions.
+  // `doctor` warns about Docker Engine 29.3 and newer, unless the engine is set to accept older API versions.
   [
     "docker-api",
     "warn",
@@ -164,7 +164,7 @@ describe("mesos-matrix doctor", () => {
     });
   }
 
-  it("suggests no command that overwrites the engine's settings", () => {
+  it("never suggests a command that would overwrite the Docker engine's settings", () => {
     const all = scenes.flatMap(([, , findings]) => findings.map(({ mend }) => mend));
     assert.ok(all.length > 0);
     for (const mend of all) assert.doesNotMatch(mend, /> *\S*daemon\.json/);
@@ -179,7 +179,7 @@ describe("mesos-matrix doctor", () => {
     assert.match(text, /no cluster can start here: 1 of \d+ checks failed\n$/);
   });
 
-  it("prints the build error if the default images fail to build, and notes that only custom images work", () => {
+  it("prints the build error if the default images fail to build", () => {
     const text = findingsText([
       warn(imagesCheck, "no images", "step 2 failed\n  \u001b[31mE: no network", ""),
     ]);

@@ -22,7 +22,7 @@ const one = (word: string, kind: string): Topic => {
 const textOf = (word: string, kind: string): string => topicText(one(word, kind));
 
 describe("mesos-matrix explain", () => {
-  it("shows a compatibility rule's title, explanation, source and override", () => {
+  it("shows a compatibility rule's title, explanation and source, and how to override the rule", () => {
     for (const { id, title, fact, source } of allRules()) {
       const topic = one(id, "rule");
       assert.equal(topic.title, title);
@@ -31,7 +31,7 @@ describe("mesos-matrix explain", () => {
     }
   });
 
-  it("explains each kind of dangerous change when given its id", () => {
+  it("explains each kind of dangerous change when given the id of that kind", () => {
     for (const { id, fact } of dangers()) assert.equal(one(id, "danger").facts[0]?.text, fact);
   });
 
@@ -83,7 +83,7 @@ describe("mesos-matrix explain", () => {
     assert.doesNotMatch(textOf("clusterd", "image"), /differs/);
   });
 
-  it("lists the versions that have a flag, and the flag's old and new names", () => {
+  it("lists the Mesos versions that support a flag, along with its old and new names", () => {
     assert.match(
       textOf("zk_session_timeout", "flag"),
       /agents +since 1\.5\.0-rc1 \(apache\/mesos src\/slave/,
@@ -105,7 +105,7 @@ describe("mesos-matrix explain", () => {
     assert.equal(one("libprocess_ip", "variable").name, "LIBPROCESS_IP");
   });
 
-  it("shows what a Mesos version added and removed, and what it requires", () => {
+  it("shows a Mesos version's additions, removals and requirements", () => {
     const text = textOf("1.8.0", "version");
     assert.match(text, /gone paths +\/state\.json/);
     assert.match(text, /before +1\.7\.3; "new" and "gone" compare with it/);
@@ -166,7 +166,7 @@ describe("mesos-matrix explain", () => {
       assert.deepEqual(topicsOf(word), [], word);
   });
 
-  it("says which flag protects an endpoint in each version", () => {
+  it("shows which authentication flag protects an endpoint in each Mesos version", () => {
     assert.match(
       textOf("/master/teardown", "endpoint"),
       /credentials 0\.23\.0-rc1 to 0\.26\.2, authenticate_http 0\.27\.0-rc1 to 1\.0\.0-rc2, .*readwrite since 1\.0\.0-rc3/,
@@ -174,7 +174,7 @@ describe("mesos-matrix explain", () => {
     assert.match(textOf("/health", "endpoint"), /nothing: anybody may ask/);
   });
 
-  it("lists every meaning of an ambiguous term, unless a prefix specifies which one is meant", () => {
+  it("lists every meaning of an ambiguous term, unless a prefix such as marathon: selects one", () => {
     assert.deepEqual(
       topicsOf("1.4.0").map(({ kind }) => kind),
       ["version", "marathon"],

@@ -19,7 +19,7 @@ function written(files: Readonly<Record<string, string>>): ClusterSpec[] {
 
 describe("mesos-matrix init in a JVM project", () => {
   for (const file of ["pom.xml", "build.gradle", "build.gradle.kts", "build.sbt"]) {
-    it(`gives each cluster the libmesos that matches its Mesos version if the project has a ${file}`, () => {
+    it(`adds the matching libmesos version to each cluster if the project contains ${file}`, () => {
       assert.deepEqual(
         written({ [file]: "" }).map(({ libmesos, agents }) => [libmesos, agents[0]?.java]),
         ["1.4.3", "1.11.0", "1.11.0"].map((version) => [version, undefined]),

@@ -59,7 +59,7 @@ describe("mesos-matrix init", () => {
     );
   });
 
-  it("passes the master's address in the environment variable that the project reads", () => {
+  it("sets the environment variable from which the project reads the master's address", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
     const found = (files: Record<string, string>): string => {
       const project = mkdtempSync(path.join(folder, "project-"));

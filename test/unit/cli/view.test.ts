@@ -51,7 +51,7 @@ describe("plainView", () => {
     assert.equal(text, "1 cell\nmesos=1.7.1: create\nmesos=1.7.1: test\n✓ mesos=1.7.1  41 s\n");
   });
 
-  it("prints a remedy on a separate line, whereas the status line joins it to the message", () => {
+  it("prints a remedy on its own line below the message", () => {
     const message = "the image is too old\n  pull a newer one";
     let text = "";
     plainView((line) => (text += line)).show({ kind: "images", text: message });
@@ -141,7 +141,7 @@ describe("jsonView", () => {
   });
 });
 
-describe("watch mode table", () => {
+describe("the table of cells in watch mode", () => {
   const table = { cells: ["mesos=1.4.3", "mesos=1.7.1", "mesos=1.11.0"], hint: "q: quit" };
   const shown = (rows: number): readonly string[] => {
     const screen = new Screen(80, rows);
@@ -154,7 +154,7 @@ describe("watch mode table", () => {
     return lines.map((line) => line.replace(/, about .*/, ""));
   };
 
-  it("has a row for every cell, in file order", () => {
+  it("has a row for every cell, in the same order as the matrix file", () => {
     assert.deepEqual(shown(6), [
       "·  mesos=1.4.3   queued",
       "✗  mesos=1.7.1   failed  41.4 s  no offer",
@@ -164,7 +164,7 @@ describe("watch mode table", () => {
     ]);
   });
 
-  it("lets finished cells scroll away if the terminal has too few rows", () => {
+  it("lets finished cells scroll off the screen if the terminal has too few rows", () => {
     assert.deepEqual(shown(5), [
       "✗ mesos=1.7.1  failed  41 s",
       "mesos=1.11.0  test    00:00  waiting for offers",
@@ -174,8 +174,8 @@ describe("watch mode table", () => {
   });
 });
 
-describe("remaining time estimate", () => {
-  it("estimates the time for running and queued cells once one cell has finished", () => {
+describe("the estimate of the remaining time", () => {
+  it("is available as soon as one cell has finished, and covers running and queued cells", () => {
     const left = (change: object): number | undefined =>
       secondsLeft({ times: [10, 20], running: [], waiting: 0, slots: 2, ...change });
     assert.equal(left({ times: [] }), undefined);
@@ -210,7 +210,7 @@ describe("statusLine", () => {
     assert.deepEqual(screen.lines, ["before", "interrupted"]);
   });
 
-  it("is fully erased after the terminal is narrowed", () => {
+  it("is erased completely even if the terminal has become narrower", () => {
     const screen = new Screen(80, 24);
     const line = statusLine(screen);
     line.write("before\n");
@@ -222,7 +222,7 @@ describe("statusLine", () => {
 });
 
 describe("liveView", () => {
-  it("shows image progress before any cell starts", () => {
+  it("shows the progress of preparing images before any cell starts", () => {
     const screen = new Screen(80, 24);
     const view = liveView(screen);
     try {
@@ -261,7 +261,7 @@ describe("liveView", () => {
     assert.deepEqual(screen.lines, ["removing", "✓ mesos=1.7.1  41 s", "building an image"]);
   });
 
-  it("fits the terminal even with long lines and more cells than rows", () => {
+  it("fits in the terminal even if lines are long and there are more cells than rows", () => {
     const screen = new Screen(40, 6);
     const view = liveView(screen);
     try {

@@ -10,7 +10,7 @@ import { bisectStep, nextSteps } from "../../../automation/cli/matrix/next-steps
 import { withInvokedName, currentCommandLine } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/cli/wrap";
 
-describe("command suggestions in messages", () => {
+describe("a message that suggests a command", () => {
   it("uses the program name that the user typed, so that the command can be pasted", () => {
     const message = "remove it with: mesos-matrix down a; see mesos-matrix's docs, or npx mesos-matrix run";
     assert.equal(withInvokedName(message, "mesos-matrix"), message);
@@ -44,7 +44,7 @@ describe("command suggestions in messages", () => {
     assert.deepEqual(nextSteps(["passed", "refused"], { keep: "never" }, given), []);
   });
 
-  it("suggests bisecting between adjacent versions with different verdicts", () => {
+  it("suggests bisecting if two neighbouring versions have different verdicts", () => {
     const verdicts = { "1.11.0": "passed", "1.4.3": "failed", "1.8.1": "error", "1.7.3": "failed" } as const;
     const cells = Object.entries(verdicts).map(([mesos, verdict]) => ({ coordinates: { mesos }, verdict }));
     assert.deepEqual(bisectStep("my m.yaml", cells), [

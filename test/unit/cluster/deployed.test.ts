@@ -13,7 +13,7 @@ function planOf(version: string, before?: ClusterPlan): ClusterPlan {
 }
 
 /**
- * Builds the Pulumi state that a completed update of `plan` leaves behind.
+ * Builds the Pulumi state that results from successfully deploying `plan`.
  * @param kept the plan stored in the component's outputs
  */
 function stateOf(plan: ClusterPlan, kept: object = plan): StackState {
@@ -52,7 +52,7 @@ describe("reconciling the Pulumi state with the local cluster metadata", () => {
     assert.match(doubts.join(), /^the last `up` did not finish/);
   });
 
-  it("reports if the last attempted change never reached the Pulumi state", () => {
+  it("reports a discrepancy if the last attempted change is missing from the Pulumi state", () => {
     // Cluster metadata written by an earlier mesos-matrix release does not say whether the update finished.
     for (const record of [{ plan: upgraded, applied: false }, { plan: upgraded }]) {
       const { plan, applied, attempted, doubts } = reconcile(stateOf(old), record);

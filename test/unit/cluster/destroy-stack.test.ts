@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { destroyStack } from "../../../automation/cluster/destroy-stack";
 
 describe("destroyStack", () => {
-  it("refreshes the machines and retries if the cloud has already deleted them", async () => {
+  it("refreshes the state and retries if the cloud provider has already deleted the machines", async () => {
     let known = true;
     const done = { stdout: "", stderr: "", summary: {} } as never;
     const stack = {

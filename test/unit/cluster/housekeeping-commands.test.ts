@@ -80,7 +80,7 @@ esac`;
 });
 
 describe("removeLeftovers", () => {
-  /** A fake docker client whose container disappears only after the number of removal attempts given by `last`. */
+  /** A fake docker client that fails `last` removals with "already in progress" before its container disappears. */
   const client = (last: number): string => `
 tries="$(cat "$0.tries" 2>/dev/null)"
 case "$*" in

@@ -157,7 +157,7 @@ describe("garbage collection of clusters", () => {
     });
   }
 
-  it("sets a cell's cluster to expire after its ttl, or by default after a day or twice its timeouts", () => {
+  it("makes a test cluster expire after its ttl, or after a default period if it has none", () => {
     const cluster = { ttl: undefined, readyTimeout: 120 };
     assert.equal(cellExpiry(cluster, { timeout: 600 }, now), "2026-02-01T12:00:00.000Z");
     assert.equal(cellExpiry(cluster, { timeout: 24 * 3600 }, now), "2026-02-02T12:04:00.000Z");
@@ -168,7 +168,7 @@ describe("garbage collection of clusters", () => {
 });
 
 describe("extendedExpiry", () => {
-  it("returns the later of two expiry dates, but never gives a permanent cluster an expiry date", () => {
+  it("returns the later of two expiry dates, or no date for a permanent cluster", () => {
     assert.equal(extendedExpiry(past, future), future);
     assert.equal(extendedExpiry(future, past), future);
     assert.equal(extendedExpiry(undefined, future), undefined);
@@ -192,7 +192,7 @@ describe("lock file", () => {
   const file = path.join(folder, "a.lock");
   after(() => rmSync(folder, { recursive: true }));
 
-  it("cannot be acquired again until it is released, and the error names the current holder", () => {
+  it("cannot be acquired a second time until it is released", () => {
     const lock = takeLock(file, "run 1f2e of nightly");
     assert.equal(lockHolderOf(file)?.pid, process.pid);
     assert.throws(
@@ -224,7 +224,7 @@ describe("lock file", () => {
     rmSync(file);
   });
 
-  it("is treated as stale if it predates the last reboot, unless another machine holds it", () => {
+  it("is treated as stale if it was taken on this machine before the last reboot", () => {
     const own = { ...remoteHolder, host: os.hostname(), since: new Date(0).toISOString() };
     writeFileSync(file, JSON.stringify(own));
     assert.equal(lockHolderOf(file), undefined);
@@ -309,7 +309,7 @@ describe("abandonedTempFolders", () => {
 });
 
 describe("garbage collection of reusable clusters", () => {
-  it("removes a cluster that is dirty or has been idle for too long, unless a process is using it", () => {
+  it("removes a dirty or long-idle cluster unless a process is using it", () => {
     const removes = (state: "ready" | "dirty", expires: string, claim?: typeof remoteHolder): boolean =>
       judgeGarbage(known({ expires, warm: { state, idleUntil: expires, claim } }), now).remove;
     assert.equal(removes("ready", future), false);

@@ -6,7 +6,7 @@ import { portableCopies } from "../../../automation/images/libmesos/portable-cop
 const local = { libmesos: "1.8.1", target: { kind: "local" } } as const;
 
 describe("libmesos setup for a test", () => {
-  it("keeps libmesos variables that the user has set, and reports which library is used", async () => {
+  it("does not override libmesos variables that the user has set", async () => {
     const messages: string[] = [];
     const env = { MESOS_NATIVE_JAVA_LIBRARY: "/usr/lib/libmesos.so", LIBPROCESS_IP: "10.0.0.7" };
     const work = { say: (line: string) => void messages.push(line), signal: undefined };

@@ -14,7 +14,7 @@ describe("abortOnUncaughtError", () => {
     await assert.rejects(update, { message: "no such type" });
   });
 
-  it("keeps the update's own result if the update finishes or is interrupted first", async () => {
+  it("does not change the outcome of an update that finishes or is interrupted first", async () => {
     const update = abortOnUncaughtError(never, async () => pause(1, "done"), 0.05);
     fail();
     assert.equal(await update, "done");

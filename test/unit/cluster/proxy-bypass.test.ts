@@ -28,7 +28,7 @@ describe("withProxyBypass", () => {
     assert.deepEqual(withProxyBypass(env, endpoints, inherited), env, "applying it again changes nothing");
   });
 
-  it('changes nothing without a proxy, and keeps a no_proxy of "*"', () => {
+  it('adds no exceptions if no proxy is set or no_proxy is already "*"', () => {
     assert.deepEqual(withProxyBypass(variables, endpoints, { http_proxy: "", no_proxy: "a" }), variables);
     assert.equal(withProxyBypass(variables, endpoints, { all_proxy: proxy, NO_PROXY: "*" }).no_proxy, "*");
   });
@@ -43,7 +43,7 @@ describe("withProxyBypass", () => {
     assert.equal(env.no_proxy, "localhost,127.0.0.1");
   });
 
-  it("extends http.nonProxyHosts if a JVM is given a proxy", () => {
+  it("adds the cluster to http.nonProxyHosts if the JVM is configured to use a proxy", () => {
     const env = withProxyBypass(variables, endpoints, {
       MAVEN_OPTS: '-Dhttp.proxyHost=p -Dhttp.proxyPassword=secret -Dhttp.nonProxyHosts="*.corp|git"',
       _JAVA_OPTIONS: "-Dhttp.nonProxyHosts=wiki -Xmx1g",

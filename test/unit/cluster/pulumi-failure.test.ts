@@ -36,7 +36,7 @@ describe("Pulumi error formatting", () => {
     assert.equal(reported({ stderr }), "pulumi preview failed: panic: nil map");
   });
 
-  it("extracts the same message from both error events of a failed resource", () => {
+  it("extracts the same message from the two error events that a failed resource emits", () => {
     const texts = [
       "  sdk-v2/provider2.go:572: sdk.helper_schema: Unable to start container: provider=docker@5.2.0\n",
       `creating ${urn}: 1 error occurred:\n\t* Unable to start container\n\n`,

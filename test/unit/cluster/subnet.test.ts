@@ -75,13 +75,13 @@ describe("subnet selection for a new cluster", () => {
     assert.equal(inside, undefined);
   });
 
-  it("picks a subnet inside the broadest route if all private ranges are routed", () => {
+  it("picks a subnet inside the broadest route if routes cover every private address range", () => {
     const vpn = used("route", "10.0.0.0/8", "10.192.0.0/11", "172.16.0.0/12", "192.168.0.0/16");
     assert.equal(best(vpn).inside?.cidr, "10.0.0.0/8");
     assert.ok(overlaps(best(vpn).subnet, "10.224.0.0/11"));
   });
 
-  it("overlaps a route in the main table rather than a policy route if an overlap is unavoidable", () => {
+  it("prefers to overlap a main-table route rather than a policy route if no range is free", () => {
     const vpn = [...used("policy", "10.0.0.0/8", "172.16.0.0/12"), ...used("route", "192.168.0.0/16")];
     assert.equal(best(vpn).inside?.cidr, "192.168.0.0/16");
   });

@@ -20,7 +20,7 @@ const recorded = JSON.parse(read("test/unit/components/marathon-answers.json")) 
 
 const silent = (): void => undefined;
 
-/** Plans the apps with a timeout of 0. The simulated agents react instantly, so one poll is enough. */
+/** Plans the apps with a timeout of 0, because the simulated agents react instantly and one poll is enough. */
 const plansOf = (...definitions: JsonObject[]): readonly AppPlan[] => {
   const apps = definitions.map((definition) => ({ definition }));
   return planCluster(clusterSpec({ marathon: marathonSpec(), apps, appsTimeout: 0 }), planInputs()).apps;
@@ -56,7 +56,7 @@ function replaying(answers: Record<string, unknown>): AppClient & { changes: str
   };
 }
 
-describe("removing apps and groups from the cluster file", () => {
+describe("updating Marathon after apps or groups are removed from the cluster file", () => {
   const shop = { id: "/shop", apps: [app("web")], groups: [{ id: "back", apps: [app("db")] }] };
 
   it("removes a group's last subgroup and stops its apps", async () => {
@@ -115,7 +115,7 @@ describe("app reconciliation (keepApp) with an unchanged app", () => {
     });
   }
 
-  it("does not resend apps or groups when replaying responses from a real Marathon", async () => {
+  it("does not resend apps or groups, given recorded responses from a real Marathon", async () => {
     const { web, oldNotation, group } = recorded;
     const [a, b, c] = group.shown as [JsonObject, JsonObject, JsonObject];
     const client = replaying({
@@ -158,7 +158,7 @@ describe("app reconciliation (keepApp) after a manual change", () => {
     });
   }
 
-  it("removes a manually added label when replaying responses from a real Marathon", async () => {
+  it("removes a manually added label, given recorded responses from a real Marathon", async () => {
     const { sent, shown } = recorded.web;
     const client = replaying({ "/v2/apps/web": { app: { ...shown, labels: { tier: "front", a: "b" } } } });
     await keepApp(client, planOf(sent), silent);
@@ -183,8 +183,8 @@ describe("app reconciliation (keepApp) after a manual change", () => {
   });
 });
 
-describe("app definition normalization", () => {
-  it("adds a port index to a grouped app's health check if the check has no port", async () => {
+describe("app definition normalisation", () => {
+  it("adds a port index to a health check that has no port if the app is in a group", async () => {
     const checked = app("db", { healthChecks: [{ protocol: "TCP" }, { port: 80 }] });
     const marathon = await deployed({ id: "/shop", groups: [{ id: "back", apps: [checked] }] });
     const shown = await marathon.app("/shop/back/db");
@@ -209,7 +209,7 @@ describe("app definition normalization", () => {
 });
 
 describe("stuck deployment diagnosis", () => {
-  it("reports that old tasks leave no room for new ones, and suggests a remedy that works", async () => {
+  it("reports that an app's old tasks are using the resources that its new tasks need", async () => {
     const full = app("/web", { cpus: 1, instances: 3 });
     const marathon = await deployed(full);
     await assert.rejects(
@@ -220,7 +220,7 @@ describe("stuck deployment diagnosis", () => {
     await applyApp(marathon, planOf({ ...full, cmd: "serve --fast", upgradeStrategy }), silent);
   });
 
-  it("reports that a constraint leaves too few agents", async () => {
+  it("reports that too few agents satisfy a constraint", async () => {
     await assert.rejects(
       deployed(app("/web", { instances: 4, constraints: [["hostname", "UNIQUE"]] })),
       /3 of 4 instances are healthy; Marathon declines offers: constraints not met on 3 agents\n.*constraints/,
@@ -236,14 +236,14 @@ describe("stuck deployment diagnosis", () => {
     );
   };
 
-  it("reports that no agent has enough CPUs when replaying responses from a real Marathon", async () => {
+  it("reports that no agent has enough CPUs, given recorded responses from a real Marathon", async () => {
     await assert.rejects(
       stuck(recorded.tooLarge),
       /0 of 1 instances run; Marathon declines offers: too few CPUs on 2 agents\n.*agents more/,
     );
   });
 
-  it("reports the backoff after a failed task when replaying responses from a real Marathon", async () => {
+  it("reports the launch delay after a task fails, given recorded responses from a real Marathon", async () => {
     await assert.rejects(stuck(recorded.failing), /status 3\n.*next launch by 68 s \(backoffSeconds\)/);
   });
 });

@@ -105,7 +105,7 @@ describe("app planning", () => {
 });
 
 describe("app deployment", () => {
-  it("sends the app and waits until all instances are healthy", async () => {
+  it("sends the app to Marathon and waits until all instances are healthy", async () => {
     const client = marathonOf((request, n) => {
       if (request.startsWith("PUT")) return n === 1 ? { status: 503, body: {} } : { status: 200, body: {} };
       const healthy = n < 4 ? 1 : 2;
@@ -134,7 +134,7 @@ describe("app deployment", () => {
     });
   });
 
-  it("reports the progress and the last task failure on timeout", async () => {
+  it("reports the progress and the last task failure if the deployment times out", async () => {
     const lastTaskFailure = { state: "TASK_FAILED", message: "Command exited with status 1" };
     const client = marathonOf(() => ({
       status: 200,
@@ -146,7 +146,7 @@ describe("app deployment", () => {
     );
   });
 
-  it("waits for a removal to finish, and tolerates an app that is already gone", async () => {
+  it("waits until an app is removed, and succeeds if it was already gone", async () => {
     const client = marathonOf((request, n) =>
       request.startsWith("DELETE")
         ? { status: 200, body: { deploymentId: "d" } }
@@ -228,7 +228,7 @@ describe("app deployment", () => {
     assert.equal(steadiness.isSteady("/b", stateOf("/b", checked), 0), true);
   });
 
-  it("interprets exit status 127 as a program that is missing on the agents", () => {
+  it("interprets exit status 127 to mean that the program is missing on the agents", () => {
     const lastTaskFailure = { state: "TASK_FAILED", message: "Command exited with status 127" };
     const { text } = stateOf("/a", { cmd: "exec java -jar a.jar", instances: 1, lastTaskFailure });
     assert.match(

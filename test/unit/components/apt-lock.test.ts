@@ -36,7 +36,7 @@ describe("Debian host preparation", () => {
     const [, asked] = (await once(server, "request")) as [unknown, ServerResponse];
     try {
       const host = { name: "h1", user: "root", needs: { cgroupV1: false, engineBelow: undefined } };
-      // With an unknown argument, the script defines its functions and runs none of them.
+      // Pass an unknown argument, so that the script defines its functions without running any of them.
       const input = `${script(["prepare"], prepareVariables(host, "demo"))}\nupdate_lists apt && echo updated`;
       const preparing = spawn("sh", ["-s", "nothing"], { env: settings("waiting", "") });
       preparing.stdin.end(input);

@@ -11,8 +11,8 @@ import { newMarathonState, Step, type Task } from "../../../packages/simulator/s
 const chance = { uuid: randomUUID };
 
 /**
- * Runs the simulated Marathon's state machine in this process. It has three agents, each with one CPU and 512 MB of
- * memory. Tasks start and stop immediately, and they pass any health check that specifies a port.
+ * Runs the simulated Marathon's state machine in this process. There are three agents, each with one CPU and 512 MB
+ * of memory. Tasks start and stop immediately, and they pass any health check that specifies a port.
  */
 export class SimulatedMarathon {
   /** A log of all requests other than GET, each in the form `PUT /v2/apps/web`. */

@@ -12,7 +12,7 @@ const NO_SERVICES = {
 };
 
 describe("cluster config", () => {
-  it("needs only a Mesos version, and defaults to the smallest cluster with real images", () => {
+  it("defaults to the smallest cluster with real images if only a Mesos version is given", () => {
     assert.deepEqual(cluster(clusterFile(MESOS), "Small Cluster"), {
       name: "small-cluster",
       target: { kind: "local" },
@@ -118,7 +118,7 @@ describe("cluster config", () => {
     });
   });
 
-  it("reads the same cluster from a file and from a stack's config", () => {
+  it("produces the same cluster whether it comes from a file or a Pulumi stack config", () => {
     const keys = `${MESOS}\nzookeeper: "3.8"\nagents: [{ count: 2, resources: "cpus:1" }]\nname: same`;
     assert.deepEqual(cluster(clusterFile(keys)), stack(stackFile(keys)));
   });
@@ -150,7 +150,7 @@ describe("cluster config", () => {
     assert.deepEqual(spec.agents[0]?.image, { kind: "custom", repository, tag: "v1.8.0-rc3-deb" });
   });
 
-  it("records a secret's source without reading it", () => {
+  it("records where a secret comes from without reading the secret", () => {
     const env = "{ MESOS_CREDENTIALS: { secret: { env: HOME } }, MESOS_ACLS: { secret: { file: pw.txt } } }";
     const spec = cluster(clusterFile(`${MESOS}\nmasters: { env: ${env} }`));
     assert.deepEqual(spec.masters.env, {
@@ -167,7 +167,7 @@ describe("cluster config", () => {
     assert.deepEqual(spec.agents[1], spec.agents[0]);
   });
 
-  it("accepts variables named like Object.prototype members", () => {
+  it("accepts variables that have the same name as a member of Object.prototype", () => {
     const spec = cluster(clusterFile(`${MESOS}\nmasters: { env: { constructor: a, toString: b } }`));
     assert.deepEqual(Object.entries(spec.masters.env), [
       ["constructor", "a"],

@@ -140,7 +140,7 @@ describe("validation of files passed to Mesos flags", () => {
       /^masters\.flags\.credentials: line 1 is not "principal secret".*\n {2}write \{"credentials"/,
     ],
   ] as const) {
-    it(`reports the config key without revealing the secret if a file ${title}`, () => {
+    it(`names the config key but does not reveal the secret if a file ${title}`, () => {
       assert.throws(
         () => read(spec("1.11.0", flags)),
         (error) =>

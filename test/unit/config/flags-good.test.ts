@@ -19,7 +19,7 @@ describe("Mesos flag parsing in a config file", () => {
     assert.equal(spec.flags.zk_session_timeout, "2secs");
   });
 
-  it("keeps each flag at the level where it was set, and converts its value to a string", () => {
+  it("stores each flag as a string at the level where it was set (cluster, masters or agents)", () => {
     const spec = cluster(
       clusterFile(
         [

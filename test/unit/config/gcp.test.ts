@@ -180,7 +180,7 @@ describe("gcp target config", () => {
     });
   });
 
-  describe("with invalid settings", () => {
+  describe("gcp target validation", () => {
     for (const [title, text, expected] of refused)
       it(`rejects a target ${title}`, () => {
         assertRefused(cluster, clusterFile(text), expected);

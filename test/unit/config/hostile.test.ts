@@ -86,7 +86,7 @@ const values = fc.letrec((tie) => ({
   ),
 }));
 
-describe("config parser fuzzing", () => {
+describe("the config parser under fuzz testing", () => {
   it("returns a spec or throws ConfigError for arbitrary text", () => {
     fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 300 }), survives), { numRuns: 300 });
   }).timeout(60_000);

@@ -38,7 +38,7 @@ describe("validation of matrix axes that have no effect", () => {
 });
 
 describe("validation of matrix axes that affect part of the cluster", () => {
-  it("accepts an axis that affects only some nodes or creates a list's first entry", () => {
+  it("accepts an axis that affects only some nodes, or that adds the first entry to a list", () => {
     const masters = 'mesos: { image: simulator }\nmasters: { version: "1.11.0" }';
     const axes = 'mesos: ["1.10.0", "1.11.0"], "allow[0]": [masters-even, zookeeper-even]';
     assert.equal(matrix(matrixFile(masters, `axes: { ${axes} }\n${TEST}`)).cells.length, 4);

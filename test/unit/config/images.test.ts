@@ -56,7 +56,7 @@ describe("Clusterd image source", () => {
   const from =
     '{ clusterd: { key: k.asc, packages: "http://127.0.0.1:80/U/noble noble main", base: "my:1" } }';
 
-  it("accepts a package mirror, and restricts version ranges to Clusterd releases", () => {
+  it("accepts a package mirror and selects only Clusterd releases from a version range", () => {
     const { masters } = clusterText(`mesos: { version: "1.11.0-0.9.0", image: ${from} }`);
     const packages = "http://127.0.0.1:80/U/noble noble main";
     assert.deepEqual(masters.image, { kind: "clusterd", key: "k.asc", packages, base: "my:1" });
@@ -130,7 +130,7 @@ describe("custom image config", () => {
     }
   });
 
-  it("accepts images for ZooKeeper and other services, and substitutes their own versions", () => {
+  it("accepts an image for ZooKeeper or another service, and substitutes that service's version", () => {
     const spec = clusterText(
       [
         'mesos: { version: "1.9.0", image: simulator }',
@@ -241,7 +241,7 @@ describe("custom image config", () => {
 describe('the "mesos.commit" key', () => {
   const image = 'image: { installTree: "builds/{version}" }';
 
-  it("uses the commit for {version} in the image name, and the base version everywhere else", () => {
+  it("replaces {version} in the image name with the commit rather than the base version", () => {
     const { masters, agents } = clusterText(`mesos: { commit: "c1b42f79d157", base: master, ${image} }`);
     assert.equal(masters.version, "master");
     assert.equal(masters.commit, "c1b42f79d157");
@@ -312,14 +312,14 @@ describe('the "mesos.commit" key', () => {
     it(`rejects a commit ${title}`, () => assertRefused(cluster, clusterFile(keys), expected));
   }
 
-  it("checks flags against the base version", () => {
+  it("causes flags to be checked against the commit's base version", () => {
     const keys = `mesos: { commit: abcdef1, base: "1.4.0", ${image} }\nagents: [{ flags: { «zk_session_timeout: 2secs } }]`;
     assertRefused(cluster, clusterFile(keys), { message: /zk_session_timeout/, cure: /./ });
   });
 });
 
 describe('the "registry" key', () => {
-  it("accepts an address with an optional login", () => {
+  it("accepts a registry address, with or without a login", () => {
     assert.deepEqual(clusterText('mesos: 1.9.0\nregistry: "127.0.0.1:5000/mirror"').registry, {
       address: "127.0.0.1:5000/mirror",
       login: undefined,

@@ -20,7 +20,7 @@ const faults = (kind: (typeof kinds)[number], text: string): string[] => {
   return (validate.errors ?? []).map(({ instancePath, message }) => `${instancePath} ${message ?? ""}`);
 };
 
-describe("JSON Schema for config files", () => {
+describe("the JSON Schema for config files", () => {
   for (const kind of kinds) {
     it(`is up to date in schema/${kind}.json (run "npm run schema" if not)`, () => {
       const shipped = readFileSync(join(packageRoot, "schema", `${kind}.json`), "utf8");
@@ -28,7 +28,7 @@ describe("JSON Schema for config files", () => {
     });
   }
 
-  it("is referenced by every example file, and every example is valid against it", () => {
+  it("is referenced by every example file and accepts all of them", () => {
     const examples = readdirSync(join(packageRoot, "examples"), { recursive: true, encoding: "utf8" }).filter(
       // Skip Pulumi.yaml, because it follows Pulumi's schema rather than this project's.
       (name) => name.endsWith(".yaml") && !name.endsWith("/Pulumi.yaml"),

@@ -14,7 +14,7 @@ const planOf = (keys: string): ClusterPlan => {
 };
 
 describe('the "libmesos" key', () => {
-  it("selects the libmesos that matches the masters' version if true, and no libmesos if false", () => {
+  it("selects the libmesos that matches the masters' version when it is set to true", () => {
     assert.equal(cluster(file('mesos: "1.8.1", libmesos: true')).libmesos, "1.8.1");
     assert.equal(cluster(file('mesos: "1.8.0-rc3", libmesos: true')).libmesos, "1.8.0");
     assert.equal(cluster(file('mesos: "1.8.1", libmesos: "1.4.3"')).libmesos, "1.4.3");
@@ -71,7 +71,7 @@ describe('the "java" key', () => {
     assert.notEqual(asked(withJava("1.8.1")), asked(apache("1.8.1")));
   });
 
-  it("replaces the agent containers when it is added, but not during a later upgrade", () => {
+  it("causes the agent containers to be replaced when it is first set, but not on later upgrades", () => {
     assert.equal(agentStays(apache("1.8.1"), withJava("1.8.1")), false);
     assert.equal(agentStays(withJava("1.8.1"), withJava("1.9.0")), true);
   });

@@ -25,7 +25,7 @@ describe("matrix config", () => {
     assert.deepEqual(notes('[sh, -c, "test $MESOS_MATRIX_MASTER"]'), []);
   });
 
-  it("adds a note if a cell already runs the release that the test upgrades to", () => {
+  it("adds a note if a cell starts on the release that the test is meant to upgrade to", () => {
     const test = 'test: { command: ["true"], upgrade: { to: "1.11.0" } }';
     const text = matrixFile("mesos: { image: apache }", `axes: { mesos: ["1.7.3", "1.11.0"] }\n${test}`);
     const [note = ""] = matrix(text).notes ?? [];
@@ -42,7 +42,7 @@ describe("matrix config", () => {
     ]);
   });
 
-  it('allows test.upgrade only with "image: apache" and a release that this source provides', () => {
+  it('allows test.upgrade only for releases that are available as "image: apache"', () => {
     const file = (image: string, test: string): string =>
       matrixFile(
         `mesos: { image: ${image} }`,
@@ -62,7 +62,7 @@ describe("matrix config", () => {
     });
   });
 
-  it("applies the axis versions and leaves the rest of the cluster unchanged", () => {
+  it("applies the versions from the axes and leaves the rest of the cluster unchanged", () => {
     const { cells } = matrix(
       matrixFile(
         `${SIMULATED}\nzookeeper: { count: 3 }`,
@@ -107,7 +107,7 @@ describe("matrix config", () => {
     assert.match(displayName, /^agents\[1\]\.version=1\.9\.0 .* masters\.count=3 /);
   });
 
-  it("lets an axis set a field even if the file omits its section or uses the short form", () => {
+  it("lets an axis set a field even if the enclosing section is missing or in short form", () => {
     const { cells } = matrix(
       matrixFile("mesos: 1.9.0", `axes: { mesos.image: [simulator], agents.*.version: [1.8.0] }\n${TEST}`),
     );
@@ -394,7 +394,7 @@ describe("matrix validation", () => {
     });
   }
 
-  it("rejects a matrix with too many cells, but still validates every axis value", () => {
+  it("reports invalid axis values even if the matrix also has too many cells", () => {
     const many = (field: string): string =>
       `  ${field}: [${Array.from({ length: 40 }, (_, i) => `v${i}`).join(", ")}]`;
     const axes = `axes:\n  mesos: [1.9.0, 1.99.0]\n${["A", "B", "C"].map((name) => many(`masters.env.${name}`)).join("\n")}`;

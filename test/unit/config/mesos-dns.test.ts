@@ -6,7 +6,7 @@ const refused = (dns: string, message: RegExp, cure: RegExp): void =>
   assertRefused((text) => cluster(text), clusterFile(`${BASE}\nmesosDns: ${dns}`), { message, cure });
 
 describe("Mesos-DNS config", () => {
-  it("accepts keys that the chosen release reads", () => {
+  it("accepts keys that the chosen Mesos-DNS release supports", () => {
     const text = 'mesosDns: { version: "0.6.0", config: { refreshSeconds: 5, resolvers: ["10.0.0.2:53"] } }';
     assert.deepEqual(cluster(clusterFile(`${BASE}\n${text}`)).mesosDns?.config, {
       refreshSeconds: 5,
@@ -14,7 +14,7 @@ describe("Mesos-DNS config", () => {
     });
   });
 
-  it("rejects a key that the chosen release would ignore", () => {
+  it("rejects a key that the chosen Mesos-DNS release would ignore", () => {
     refused(
       '{ version: "0.6.0", config: { «refreshSecond: 5 } }',
       /ignore it/,
@@ -38,7 +38,7 @@ describe("Mesos-DNS config", () => {
     );
   });
 
-  it("rejects settings that mesos-matrix derives from the cluster", () => {
+  it("rejects user values for settings that are derived from the cluster", () => {
     refused(
       '{ version: "0.6.0", config: { «zk: "zk://x/mesos" } }',
       /set from the cluster's ZooKeeper/,

@@ -72,7 +72,7 @@ describe("host mount config", () => {
     for (const [i, message] of wanted.entries()) assert.match(found[i]?.message ?? "", message);
   });
 
-  it("rejects Docker's short syntax, duplicate targets and targets that hide a Mesos path", () => {
+  it("rejects mounts that use Docker's short syntax, share a target or hide a Mesos path", () => {
     const file = (mounts: string): string => clusterFile(`${mesos}\nmasters:\n  mounts: ${mounts}`);
     assertRefused(cluster, file("[{ source: a, target: «/var/lib }]"), {
       path: "cluster.masters.mounts[0].target",
@@ -114,7 +114,7 @@ describe("host mount config", () => {
     assert.deepEqual(await mountProblems(link, spec, { roles: ["master"] }), []);
   });
 
-  it("applies test mounts to the test container, and rejects them if test.image is not set", () => {
+  it("allows mounts for the test only if it runs in a container (test.image)", () => {
     const test = (image: string): string =>
       matrixFile(mesos, `axes: { masters.env.AXIS: [a] }\ntest: { command: [x], ${image}`);
     assertRefused(matrix, test("«mounts: [{ source: shared, target: /s }] }"), {

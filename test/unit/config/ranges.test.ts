@@ -51,7 +51,7 @@ describe("version range expansion on a matrix axis", () => {
     });
   });
 
-  it('treats "1.8" as all 1.8 releases and "1.8.0" as one tag, and never includes master', () => {
+  it('treats "1.8" as all 1.8 releases, but "1.8.0" as a single release', () => {
     assert.deepEqual(within(">=1.8.0 <1.9", true), ["1.8.0", "1.8.1-rc1", "1.8.1"]);
     assert.deepEqual(within(">1.10"), ["1.11.0"]);
     assert.deepEqual(within("> 1.10 <= 1.11.0", true), ["1.11.0-rc1", "1.11.0"]);

@@ -33,7 +33,7 @@ describe("service config", () => {
     });
   });
 
-  it("accepts flags, environment variables, instance counts and a custom image", () => {
+  it("accepts flags, environment variables, instance counts and a custom image for a service", () => {
     const { marathon } = cluster(
       clusterFile(
         [
@@ -177,7 +177,7 @@ describe("service config", () => {
     });
   }
 
-  it("accepts a service version as a matrix axis, and refuses incompatible cells", () => {
+  it("accepts a service's version as a matrix axis", () => {
     const { cells } = matrix(
       matrixFile(
         "mesos: { image: simulator }\nmarathon: { image: simulator }",

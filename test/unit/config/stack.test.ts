@@ -13,7 +13,7 @@ describe("Pulumi stack config", () => {
     assert.equal(stack(stackFile(`name: other\n${MESOS}`)).name, "other");
   });
 
-  it("ignores Pulumi's own keys, other projects' keys and run metadata", () => {
+  it("ignores keys that belong to Pulumi or other projects, or that hold run metadata", () => {
     const others = [
       "encryptionsalt: v1:abc",
       stackFile(MESOS).trimEnd(),
@@ -34,7 +34,7 @@ describe("Pulumi stack config", () => {
     assert.deepEqual(spec.agents[0]?.env, { MESOS_CREDENTIAL: { secret: { value: "pw" } } });
   });
 
-  it("accepts an encrypted value for a file flag at every level", () => {
+  it("accepts an encrypted value for any flag that takes a file, wherever the flag is set", () => {
     const sealed = "{ secure: v1:x }";
     const keys = [
       MESOS,
@@ -67,7 +67,7 @@ describe("Pulumi stack config", () => {
     });
   });
 
-  it("validates the config without decrypting it", () => {
+  it("can be validated without being decrypted", () => {
     assert.deepEqual(stack(stackFile(SEALED)).masters.env, {
       MESOS_CREDENTIALS: { secret: { value: STILL_ENCRYPTED } },
     });
@@ -84,7 +84,7 @@ describe("Pulumi stack config", () => {
     });
   });
 
-  it("rejects an encrypted value that would appear in the plan", () => {
+  it("rejects an encrypted value that would appear in clear text in the plan", () => {
     assertRefused(stack, stackFile(`${MESOS}\nmasters: { count: «{ secure: v1:x } }`), {
       path: `${KEY}.masters.count`,
       message: /the values of env and flags may be encrypted/,

@@ -25,7 +25,7 @@ describe("duration parsing", () => {
     assert.deepEqual(seconds, [30, 120, 90, 3600, 3661, 5400, 86400]);
   });
 
-  it("converts any combination of hours, minutes and seconds", () => {
+  it("converts any combination of hours, minutes and seconds to seconds", () => {
     const part = fc.integer({ min: 0, max: 999 });
     fc.assert(
       fc.property(part, part, part, (h, m, s) => {
@@ -34,7 +34,7 @@ describe("duration parsing", () => {
     );
   });
 
-  it("rejects a malformed, zero or excessive duration and suggests a valid one", () => {
+  it("suggests a valid duration if the given one is malformed, zero or too long", () => {
     assertRemedies(durationRule, [
       ["30", /write 30s for seconds or 30m for minutes/],
       ["2 minutes", /write 2m$/],
@@ -78,7 +78,7 @@ describe("cluster name validation", () => {
   });
 });
 
-describe("spelling suggestions", () => {
+describe("the search for spelling suggestions", () => {
   it("counts insertions, deletions, substitutions and swaps as one edit each", () => {
     assert.equal(editDistance("agents", "agnets"), 1);
     assert.equal(editDistance("kitten", "sitting"), 3);
@@ -104,7 +104,7 @@ describe("agent resource validation", () => {
     ]);
   });
 
-  it("rejects malformed resources with a suggestion", () => {
+  it("rejects malformed resources and suggests a correction", () => {
     assertRemedies(resourcesRule, [
       ["", /"cpus:1;mem:512"/],
       ["cpus=1", /^write cpus:1$/],
@@ -152,7 +152,7 @@ describe("custom image name validation", () => {
     assertPasses(tagRule, ["{version}", "latest", "v{version}-ubuntu_14.04", "1.0"]);
   });
 
-  it("rejects a repository or tag that Docker would reject, with a suggestion", () => {
+  it("suggests a correction for a repository or tag that Docker would reject", () => {
     assertRemedies(repositoryRule, [
       ["My/Mesos", /^write my\/mesos$/],
       ["https://r.example.com/mesos", /^write r\.example\.com\/mesos$/],

@@ -82,7 +82,7 @@ for (const [name, read] of [
   });
 }
 
-describe("config file header", () => {
+describe("config file header validation", () => {
   const MESOS = 'mesos: "1.11.0"';
 
   it("requires apiVersion and kind", () => {
@@ -126,7 +126,7 @@ describe("config file header", () => {
     });
   });
 
-  it("reports only one error for a misspelled required key", () => {
+  it("reports only one error for a misspelt required key", () => {
     assertRefused(cluster, clusterFile(MESOS).replace("cluster:", "«clsuter:"), {
       path: "clsuter",
       message: /no key "clsuter"/,

@@ -32,7 +32,7 @@ describe("drill config in a matrix file", () => {
     assert.equal(new Set(cells.map((cell) => fingerprint(cell, test))).size, 8);
   });
 
-  it("accepts a matrix if it excludes the cells where the drill cannot run", () => {
+  it("accepts a matrix that excludes the cells in which the drill cannot run", () => {
     const axes = "{ masters.count: [1, 3], drill: [leader-dies] }\nexclude: [{ masters.count: 1 }]";
     assert.equal(matrix(withAxis(apache, axes)).cells.length, 1);
   });

@@ -34,7 +34,7 @@ describe("fault planning for drills", () => {
     assert.ok(!kinds(planOf(overSsh)).includes("drop-packets"));
   });
 
-  it("pauses the whole container of a host-network agent that has no supervisor (mesos-keeper)", () => {
+  it("pauses an agent's whole container if it uses the host network and has no supervisor", () => {
     const kinds = ["", "agents: [{ install: 'true' }]"].map((keys) => {
       const plan = planOf(`${overSsh}\n${keys}`);
       return faultsOf("agent-partitioned", plan, targetsFor(plan))[0]?.kind;
@@ -50,7 +50,7 @@ describe("fault planning for drills", () => {
     assert.deepEqual(killed, [1, 2, 3]);
   });
 
-  it("derives the same drill preconditions from a cluster file and from its plan", () => {
+  it("reads the same cluster properties from a cluster file as from its plan", () => {
     const timeouts = [
       "",
       "timings: fast",

@@ -26,13 +26,13 @@ function journal(docker: FakeDocker, process: string): string {
   return path.join(folder, "entry.json");
 }
 
-/** The id of a process that counts as dead: it has the current pid but a different start time. */
+/** A process id that is treated as dead, because it has the current pid but a different start time. */
 const dead = ownProcess().replace(/\.\d+@/, ".1@");
 
 describe("mesos-matrix gc after a drill", () => {
   const noting = 'echo "$*" >"$0.words"';
 
-  it("undoes the fault of a drill whose process was killed, and keeps the cluster", async () => {
+  it("undoes the injected fault if the drill's process was killed", async () => {
     using docker = new FakeDocker(client(noting));
     const entry = journal(docker, dead);
     assert.match((await docker.run("gc")).stdout, /^c: stays: .*\nc: undone: .*master-1 is thawed$/m);

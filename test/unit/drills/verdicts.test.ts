@@ -24,7 +24,7 @@ function verdictFor(drill: Omit<DrillOutcome, "name">, code = 0): string {
   return `${verdict} ${exitCode} ${reason}`;
 }
 
-describe("cell verdict with a drill", () => {
+describe("a matrix cell that runs a drill", () => {
   it("passes if both the test and the drill's checks passed", () => {
     assert.match(verdictFor({ result: result() }), /^passed 0 /);
   });
@@ -59,7 +59,7 @@ describe("cell verdict with a drill", () => {
     assert.match(verdictFor({ result: result() }, 1), /^failed 5 the test .*code 1/);
   });
 
-  it("does not blame the framework if the cluster did not recover or the fault had no effect", () => {
+  it("does not blame the framework if the cluster failed to recover or the fault had no effect", () => {
     assert.equal(verdictFor({ result: result("leader", "subscription") }, 1), "not-ready 4 about leader");
     assert.match(
       verdictFor({ result: result(), ineffective: "timed out" }),

@@ -99,7 +99,7 @@ echo '{"Components":[{"Name":"Podman Engine","Version":"5.8.6"}],"MinAPIVersion"
   }
 });
 
-describe("rootless Docker without cgroups", () => {
+describe("the engine check for rootless Docker without cgroups", () => {
   it("refuses agents that use the Docker containerizer", async () => {
     using fake = new FakeDocker(`[ "$2" = ls ] || echo '{"CgroupDriver":"none"}'`);
     const file = `${fake.folder}/c.yaml`;

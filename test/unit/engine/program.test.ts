@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { runProgram, startProgram } from "../../../engine/program";
 
-describe("runProgram and startProgram", () => {
+describe("running a child process (runProgram, startProgram)", () => {
   const sh = (script: string, options = {}) => runProgram("sh", ["-c", script], { timeout: 20, ...options });
 
   it("returns the exit code, stdout and stderr, with multi-byte characters intact", async () => {
@@ -9,7 +9,7 @@ describe("runProgram and startProgram", () => {
     assert.deepEqual([code, stdout, stderr], [3, "€".repeat(100_000), "oops\n"]);
   });
 
-  it("passes on the current environment with the given overrides", async () => {
+  it("passes the current environment to the program, with the given overrides", async () => {
     const { stdout } = await sh('echo "$A ${HOME-unset} $PATH"', { env: { A: "1", HOME: undefined } });
     assert.equal(stdout, `1 unset ${process.env.PATH ?? ""}\n`);
   });
@@ -29,7 +29,7 @@ describe("runProgram and startProgram", () => {
     assert.deepEqual([code, timedOut], [undefined, false]);
   });
 
-  it("returns a start error instead of throwing if the program is not installed", async () => {
+  it("returns an error instead of throwing if the program is not installed", async () => {
     const { code, startError } = await runProgram("no-such-program", [], { timeout: 20 });
     assert.deepEqual([code, startError?.code], [undefined, "ENOENT"]);
   });

@@ -18,7 +18,7 @@ describe("secret redaction", () => {
     assert.equal(redact(log, [acls]).includes("planted"), false);
   });
 
-  it("hides the fragment that Mesos quotes from invalid JSON", () => {
+  it("hides the part of a secret that Mesos quotes in a JSON syntax error", () => {
     const logLine = "Failed to load value: syntax error at line 1 near: planted-7f}";
     assert.equal(
       redact(logLine, ['{"run_tasks": planted-7f}']),

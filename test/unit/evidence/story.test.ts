@@ -8,7 +8,7 @@ import { shortened, storyOf } from "../../../automation/evidence/story";
 import { TestLines } from "../../../automation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
 
-describe("cell timeline", () => {
+describe("the timeline of a matrix cell", () => {
   it("interleaves log, Docker and test events by time, without glog prefixes", () => {
     const scene = evidence({
       nodes: {
@@ -51,7 +51,7 @@ describe("cell timeline", () => {
     );
   });
 
-  it("strips ZooKeeper's log prefixes, and does not treat a logged setting as an event", () => {
+  it("strips ZooKeeper's log prefixes and ignores lines that only print a setting", () => {
     const log = logLines(
       "2026-01-31 12:00:00.309+0000 [main] INFO org.apache.zookeeper.server.NIOServerCnxnFactory - binding to port 0.0.0.0/0.0.0.0:2181",
       "2026-01-31 12:00:01.324+0000 [main] INFO org.apache.zookeeper.server.RequestThrottler - zookeeper.request_throttler.shutdownTimeout = 10000 ms",

@@ -13,7 +13,7 @@ const ports = {
 } as const;
 
 describe("the host-to-host connectivity check", () => {
-  it("covers exactly the connections between containers on different hosts", () => {
+  it("tests only the connections between containers on different hosts, and omits none", () => {
     const containers = [
       { key: "zookeeper-1", host: "h1", role: "zookeeper" },
       { key: "master-1", host: "h1", role: "master" },

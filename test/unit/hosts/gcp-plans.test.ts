@@ -40,7 +40,7 @@ describe("Google Cloud resource naming", () => {
     );
   });
 
-  it("changes every name if the network name has a suffix, within Google's length limits", () => {
+  it("keeps names within Google's length limits when it adds the network name's suffix to them", () => {
     for (const name of planned) {
       const actual = nameOn(`${plan.network}-0a1b2c`, plan, name);
       assert.ok(actual !== name && actual.length <= (name === plan.account ? 30 : 63), actual);
@@ -59,7 +59,7 @@ describe("cgroup v1 on Google Cloud machines", () => {
     assert.deepEqual(pools(isolating, plain), [[3, true]]);
   });
 
-  it("is enabled on machines that are already running if their cluster comes to need it", () => {
+  it("is enabled on running machines if a config change makes the cluster need it", () => {
     const login = {
       address: "",
       port: 22,
@@ -104,7 +104,7 @@ describe("exceededQuotas", () => {
     ]);
   });
 
-  it("checks CPUs against the spot quota if there is one, or else the machine family's quota", () => {
+  it("checks CPUs against the spot quota if one exists, or else against the usual CPU quota", () => {
     assert.deepEqual(exceeded({ machineType: "n2-standard-2" }, { CPUS: 2, N2_CPUS: 2 }), ["N2_CPUS"]);
     assert.deepEqual(exceeded({ spot: true }, { CPUS: 2, PREEMPTIBLE_CPUS: 0 }), ["CPUS"]);
     assert.deepEqual(exceeded({ spot: true }, { CPUS: 2, PREEMPTIBLE_CPUS: 8 }), []);
@@ -151,7 +151,7 @@ describe("Google Cloud error translation", () => {
 });
 
 describe("waiting for a new machine's ssh port", () => {
-  it("suggests setting sshFrom on timeout", async () => {
+  it("suggests setting sshFrom if the wait times out", async () => {
     using scratch = new Scratch();
     run("chmod", "+x", scratch.file("ssh-keyscan", "#!/bin/sh\nexit 1\n"));
     const input = script(["reachable"], { MM_HOST: "h1", MM_ADDRESS: "127.0.0.1", MM_SECONDS: "0" });

@@ -85,7 +85,7 @@ describe("port allocation on hosts", () => {
     }
   });
 
-  it("gives the default ports to the first agent on a host, and offsets the ports of the next agent", () => {
+  it("gives a host's first agent the default ports, and its second agent higher ones", () => {
     const { ports, taken } = choosePorts([agent(1), agent(2), agent(3, "h2")], () => free, nothing);
     assert.deepEqual(ports["agent-1"], { listen: [5051], tasks: [31_000, 31_099] });
     assert.deepEqual(ports["agent-2"], { listen: [5151], tasks: [31_100, 31_199] });
@@ -127,7 +127,7 @@ describe("port allocation on hosts", () => {
     assert.equal(new Set(all).size, all.length);
   });
 
-  it("round-trips ports through a container label", () => {
+  it("stores ports in a container label and reads them back unchanged", () => {
     for (const ports of [
       { listen: [2181, 2888, 3888] as [number, number, number], tasks: undefined },
       { listen: [5051] as [number], tasks: [31_000, 31_099] as const },

@@ -11,7 +11,7 @@ const matrix = (mesos: string, source: string): string =>
   `apiVersion: mesos-matrix/v1\nkind: Matrix\ncluster: { ${source} }\naxes: { mesos: ${mesos} }\ntest: { command: [x] }\n`;
 
 describe('the list of releases available as "image: apache"', () => {
-  it("lists known versions in order, each with a distinct checksum", () => {
+  it("contains known versions in order, each with a distinct checksum", () => {
     const versions = apacheVersions();
     const order = allVersions().map(({ tag }) => tag);
     assert.deepEqual(

@@ -32,7 +32,7 @@ async function pages(
 }
 
 describe("HAProxy bridge status page", () => {
-  it("returns 200 while the routes are fresh, and 503 with their age when they are stale", async () => {
+  it("returns 200 while the routes are up to date, and 503 once they are stale", async () => {
     const [good] = await pages(fresh, ["/health"]);
     assert.equal(good?.code, 200);
     const [stale, check, json] = await pages({ ...fresh, stale: true, staleSeconds: 61.4 }, [
@@ -42,7 +42,7 @@ describe("HAProxy bridge status page", () => {
     assert.match(stale?.text ?? "", /^stale: last full look at Marathon 61 s ago/);
   });
 
-  it("returns 503 until Marathon has responded once", async () => {
+  it("returns 503 until Marathon has responded for the first time", async () => {
     const [page] = await pages({ ...fresh, stale: true, staleSeconds: undefined, lastSync: undefined }, [
       "/health",
     ]);

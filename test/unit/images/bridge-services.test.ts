@@ -101,7 +101,7 @@ describe("HAProxy bridge service discovery", () => {
     );
   });
 
-  it("omits unhealthy tasks, and uses the last known health while a new Marathon leader has no results", () => {
+  it("omits unhealthy tasks, even while a new Marathon leader has no health check results", () => {
     const checked = app("/web", {}, { healthChecks: [{ protocol: "HTTP" }] });
     const alive = task({ app: "/web", healthCheckResults: [{ alive: true }] });
     const dead = task({ app: "/web", port: 31_001, healthCheckResults: [{ alive: false }] });
@@ -152,7 +152,7 @@ describe("HAProxy bridge service discovery", () => {
     assert.throws(() => readState({ message: "no leader" }, { tasks: [] }), /no list of apps/);
   });
 
-  it("gives a contested port to the app whose id sorts first, and rejects reserved ports", () => {
+  it("resolves a port conflict in favour of the app whose id sorts first", () => {
     const { services, refused } = discover(
       [app("/b", {}), app("/a", {}), app("/c", { HAPROXY_0_PORT: "80" })],
       [],

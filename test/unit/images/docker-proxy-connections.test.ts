@@ -135,7 +135,7 @@ describe("Docker proxy API server", () => {
     assert.deepEqual(seen, asked);
   });
 
-  it("opens a container's ports before starting it, and returns a Docker API error if that fails", async () => {
+  it("opens a container's ports before starting it, or else returns a Docker API error", async () => {
     assert.deepEqual(await ask("POST", "/containers/x/start"), [200, "nothing"]);
     assert.deepEqual(await ask("POST", "/containers/wrong/start"), [404, "nothing"]);
     const started = ["before x", "POST /containers/x/start"];

@@ -83,7 +83,7 @@ describe("Docker proxy task rewriting", () => {
     ]);
   });
 
-  it("publishes a BRIDGE task's ports on the gateway, and forwards the agent's ports to them", () => {
+  it("forwards an agent's ports to a BRIDGE task through ports published on the gateway", () => {
     const task = createdContainer(
       bridge({
         PortBindings: {

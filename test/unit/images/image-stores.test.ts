@@ -56,7 +56,7 @@ describe("containerd image store support", () => {
     assert.notEqual(first.content, second?.content);
   });
 
-  it("uses a locally built image even though no registry has its digest", async () => {
+  it("uses a locally built image even though its digest is not in any registry", async () => {
     client({
       "pull my/mesos:1": "echo 'pull access denied for my/mesos, repository does not exist' >&2; exit 1",
       "image inspect my/mesos:1": print(containerd),
@@ -72,7 +72,7 @@ describe("containerd image store support", () => {
       "save my/mesos:1": "echo archive",
       "--host ssh://h1 version": `echo '{"Os":"linux","Arch":"amd64"}'`,
       "--host ssh://h1 load": "cat >loaded; echo 'Loaded image: my/mesos:1'",
-      // Before the image is loaded, the same name refers to a different image on the host.
+      // Until the image is loaded, the host has a different image with the same name.
       "--host ssh://h1 image inspect my/mesos:1": `if [ -e loaded ]; then ${print(containerd)}; else ${print(other)}; fi`,
     });
     const image = { id: "sha256:c0", reference: "my/mesos:1" };

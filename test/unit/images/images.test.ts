@@ -22,7 +22,7 @@ describe("vendor image tag lookup", () => {
     assert.deepEqual(vendorTags("mesos", "master", "master").tags, ["master"]);
   });
 
-  it("does not confuse a release's tags with those of release candidates, other releases or branches", () => {
+  it("does not confuse a release's tags with tags for other versions or branches", () => {
     const own = ["1.0.0", "1.0.0-2.0.89.ubuntu1404", "1.0.0-2.0.89"];
     for (const tag of own) assert.ok(isTagOf("mesosphere", tag, "1.0.0"), tag);
     const others = ["1.0.0-1.0.59.rc1.ubuntu1404", "1.0.0-rc1", "1.0.01", "1.0.11.0.1-2.0.93", "latest"];

@@ -86,7 +86,7 @@ describe("master web UI", () => {
     );
   });
 
-  it("resolves a sandbox link for both command tasks and tasks in a group", () => {
+  it("builds the sandbox link for both command tasks and tasks in a task group", () => {
     const executors = [{ id: "a&b=c#/é", directory: "/runs/1" }];
     const agent = {
       frameworks: [

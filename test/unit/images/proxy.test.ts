@@ -42,7 +42,7 @@ describe("proxy configuration for downloads", () => {
       assert.ok(!loopback(address), address);
   });
 
-  it("replaces a loopback address with the host's name if the engine runs in a VM", () => {
+  it("replaces a loopback proxy address with the host's name if the Docker engine runs in a VM", () => {
     const { env, loopback } = proxySettings(
       { http_proxy: "http://a:b@localhost:1" },
       undefined,

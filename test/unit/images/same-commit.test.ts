@@ -47,7 +47,7 @@ describe("handling of Mesos tags that point to the same commit", () => {
     assert.equal(candidates.filter((tag) => apacheLibrary(tag) !== undefined).length, 14);
   });
 
-  it('lists every candidate that "image: apache" provides in candidates.yaml', () => {
+  it('lists in candidates.yaml every release candidate that is available as "image: apache"', () => {
     const { cells } = loadMatrixFile(join(packageRoot, "test", "releases", "candidates.yaml"));
     assert.deepEqual(
       cells.map(({ coordinates }) => coordinates.mesos),

@@ -29,7 +29,7 @@ describe("schema 1 image conversion", () => {
     assert.doesNotMatch(registriesConf("quay.io", engine), /mirror/);
   });
 
-  it("uses the engine's proxy, or the user's proxy if \"docker info\" masks the credentials", () => {
+  it("falls back to the user's proxy if docker info masks the credentials of the engine's proxy", () => {
     const users = proxySettings({ https_proxy: "http://ann:secret@proxy:3128" });
     const proxy = (HttpsProxy: string): string | undefined => proxyFor({ HttpsProxy }, users).env.https_proxy;
     assert.equal(proxy(""), undefined);
@@ -63,7 +63,7 @@ describe("schema 1 image conversion", () => {
     ],
   ] as const;
   for (const [message, expected] of failures) {
-    it(`fails with one sentence and a remedy: ${message.slice(-40)}`, async () => {
+    it(`reports this error as one sentence and a remedy: ${message.slice(-40)}`, async () => {
       const failure = conversionFailure("my/mesos:1", `docker run: time="now" level=fatal msg="${message}"`);
       const options = { say: () => undefined, signal: undefined, registry: undefined, refresh: false };
       const lines = (await unavailable([failure], options, "other sources")).message.split("\n");

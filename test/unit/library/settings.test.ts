@@ -86,7 +86,7 @@ describe("MesosCluster settings parsing", () => {
     assert.match(JSON.stringify(apps), /sleep 9/);
   });
 
-  it("keeps Pulumi secrets secret in flags and in the registry password", async () => {
+  it("does not expose Pulumi secrets that are used in flags or as the registry password", async () => {
     const { masters, registry } = await spec({
       mesos: "1.11.0",
       masters: { flags: { credentials: pulumi.secret("ann planted") } },
@@ -107,7 +107,7 @@ describe("MesosCluster settings parsing", () => {
     );
   });
 
-  it("accepts a secret host list, and writes its private key to a file with mode 0600", async () => {
+  it("accepts a host list that is a Pulumi secret, and writes its private key to a 0600 file", async () => {
     const hosts = pulumi.secret([{ address: "192.0.2.10", privateKey: "planted" }]);
     const { target } = await spec({ mesos: "1.11.0", target: { kind: "ssh", hosts } });
     assert.ok(target.kind === "ssh");

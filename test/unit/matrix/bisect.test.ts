@@ -111,7 +111,7 @@ describe("bisect", () => {
     assert.match(bisectionText(result), /^so the change came with 1\.8\.0$/m);
   });
 
-  it("reports a range of versions if a release just before the change cannot be tested", async () => {
+  it("reports a range of versions if the release just before the change cannot be tested", async () => {
     const { result } = await search(
       (version) => (atLeast(version, "1.6.0-rc1") ? "passed" : "failed"),
       { good: "1.11.0", bad: "1.4.3" },
@@ -154,7 +154,7 @@ describe("bisect", () => {
     );
   });
 
-  it("finds the release candidate that introduced a change in at most ceil(log2 n) + 2 test runs", async () => {
+  it("needs at most ceil(log2 n) + 2 test runs to find the version that introduced a change", async () => {
     const { result, versions } = await search(from("1.8.0-rc1"));
     assert.ok(result.answer.kind === "found");
     assert.equal(result.answer.first, "1.8.0-rc1");
@@ -176,7 +176,7 @@ describe("bisect", () => {
     assert.match(printed, /^✗ {2}1\.8\.0-rc1 +failed +because of 1\.8\.0-rc1$/m);
   });
 
-  it("mentions a release candidate if it has the same commit as the release that introduced the change", async () => {
+  it("mentions the release candidate that shares a commit with the release it found", async () => {
     const { result } = await search(from("1.6.1"));
     assert.ok(result.answer.kind === "found");
     assert.equal(result.answer.first, "1.6.1");
@@ -184,7 +184,7 @@ describe("bisect", () => {
     assert.match(bisectionText(result), /1\.6\.1 \(the same commit as 1\.6\.1-rc2\)/);
   });
 
-  it("stays within the maximum number of test runs wherever the change is", () => {
+  it("never exceeds the maximum number of test runs, whichever version introduced the change", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 2, max: 60 }),
@@ -227,7 +227,7 @@ describe("bisect", () => {
     assert.match(printed, /^– {2}1\.7\.3 +left out +because of 1\.7\.3$/m);
   });
 
-  it("warns if a version next to the change is flaky", async () => {
+  it("warns if the test is flaky on a version next to the change", async () => {
     const { result } = await search((version) =>
       version === "1.7.3" ? "flaky" : from("1.8.0-rc1")(version),
     );
@@ -239,7 +239,7 @@ describe("bisect", () => {
     );
   });
 
-  it("reuses earlier verdicts, and warns if the verdict changes more than once", async () => {
+  it("warns if verdicts from earlier runs show that the result changes more than once", async () => {
     const { result: whole, versions } = await search(from("1.8.0-rc1"));
     const cells = await reports(
       ["1.4.1", "passed"],
@@ -279,7 +279,7 @@ describe("bisect", () => {
     assert.match(flaky.result.answer.why, /1\.9\.0 is flaky/);
   });
 
-  it("gives no answer if the good and bad versions have the same verdict or either cannot be tested", async () => {
+  it("gives no answer if the good and bad versions have the same verdict or cannot be tested", async () => {
     const same = await search(() => "passed");
     assert.match(bisectionText(same.result), /no answer: 1\.9\.0 has the same verdict as 1\.4\.1/);
     assert.deepEqual(same.versions, ["1.4.1", "1.9.0"]);
@@ -360,7 +360,7 @@ describe("bisect", () => {
     }
   });
 
-  it("detects changes to git-ignored settings and packages, unless they were made by a test run", async () => {
+  it("detects changes to git-ignored settings and packages, except those made by a test run", async () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     const write = (name: string, seconds: number): void => {
       const file = path.join(folder, name);
@@ -387,7 +387,7 @@ describe("bisect", () => {
     }
   });
 
-  it("reports if the good and bad versions fail for different reasons", async () => {
+  it("points out when the versions given as good and bad both fail, but for different reasons", async () => {
     const reasons = new Map([
       ["1.7.0", "400 at 10.0.0.1"],
       ["1.9.0", "200 at 10.0.0.2"],
@@ -411,7 +411,7 @@ describe("bisect", () => {
     );
   });
 
-  it("uses each cell's latest verdict from any earlier run for --rerun", () => {
+  it("finds each cell's latest verdict across all earlier runs when --rerun is given", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     const keep = (
       run: string,
@@ -441,7 +441,7 @@ describe("bisect", () => {
     }
   });
 
-  it("skips damaged earlier results, and says so", () => {
+  it("warns about damaged results from earlier runs and skips them", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     try {
       for (const [name, content] of [

@@ -8,7 +8,7 @@ import { readJunit } from "../../../automation/matrix/cell/junit-read";
 const read = (text: string): ReturnType<typeof readJunit> => readJunit(Buffer.from(text), (same) => same);
 
 describe("readJunit", () => {
-  it("returns test cases at any depth, with outcome, time and message", () => {
+  it("returns the outcome, duration and message of test cases at any nesting depth", () => {
     const cases = read(`<?xml version="1.0"?>
 <testsuites><testsuite name="all"><testsuite name="core">
   <testcase name="starts" classname="a.B" time="1,234.5"/>

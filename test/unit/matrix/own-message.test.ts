@@ -275,7 +275,7 @@ FAIL`;
     assert.equal(messageOf(two), "TestOne: x_test.go:23: no offer\nTestTwo: x_test.go:23: TASK_ERROR");
   });
 
-  it("extracts pytest's full error for a single failure, or one line per failure if there are several", () => {
+  it("extracts pytest's full error for a single failure, or one line each for several failures", () => {
     assert.equal(
       messageOf(pytest(["test_hello", noScheme])),
       "test_hello: requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'",
@@ -303,7 +303,7 @@ FAIL`;
     );
   });
 
-  it("falls back to the last output that is not a stack trace", () => {
+  it("falls back to the last lines of output that are not part of a stack trace", () => {
     assert.equal(
       messageOf(node),
       "AssertionError [ERR_ASSERTION]: Expected values to be strictly equal:\n1 !== 2",
@@ -470,7 +470,7 @@ Failed
     assert.equal(messageOf(ctest("")), "Run.Ends: failed; ctest shows why with --output-on-failure");
   });
 
-  it("extracts the message from Surefire 2, the default in Maven 3.8", () => {
+  it("extracts the message from the output of Surefire 2, which Maven 3.8 uses by default", () => {
     const results = `Results :
 
 Failed tests:   ends(demo.OnceTest): expected:<TASK_FINISHED>

@@ -225,7 +225,7 @@ describe("runCells", () => {
     );
   });
 
-  it("stops at the first failed cell if failFast is set, but continues past flaky and refused cells", async () => {
+  it("stops at the first failed cell if failFast is set, but not at a flaky or incompatible one", async () => {
     const refused: Scripted = {
       ...scripted(0),
       decided: { verdict: "refused", reason: "rule", exitCode: 0 },

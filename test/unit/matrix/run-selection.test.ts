@@ -34,7 +34,7 @@ function refusal(selection: Selection): string {
   return "";
 }
 
-describe("--only", () => {
+describe("the --only option", () => {
   it("selects the cells that match a glob, in file order", () => {
     assert.deepEqual(names({ only: ["mesos=1.8.*"] }), [
       "mesos=1.8.0-rc3 marathon=1.6.549",
@@ -78,7 +78,7 @@ describe("--only", () => {
   });
 });
 
-describe("--shard", () => {
+describe("the --shard option", () => {
   it('accepts only a value such as "2/3" whose index is in range', () => {
     assert.deepEqual(parseShard("2/3"), { index: 2, count: 3 });
     for (const text of ["4/3", "0/3", "1/0", "1", "a/b", "-1/3", "1/3/5", "1.5/3", ""]) {
@@ -86,7 +86,7 @@ describe("--shard", () => {
     }
   });
 
-  it("assigns each cell to exactly one shard and balances the shards, even with --only", () => {
+  it("spreads the cells evenly over the shards, even when combined with --only", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.constantFrom(...mesos, "*"), (count, glob) => {
         const only = [`mesos=${glob}`];
@@ -104,11 +104,11 @@ describe("--shard", () => {
   });
 });
 
-describe("--rerun failed", () => {
+describe("the --rerun failed option", () => {
   const verdicts: Verdict[] = ["passed", "failed", "flaky", "not-ready", "refused", "interrupted"];
   const earlier = runReport(cells.map((cell, i) => placedCell(cell.coordinates, i, verdicts[i]!)));
 
-  it("selects the cells that did not pass, except flaky and refused ones", () => {
+  it("selects the cells that did not pass, except those that were flaky or incompatible", () => {
     assert.deepEqual(names({ failedIn: earlier }), [
       cells[1]!.displayName,
       cells[3]!.displayName,
@@ -117,7 +117,7 @@ describe("--rerun failed", () => {
     assert.deepEqual(names({ failedIn: earlier, only: ["mesos=1.8.0-rc3"] }), [cells[3]!.displayName]);
   });
 
-  it("renumbers the cells, so that the rerun is a complete run", () => {
+  it("renumbers the selected cells, so that the rerun's report has no missing cells", () => {
     const { cells: chosen, total } = chooseCells({ cells }, { failedIn: earlier });
     assert.deepEqual(
       chosen.map(({ index }) => index),

@@ -44,7 +44,7 @@ describe("project file watcher", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("reports exactly the files that git does not ignore", async () => {
+  it("reports changes to all files except those that git ignores", async () => {
     const git = (...args: string[]): string =>
       execFileSync("git", ["-C", scratch.path, ...args], { encoding: "utf8" });
     git("init", "--quiet");

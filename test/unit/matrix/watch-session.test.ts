@@ -37,7 +37,7 @@ class Watched {
 }
 
 describe("WatchSession", () => {
-  it("runs immediately, then once for each batch of saved files", async () => {
+  it("runs the tests immediately, and again after each batch of saved files", async () => {
     const watched = new Watched(() => undefined);
     assert.equal(await watched.count(), 1);
     for (const file of ["a", "b"]) watched.change(file);
@@ -93,10 +93,10 @@ describe("WatchSession", () => {
     assert.equal(await watched.count(), 5);
   });
 
-  it("cancels the current run whenever the user saves a file again", async () => {
+  it("cancels the current run each time the user saves a file", async () => {
     using scratch = new Scratch();
     const save = (self: Watched, n: number): undefined => self.change(scratch.file("source", `${n}`));
-    // In the fifth run, a formatter rewrites the file with identical content.
+    // In the fifth run, simulate a formatter that rewrites the file without changing its content.
     const watched = new Watched((self, n) => (n === 1 ? undefined : save(self, Math.min(n, 4))));
     await watched.count();
     save(watched, 0);

@@ -16,7 +16,7 @@ describe("Mesos credentials file conversion", () => {
     assert.deepEqual(parseCredentials(JSON.stringify(two[0])), two.slice(0, 1));
   });
 
-  it("writes plain text for Mesos 1.10 and older and JSON for newer versions, whatever the input format", () => {
+  it("writes plain text for Mesos 1.10 and older, and JSON for newer versions", () => {
     for (const given of [TEXT, JSON_TEXT]) {
       for (const version of ["0.20.0", "0.24.0", "0.28.3", "1.10.0"]) {
         assert.equal(credentialsFor(version, "list", given), TEXT, version);
@@ -33,7 +33,7 @@ describe("Mesos credentials file conversion", () => {
     assert.throws(() => credentialsFor("1.11.0", "one", TEXT), /holds 2 credentials, and an agent has one/);
   });
 
-  it("uses JSON if a secret contains a space, and base64 if the Mesos version expects bytes", () => {
+  it("writes JSON if a secret contains a space, using base64 if the Mesos version expects it", () => {
     const spaced = JSON.stringify({ credentials: [{ principal: "a", secret: "two words" }] });
     const secretAt = (version: string): unknown =>
       (JSON.parse(credentialsFor(version, "list", spaced)) as { credentials: { secret: string }[] })

@@ -47,7 +47,7 @@ describe("Mesos flag value validation", () => {
     for (const [type, text] of [
       ["duration", "2 constructor"],
       ["duration", "soon"],
-      // A size without a unit is ambiguous, so nothing is suggested.
+      // No correction is suggested for a size without a unit, because it is ambiguous.
       ["bytes", "2048"],
       ["bytes", "1.3KB"],
       ["bool", "maybe"],
@@ -82,7 +82,7 @@ describe("Mesos flag value validation", () => {
 });
 
 describe("flagBuildOption", () => {
-  it("returns the version's configure option for each flag that needs one", () => {
+  it("returns the configure option that Mesos must be built with to support a flag", () => {
     for (const tag of tags) {
       for (const role of roles) {
         for (const [name, row] of Object.entries(

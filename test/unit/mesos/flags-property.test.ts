@@ -33,13 +33,13 @@ const within = (tag: string, ranges: RawRow["ranges"] = []): boolean =>
 const rowOf = (role: MesosRole, name: string): RawRow | undefined =>
   Object.hasOwn(raw[role], name) ? raw[role][name] : undefined;
 
-describe("Mesos flag lookup compared with flags.json", () => {
+describe("Mesos flag lookup", () => {
   it("covers 204 versions, including 131 release candidates", () => {
     assert.equal(tags.length, 204);
     assert.equal(tags.filter((tag) => tag.includes("-rc")).length, 131);
   });
 
-  it("returns the right support, type and alias for random versions, roles and names", () => {
+  it("agrees with flags.json for randomly chosen versions, roles and flag names", () => {
     fc.assert(
       fc.property(versions, roles, names, (tag, role, name) => {
         const row = rowOf(role, name);

@@ -17,7 +17,7 @@ describe("withoutLogNoise", () => {
     assert.deepEqual(withoutLogNoise([...life, ...advice, ...life, ...advice]), [...life, ...life]);
   });
 
-  it("drops the advice even if the excerpt starts or ends in the middle of it", () => {
+  it("drops the agent's recovery advice even if the log excerpt contains only part of it", () => {
     assert.deepEqual(withoutLogNoise([...advice.slice(2), error, ...advice.slice(0, 4)]), [error]);
   });
 

@@ -47,7 +47,7 @@ describe("Marathon flag table", () => {
     assert.ok(marathonFlagNames("1.10.26").length > marathonFlagNames("0.7.0").length);
   });
 
-  it("falls back to the closest earlier tag for an unknown release", () => {
+  it("falls back to the closest earlier version for an unknown Marathon release", () => {
     assert.equal(marathonFlagType("1.12.1", "zk_connection_timeout"), "int");
     assert.equal(marathonFlagType("1.8.223", "zk_connection_timeout"), "int");
   });
@@ -60,7 +60,7 @@ describe("Marathon flag table", () => {
     assert.deepEqual(marathonFlagArguments("1.8.222", "disable_http", "false"), []);
   });
 
-  it("plans a command line that every Marathon release can parse", () => {
+  it("produces a command line that every Marathon release can parse", () => {
     const versions = fc.constantFrom(...tags);
     fc.assert(
       fc.property(versions, fc.constantFrom("default" as const, "fast" as const), (version, timings) => {
@@ -152,7 +152,7 @@ describe("Marathon flag parsing in a config file", () => {
     });
   }
 
-  it("uploads files passed to flags, and keeps secret files secret", () => {
+  it("uploads the files that are passed to flags without exposing the secret ones", () => {
     const spec = cluster(
       withFlags("1.7.216", "plugin_conf: { file: p.json }, mesos_authentication_secret_file: { file: s }"),
     );

@@ -47,7 +47,7 @@ const sources: readonly string[] = [
   { source: capabilitySource },
 ].map(({ source }) => source);
 
-describe("source citations in the Mesos data tables", () => {
+describe("each Mesos data table", () => {
   it("cites only URLs and files that are listed in cited-paths.ts", () => {
     assert.ok(sources.length > 150);
     for (const source of sources) assertSource(source);

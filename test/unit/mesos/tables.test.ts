@@ -90,7 +90,7 @@ describe("Marathon release table", () => {
     }
   });
 
-  it("finds the release line and libmesos version, with or without a leading v", () => {
+  it("finds a tag's release series and libmesos version, even if the tag starts with v", () => {
     assert.equal(marathonLine("v1.4.12")?.line, "1.4");
     assert.equal(marathonLine("1.10")?.line, "1.10");
     assert.equal(marathonLine("1.1.5")?.line, "1.1");
@@ -155,7 +155,7 @@ describe("upgrade rule table", () => {
     for (const { source } of [...upgradeRules(), fromOneMaster]) assertSource(source);
   });
 
-  it("selects the rules between two versions, treating a release candidate as its release", () => {
+  it("finds the rules for an upgrade, treating a release candidate like its final release", () => {
     const between = (from: string, to: string): string[] => [
       ...new Set(upgradesBetween(from, to).map((rule) => rule.to)),
     ];
@@ -177,7 +177,7 @@ describe("upgrade rule table", () => {
 });
 
 describe("downgrade rule table", () => {
-  it("selects the rules between two versions, and none for an upgrade", () => {
+  it("finds the rules that apply to a downgrade, and none for an upgrade", () => {
     assert.deepEqual(
       downgradesBetween("1.11.0", "1.8.1").map(({ from }) => from),
       ["1.9.0"],
@@ -309,7 +309,7 @@ describe("the host and image requirements table", () => {
     assert.equal(imageTraits("mesosphere", "agent", "1.0.0").dockerCli, true);
   });
 
-  it("corrects a misspelled tag that the vendor published", () => {
+  it("accounts for an image tag that the vendor misspelt", () => {
     const wrong = "1.0.11.0.1-2.0.93.ubuntu1404";
     assert.equal(misspeltTag("mesosphere/mesos-master", wrong), "1.0.1-2.0.93.ubuntu1404");
     assert.equal(misspeltTag("mesosphere/mesos-master", "1.0.1-2.0.93.ubuntu1404"), undefined);

@@ -72,7 +72,7 @@ describe("agent container privilege planning", () => {
     });
   }
 
-  it("grants privileges for the Linux launcher if MESOS_LAUNCHER or a pre-0.25 default selects it", () => {
+  it("grants privileges for the Linux launcher if it is the default or MESOS_LAUNCHER selects it", () => {
     assert.equal(granted(agent({ env: { MESOS_LAUNCHER: "linux" } })), ofLauncher);
     assert.equal(granted(agent({ version: "0.24.1", flags: { isolation: "cgroups/cpu" } })), ofLauncher);
   });
@@ -107,7 +107,7 @@ describe("agent cgroup root planning", () => {
     assert.notEqual(rootOf(agent({ flags: { isolation: "cgroups/cpu" } })), undefined);
   });
 
-  it("removes an agent's cgroups along with the agent, even without Docker tasks", () => {
+  it("removes an agent's cgroups along with the agent, even if it runs no Docker tasks", () => {
     const cleanup = (flags: Record<string, string>): unknown => {
       const plan = planCluster(spec({ flags }), inputs());
       return taskRemoval(plan, agents(plan)[0]!)?.cleanup;
@@ -132,7 +132,7 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
     assert.match(note, /kills the tasks of the others.*persistent volumes.*\nup --refresh-images/);
   });
 
-  it("keeps the agents' containers and cgroup root during and after an upgrade", () => {
+  it("keeps the agents' containers and cgroup root unchanged when Mesos is upgraded", () => {
     const upgraded = again({ version: "1.10.0" }, inputs("newer"));
     for (const plan of [upgraded, again({ version: "1.10.0" }, inputs("newer"), upgraded)]) {
       assert.deepEqual(agents(plan).map(rootOf), [undefined, undefined]);
@@ -144,7 +144,7 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
     }
   });
 
-  it("recreates an agent only if its config changes, it needs a new privilege or the user asks", () => {
+  it("recreates an agent only on request, or if its config or required privileges change", () => {
     assert.deepEqual(renewed(again({ count: 3 })), [false, false, true]);
     assert.deepEqual(renewed(again({ env: { A: "b" } })), [true, true]);
     assert.deepEqual(renewed(again({ flags: { ...flags, isolation: "posix/rlimits" } })), [true, true]);

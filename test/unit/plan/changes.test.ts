@@ -51,7 +51,7 @@ function check(base: Config, { change, says, dangers, containers }: ChangeScene)
     const keys = operations.filter((one) => one.operation === operation).map(({ key }) => key);
     assert.deepEqual(keys.sort(), [...(containers[operation] ?? [])].sort(), operation);
   }
-  // Every operation on a container or app must be explained by some part of the config.
+  // Every operation on a container or app must be attributed to a change in the config.
   const explained = found.changes.flatMap(({ touched }) => touched);
   const visible = found.operations.filter(({ kind }) => kind === "container" || kind === "app");
   assert.deepEqual(new Set(explained.map(({ key }) => key)), new Set(visible.map(({ key }) => key)));
@@ -96,7 +96,7 @@ describe("changesBetween", () => {
     assert.deepEqual(found, { changes: [], steps: [], operations: [] });
   });
 
-  it("reports what is lost when a Google Cloud machine is replaced, and ignores label changes", () => {
+  it("reports what is lost when a Google Cloud machine is replaced", () => {
     const on = (target: object): ClusterPlan =>
       planOf(specOf({ ...small, target: { kind: "gcp", region: "europe-west1", ...target } }));
     assert.deepEqual(changesBetween(on({}), on({ labels: { team: "a" } })).operations, []);
@@ -114,7 +114,7 @@ describe("changesBetween", () => {
     );
   });
 
-  it("detects a moved image tag, which has the same name but a different image id", () => {
+  it("detects that an image tag now points to a different image", () => {
     const spec = specOf(small);
     const inputs = unresolvedInputs(spec);
     const image = { ...imageOf(inputs.images, "masters"), reference: "my/mesos:1.7.1" };
@@ -146,7 +146,7 @@ describe("changesBetween", () => {
     assert.deepEqual(tasks(plan("a", 1)), [["agent-2-tasks", "delete"]]);
   });
 
-  it("handles any pair of random clusters, and reports no change only if their plans are equal", () => {
+  it("reports no change between two random clusters only if their plans are equal", () => {
     const tags = allVersions().map(({ tag }) => tag);
     const text = fc.constantFrom("a", "b", "x;y:z", "`|<b>", "");
     const group = fc

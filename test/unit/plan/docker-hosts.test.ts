@@ -59,7 +59,7 @@ describe("planning for agents with Docker tasks on cgroup v2", () => {
     assert.equal(container(own).env.LD_PRELOAD, `${library}:/user.so`);
   });
 
-  it("needs the compatibility library only if the Mesos release lacks cgroup v2 support", () => {
+  it("preloads the compatibility library only if the Mesos release lacks cgroup v2 support", () => {
     const cases: [Partial<AgentGroupSpec>, boolean][] = [
       [{ version: "0.22.1", image: { kind: "mesosphere" } }, true],
       [{ version: "1.11.0" }, true],
@@ -73,7 +73,7 @@ describe("planning for agents with Docker tasks on cgroup v2", () => {
       assert.equal(needsCgroupView(clusterSpec(), group(change)), needed, JSON.stringify(change));
   });
 
-  it("refuses only cgroup isolators and the Linux launcher", () => {
+  it("refuses an agent only if it uses cgroup isolators or the Linux launcher", () => {
     const refused = (flags: Record<string, string>): string[] => {
       const masters = { ...clusterSpec().masters, image: { kind: "apache" } } as const;
       const spec = clusterSpec({ masters, agents: [group({ flags })] });
@@ -130,13 +130,13 @@ for (const release of ["51ae3a4", "24683eb"]) {
       const withAgents = (change: Partial<AgentGroupSpec>): ClusterPlan =>
         planAgain({ ...spec, agents: [{ ...spec.agents[0]!, ...change }] });
 
-      it("plans no changes if the config is unchanged", () => {
+      it("is left unchanged if the config has not changed", () => {
         const next = planAgain(spec);
         assert.deepEqual(changesBetween(deployed, next).operations, []);
         assert.deepEqual(JSON.parse(JSON.stringify(next.setups)), deployed.setups);
       });
 
-      it("moves the Docker socket to /run only in agents that are new or are being replaced", () => {
+      it("has its Docker socket moved to /run only in agents that are new or being replaced", () => {
         const grown = withAgents({ count: 2 });
         assert.equal(targets(container(grown))[0], "/var/run/docker.sock");
         assert.equal(targets(container(grown, "agent-2"))[0], "/run/docker.sock");

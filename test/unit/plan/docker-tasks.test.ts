@@ -10,7 +10,7 @@ import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
 import { assertRefused, cluster, clusterFile } from "../config/problems";
 import { agentGroup, clusterSpec, image, planInputs } from "../fixtures";
 
-/** The plan inputs of a cluster that was created before mesos-matrix had Docker proxies. */
+/** The plan inputs of a cluster created by a mesos-matrix release that had no Docker API proxy. */
 const before: PlanInputs = {
   ...planInputs(),
   docker: { roots: { local: "/data/docker" }, clients: { "agents[0]": "/opt/docker" } },
@@ -110,7 +110,7 @@ describe("planning agents that run Docker tasks", () => {
     assert.deepEqual([proxy.capabilities, proxy.hostProcesses], [[], false]);
   });
 
-  it("recreates the agent if its proxy changes, and keeps the proxy if only the agent changes", () => {
+  it("recreates an agent when its Docker proxy changes, but not the other way round", () => {
     const change = (after: ClusterPlan): string[] =>
       changesBetween(plan({}), after).operations.flatMap(({ kind, key, operation }) =>
         kind === "container" ? [`${operation} ${key}`] : [],

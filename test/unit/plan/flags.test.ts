@@ -147,7 +147,7 @@ describe("Mesos flag planning", () => {
     assert.equal(flagsOf("agent", { agents: { env: { MESOS_ISOLATION: "x" } } }).isolation, undefined);
   });
 
-  it("uses the flag name that the Mesos version expects if both the old and new names are given", () => {
+  it("uses the name that the Mesos version expects if a flag is given under both of its names", () => {
     const common = { slave_ping_timeout: "2secs", agent_ping_timeout: "2secs" };
     const pings = (version: string): string[] =>
       Object.keys(flagsOf("master", { version, common })).filter((name) => name.includes("ping_timeout"));
@@ -155,7 +155,7 @@ describe("Mesos flag planning", () => {
     assert.deepEqual(pings("1.11.0"), ["agent_ping_timeout"]);
   });
 
-  it("uploads a flag's file and passes it as a path or a file:// URL", () => {
+  it("uploads the file given for a flag, and passes its path or file:// URL to Mesos", () => {
     const common: Wanted["common"] = {
       acls: { file: "acls.json" },
       whitelist: { file: "agents.txt" },
@@ -206,7 +206,7 @@ describe("Mesos flag planning", () => {
     assert.deepEqual(flagNotes(specOf({ version: "1.5.0", common })), []);
   });
 
-  it("reserves only the flags that the cluster needs in order to work", () => {
+  it("stops users from overriding a flag only if the cluster depends on its value", () => {
     const spec = specOf({ agents: { attributes: { rack: "a" } } });
     const set = planCluster(spec, planInputs()).containers.flatMap(({ role, argv }) =>
       role === "master" || role === "agent" ? argv.map((word) => [role, split(word)[0]] as const) : [],

@@ -91,7 +91,7 @@ describe("hostNeeds", () => {
     assert.deepEqual(hostNeeds(docker), { cgroupV1: false, engineBelow: undefined });
   });
 
-  it("requires cgroup v1 for cgroup isolators, unless the rule is overridden", () => {
+  it("requires cgroup v1 for cgroup isolators, unless the user overrides the compatibility rule", () => {
     const isolated = agentGroup({ flags: { isolation: "cgroups/cpu,cgroups/mem" } });
     assert.equal(hostNeeds(clusterSpec({ agents: [isolated] })).cgroupV1, true);
     const allowed = clusterSpec({ agents: [isolated], allow: ["isolation-cgroup-v2"] });

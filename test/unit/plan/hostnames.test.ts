@@ -61,7 +61,7 @@ describe("/etc/hosts planning for containers on the host network", () => {
     );
   });
 
-  it("copies the host's entries, and does not replace a container when they change", () => {
+  it("copies the host's /etc/hosts entries, but does not replace a container when they change", () => {
     const deployed = plan(cluster(ssh), undefined, { artifacts: "192.0.2.7", "master-1": "192.0.2.8" });
     const master = deployed.containers.find(({ key }) => key === "master-1");
     assert.deepEqual(master?.extraHosts, { artifacts: "192.0.2.7", "master-1": master?.address });
@@ -84,7 +84,7 @@ describe("hostsEntries", () => {
   });
 });
 
-describe("Mesos-DNS logging", () => {
+describe("planning of Mesos-DNS log output", () => {
   it("adds -logtostderr only to a container that is new or is being replaced", () => {
     const logsToStderr = ({ containers }: ClusterPlan): boolean | undefined =>
       containers.find(({ role }) => role === "mesos-dns")?.argv.includes("-logtostderr");

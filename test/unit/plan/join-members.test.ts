@@ -8,7 +8,7 @@ import { joinMembers } from "../../../readiness/zookeeper-members";
 import { FakeDocker } from "../fake-docker";
 import { clusterSpec } from "../fixtures";
 
-/** A fake ZooKeeper ensemble. It accepts as many new members as the number in the file `most`, and then fails. */
+/** A fake ZooKeeper ensemble that fails after accepting N new members, where N is read from the file `most`. */
 const ensemble = `cd "$(dirname "$0")"
 case $5 in
   list) cat members ;;

@@ -50,7 +50,7 @@ describe("in-place upgrade planning", () => {
     assert.deepEqual(operations, [{ kind: "readiness", key: "ready", operation: "update" }]);
   });
 
-  it("plans no further changes after an upgrade, and restores the original plan after a rollback", () => {
+  it("finds nothing to change once an upgrade has been applied", () => {
     const again = withLivingContainers(planOf(specOf("1.11.0")), next);
     assert.deepEqual(again, next);
     assert.deepEqual(changesBetween(next, again).operations, []);
@@ -76,7 +76,7 @@ describe("in-place upgrade planning", () => {
     );
   });
 
-  it("replaces a container if its attributes change or it lacks the mesos-keeper supervisor", () => {
+  it("replaces a container if its attributes change or it has no supervisor process", () => {
     const moved = withLivingContainers(
       planOf(
         specOf("1.11.0", {
@@ -96,7 +96,7 @@ describe("in-place upgrade planning", () => {
     assert.deepEqual(withLivingContainers(plain, released), plain);
   });
 
-  it("delays new masters until the running masters use the new quorum size", () => {
+  it("waits to start new masters until the running masters use the new quorum size", () => {
     const five = specOf("1.4.3");
     const grown = withLivingContainers(planOf({ ...five, masters: { ...five.masters, count: 5 } }), old);
     assert.deepEqual(asCreated(only(grown, "master-4")).entrypoint, ["mesos-keeper", "sleep"]);
@@ -124,7 +124,7 @@ describe("resizing a running ZooKeeper ensemble", () => {
     );
   };
 
-  it("keeps the existing servers and starts new servers as observers until they join", () => {
+  it("starts new servers as observers without replacing the existing servers", () => {
     const one = sized(1);
     const three = withLivingContainers(sized(3), one);
     assert.deepEqual(only(three, "zookeeper-1"), only(one, "zookeeper-1"));
@@ -152,7 +152,7 @@ describe("resizing a running ZooKeeper ensemble", () => {
     assert.ok(changes.some(({ dangers }) => dangers.includes("quorum-loss")));
   });
 
-  it("keeps a static ensemble if the servers were created with one", () => {
+  it("does not switch to dynamic configuration if the ensemble was created with a static one", () => {
     const spec = specOf("1.11.0");
     const fixed = planCluster(spec, { ...unresolvedInputs(spec), fixedEnsemble: true });
     assert.ok(hasFixedEnsemble(fixed));
@@ -196,7 +196,7 @@ describe("rollout order of an in-place change", () => {
     assert.deepEqual(order(all, 5, "master-2"), ["master-1", "master-3", "master-2", "master-4", "master-5"]);
   });
 
-  it("copies the Mesos registry to new masters if the running masters cannot form the new quorum", () => {
+  it("copies the Mesos registry to new masters if too few masters are running for the new quorum", () => {
     const joining = ["master-2", "master-3", "master-4", "master-5"].map(waiting);
     assert.deepEqual(order([running("master-1"), ...joining.slice(0, 2)], 3, "master-1"), [
       "master-1+master-2 copied",
@@ -306,7 +306,7 @@ describe("rollout order of an in-place change", () => {
     }
   }
 
-  it("reaches the planned state if the command is killed after any step and rerun", () => {
+  it("still reaches the planned state if the command is killed after any step and then rerun", () => {
     for (const [from, to] of [
       [1, 3],
       [1, 5],

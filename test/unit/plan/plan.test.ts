@@ -61,7 +61,7 @@ describe("planCluster", () => {
       assert.equal(addresses.has(other), false);
   });
 
-  it("gives the masters a majority quorum, and all nodes the same ZooKeeper address", () => {
+  it("configures the masters with a majority quorum and all nodes with one ZooKeeper address", () => {
     for (const [count, quorum] of [
       [1, 1],
       [3, 2],
@@ -126,14 +126,14 @@ describe("planCluster", () => {
     ]);
   });
 
-  it("expects the version that a release candidate's binary reports", () => {
+  it("expects a release candidate's binary to report the version without the -rc suffix", () => {
     const spec = clusterSpec({ masters: { ...clusterSpec().masters, version: "1.8.0-rc3" } });
     const node = planCluster(spec, planInputs()).readiness.nodes.find((n) => n.key === "master-1");
     assert.equal(node?.version, "1.8.0-rc3");
     assert.equal(node.reports, "1.8.0");
   });
 
-  it("enables dynamic ZooKeeper reconfiguration, except for static ensembles and ZooKeeper 3.4", () => {
+  it("enables dynamic reconfiguration of ZooKeeper unless the ensemble is static or runs 3.4", () => {
     const files = (count: number, version?: string, fixedEnsemble = false): Record<string, string> => {
       const inputs = planInputs(1, { fixedEnsemble });
       const plan = planCluster(clusterSpec({ zookeeper: { count, version } }), inputs);

@@ -4,7 +4,7 @@ import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
 import { unresolvedInputs, wantedImage } from "../../../plan/sample-inputs";
 import { cluster, clusterFile } from "../config/problems";
 
-describe("offline plan", () => {
+describe("planning without a Docker engine", () => {
   it("uses the expected image name for every image source", () => {
     assert.equal(wantedImage({ kind: "mesosphere" }, "agent", "1.7.1"), "mesosphere/mesos-slave:1.7.1");
     assert.equal(wantedImage({ kind: "mesosphere" }, "agent", "1.8.0"), "mesosphere (no tag is known)");
@@ -15,7 +15,7 @@ describe("offline plan", () => {
     assert.equal(wantedImage({ kind: "simulator" }, "master", "1.8.0"), "simulator of 1.8.0");
   });
 
-  it("plans the usual containers with placeholder images and a placeholder network", () => {
+  it("uses placeholders for the images and the network", () => {
     const spec = cluster(
       clusterFile(
         'mesos: { version: "1.7.1", image: simulator }\nmasters: { count: 3 }\nagents: [{ count: 2 }]',

@@ -51,7 +51,7 @@ function uploaded(plan: ContainerPlan): string {
 const dnsConfig = (spec: Partial<ClusterSpec>): JsonObject =>
   JSON.parse(uploaded(container(spec, "mesos-dns"))) as JsonObject;
 
-describe("Mesos-DNS planning", () => {
+describe("the planned Mesos-DNS container", () => {
   it("finds the leader through ZooKeeper and disables DNS forwarding by default", () => {
     const config = dnsConfig({ mesosDns: dns() });
     assert.equal(config.zk, "zk://10.192.16.11:2181/mesos");
@@ -62,7 +62,7 @@ describe("Mesos-DNS planning", () => {
     assert.equal(dnsConfig({ mesosDns: dns(), timings: "fast" }).refreshSeconds, 1);
   });
 
-  it("writes no setting that the chosen release would ignore", () => {
+  it("has no setting that its Mesos-DNS release would ignore", () => {
     for (const { version } of mesosDnsReleases()) {
       const config = dnsConfig({ mesosDns: dns({ version }), timings: "fast" });
       const ignored = Object.keys(config).filter((key) => mesosDnsKeyType(version, key) === undefined);
@@ -77,7 +77,7 @@ describe("Mesos-DNS planning", () => {
     assert.deepEqual([config.resolvers, config.externalon, config.ttl], [["10.0.0.2"], true, 5]);
   });
 
-  it("listens only on its own address, and publishes UDP and HTTP on loopback", () => {
+  it("listens only on its own IP address, with its ports published on the host's loopback", () => {
     const plan = container({ mesosDns: dns() }, "mesos-dns");
     const config = JSON.parse(uploaded(plan)) as JsonObject;
     assert.deepEqual([config.listener, config.httpListener], [plan.address, plan.address]);

@@ -13,7 +13,7 @@ function unexplained(...properties: string[]): ReturnType<typeof compare> {
 }
 
 describe("comparison of the predicted changes with Pulumi's preview", () => {
-  it("ignores a changed interpreter path, as after an upgrade of mesos-matrix or Node", () => {
+  it("ignores an interpreter path that changed because mesos-matrix or Node was upgraded", () => {
     assert.deepEqual(unexplained("interpreter"), { more: [], disagreements: [] });
   });
 

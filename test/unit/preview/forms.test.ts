@@ -60,7 +60,7 @@ function outsideCode(text: string): string {
 }
 
 describe("Markdown preview", () => {
-  it("puts user input in code spans, so that it cannot create mentions or links or break a table", () => {
+  it("puts user input in code spans, so that Markdown does not interpret it", () => {
     const text = markdownPreview(
       report([change(hostile, `rack:${hostile} -> b`)], { remarks: [hostile], pulumi: undefined }),
     );
@@ -71,7 +71,7 @@ describe("Markdown preview", () => {
     assert.match(text, /@everyone/);
   });
 
-  it("collapses all but the first twenty changes, and stays within the comment size limit", () => {
+  it("collapses all but the first twenty changes to stay within the size limit for comments", () => {
     const many = Array.from({ length: 500 }, (_, i) =>
       change(`agents[${i}]`, `rack:a -> rack:${"b".repeat(200)}`),
     );
@@ -117,7 +117,7 @@ describe("terminal preview", () => {
   });
 });
 
-describe("preview as GitHub annotations", () => {
+describe("the preview in GitHub annotation format", () => {
   it("escapes messages, so that they cannot inject a workflow command", () => {
     const lines = annotationLines({
       ...report([]),
@@ -164,7 +164,7 @@ describe("matrix preview", () => {
       ),
     );
 
-  it("lists added, removed and newly refused cells, with reasons", () => {
+  it("lists the cells that were added, were removed or became incompatible, with reasons", () => {
     const { cells, total } = compareMatrices(
       of('"0.28.3", "1.0.4", "1.1.1"', "1.0.4"),
       of('"1.0.4", "1.1.1", "1.3.0"'),
@@ -221,7 +221,7 @@ describe("matrix preview", () => {
     );
   });
 
-  it("reports no change if an unnamed matrix is compared with its committed version or a copy", async () => {
+  it("reports no change between an unnamed matrix and its committed version or a copy", async () => {
     const folder = mkdtempSync(join(tmpdir(), "mesos-matrix-test-"));
     const home = process.cwd();
     process.chdir(folder);

@@ -20,7 +20,7 @@ const addressOf = (key: string): string => {
   return `${address}:${port}`;
 };
 
-describe("readiness of a cluster whose Marathon restarts", () => {
+describe("the readiness check while Marathon restarts", () => {
   const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };
   const info = { leader: addressOf("marathon-1"), frameworkId: "f" };
 
@@ -50,7 +50,7 @@ describe("readiness of a cluster whose Marathon restarts", () => {
     assert.deepEqual([dead(107), dead(137), dead(103, "exited")], [1, 1, 1]);
   });
 
-  it("is not ready while Marathon still follows the previous leading master", () => {
+  it("does not pass while Marathon is still connected to the previous leading master", () => {
     const missing = (master: string): string[] =>
       readinessWith({ marathon: { ...info, master } }).missing.map(({ condition }) => condition);
     assert.deepEqual(missing(`http://${addressOf("master-1")}/`), [

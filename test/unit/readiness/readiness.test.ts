@@ -34,7 +34,7 @@ const missing = (change: (node: ReadinessNode) => Partial<NodeObservation>): str
   judge(seen(change)).missing.map((m) => m.condition);
 
 describe("readiness check", () => {
-  it("passes when every condition holds", () => {
+  it("passes when all readiness conditions are met", () => {
     const judgement = judge(seen(() => ({})));
     assert.deepEqual(judgement.missing, []);
     assert.equal(judgement.leader?.key, "master-1");
@@ -46,7 +46,7 @@ describe("readiness check", () => {
     assert.deepEqual(found, ["agent-2 is registered (slave/registered = 1)"]);
   });
 
-  it("reports if the leading master counts fewer agents than expected", () => {
+  it("reports a problem if the leading master has fewer agents than expected", () => {
     const found = missing((node) =>
       node.role === "master"
         ? { metrics: { "master/elected": 1, "master/slaves_active": 1, "registrar/log/recovered": 1 } }
@@ -62,7 +62,7 @@ describe("readiness check", () => {
     assert.deepEqual(none, ["one master leads (none does now, by master/elected)"]);
   });
 
-  it("requires a recovered replicated log only from Mesos 1.0 on", () => {
+  it("waits for the replicated log to recover only on Mesos 1.0 and newer", () => {
     const metrics = { "master/elected": 1, "master/slaves_active": 2 };
     const found = missing((node) => (node.role === "master" ? { metrics } : {}));
     assert.deepEqual(found, ["master-1 has recovered its log (registrar/log/recovered = 1)"]);
@@ -113,7 +113,7 @@ describe("readiness check", () => {
     ]);
   });
 
-  it("checks an untagged build by its commit, and lists nodes that report no commit", () => {
+  it("verifies an untagged build by the commit that each node reports", () => {
     const readinessWith = (commit: string | undefined, version = "1.12.0"): ReturnType<typeof judge> =>
       judge(
         planCluster(
@@ -155,7 +155,7 @@ describe("readiness check", () => {
     assert.equal(fate, "container a runs, 5 restarts; its last lines:");
   });
 
-  it("quotes a line only once if a container repeats it at every restart", () => {
+  it("quotes a log line only once if a container prints it at every restart", () => {
     const lastLines = ["starting", "no disk", "no disk", "no disk"];
     const blame = {
       container: "a",
@@ -176,7 +176,7 @@ describe("readiness check", () => {
 describe("waitFor", () => {
   const options = { timeoutSeconds: 60, pauseMilliseconds: 1 };
 
-  it("polls until ready, and returns the last value", async () => {
+  it("polls until the condition is met, and returns the last value", async () => {
     let looks = 0;
     const ended = await waitFor(
       () =>
@@ -187,7 +187,7 @@ describe("waitFor", () => {
     assert.equal(ended.value, 3);
   });
 
-  it('stops early if the probe reports "hopeless", and otherwise at the deadline', async () => {
+  it("gives up before the deadline only if the probe reports that waiting is hopeless", async () => {
     const hopeless = await waitFor(() => Promise.resolve({ state: "hopeless" as const, value: 1 }), options);
     assert.equal(hopeless.ended, "hopeless");
     const late = await waitFor(() => Promise.resolve({ state: "waiting" as const, value: 1 }), {
@@ -228,14 +228,14 @@ describe("readiness check for Marathon", () => {
     assert.match(judgement.progress, /, 2\/2 Marathons$/);
   });
 
-  it("names an instance that does not respond, with its port", () => {
+  it("reports the name and port of an instance that does not respond", () => {
     const found = missingOf((node) =>
       node.key === "marathon-2" ? { healthy: false, error: "/ping answers 404", marathon: undefined } : {},
     );
     assert.deepEqual(found, ["marathon-2 answers on port 8080 (/ping answers 404)"]);
   });
 
-  it("reports a missing leader, disagreement about the leader, and an unregistered framework", () => {
+  it("fails if the instances have no agreed leader or the framework is not registered", () => {
     const none = missingOf((node) =>
       node.role === "marathon" ? { marathon: { leader: undefined, frameworkId: undefined } } : {},
     );

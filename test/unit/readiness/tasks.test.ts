@@ -57,7 +57,7 @@ describe("lost task detection after an upgrade", () => {
   });
 });
 
-describe("agent readiness task", () => {
+describe("the readiness check that runs a task on each agent", () => {
   const resources = { cpus: 1, mem: 128 };
   const agent = { id: "a", pid: "slave(1)@10.0.0.1:5051", resources };
 

@@ -54,7 +54,7 @@ describe("drill reporting", () => {
     );
   });
 
-  it("draws the fault, leader, framework and task to scale in the HTML chart", () => {
+  it("draws the timelines of the fault, leader, framework and task to scale in the HTML chart", () => {
     const page = htmlReport(report);
     const chart = page.slice(page.indexOf('id="drill-cell-cell-0"'), page.indexOf('id="drill-cell-cell-1"'));
     assert.deepEqual(

@@ -53,7 +53,7 @@ describe("report file reading and writing", () => {
     assert.deepEqual(read(), first);
   });
 
-  it("round-trips any text through report.json without raw control characters", () => {
+  it("preserves any text in report.json without writing raw control characters", () => {
     fc.assert(
       fc.property(hostileReports, ({ hostile }) => {
         writeReports(hostile, folder);
@@ -96,7 +96,7 @@ describe("report file reading and writing", () => {
     for (const part of [/: run: .*expected string/, /"extra"/, /: started: /]) assert.match(text, part);
   });
 
-  it("rejects paths outside the run's folder, and duplicate cells", () => {
+  it("rejects a report that has duplicate cells or paths outside the run's folder", () => {
     const withCell = (change: object): void => {
       write((report) => {
         const cells = report.cells as RunReport["cells"];
@@ -126,7 +126,7 @@ describe("report file reading and writing", () => {
     assert.equal(refusal(), "");
   });
 
-  it("has a JSON Schema that names every field of a report and nothing else", () => {
+  it("uses a JSON Schema that lists exactly the fields of a report", () => {
     const schema = reportJsonSchema() as {
       properties: Record<string, unknown> & {
         cells: { items: { properties: object; additionalProperties: unknown } };

@@ -83,7 +83,7 @@ function userCell(
     images: [{ role: `r${reason}`, reference: reason, id: reason, simulated: true }],
     evidence: [`${cell.name}/f${reason.replace(/[/\0]/g, "").slice(0, 4000)}`],
     warnings: lines,
-    // Only every other cell gets a drill, so that cells with and without one are both covered.
+    // Give every second cell a drill, so that the test covers cells both with and without drills.
     ...(index % 2 === 0 ? {} : { drill: userDrill(reason) }),
   };
 }

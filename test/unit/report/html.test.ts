@@ -20,7 +20,7 @@ describe("HTML report", () => {
     assert.match(page, /24 of 24 cells ran the simulator, not a real Mesos/);
   });
 
-  it("links to the most informative files if no cause is known", () => {
+  it("links to the most useful files if the cause of a failure is unknown", () => {
     const cause = { id: "unknown", text: "not known" };
     const page = htmlReport(
       runReport([cellResult({ verdict: "failed", name: "c", cause, evidence: ["c/story.txt"] })]),
@@ -45,7 +45,7 @@ describe("HTML report", () => {
     assert.ok(page.includes("not started"));
   });
 
-  it("has a time scale for a run of any length", () => {
+  it("labels the time axis sensibly for a run of any length", () => {
     for (const [seconds, last] of Object.entries({ 0: "0 s", 45: "40 s", 200: "3 min", 20_000: "4 h" })) {
       const ended = new Date(Date.UTC(2026, 0, 31, 12) + Number(seconds) * 1000).toISOString();
       const page = htmlReport(runReport([cellResult()], { ended }));
@@ -55,7 +55,7 @@ describe("HTML report", () => {
     assert.ok((longest.match(/<text /g)?.length ?? 0) <= 6);
   });
 
-  it("shows failures first, with each failure message next to the end of the test's output", () => {
+  it("shows failed cells first, with each failure message next to the test's last output", () => {
     const page = htmlReport(sampleReport());
     const order = ["matrix", "why", "timeline", "passed"].map((id) => page.indexOf(`<h2 id="${id}"`));
     assert.deepEqual(
@@ -176,7 +176,7 @@ describe("HTML report", () => {
     assert.match(htmlReport(runReport([])), /0 of 0 cells passed/);
   });
 
-  it("is byte-identical for the same report", () => {
+  it("is byte-identical each time it is generated from the same results", () => {
     assert.equal(htmlReport(sampleReport()), htmlReport(sampleReport()));
   });
 });

@@ -95,7 +95,7 @@ describe("JUnit report", () => {
     assert.match(textOf(cases[0], "system-out"), /is the simulator, not a real Mesos/);
   });
 
-  it('maps test failures to "failure", cluster problems to "error" and cells not run to "skipped"', () => {
+  it('marks a failed test as "failure", a cluster problem as "error" and a cell that never ran as "skipped"', () => {
     const kindOf = (verdict: Parameters<typeof cellResult>[0]): string[] => {
       const root = parseXml(junitReport(runReport([cellResult({ ...verdict, images: [], reason: "why" })])));
       assertJunit(root);
@@ -116,7 +116,7 @@ describe("JUnit report", () => {
     assert.deepEqual(kindOf({ verdict: "skipped" }), ["skipped"]);
   });
 
-  it("is valid whatever the names, reasons and output contain", () => {
+  it("is valid no matter what characters the names, reasons and output contain", () => {
     fc.assert(
       fc.property(hostileReports, ({ hostile, plain }) => {
         assert.doesNotMatch(junitReport(hostile), /(?![\n\t])[\p{Cc}\p{Cf}]/u);
@@ -127,7 +127,7 @@ describe("JUnit report", () => {
     );
   });
 
-  it("is byte-identical for the same report", () => {
+  it("is byte-identical each time it is generated from the same results", () => {
     assert.equal(junitReport(sampleReport()), junitReport(sampleReport()));
   });
 });

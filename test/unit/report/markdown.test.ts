@@ -100,7 +100,7 @@ describe("Markdown report", () => {
     assert.equal(rows + Number(/_(\d+) more rows are left out/.exec(short)?.[1]), 300);
   });
 
-  it("is byte-identical for the same report", () => {
+  it("is byte-identical each time it is generated from the same results", () => {
     assert.equal(markdownReport(sampleReport()), markdownReport(sampleReport()));
   });
 });

@@ -18,7 +18,7 @@ function handClock(): { now: number; read: () => number } {
 }
 
 describe("CellRecord", () => {
-  it("measures each phase until the first event of the next phase", () => {
+  it("ends each phase at the first event of the next phase", () => {
     const clock = handClock();
     const record = new CellRecord(clock.read);
     for (const [at, phase, text] of [
@@ -94,7 +94,7 @@ describe("RunRecord", () => {
     assert.match(readFileSync(path.join(folder, "junit.xml"), "utf8"), /skipped="2"/);
   });
 
-  it("returns the same report as report.json", () => {
+  it("returns the same report that it writes to report.json", () => {
     let now = noon;
     const record = new RunRecord(
       { run: "r", matrix: "m", out: folder, cells, total: cells.length },
@@ -117,7 +117,7 @@ describe("RunRecord", () => {
     );
   });
 
-  it("keeps the verdicts but exits with an error if writing the reports fails", () => {
+  it("keeps the verdicts but sets exit code 1 if the reports cannot be written", () => {
     const record = begin();
     rmSync(folder, { recursive: true });
     for (const cell of cells) record.add(cell);

@@ -57,7 +57,7 @@ describe("cell verdict calculation", () => {
     assert.equal(failed({ code: undefined, signal: "SIGSEGV" }), "the test was ended by SIGSEGV");
   });
 
-  it("passes an upgrade cell only if the upgrade finished, and otherwise names the failed step", () => {
+  it("passes a cell that tests an upgrade only if the upgrade finished", () => {
     const step = (text: string): CellEvent => ({ at: "2026-01-01T00:00:00.000Z", source: "upgrade", text });
     const upgrade = {
       to: "1.11.0",
@@ -78,7 +78,7 @@ describe("cell verdict calculation", () => {
     );
   });
 
-  it("gives different verdicts for a cluster that is not ready, has the wrong version or cannot start", () => {
+  it("distinguishes between the ways in which a cluster can fail to start", () => {
     const up = (kind: "not-ready" | "wrong-version" | "precondition" | "error"): [string, number] => {
       const { verdict, exitCode } = judgeCell({ ...passed, test: undefined, up: { kind, message: "m" } }, 60);
       return [verdict, exitCode];
@@ -102,7 +102,7 @@ describe("cell verdict calculation", () => {
 });
 
 describe("verdictTable", () => {
-  it("shows every cell with its reason, and notes that the simulator was used", () => {
+  it("shows the reason for each cell's verdict, and notes that the simulator was used", () => {
     const cells = [
       cell({}),
       cell({

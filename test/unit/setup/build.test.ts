@@ -86,7 +86,7 @@ describe("automatic compilation before a run", () => {
     // Use the real temporary folder: the compiler caches its own bytecode there, so it starts faster.
     return machine.node(["-e", code], { TMPDIR: tmpdir() });
   };
-  /** Replaces the compiler with a fake. Returns a function that counts its runs. */
+  /** Replaces the compiler with a fake, and returns a function that reports how often the fake has run. */
   const countCompilations = (code: string): (() => number) => {
     const log = machine.write("compilations", "");
     rmSync(path.join(clone, "node_modules/typescript-native"));
@@ -203,7 +203,7 @@ describe("automatic compilation before a run", () => {
     assert.equal(starts(), 3);
   });
 
-  it("does not wait for the build lock if no source has changed", () => {
+  it("does not wait for the build lock if no source file has changed", () => {
     countCompilations(bundlerInput);
     ensureBuilt(clone);
     writeFileSync(lock(), String(process.pid));
@@ -253,7 +253,7 @@ describe("setup lock", () => {
     assert.equal(existsSync(path.join(machine.folder, "lock")), false);
   });
 
-  it("is taken over if it is empty or too old, even if its pid is in use", async () => {
+  it("is taken over if it is empty or too old, even if a running process has its pid", async () => {
     machine.write("lock", "");
     assert.equal((await count(1))[0]?.code, 0);
     utimesSync(machine.write("lock", String(process.pid)), 1, 1);

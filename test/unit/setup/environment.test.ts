@@ -65,7 +65,7 @@ describe("the Pulumi environment for a repository clone", () => {
     assert.ok(!("PATH" in given), "test commands run with the user's own programs");
   });
 
-  it("bypasses the proxy for Pulumi's local gRPC connections, and leaves other proxy variables unchanged", async () => {
+  it("bypasses the proxy only for Pulumi's local gRPC connections", async () => {
     ready();
     const proxied = await environment({ https_proxy: "http://proxy.example:3128", no_proxy: ".example" });
     assert.equal(proxied.no_grpc_proxy, ".example,127.0.0.1,localhost");
@@ -93,7 +93,7 @@ describe("the Pulumi environment for a repository clone", () => {
     assert.equal(PULUMI_BACKEND_URL, "file:///a%252Fb/c%23/why%3F/50%25 ü/mesos-matrix/pulumi?metadata=skip");
   });
 
-  it('keeps using existing stacks that an earlier release misplaced because the path contains "#"', async () => {
+  it('still finds stacks that an earlier release saved in the wrong folder due to a "#" in the path', async () => {
     ready();
     const env = { XDG_STATE_HOME: path.join(machine.folder, "job#12") };
     const stack = machine.write("job/.pulumi/stacks/mesos-matrix/old.json", "{}");
@@ -130,7 +130,7 @@ describe("the Pulumi environment for a repository clone", () => {
       (await environment({ PATH: own }, "pulumiEnvironment")).PATH;
     assert.equal(await PATH("/usr/bin:/bin"), `${node}:${bin}:/usr/bin:/bin`);
     assert.equal(await PATH(`${node}:${bin}:/bin`), `${node}:${bin}:/bin`);
-    // If setup selected the user's own Pulumi, that folder is already on the PATH and keeps its position.
+    // If setup selected the user's own Pulumi CLI, its folder is already on the PATH and is not moved.
     assert.equal(await PATH(`/bin:${bin}`), `${node}:/bin:${bin}`);
   });
 
@@ -189,7 +189,7 @@ describe("the Pulumi environment for a repository clone", () => {
       assert.equal(code, 0, stderr);
     });
 
-    it("exits with 3 and suggests setup.js if setup has not run", async () => {
+    it("exits with code 3 and suggests running setup.js if setup has not run", async () => {
       const { code, stderr } = await run(
         [path.join(root, "bin", "pulumi"), "up"],
         machine.environment({ PATH: tools() }),
@@ -198,7 +198,7 @@ describe("the Pulumi environment for a repository clone", () => {
       assert.match(stderr, /not set up\. Run: node '.*packages\/toolchain\/setup\.js'\n$/);
     });
 
-    it("exits with 3 and suggests setup.js if the packages are not installed", async () => {
+    it("exits with code 3 and suggests running setup.js if the packages are not installed", async () => {
       for (const name of ["pulumi", "mesos-matrix"]) {
         const script = machine.write(
           `clone/bin/${name}`,

@@ -154,7 +154,7 @@ describe("Pulumi setup", () => {
     assert.equal(builds(), 4);
   });
 
-  it("builds the full CLI if the slim build fails, or on request", async () => {
+  it("builds the full Pulumi CLI if the user asks for it or the slim build fails", async () => {
     const cli = (): string => readFileSync(path.join(decision().pulumiRoot, "bin/pulumi"), "utf8");
     fakeGo("slim-pulumi");
     const { code, stdout } = await provide();

@@ -44,7 +44,7 @@ describe("Pulumi passphrase setup", () => {
     assert.deepEqual(readdirSync(path.dirname(machine.passphrase)), ["passphrase"], "no draft is left");
   });
 
-  it("does not overwrite the passphrase if another setup wins the race", async () => {
+  it("does not overwrite the passphrase if a concurrent setup creates it first", async () => {
     const code = `
       const fs = require("node:fs");
       const { passphraseFile } = require("./launch/layout");
@@ -70,7 +70,7 @@ describe("Pulumi passphrase setup", () => {
     assert.equal(passphrase(), first);
   });
 
-  it("stops with a remedy if the passphrase file is empty", async () => {
+  it("fails and suggests a remedy if the passphrase file is empty", async () => {
     machine.write("home/.config/mesos-matrix/passphrase", "");
     const { code, stderr } = await setup();
     assert.equal(code, 3);

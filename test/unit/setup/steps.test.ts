@@ -28,7 +28,7 @@ describe("base image setup", () => {
     ]);
   });
 
-  it("builds the image with debootstrap if the pull fails, leaving no temporary folder", async () => {
+  it("builds the image with debootstrap if the pull fails", async () => {
     machine.program(
       "docker",
       `${offline}\ncase "$1" in import) tar -tf "$4" > '${machine.folder}/listing';; esac`,
@@ -80,7 +80,7 @@ describe("setup.js command line", () => {
     assert.equal(existsSync(machine.passphrase), false, "nothing was done");
   });
 
-  it("runs builds in parallel with other steps, and reports the problems from all of them", async () => {
+  it("reports the problems from all steps that run in parallel", async () => {
     using machine = new Machine();
     const { code, stderr } = await machine.setup(debianUser, ["--only", "engine,mesos-dns"]);
     assert.equal(code, 3);

@@ -78,12 +78,12 @@ describe("test job queue", () => {
     assert.equal(ended.length, 5);
   });
 
-  it("reserves a whole core for a CPU-bound job, and lets smaller jobs start while it waits", async () => {
+  it("lets lightweight jobs start while a CPU-bound job is waiting for a whole core", async () => {
     await run([job("lint", { cores: 1 }), job("a"), job("unit", { cores: 1 }), job("b")]);
     assert.deepEqual([...overlaps.keys()], ["lint", "a", "b", "unit"]);
   });
 
-  it("never runs two jobs that use the same resource", async () => {
+  it("never runs two jobs at the same time if they use the same resource", async () => {
     const uses = ["garbage"];
     await run([job("a", { uses }), job("b", { uses }), job("c")]);
     assert.deepEqual([...overlaps.keys()], ["a", "c", "b"]);
@@ -102,7 +102,7 @@ describe("test job queue", () => {
     );
   });
 
-  it("runs the setup alongside independent tests, and skips dependent tests if the setup fails", async () => {
+  it("runs tests that depend on the setup job only after it has succeeded", async () => {
     const setUp = (failed: number): Job => {
       const made = job("set-up", { cores: 1, setUp: true });
       return { ...made, work: async () => ({ ...(await made.work()), failed }) };
@@ -115,7 +115,7 @@ describe("test job queue", () => {
     assert.deepEqual(ended.toSorted(), ["set-up", "unit"]);
   });
 
-  it("starts jobs that need no compilation at once, and skips the others if compilation fails", async () => {
+  it("runs jobs that need compiled code only after compilation has succeeded", async () => {
     await run([job("a", { compiled: true }), job("format", { cores: 1 })], pause(40, false));
     assert.deepEqual(ended, ["format"]);
     await run([job("b", { compiled: true })], pause(40, true));

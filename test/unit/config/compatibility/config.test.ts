@@ -30,7 +30,7 @@ describe("compatibility check of a cluster", () => {
     });
   });
 
-  it("points to the cluster-wide version key if that version causes the incompatibility", () => {
+  it("reports the error at the cluster-wide Mesos version if that version is the cause", () => {
     const shared = 'mesos: { version: «"0.22.1", image: simulator }\nmasters: { version: "0.25.0" }';
     const find = { message: /cannot find the leader/, cure: /agent-cannot-find-leader/ };
     assertRefused(cluster, clusterFile(shared), { path: "cluster.mesos.version", ...find });
@@ -66,7 +66,7 @@ describe("compatibility check of a cluster", () => {
     assert.match(lines.join("\n"), /^allowed: agents\[0\]\.version: .* \(rule agent-ignored\)$/m);
   });
 
-  it("only warns about a combination that is not known to work", () => {
+  it("warns about, but does not refuse, a combination that is not known to work", () => {
     const spec = cluster(
       clusterFile('mesos: { version: "1.8.0-rc3", image: simulator }\nagents: [{ version: "1.8.0" }]'),
     );
@@ -104,7 +104,7 @@ describe("compatibility check of matrix cells", () => {
     'axes: { mesos: ["1.0.4", "1.1.0", "1.3.0"] }\ntest: { command: ["true"] }',
   );
 
-  it("marks an incompatible cell as refused without rejecting the matrix", () => {
+  it("marks an incompatible cell as refused but still accepts the rest of the matrix", () => {
     const { cells } = matrix(skewed);
     assert.deepEqual(
       cells.map(({ refused }) => refused.map(({ rule }) => rule)),
@@ -132,7 +132,7 @@ describe("compatibility check of matrix cells", () => {
     assert.equal(judgeRefused(cell.refused, true).exitCode, 2);
   });
 
-  it("fails a run that has refused cells only if none of its cells passed", () => {
+  it("fails a run because of incompatible cells only if no other cell passed", () => {
     const refused = { verdict: "refused" as const, exitCode: 0 };
     const passed = { verdict: "passed" as const, exitCode: 0 };
     assert.equal(runExitCode([refused, passed]), 0);
@@ -141,7 +141,7 @@ describe("compatibility check of matrix cells", () => {
     assert.equal(runExitCode([{ ...refused, exitCode: 2 }, passed]), 2);
   });
 
-  it("shows refused cells and allowed rules in the verdict table", () => {
+  it("lists incompatible cells and overridden rules in the table of results", () => {
     const allowed = "allowed: agents[0].version: agents and masters (rule agent-ignored)";
     const report = runReport([
       cellResult({ verdict: "refused", reason: "no such pair", seconds: 0 }),

@@ -159,7 +159,7 @@ describe("compatibility checking of a cluster file", () => {
     });
   }
 
-  it("keeps the quorum a majority if an even number of masters is allowed", () => {
+  it("still uses a majority quorum if the user allows an even number of masters", () => {
     const spec = cluster(clusterFile(`${simulated("1.7.1")}\nmasters: { count: 4 }\nallow: [masters-even]`));
     const masters = planCluster(spec, planInputs()).containers.filter(({ role }) => role === "master");
     assert.equal(masters.length, 4);

@@ -49,7 +49,7 @@ const mastersEnv = (version: string, env: Record<string, string>, count = 3): Sc
   spec: clusterSpec({ masters: masters({ version, env, count }), agents: [agentGroup({ version })] }),
 });
 
-/** Builds a cluster for testing port conflicts. It runs the given agent groups on the given number of SSH hosts. */
+/** Builds a cluster that runs the given agent groups on the given number of SSH hosts, to test port conflicts. */
 const portsAt = (groups: readonly Partial<AgentGroupSpec>[], machines = 1): Scene => {
   const [host] = sshTarget().hosts;
   assert.ok(host !== undefined);
@@ -604,7 +604,7 @@ describe("the compatibility rule set", () => {
     assert.match(cureOf(oneGroup({ env: { MESOS_XYZZY_FOO: "1" } })), /^remove it, or allow/);
   });
 
-  it('turns a refusal into a warning if the rule is listed under "allow"', () => {
+  it('only warns about a violated rule if that rule is listed under "allow"', () => {
     const { spec } = skew("0.28.3", "1.3.0");
     const { refused, warnings } = reviewCluster({ ...spec, allow: ["agent-ignored"] });
     assert.deepEqual(refused, []);
@@ -631,7 +631,7 @@ describe("version compatibility between services", () => {
     assert.deepEqual(ids(marathonMesos("0.11.1", "0.24.0")), []);
   });
 
-  it("reports untested combinations of Marathon and Mesos, and broken Marathon images", () => {
+  it("reports broken Marathon images and untested combinations of Marathon and Mesos", () => {
     assert.deepEqual(ids(marathonMesos("1.1.5", "1.0.0")), ["marathon-untested"]);
     assert.deepEqual(ids(marathonMesos("1.1.5", "0.28.3")), []);
     assert.deepEqual(ids(marathonMesos("v1.6.322", "1.5.0")), ["marathon-image-broken"]);

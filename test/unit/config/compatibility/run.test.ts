@@ -12,7 +12,7 @@ const refusedFile = matrixFile(
   'axes: { mesos: ["1.3.0", "1.11.0"] }\ntest: { command: ["true"] }',
 );
 
-describe("matrix run in which every cell is refused", () => {
+describe("a matrix run in which every cell fails the compatibility check", () => {
   let out = "";
   before(() => (out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-refused-"))));
   after(() => {
