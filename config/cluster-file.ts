@@ -24,7 +24,7 @@ export interface ClusterFileOptions {
   readonly overrides?: ClusterOverrides | undefined;
 }
 
-/** Fields of a cluster that a command line may set. */
+/** The cluster fields that can be overridden on the command line. */
 export interface ClusterOverrides {
   readonly version?: string | undefined;
   readonly image?: string | undefined;

@@ -46,7 +46,7 @@ const zookeeperVersion = field(withRule(z.string(), zookeeperVersionRule), {
 
 const countLimits = { minimum: 1, maximum: 5 };
 
-/** The schema for master flags, agent flags or both. flag-check.ts checks names and values for each version. */
+/** Builds the schema for master or agent flags. Version-specific checks of names and values are in flag-check.ts. */
 const mesosFlags = (...roles: readonly MesosRole[]): typeof flagsSchema =>
   field(flagsSchema, {
     wanted: "a mapping from flags of Mesos to values",
@@ -226,8 +226,8 @@ function countRemedy(value: unknown): string | undefined {
 }
 
 /**
- * Suggests a fix for a number under `zookeeper:`. A small integer was probably meant as the server count. A number such
- * as 3.8 is an unquoted version, and gets the default remedy.
+ * Suggests a fix if `zookeeper:` is set to a small integer, which was probably meant as the server count. Returns
+ * undefined for a number such as 3.8, because that is an unquoted version and the generic advice applies.
  */
 function serversRemedy(value: unknown): string | undefined {
   const isCount = Number.isInteger(value) && zookeeperCountRule(Number(value)) === undefined;

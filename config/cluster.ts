@@ -36,13 +36,13 @@ export interface ClusterCheck {
   readonly input: ClusterInput | undefined;
   readonly faults: readonly Fault[];
   /**
-   * Required values that are missing. They are reported only if the rest is valid, since the user may have set them in
-   * a part that failed validation.
+   * Errors for required values that are missing. They are reported only if there are no other errors, because the user
+   * may have set the values in a section that failed validation.
    */
   readonly missing: readonly Fault[];
 }
 
-/** Looks up the decrypted secret at a path in the cluster config. Such secrets are only available at run time. */
+/** Looks up the decrypted secret at a path in the cluster config. Decrypted secrets are only available at run time. */
 export type SecretAt = (path: Path) => string | undefined;
 
 /** Validates a raw cluster config. `home` is the schema of the document that contains the config. */
@@ -73,8 +73,8 @@ function imageOf(
 }
 
 /**
- * Some commits have two version tags. If a custom image source contains `{version}`, this returns the image for the
- * commit's other tag as well.
+ * Returns a fallback image if the version's commit has a second tag. This applies only to a custom image source that
+ * contains the `{version}` placeholder.
  */
 function twinImage(
   written: Parameters<typeof buildImage>[0] | undefined,
@@ -179,7 +179,7 @@ function versionsMissing(view: View): Fault[] {
   if (!isMapping(cluster)) return [];
   const given = (path: Path): boolean => valueAt(cluster, path) !== undefined;
   const path = commonVersionPath(cluster);
-  // `mesos.commit` without `mesos.base` is reported separately.
+  // Report nothing if a commit is given, because a separate check reports a missing `mesos.base`.
   if (given(path) || given(["mesos", "commit"])) return [];
   const groups = Array.isArray(cluster.agents) ? cluster.agents : [{}];
   const without = [

@@ -144,13 +144,13 @@ export const matrixFileSchema = field(
   matrixFileHint,
 );
 
-/** The schema for the outer structure of a Cluster file. The content of `cluster` is checked separately. */
+/** The schema for the top level of a Cluster file. The `cluster` section is validated separately. */
 export const clusterFrame = field(
   z.strictObject({ ...header("Cluster"), cluster: field(anyMapping, clusterHint) }),
   clusterFileHint,
 );
 
-/** The schema for the outer structure of a Matrix file. The contents of `cluster` and `axes` are checked per cell. */
+/** The schema for the top level of a Matrix file. The `cluster` and `axes` sections are validated per cell. */
 export const matrixFrame = field(
   z.strictObject({
     ...header("Matrix"),

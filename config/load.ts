@@ -90,7 +90,7 @@ export function parseAny(text: string, path: string, shown = path): AnyFile {
   return { kind: "Matrix", matrix: matrixOf(text, shown, path) };
 }
 
-/** Whether a file describes a single cluster. If its `kind` is missing or invalid, the top-level keys decide. */
+/** Whether a file describes a single cluster. If `kind` is missing or invalid, infers this from the top-level keys. */
 function isCluster(document: unknown): boolean {
   const kind = kindOf(document);
   if (kind !== undefined) return kind === "Cluster";
@@ -129,7 +129,7 @@ export function defaultCluster(
     return parseCluster(text, "command line", options);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    // The YAML was generated from command-line options, so its line numbers would mean nothing to the user.
+    // Omit the line number, because the YAML was generated from command-line options and the user never sees it.
     const place = { file: "command line", line: 0, column: 0 };
     throw new ConfigError(error.problems.map((problem) => ({ ...problem, place })));
   }
@@ -228,7 +228,7 @@ function readBytes(file: string): Uint8Array {
 
 function open(file: string): number {
   try {
-    // Without O_NONBLOCK, opening a named pipe without a writer would block forever.
+    // Use O_NONBLOCK, because opening a named pipe that has no writer would otherwise block forever.
     return openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? "";

@@ -32,8 +32,8 @@ export function buildServices(
 }
 
 /**
- * Checks the services in a raw cluster config, for example that there is a Marathon if there are apps. Error paths are
- * relative to the whole document.
+ * Checks the services in a raw cluster config. For example, a cluster that has apps must also have Marathon. Error
+ * paths are relative to the whole document.
  */
 export function serviceFaults(view: View): Fault[] {
   const cluster = view.value;
@@ -65,7 +65,7 @@ export function serviceFaults(view: View): Fault[] {
   ];
 }
 
-/** Reports services that have no version and no default version. */
+/** Reports services whose version is not set and has no default. */
 export function serviceVersionsMissing(view: View): Fault[] {
   const examples = { marathon: ["Marathon", "1.8.222"], mesosDns: ["Mesos-DNS", "0.6.0"] } as const;
   return Object.entries(examples).flatMap(([key, [name, version]]): Fault[] => {

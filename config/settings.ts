@@ -24,7 +24,7 @@ export interface Settings {
 export function parseSettings({ value, secrets, shown, defaultName }: Settings): ClusterSpec {
   // Remove the secrets before parsing, so that no error message can quote a secret.
   const source = readSource(JSON.stringify(withoutEncrypted(value, secrets), null, 2), shown);
-  // The JSON text was generated from the settings, so its line numbers would mean nothing to the user.
+  // Omit line numbers, because the JSON text was generated from the settings and the user never sees it.
   const refuse = (faults: readonly Fault[]): ConfigError =>
     new ConfigError(
       source.problems(faults).map((problem) => ({ ...problem, place: { file: shown, line: 0, column: 0 } })),

@@ -6,8 +6,8 @@ const shellOperators = ["&&", "||", ";", "|&", "2>&1"];
 const shells = /(?:^|\/)(?:ba|da|z|k)?sh$/;
 
 /**
- * Warns about a command that contains shell syntax, since the command is not run by a shell. This is not an error,
- * because it may be intended.
+ * Warns if a command contains shell syntax, because commands are not run by a shell. It is only a warning, since the
+ * user may mean the characters literally.
  */
 export function shellSyntaxWarnings(key: string, command: readonly string[]): string[] {
   const [program = ""] = command;

@@ -49,8 +49,8 @@ export type ImageSource =
   | {
       readonly kind: "apache";
       /**
-       * Set if the user chose no image, and `apache` was selected as the default for a release candidate. Earlier
-       * mesos-matrix releases selected `mesosphere` in that case.
+       * Set if the user specified no image for a release candidate, so that `apache` was used by default. Earlier
+       * mesos-matrix releases defaulted to `mesosphere` in that case.
        */
       readonly usual?: true;
     }
@@ -58,8 +58,8 @@ export type ImageSource =
   | {
       readonly kind: ImageVendor;
       /**
-       * Set if the user chose no image and this vendor is the default. If no registry responds, the image may then be
-       * built locally instead.
+       * Set if the user specified no image, so that this vendor was used by default. A default image may be built
+       * locally if no registry responds.
        */
       readonly usual?: true;
     }
@@ -73,7 +73,7 @@ export type ImageSource =
     }
   | ClusterdSource;
 
-/** Clusterd's packages. An undefined field defaults to what Clusterd itself publishes. */
+/** The location of Clusterd's packages. Undefined fields default to the values for Clusterd's official packages. */
 export interface ClusterdSource {
   readonly kind: "clusterd";
   /** The signing key, as a file or URL. */
@@ -173,13 +173,13 @@ export interface MesosDnsSpec {
 export interface LoadBalancerSpec {
   /** The HAProxy or marathon-lb version. If undefined, any available version is used. */
   readonly version: string | undefined;
-  /** The image source. `haproxy` is plain HAProxy plus our own program that configures it from Marathon. */
+  /** The image source. `haproxy` is plain HAProxy plus our program that generates its config from Marathon's apps. */
   readonly image: { readonly kind: "haproxy" | "marathon-lb" } | OwnImage;
   /** The load balancer serves the apps whose HAPROXY_GROUP label has one of these values. */
   readonly groups: readonly string[];
   /** How the load balancer detects changes: from Marathon's event stream, or by polling. */
   readonly mode: "events" | "poll";
-  /** Arguments for a custom image that is not marathon-lb. Default: marathon-lb's arguments. */
+  /** The arguments for a custom image that is not marathon-lb. By default, the image gets marathon-lb's arguments. */
   readonly command?: readonly string[];
 }
 
@@ -198,7 +198,7 @@ export interface SshLogin {
   readonly address: string;
   readonly port: number;
   readonly user: string;
-  /** The path of a private key. Default: ssh's own keys and agent. */
+  /** The path of a private key. If undefined, ssh uses its default keys and ssh-agent. */
   readonly identity: string | undefined;
   /** The only host key to accept, such as `ssh-ed25519 AAAA...`. If undefined, known_hosts is used instead. */
   readonly hostKey: string | undefined;
@@ -223,7 +223,7 @@ export type Placement = "zookeeper" | "master" | "agent" | "marathon" | "mesos-d
 /** Where the containers run. */
 export type TargetSpec = LocalTarget | SshTarget | GcpTargetSpec;
 
-/** A target that runs the cluster on the Docker engine that the local docker client uses. */
+/** A target that runs the cluster locally, on the Docker engine that the docker client is configured to use. */
 export interface LocalTarget {
   readonly kind: "local";
   /**
@@ -308,15 +308,15 @@ export interface RuleNote {
   /** The rule's id, as accepted by the `explain` command. */
   readonly rule: string;
   /**
-   * `refuse` means that the configuration is known not to work, `warn` that it works poorly or differently than
-   * expected, and `unknown` that it is not known to work.
+   * The rule's verdict. `refuse` means that the configuration is known not to work. `warn` means that it works poorly
+   * or unexpectedly. `unknown` means that we do not know whether it works.
    */
   readonly verdict: "refuse" | "warn" | "unknown";
   /** The location of the offending value in the cluster spec, such as `agents[0].version`. */
   readonly path: string;
   /** The problem, in one sentence. The `explain` command prints the background and the source. */
   readonly message: string;
-  /** The remedy: the closest configuration that works. */
+  /** The suggested fix, which is the closest configuration that works. */
   readonly cure: string;
   /** Whether the user waived this finding under `allow`. */
   readonly allowed: boolean;
@@ -327,7 +327,7 @@ export interface CellSpec {
   readonly coordinates: Readonly<Record<string, string>>;
   /** The cell's name in output, such as `mesos=1.8.0-rc3 zookeeper=3.8`. */
   readonly displayName: string;
-  /** The cell's cluster. Its `name` is set later, when the run assigns each cell a unique one. */
+  /** The cell's cluster. It is given a unique `name` later, when the matrix is run. */
   readonly cluster: ClusterSpec;
   /** The fault to inject while the test runs. */
   readonly drill?: DrillSpec;

@@ -1,6 +1,6 @@
 import { durationSeconds } from "./flags/flag-values";
 
-/** The master's agent ping timeout and retry count when the cluster config sets `timings: fast`. */
+/** The timeout and retry count that the master uses to ping agents if the cluster sets `timings: fast`. */
 export const fastPings = { timeout: "1secs", count: "4" } as const;
 
 /**

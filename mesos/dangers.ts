@@ -1,8 +1,8 @@
 import type { Fact } from "./fact";
 
 /**
- * The ids of the risky changes to a running cluster that the user must confirm. They must never be renamed, because
- * users list them under `confirm`.
+ * Identifiers for risky changes to a running cluster, which require the user's confirmation. Never rename an id,
+ * because users list them under `confirm` in their config files.
  */
 export type DangerId =
   | "quorum-loss"

@@ -1,6 +1,6 @@
-/** A fact about another project, with its source. */
+/** A documented fact about a third-party project such as Mesos, together with its source. */
 export interface Fact {
-  /** The fact as one sentence, in the terminology of the project that it describes. */
+  /** A one-sentence statement of the fact, using the third-party project's own terminology. */
   readonly fact: string;
   /**
    * Where the fact is documented: an https URL, or `owner/repository path, path ...` for files in a public repository.

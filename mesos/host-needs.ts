@@ -60,7 +60,7 @@ export function passesDockerSocket(version: string): boolean {
   return atLeast(version, "0.25.0-rc1");
 }
 
-/** Whether an engine with this minimum API version rejects the docker clients in Mesos images. */
+/** Whether a Docker engine with this minimum API version would reject the docker clients shipped in Mesos images. */
 export function refusesOldClients(oldestApi: string | undefined): boolean {
   // The oldest docker client in any image of Mesos 1.0 or later uses API version 1.24.
   return Number(oldestApi?.split(".")[1]) > 24;
@@ -86,8 +86,8 @@ export function dockerOnCgroupV2(version: string): "starts" | "with enable_cgrou
 }
 
 /**
- * Whether the Docker executor requires its agent to set the CNI plugin and config folders, and exits otherwise. Source:
- * m3scluster/clusterd src/launcher/docker_executor.cpp.
+ * Whether the Docker executor exits unless the agent's CNI plugin and config folders are set.
+ * Source: m3scluster/clusterd src/launcher/docker_executor.cpp.
  */
 export function wantsCniFolders(version: string): boolean {
   return atLeast(version, "1.11.0-0.3.0");

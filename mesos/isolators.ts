@@ -3,7 +3,7 @@ import type { Right } from "./rights";
 /** The Mesos source file from which we took each release's list of isolators. */
 export const isolatorSource = "apache/mesos src/slave/containerizer/mesos/containerizer.cpp";
 
-/** An isolator, launcher, containerizer or image provider of an agent, and what it needs. */
+/** The requirements of an agent feature: an isolator, launcher, containerizer or image provider. */
 export interface AgentFeature {
   /** The first release that has this feature. Absent if Mesos 0.20 already has it. */
   readonly since?: string;
@@ -13,20 +13,18 @@ export interface AgentFeature {
    * feature fail.
    */
   readonly linuxLauncher?: true;
-  /** Other isolators that this feature requires, each with the first release that requires it. */
+  /** Maps each isolator that this feature depends on to the first Mesos release with that dependency. */
   readonly isolators?: Readonly<Record<string, string>>;
   /** The flags that this feature requires. The agent exits if any of them is missing. */
   readonly flags?: readonly string[];
   /** The Mesos configure option that enables this feature, if it is not built by default. */
   readonly buildOption?: string;
   /**
-   * Set if the feature enumerates the kernel's capabilities, which crashes on newer kernels (see
+   * Set if the feature enumerates the kernel's capabilities. Doing so crashes Mesos on newer kernels (see
    * `tooManyCapabilities`).
    */
   readonly listsCapabilities?: true;
-  /**
-   * Set if the feature cannot work for an agent that runs in a container. Describes the requirement that is not met.
-   */
+  /** The requirement that an agent in a container cannot meet. If set, the feature cannot be used. */
   readonly impossible?: string;
   readonly source: string;
 }
@@ -41,7 +39,7 @@ const onLinuxFilesystem = (since: string): AgentFeature["isolators"] & object =>
   "filesystem/linux": since,
 });
 
-/** Mesos' built-in isolators. Modules can add others, about which we know nothing. */
+/** Mesos' built-in isolators. Isolators that are added by modules are not listed. */
 export const isolators: Readonly<Record<string, AgentFeature>> = {
   "posix/cpu": plain,
   "posix/mem": plain,
@@ -156,7 +154,7 @@ export const otherFeatures = {
     source: "apache/mesos src/slave/containerizer/docker.cpp",
   },
   linuxLauncher: { rights: ["cgroups", "namespaces", "inspect"], source: `${folder}/linux_launcher.cpp` },
-  /** Both providers, appc and docker, have the same requirements. */
+  /** The appc and docker image providers share one entry, because they have the same requirements. */
   imageProviders: {
     rights: ["namespaces", "pivot-root"],
     linuxLauncher: true,

@@ -1,7 +1,7 @@
 /**
- * Match the first and last lines of the advice that an agent prints after "Failed to perform recovery". The advice is
- * the same whatever the cause, and from 1.5 on it suggests removing all of the host's containers and images.
- * Source: apache/mesos src/slave/slave.cpp.
+ * These patterns match the first and last lines of the advice that an agent prints after "Failed to perform recovery".
+ * The advice is the same whatever the cause. From Mesos 1.5 on, it suggests removing all of the host's containers and
+ * images. Source: apache/mesos src/slave/slave.cpp.
  */
 const adviceStart = /^(?:To remedy this do as follows:|If recovery failed due to a change in configuration)/;
 const adviceEnd = /^(?:Step 2: Restart the (?:agent|slave)|Finally, restart the agent)\./;

@@ -1,6 +1,6 @@
 import { allVersions, type MesosVersion } from "./versions";
 
-/** Which versions a range includes besides Apache's releases. */
+/** Options that control which versions a range includes in addition to Apache's releases. */
 export interface RangeOptions {
   readonly candidates: boolean;
   /**

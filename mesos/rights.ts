@@ -13,7 +13,7 @@ export interface RightRow {
 export const rights = {
   engine: { to: "use the Docker engine's socket and see the host's processes" },
   cgroups: { to: "change the host's cgroups" },
-  // Docker's AppArmor profile denies `mount` even with the capability.
+  // AppArmor must be disabled too, because Docker's profile denies `mount` even with CAP_SYS_ADMIN.
   namespaces: {
     to: "mount and create namespaces",
     capability: "CAP_SYS_ADMIN",

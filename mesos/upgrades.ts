@@ -153,8 +153,8 @@ const downgrades: readonly DowngradeRule[] = [
 ];
 
 /**
- * A feature of the master's registry that older masters do not support. They reject it or, before
- * 1.7.3, silently drop it.
+ * A feature of the master's registry that older masters do not support. Masters before 1.7.3 silently drop an
+ * unsupported feature, and later masters reject it.
  */
 export interface RegistryFeature extends Fact {
   /** The capability's name in the master's registry. */

@@ -1,4 +1,4 @@
-// Importing all of semver would load 46 more files in every process.
+// Import only the semver functions that we need, because the whole package loads 46 more files in every process.
 import compare from "semver/functions/compare";
 import parse from "semver/functions/parse";
 import flagFile from "./data/flags.json";
@@ -88,9 +88,7 @@ export function atLeast(tag: string, first: string): boolean {
   return positionOf(tag) >= positionOf(first) && (kindOf(first) !== "clusterd" || kindOf(tag) === "clusterd");
 }
 
-/**
- * Suggests known versions for an unknown tag. Those with the same minor version come first, then the nearest others.
- */
+/** Suggests known versions for an unknown tag. Versions from the same minor release are listed first. */
 export function nearestVersions(wrong: string, count = 3): string[] {
   const [, release] = /^v?\d+\.\d+\.\d+-\d+\.(\d+)/.exec(wrong) ?? [];
   if (release !== undefined) return nearestClusterd(Number(release), count);

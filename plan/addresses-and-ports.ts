@@ -18,16 +18,16 @@ export type Place = Pick<ContainerPlan, "host" | "network" | "address"> & {
 /** The roles that listen on a network port. Docker proxies are excluded, because they use a Unix socket. */
 type Listening = Exclude<Role, "docker-proxy">;
 
-/** The default ports of each role. The first port is used for health checks. It serves HTTP, except on ZooKeeper. */
+/** The default ports of each role. The first port is used for health checks, over HTTP except for ZooKeeper. */
 export const defaultPorts: Readonly<Record<Listening, readonly [number, ...number[]]>> = {
   zookeeper: [2181, 2888, 3888],
   master: [5050],
   agent: [5051],
-  // Marathon's HTTP API, and the libprocess port that it needs when it uses the host's network.
+  // Marathon listens on 8080 for its HTTP API. With host networking, it also uses 9095 for libprocess.
   marathon: [8080, 9095],
-  // The Mesos-DNS HTTP API, and DNS over UDP and TCP.
+  // Mesos-DNS serves its HTTP API on 8123, and DNS on 53 (UDP and TCP).
   "mesos-dns": [8123, 53],
-  // These ports serve the health page of our HAProxy configurator, the apps' virtual hosts, and HAProxy's statistics.
+  // The load balancer serves its health page on 9091, the apps' virtual hosts on 80, and HAProxy's statistics on 9090.
   "load-balancer": [9091, 80, 9090],
 };
 

@@ -8,11 +8,11 @@ import type { AppPlan, ClusterPlan } from "./types";
 /** What is known about an existing cluster. Only `automation/inventory/deployed.ts` creates values of this type. */
 export interface Deployed {
   /**
-   * The most recent plan, on which the next plan is based. This is `attempted` if that is set, and otherwise the plan
-   * stored in the stack.
+   * The most recent plan, which the next plan is based on. It equals `attempted` if that field is set. Otherwise it is
+   * the plan stored in the stack.
    */
   readonly plan: ClusterPlan | undefined;
-  /** The last plan that Pulumi applied completely, minus any containers and volumes that are no longer in the state. */
+  /** The last fully applied plan, minus any containers and volumes that are no longer in Pulumi's state. */
   readonly applied: ClusterPlan | undefined;
   /**
    * A newer plan than the one stored in the stack. It exists if an update did not finish, or if a test upgraded the
@@ -46,11 +46,11 @@ export interface ClusterChange {
   /** The risky changes that the user has not yet listed under `confirm`. Empty if the cluster never became ready. */
   readonly dangers: readonly Danger[];
   /**
-   * Describes the running tasks that would be killed even though their agents' containers are kept, one sentence per
-   * framework.
+   * Warnings about running tasks that would be killed even though their agents' containers are not replaced. There is
+   * one sentence per framework.
    */
   readonly tasksAtRisk: readonly string[];
-  /** Whether Pulumi is certain to find nothing to do. */
+  /** Whether it is certain that a Pulumi update would change nothing. */
   readonly unchanged: boolean;
   /** Whether Pulumi's state may be out of date, in which case an update must refresh it first. */
   readonly needsRefresh: boolean;

@@ -77,7 +77,7 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
   };
 }
 
-/** The cluster's ZooKeeper URL, in the form that Mesos and schedulers take. */
+/** The cluster's ZooKeeper URL, in the format that Mesos and schedulers expect. */
 export function zookeeperUrl(plan: Pick<ClusterPlan, "containers">): string {
   return zookeeperUrlAt(plan.containers.filter(({ role }) => role === "zookeeper").map(serviceAddress));
 }

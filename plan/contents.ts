@@ -4,7 +4,7 @@ import { marathonFiles, type MarathonFile } from "./containers/marathon";
 import { flagFiles, type FlagFile } from "./containers/user-flags";
 
 /**
- * A secret or file that the plan refers to by name, with its source. It is read when the cluster is created.
+ * A secret or file that the plan refers to by name. Its content is read from the source when the cluster is created.
  */
 export type Content =
   | { readonly kind: "variable"; readonly name: string; readonly source: SecretValue; readonly secret: true }

@@ -2,8 +2,8 @@ import { logToStderr } from "./containers/mesos-dns";
 import { retainedContainers } from "./var-run";
 import type { ClusterPlan, ContainerPlan } from "./types";
 
-// Some container settings change without the user asking: they come from a newer mesos-matrix release, or from a host's
-// /etc/hosts. A running container gets such a change only when it is replaced for another reason.
+// Some container settings are outside the user's control, because they come from a newer mesos-matrix release or a
+// host's /etc/hosts. Changes to these settings are applied only when a container is replaced for another reason.
 
 /** Returns a copy of the plan in which all settings outside the user's control keep their deployed values. */
 export function withEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
@@ -15,7 +15,7 @@ export function withEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): C
 }
 
 /**
- * Keeps the deployed values of settings outside the user's control, except in containers that are being replaced
+ * Defers changes to settings outside the user's control. A container gets the new values only if it is being replaced
  * anyway.
  */
 export function keepingEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {

@@ -2,7 +2,9 @@ import type { ClusterPlan, ContainerPlan, PortPlan } from "./types";
 
 /** Each additional node of a role is published 100 ports above the previous one, as on remote hosts. */
 const step = 100;
-/** Ports below this are published on random ports, because this machine's own services, such as DNS, may use them. */
+/**
+ * Container ports below this number get a random host port, because local services such as DNS may already use them.
+ */
 const firstFixed = 1024;
 
 /**

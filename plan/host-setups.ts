@@ -19,8 +19,8 @@ export function hostSetups(
   const needs = hostNeeds(spec);
   const offered = spec.agents.flatMap((group) => {
     const resources = group.resources ?? agentSetting(spec, group, "resources");
-    // Return only the ports that the user listed in `resources`. A range that we chose for the agent is read from its
-    // container's label instead.
+    // Return only the ports that the user listed in `resources`. If we chose the agent's port range, it is read from
+    // the container's label instead.
     return /\bports\b/.test(resources ?? "") ? portRanges(resources) : [];
   });
   return remote.map(({ key }) => ({

@@ -1,13 +1,13 @@
 import type { Placement, SshLogin } from "../config/spec";
 import type { Right } from "../mesos/rights";
 
-/** The result of resolving a spec's image source: an image that is now on the engine. */
+/** An image that has been resolved from its source in the spec and is now present on the Docker engine. */
 export interface ResolvedImage {
   /** The requested image source, serialised for comparison. The image is reused as long as this string is unchanged. */
   readonly asked: string;
   /** The readable name: `mesos-matrix/simulator:1f2e...`. */
   readonly reference: string;
-  /** The image id (`sha256:...`). Using it instead of the tag makes a moved tag show up as a change. */
+  /** The image id (`sha256:...`). The plan uses the id, so that it changes if a tag is moved to another image. */
   readonly id: string;
   /** The registry digest, `repository@sha256:...`. Undefined if the image did not come from a registry. */
   readonly digest: string | undefined;
@@ -19,7 +19,7 @@ export interface ResolvedImage {
   readonly env: Readonly<Record<string, string>>;
   /** Set if containers of this image can switch to another Mesos release without being replaced. */
   readonly keeper?: true;
-  /** If the image was built for a different Mesos tag that points to the same commit, this is that tag. */
+  /** The Mesos tag that the image was built for, if it is another tag of the requested commit. */
   readonly sameCommitAs?: string;
 }
 
@@ -39,8 +39,8 @@ export interface PlanInputs {
   /** Whether the cluster's ZooKeeper servers already exist with a static member list. Defaults to false. */
   readonly fixedEnsemble?: boolean;
   /**
-   * The keys of running containers whose mounts stay under /var/run, because moving them to /run would replace the
-   * containers (see plan/var-run.ts). Defaults to none.
+   * The keys of running containers whose mounts must stay under /var/run. Moving the mounts to /run would make Pulumi
+   * replace the containers (see plan/var-run.ts). Defaults to none.
    */
   readonly keepVarRun?: readonly string[];
   /**
@@ -55,7 +55,7 @@ export interface PlanInputs {
 
 /** The SSH hosts, and the ports that were chosen on them. */
 export interface RemoteInputs {
-  /** The hosts, in the order in which the config file or the stack that created them lists them. */
+  /** The hosts, in the same order as in the config file or in the stack that created them. */
   readonly hosts: readonly RemoteHost[];
   /** Free ports for each container, by key. Containers that are not listed use the default ports. */
   readonly ports: Readonly<Record<string, PortsOf>>;
@@ -91,8 +91,8 @@ export interface DockerInputs {
   /** The data folder of each host's engine, by host key. Hosts that are not listed use the default. */
   readonly roots: Readonly<Record<string, string>>;
   /**
-   * The path of the host's docker client, keyed by the config section of each agent group that needs it mounted. Groups
-   * whose images include a client are not listed.
+   * The path of the host's docker client, for each agent group whose image lacks a client and needs it mounted. The
+   * keys are config sections such as `agents[0]`.
    */
   readonly clients: Readonly<Record<string, string>>;
   /** The path of the engine's socket on the engine's machine. Defaults to /var/run/docker.sock. */

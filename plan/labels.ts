@@ -10,10 +10,7 @@ export const LABEL = {
   expires: "mesos-matrix.expires",
   /** The process that is responsible for removing the cluster. */
   owner: "mesos-matrix.owner",
-  /**
-   * The label of an empty marker volume. The volume shows that the cluster was kept on purpose or had its lifetime
-   * extended.
-   */
+  /** Marks an empty volume whose only purpose is to record that the user kept the cluster or extended its lifetime. */
   lease: "mesos-matrix.lease",
   /** The remaining labels are set only on containers. */
   role: "mesos-matrix.role",

@@ -5,8 +5,8 @@ import { same } from "./changes/same";
 import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
 
 /**
- * Marks the existing containers that can be kept. If only the Mesos release or flags change, the program is
- * swapped inside the container, and an agent's tasks keep running.
+ * Marks the existing containers that need not be replaced. If only the Mesos release or flags change, Mesos is
+ * restarted inside the same container, so an agent's tasks keep running.
  * @param before the plan that created the containers, if any
  */
 export function withLivingContainers(plan: ClusterPlan, before: ClusterPlan | undefined): ClusterPlan {
@@ -34,8 +34,9 @@ export function hasFixedEnsemble({ readiness: { nodes } }: ClusterPlan): boolean
 }
 
 /**
- * Sets a ZooKeeper server's initial member list, which the server reads only once. An existing server keeps its list. A
- * new server lists the existing ones, plus itself as an observer until it is added to the ensemble.
+ * Sets a ZooKeeper server's initial member list, which the server reads only once. An existing server's list is not
+ * changed. A new server's list contains the existing servers, plus the new server as an observer. It remains an
+ * observer until it is added to the ensemble.
  */
 function withFirstMembers(
   container: ContainerPlan,

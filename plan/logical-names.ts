@@ -2,8 +2,8 @@ import type { ResourceKind } from "./changes/types";
 import type { ClusterPlan, HostPlan } from "./types";
 
 /**
- * The suffix of a host's resource names, empty for this machine. Changing a provider's host does not move its
- * resources, so resources need different names on each host.
+ * Returns the suffix for a host's Pulumi resource names, which is empty for this machine. Names must differ between
+ * hosts, because Pulumi does not move resources when their provider's host changes.
  */
 export function hostSuffix(host: HostPlan): string {
   return host.kind === "local" ? "" : `@${host.ip}`;

@@ -22,7 +22,7 @@ export function matrixNotes({ cells, notes = [] }: MatrixSpec): string[] {
   return [...notes, ...cellNotes(cells)];
 }
 
-/** Lists the distinct notes for these cells. If a note applies to only some cells, it includes their number. */
+/** Lists the distinct notes for these cells. A note that applies to only some cells says how many are affected. */
 export function cellNotes(cells: readonly CellSpec[]): string[] {
   const counts = new Map<string, number>();
   const texts = cells.flatMap(({ cluster, refused, warnings }) => [

@@ -5,7 +5,7 @@ import type { ContainerPlan } from "./types";
 
 /** The ports already in use on a host. */
 export interface TakenPorts {
-  /** Whether another of our clusters, running or not, has reserved a port. */
+  /** Whether a port is reserved by another mesos-matrix cluster, even if that cluster is not running. */
   readonly ours: (port: number) => boolean;
   /** Whether an unrelated program is listening on a port. */
   readonly foreign: (port: number) => boolean;

@@ -14,7 +14,8 @@ import { keepingVarRun } from "./var-run";
  */
 export interface PreparedCluster {
   /**
-   * The cluster's spec, used to read secrets and files at creation time. Never stored, because it may contain secrets.
+   * The cluster's spec, which is used to read secrets and files when the cluster is created. It is never saved, because
+   * it may contain secrets.
    */
   readonly spec: ClusterSpec;
   readonly ownership: Ownership;

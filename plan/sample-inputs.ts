@@ -98,7 +98,7 @@ function mirroredReference(name: string, { registry }: ClusterSpec): string {
 
 function remote(spec: ClusterSpec): RemoteInputs {
   const hosts = hostsOf(spec.target);
-  // If another stack creates the hosts, we do not yet know even how many there are, so use a single placeholder.
+  // Use a single placeholder if another stack creates the hosts, because their number is not known yet.
   const named = hosts.length > 0 ? hosts : [{ ...unknownHost, privateAddress: undefined }];
   const machines = {
     hosts: named.map(({ name, login, roles, privateAddress }) => ({

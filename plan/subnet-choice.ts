@@ -7,8 +7,8 @@ export interface UsedRange {
   /** The range's description in messages, such as `the route 10.0.0.0/8`. */
   readonly name: string;
   /**
-   * `route` is a route in the main table, which a Docker network's more specific route overrides. `policy` is a route
-   * in another table, which may be consulted first. `fixed` is a range that must not be overlapped at all.
+   * The kind of range. `route` is a route in the main routing table, so a Docker network's more specific route
+   * overrides it. `policy` is a route in another table, which may take precedence. `fixed` must never be overlapped.
    */
   readonly kind: "route" | "policy" | "fixed";
 }
@@ -77,8 +77,8 @@ function relevant(used: readonly UsedRange[]): UsedRange[] {
 }
 
 /**
- * Rates how harmful it is to overlap a used range; Infinity forbids it. A route at least as specific as the cluster's
- * subnet would capture some of the cluster's addresses.
+ * Returns the cost of overlapping a range that is in use. The cost is Infinity (forbidden) for a fixed range, and for a
+ * route at least as specific as the cluster's subnet, because that route would capture some of the cluster's traffic.
  */
 function costOf({ cidr, kind }: UsedRange): number {
   const { bits } = spanOf(cidr);

@@ -13,9 +13,9 @@ export interface ClusterPlan {
   readonly cluster: string;
   /** Labels for the network and the volumes. Containers add `mesos-matrix.role`. */
   readonly labels: Readonly<Record<string, string>>;
-  /** The resolved images, keyed by config section. The stack stores them with the plan for the next run. */
+  /** The resolved images, keyed by config section. They are saved with the plan so that the next run can reuse them. */
   readonly images: Readonly<Record<string, ResolvedImage>>;
-  /** The machines whose engines run the containers: this one, or SSH hosts. */
+  /** The machines that run the containers: either the local machine or SSH hosts. */
   readonly hosts: readonly HostPlan[];
   /** How each SSH host is set up before anything runs on it. Empty if the cluster runs on this machine. */
   readonly setups: readonly HostSetupPlan[];
@@ -159,7 +159,7 @@ export interface ContainerPlan {
   readonly madeWith?: MadeWith;
 }
 
-/** The settings with which a container was created. They stay fixed even if the program in it is changed in place. */
+/** A container's original settings. They do not change when Mesos is upgraded or reconfigured in place. */
 export type MadeWith = Pick<ContainerPlan, "image" | "entrypoint" | "argv" | "labels">;
 
 export interface PortPlan {
@@ -186,8 +186,8 @@ export type UploadPlan =
   | { readonly path: string; readonly file: string };
 
 /**
- * Lists the cluster's containers that should run on a host. Any others are stopped before the listed ones are created
- * or replaced.
+ * Lists the cluster's containers that should run on a host. The cluster's other containers on that host are stopped
+ * before the listed containers are created or replaced.
  */
 export interface RetirementPlan {
   readonly cluster: string;
@@ -195,15 +195,15 @@ export interface RetirementPlan {
   /** The Docker names of the containers that should run. */
   readonly containers: readonly string[];
   /**
-   * The containers that are planned to join another container's network namespace. If such a container still has a
-   * network of its own, it is stopped, because it holds the IP address that the other container needs.
+   * The containers that should join another container's network namespace. Any of them that still has its own network
+   * is stopped first, to free its IP address for the other container.
    */
   readonly sharing?: readonly string[];
 }
 
 /**
- * The Docker tasks of one agent. They have none of our labels, so they are identified by their Mesos sandbox
- * mount.
+ * Describes how to remove one agent's Docker tasks. Task containers have no mesos-matrix labels, so they are identified
+ * by their Mesos sandbox mount.
  */
 export interface TaskRemovalPlan {
   readonly host: HostPlan;
@@ -252,7 +252,7 @@ export interface ReadinessNode {
   readonly secretFiles?: readonly string[];
   /** For a ZooKeeper server in a dynamic ensemble: its member entry, `server.1=10.0.0.1:2888:...`. */
   readonly member?: string;
-  /** The program to run in the container. Present only if it can change without replacing the container. */
+  /** The Mesos release and flags to run. Present only if they can be changed without replacing the container. */
   readonly program?: ProgramPlan;
 }
 
@@ -264,6 +264,6 @@ export interface ProgramPlan {
   readonly image: string;
   /** The program and its flags. */
   readonly words: readonly string[];
-  /** The folder in the container that the Mesos release's library is copied to. It survives restarts. */
+  /** The folder in the container that the release's libmesos is copied to. The folder survives container restarts. */
   readonly folder: string;
 }

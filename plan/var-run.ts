@@ -20,8 +20,8 @@ export function avoidingVarRun(
 }
 
 /**
- * Returns the keys of the deployed containers that keep their mounts under /var/run. A container keeps them unless it
- * is being replaced anyway.
+ * Returns the keys of the deployed containers whose mounts stay under /var/run. The mounts are moved only if the
+ * container is being replaced anyway.
  * @param plan a function that plans the cluster, leaving the given containers' mounts under /var/run
  */
 export function keepingVarRun(
@@ -51,8 +51,8 @@ function passesVarRun({ path }: HostMountPlan): boolean {
 }
 
 /**
- * Whether a container can stay without being replaced. Published ports are ignored, because fixed ports are added to a
- * plan later.
+ * Whether a container can be kept rather than replaced. Published ports are ignored, because fixed ports are added to
+ * the plan later.
  */
 function needsNoReplacement(old: ContainerPlan, next: ContainerPlan): boolean {
   return differences(asCreated(old), { ...asCreated(next), publish: old.publish }).every(changesInPlace);

@@ -13,8 +13,8 @@ const OWN = new Map<string | number, "version" | "image">([
 ]);
 
 /**
- * Explains why a setting under `mesos:` has no effect, which is the case if the masters and all agent groups override
- * it. Returns undefined if the setting may have an effect.
+ * Explains why a setting under `mesos:` has no effect. This happens if the masters and all agent groups override the
+ * setting. Returns undefined if the setting may have an effect.
  */
 export function noEffectReason(cluster: unknown, [head, key = ""]: Path): string | undefined {
   const own = head === "mesos" ? OWN.get(key) : undefined;
@@ -40,7 +40,7 @@ export function ineffectiveAxes(axes: readonly Axis[], cluster: unknown, documen
   });
 }
 
-/** Finds equivalent values on an axis, such as `60s` and `1m`, which always produce identical clusters. */
+/** Finds values on an axis that always produce identical clusters, such as `60s` and `1m`. */
 export function equivalentValues(axes: readonly Axis[], cells: readonly CellSpec[]): Fault[] {
   const clusters = cells.map(({ cluster, drill }) => JSON.stringify([cluster, drill]));
   if (new Set(clusters).size === clusters.length) return [];

@@ -14,15 +14,15 @@ const SHORT: Readonly<Record<string, Path>> = {
   loadBalancer: ["loadBalancer", "version"],
 };
 
-/** The name of the axis that selects a drill (an injected fault). Every other axis sets a field of the cluster. */
+/** The name of the axis that selects which fault to inject (the drill). All other axes set cluster fields. */
 export const drillAxis = "drill";
 
 /** Fields that cannot be used as axes, because all cells of a matrix share them. */
 const FIXED = ["name", "target"];
 
 /**
- * Resolves an axis name to the cluster fields it sets, or to a finding if the name is invalid. A name is a shorthand
- * (`mesos`), a field path (`agents[0].version`), or a path through all agent groups (`agents.*.version`).
+ * Returns the cluster fields that an axis sets, or an error if the axis name is invalid. The name may be a shorthand
+ * (`mesos`), a field path (`agents[0].version`), or a wildcard path for all agent groups (`agents.*.version`).
  */
 export function axisTargets(name: string, cluster: unknown): readonly Path[] | Finding {
   if (name === drillAxis) return [];

@@ -3,7 +3,7 @@ import type { Path } from "../problems/fault";
 import { sourceName } from "../images/image-source";
 import { isMapping, startsWith, valueAt } from "../problems/document-part";
 
-/** The image source for the nodes whose version an axis sets. Ranges skip versions that have no image there. */
+/** The source of the images for a version axis. A version range skips any version that the source does not provide. */
 export interface AxisSource {
   /** The source's name, as it appears at the start of a message. */
   readonly name: string;
@@ -22,7 +22,7 @@ export const anySource: AxisSource = { name: "the image source", has: () => true
 export function axisSource(cluster: unknown, targets: readonly Path[], varies: boolean): AxisSource {
   if (targets[0]?.[0] === "libmesos")
     return { name: "libmesos", has: (version) => sourceHas("apache", version) === true };
-  // We cannot know what the user's own registry contains.
+  // Assume that every version is available if the image source varies between cells or is the user's own registry.
   if (varies || valueAt(cluster, ["registry"]) !== undefined) return anySource;
   const groups = isMapping(cluster) && Array.isArray(cluster.agents) ? cluster.agents.length : 1;
   const holders: Path[] = [["masters"], ...Array.from({ length: groups }, (_, i) => ["agents", i])];

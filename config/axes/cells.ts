@@ -144,7 +144,7 @@ function tooMany(size: number, document: View): Fault {
   };
 }
 
-/** Whether `cell` has every value that `wanted` specifies. */
+/** Whether `cell` matches all the axis values that are set in `wanted`. */
 function matches(cell: Coordinates, wanted: Coordinates): boolean {
   return wanted.every((value, i) => value === undefined || value.text === cell[i]?.text);
 }

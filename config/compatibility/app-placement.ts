@@ -5,7 +5,7 @@ import { namesPorts, portRanges, type Range } from "./port-ranges";
 import type { ClusterRule, Hit } from "./rule";
 import { agentSetting, resourcesOf } from "./settings";
 
-/** Rules for apps that no agent in the cluster can run. */
+/** Rules that detect Marathon apps that cannot run on any of the cluster's agents. */
 export const appPlacementRules: readonly ClusterRule[] = [
   {
     id: "app-constraint-unmet",
@@ -34,7 +34,7 @@ export const appPlacementRules: readonly ClusterRule[] = [
 ];
 
 function unmetConstraints({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): Hit[] {
-  // If attributes are set through a flag they are not in the spec, so the constraints cannot be checked.
+  // Constraints cannot be checked if an agent's attributes are set by a flag, because the spec does not list them.
   const known = spec.agents.every((group) => agentSetting(spec, group, "attributes") === undefined);
   if (!known || !Array.isArray(app.constraints)) return [];
   return app.constraints.flatMap((constraint: unknown, i): Hit[] => {
@@ -103,8 +103,8 @@ function missingPorts({ path, id, app }: PlacedApp, spec: ClusterSpec): Hit[] {
 }
 
 /**
- * Returns the ports that an agent offers. If it has no `ports` resource, it offers Mesos' default range (apache/mesos
- * src/slave/constants.hpp) or, on a shared host, part of the range defined in plan/ports.ts.
+ * Returns the ports that an agent offers. Without a `ports` resource, an agent offers Mesos' default range
+ * (apache/mesos src/slave/constants.hpp). On a shared host, it offers part of the range in plan/ports.ts instead.
  */
 function portsOf(group: AgentGroupSpec, spec: ClusterSpec): readonly Range[] {
   const resources = resourcesOf(spec, group);

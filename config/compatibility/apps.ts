@@ -6,7 +6,7 @@ import { scalar } from "./port-ranges";
 import type { ClusterRule, Hit } from "./rule";
 import { resourcesOf, usesDocker } from "./settings";
 
-/** Ports that our load balancers reserve, each with its purpose (see plan/containers/load-balancer.ts). */
+/** Maps each port that the load balancers reserve to its purpose (see plan/containers/load-balancer.ts). */
 const BALANCER_PORTS: Readonly<Record<number, string>> = {
   80: "apps with a virtual host",
   443: "apps with a virtual host and TLS",
@@ -97,7 +97,7 @@ function shortage({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): H
     return asked > largest ? [{ path: [...path, ...(name in app ? [name] : [])], why, cure }] : [];
   });
   if (tooLarge.length > 0 || wants.length === 0) return tooLarge;
-  // The epsilon lets three tasks of 0.1 CPUs fit into 0.3, despite floating-point error.
+  // Add a small epsilon for floating-point error, so that three tasks of 0.1 CPUs fit into 0.3 CPUs.
   const on = (text: string | undefined): number =>
     Math.min(...wants.map(({ name, asked }) => Math.floor(scalar(text, name) / asked + 1e-6)));
   const room = spec.agents.reduce((sum, { count }, i) => sum + count * on(offers[i]), 0);
@@ -112,7 +112,7 @@ function shortage({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): H
   ];
 }
 
-/** Whether the load balancer serves an app, which requires the app's HAPROXY_GROUP label to match one of its groups. */
+/** Whether the load balancer serves an app. The app's HAPROXY_GROUP label must match one of the given `groups`. */
 function isServed(app: JsonObject, groups: readonly string[]): boolean {
   const labels = isMapping(app.labels) ? app.labels : {};
   return groups.includes("*") || groups.some((group) => labels.HAPROXY_GROUP === group);

@@ -12,7 +12,7 @@ import type { Variable } from "./settings";
 /** MESOS_ variables that libmesos and executors read, but that are not master or agent flags. */
 const NO_FLAGS = ["native_java_library", "native_library", "sandbox", "directory"];
 
-/** Flag types that Mesos validates while parsing flags. Other types are checked later, if at all. */
+/** The flag types whose values Mesos validates at parse time. Values of other types are checked later, if at all. */
 const PARSED = ["bool", "int", "double", "duration", "bytes"];
 
 /** Rules for the environment of masters and agents. */

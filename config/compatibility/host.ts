@@ -129,7 +129,7 @@ export const hostRules: readonly ClusterRule[] = [
       dockerGroups(spec, (group) =>
         agentsOnOneEngine(spec) > 1 &&
         atLeast(group.version, "0.23.0-rc1") &&
-        // We set docker_kill_orphans to false by default.
+        // Treat an unset docker_kill_orphans flag as false, because mesos-matrix disables it by default.
         !/^(?:false|0)$/.test(agentSetting(spec, group, "docker_kill_orphans") ?? "false")
           ? [
               `${agentsOnOneEngine(spec)} agents share one Docker engine, and docker_kill_orphans makes them remove each other's tasks`,

@@ -33,8 +33,8 @@ const killsOrphans = {
 const capabilityCrash = { fact: tooManyCapabilities.fact, source: tooManyCapabilities.source };
 
 /**
- * Rules that reject unworkable combinations of isolators, launchers and image providers. They are based on the tables
- * in mesos/isolators.ts.
+ * Rules that reject combinations of isolators, launchers and image providers that cannot work. The rules are based on
+ * the tables in mesos/isolators.ts.
  */
 export const isolatorRules: readonly ClusterRule[] = [
   {
@@ -250,7 +250,7 @@ function missingFromApache(spec: ClusterSpec, group: AgentGroupSpec): ReturnType
   const flags = agentFlags(spec, group);
   if (group.image.kind !== "apache" || !usesMesosContainerizer(flags)) return undefined;
   const unknown = listed(flags, "isolation").find((name) => findIsolator(name) === undefined);
-  // A module can add any isolator.
+  // Accept unknown isolator names if the agent loads modules, because a module can add any isolator.
   const hasModules = ["modules", "modules_dir"].some((flag) => flags.value(flag) !== undefined);
   if (unknown !== undefined && !hasModules) {
     const near = nearest(unknown, Object.keys(isolators));

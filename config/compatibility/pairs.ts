@@ -102,7 +102,7 @@ const rules = {
 /** All compatibility rules that concern two components. The `explain` command and the `allow` key use this list. */
 export const pairRules: readonly RuleInfo[] = Object.values(rules);
 
-/** The compatibility rules that pair Marathon, Mesos-DNS or a load balancer with another component. */
+/** The compatibility rules that check Marathon, Mesos-DNS or a load balancer against another component. */
 export const servicePairRules: readonly RuleInfo[] = pairRules.filter(({ id }) => id !== rules.growth.id);
 
 /** Checks a Marathon release (`1.4.12`) against the masters' Mesos version. */

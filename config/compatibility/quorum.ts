@@ -1,8 +1,8 @@
 import type { ClusterRule, Hit } from "./rule";
 
 /**
- * Rules about quorum sizes. Masters and ZooKeeper servers decide by majority; users cannot set the masters' quorum to
- * anything else.
+ * Rules about quorum sizes. For both masters and ZooKeeper servers, the quorum is a majority. Users cannot override the
+ * masters' quorum.
  */
 export const quorumRules: readonly ClusterRule[] = [
   {

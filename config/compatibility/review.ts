@@ -12,7 +12,7 @@ import { ALLOWED, type ClusterRule, type Hit, type HostFacts } from "./rule";
 export interface Review {
   /** The findings that prevent the cluster from starting. */
   readonly refused: readonly RuleNote[];
-  /** Warnings, untested combinations, and findings that `allow` waives. */
+  /** The findings that do not prevent a start: warnings, untested combinations, and errors waived under `allow`. */
   readonly warnings: readonly RuleNote[];
 }
 
@@ -31,7 +31,7 @@ export function reviewCluster(spec: ClusterSpec, host: HostFacts = {}): Review {
   };
 }
 
-/** Converts each compatibility violation that prevents a cluster from starting into an error in its config file. */
+/** Reports the compatibility violations that prevent a cluster from starting, as errors in the config file. */
 export function refusals(spec: ClusterSpec, view: View): Fault[] {
   return findings(spec, {}).flatMap(({ rule, hit }): Fault[] => {
     if (rule.verdict !== "refuse" || spec.allow.includes(rule.id)) return [];
@@ -79,7 +79,7 @@ function noteOf({ id, verdict }: ClusterRule, hit: Hit, spec: ClusterSpec): Rule
   };
 }
 
-/** Maps a spec path to where the user wrote the value. A version or image may be inherited from `mesos`. */
+/** Maps a path in the spec to its location in the config file. A version or image may be inherited from `mesos`. */
 function sourcePathOf(cluster: unknown, path: Path): Path {
   if (valueAt(cluster, path) !== undefined) return path;
   const last = path.at(-1);

@@ -3,8 +3,8 @@ import type { Path } from "../problems/fault";
 import type { ClusterSpec } from "../spec";
 
 /**
- * A rule's verdict on a configuration. `refuse` means that it is known not to work, `warn` that it works poorly or
- * differently than expected, and `unknown` that it is not known to work.
+ * A rule's verdict on a configuration. `refuse` means that the configuration is known not to work. `warn` means that it
+ * works poorly or unexpectedly. `unknown` means that we do not know whether it works.
  */
 export type Verdict = "refuse" | "warn" | "unknown";
 
@@ -26,9 +26,9 @@ export interface Hit {
   readonly path: Path;
   /** Whether the error message points at the YAML key or at its value. Default: the value. */
   readonly at?: "key" | "value";
-  /** The problem as one short sentence, without a full stop. Background belongs in the rule's `fact`. */
+  /** A one-sentence description of the problem, without a full stop. Put any background in the rule's `fact`. */
   readonly why: string;
-  /** The remedy: the closest configuration that works. */
+  /** The suggested fix, which is the closest configuration that works. */
   readonly cure: string;
 }
 
@@ -37,9 +37,9 @@ export interface ClusterRule extends RuleInfo {
   check(spec: ClusterSpec, host: HostFacts): readonly Hit[];
 }
 
-/** Facts about the machine that will run the cluster. A rule that needs a fact is skipped if the fact is undefined. */
+/** Information about the machine that will run the cluster. A rule is skipped if a field that it needs is undefined. */
 export interface HostFacts {
-  /** The cgroup version of the Docker engine's machine. */
+  /** The cgroup version of the Docker host. */
   readonly cgroup?: "v1" | "v2" | undefined;
   /** The version of the Docker engine, such as `28.2.1`. */
   readonly engine?: string | undefined;

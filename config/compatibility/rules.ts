@@ -38,7 +38,7 @@ export const clusterRules: readonly ClusterRule[] = [
   ...appPlacementRules,
 ];
 
-/** Returns all rules sorted by id, including retired rules and those that concern two components. */
+/** Returns all rules sorted by id, including retired rules and rules for pairs of components. */
 export function allRules(): readonly RuleInfo[] {
   const checked = new Set(clusterRules.map(({ id }) => id));
   const others = pairRules.filter(({ id }) => !checked.has(id));

@@ -58,7 +58,7 @@ export function variablesOf(node: Node, prefix: "MESOS" | "LIBPROCESS"): Variabl
   });
 }
 
-/** Looks up an agent group's flag in `flags` or in its environment. Any alias that its Mesos version accepts counts. */
+/** Looks up an agent flag in the group's `flags` or environment, under any name that its Mesos version accepts. */
 export function agentSetting(spec: ClusterSpec, group: AgentGroupSpec, flag: string): string | undefined {
   return settingOf(agentNode(group, 0), { ...spec.flags, ...group.flags }, flag);
 }
@@ -68,9 +68,7 @@ export function agentFlags(spec: ClusterSpec, group: AgentGroupSpec): AgentFlags
   return { version: group.version, value: (flag) => agentSetting(spec, group, flag) };
 }
 
-/**
- * Looks up a master flag in `flags` or in the masters' environment. Any alias that their Mesos version accepts counts.
- */
+/** Looks up a master flag in the masters' `flags` or environment, under any name that their Mesos version accepts. */
 export function masterSetting(spec: ClusterSpec, flag: string): string | undefined {
   return settingOf(masterNode(spec), { ...spec.flags, ...spec.masters.flags }, flag);
 }

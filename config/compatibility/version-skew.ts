@@ -6,7 +6,7 @@ import type { ClusterRule, Hit } from "./rule";
 
 const FIRST_1 = "1.0.0-rc1";
 
-/** Rules for agents and masters of different versions. */
+/** Compatibility rules for clusters whose agents and masters run different Mesos versions. */
 export const skewRules: readonly ClusterRule[] = [
   {
     id: "agent-ignored",

@@ -7,7 +7,8 @@ import {
 import type { ClusterRule } from "./rule";
 
 /**
- * Rules that check the ZooKeeper version against Mesos' bundled client. They apply only if the user chose a version.
+ * Rules that check the ZooKeeper server version against the client that Mesos bundles. These rules apply only if the
+ * user chose a ZooKeeper version.
  */
 export const zookeeperRules: readonly ClusterRule[] = [
   {

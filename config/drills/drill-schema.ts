@@ -8,7 +8,7 @@ import { drillMoments, drillNames, type DrillMoment, type DrillName, type DrillS
 
 const defaultRecovery = 90;
 
-/** The axis value for cells that run the test without a drill. */
+/** The `drill` axis value for cells that run the test without injecting a fault. */
 export const noDrill = "none";
 
 /** Checks that `name` is the name of a drill, or one of the additional names in `others`. */

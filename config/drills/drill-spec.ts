@@ -13,7 +13,7 @@ export const drillNames = [
 
 export type DrillName = (typeof drillNames)[number];
 
-/** The events that can trigger a drill: a task is running, a framework has subscribed, or immediately (`now`). */
+/** When a drill can start: once a task is running, once a framework has subscribed, or immediately (`now`). */
 export const drillMoments = ["task", "framework", "now"] as const;
 
 export type DrillMoment = (typeof drillMoments)[number];

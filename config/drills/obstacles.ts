@@ -3,10 +3,10 @@ import type { Finding } from "../problems/fault";
 import type { ClusterSpec } from "../spec";
 import type { DrillSpec } from "./drill-spec";
 
-/** The properties of a cluster that decide which drills can run on it. */
+/** The cluster properties that determine which drills (injected faults) are possible. */
 export interface DrillFacts {
   readonly masters: number;
-  /** Whether every agent process can be restarted without restarting its container, which would also kill its tasks. */
+  /** Whether every agent process can be restarted inside its container. Restarting the container would kill tasks. */
   readonly agentsRestartInPlace: boolean;
   /** Seconds until the master considers an unresponsive agent lost. */
   readonly agentTimeout: number;
@@ -26,7 +26,7 @@ export function factsOfSpec({ masters, agents, flags, timings }: ClusterSpec): D
   };
 }
 
-/** Explains why the cluster cannot run or survive the drill, and names the setting that would make it possible. */
+/** Explains why a drill (an injected fault) cannot be run on this cluster, and which setting to change. */
 export function drillObstacle(drill: DrillSpec, facts: DrillFacts): Finding | undefined {
   const { name } = drill;
   if ((name === "leader-dies" || name === "leader-freezes") && facts.masters < 3) {

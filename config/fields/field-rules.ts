@@ -7,7 +7,7 @@ import { oneOf, show } from "../problems/wording";
 
 /** The short names of image sources. */
 export const IMAGES: readonly string[] = ["apache", "clusterd", "simulator", ...vendors];
-/** The numbers of agents and groups are limited because each group gets a block of 256 addresses (plan/subnet.ts). */
+/** The limits on agents and groups follow from the subnet, which gives each group 256 addresses (plan/subnet.ts). */
 export const MAX_AGENTS = 250;
 export const MAX_GROUPS = 15;
 
@@ -143,7 +143,7 @@ export function dangerIdRule(id: string): Finding | undefined {
   };
 }
 
-/** Checks the value of `--containerizers`. The agent tries them in the order given. Mesos 1.0 removed `external`. */
+/** Checks the value of `--containerizers`, a list that the agent tries in order. Mesos 1.0 removed `external`. */
 export const containerizersRule: Rule<string> = (text) =>
   /^(?:mesos|docker|docker,mesos|mesos,docker)$/.test(text)
     ? undefined

@@ -38,8 +38,8 @@ export const libmesosSchema = field(
 );
 
 /**
- * Returns the library release that `libmesos: true` selects. A release candidate that shipped unchanged uses the final
- * release's library.
+ * Returns the libmesos release that `libmesos: true` selects. If a release candidate is identical to the final release,
+ * the final release's library is used.
  */
 export function libraryFor(version: string): string {
   return apacheLibrary(twinOf(version) ?? version)?.version ?? version;

@@ -6,7 +6,7 @@ import { show } from "../problems/wording";
 import type { MountSpec } from "../spec";
 import { filePathRule } from "./field-rules";
 
-/** The container paths that mesos-matrix itself uses, and that users therefore cannot mount over. */
+/** The container paths that mesos-matrix uses itself. Users cannot mount anything at these paths. */
 const reservedPaths = ["/etc/mesos-matrix", "/run/mesos-matrix", "/var/lib/mesos"];
 
 /** Host folders and files to mount into a container. */

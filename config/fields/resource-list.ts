@@ -78,7 +78,7 @@ export function offeredResources(text = ""): OfferedResource[] {
     });
 }
 
-/** Returns the role that a resource is reserved for. If it has several (refined) reservations, the last one counts. */
+/** Returns the role that a resource is reserved for. If there are several (refined) reservations, uses the last. */
 function roleOf({ role, reservations }: Record<string, unknown>): string | undefined {
   const inner: unknown = Array.isArray(reservations) ? reservations.at(-1) : undefined;
   const reserved = isMapping(inner) ? inner.role : role;

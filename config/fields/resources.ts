@@ -6,9 +6,7 @@ import { resourceListRule } from "./resource-list";
 const SCALAR = /^\d{1,15}(?:\.\d{1,15})?$/;
 const RANGES = /^\[\d+-\d+(?:,\d+-\d+)*\]$/;
 const SET = /^\{[^{}[\];,]+(?:,[^{}[\];,]+)*\}$/;
-/**
- * Matches a resource name with an optional role in parentheses. flags/role-names.ts checks the role for each version.
- */
+/** Matches a resource name with an optional role in parentheses. The role is validated in flags/role-names.ts. */
 const NAME = /^[A-Za-z_][\w.-]*(?:\([^()]*\))?$/;
 
 /** Common misspellings of the standard resources, which an agent would treat as custom resources. */
@@ -29,7 +27,7 @@ const COMMON_MISTAKES: Readonly<Record<string, string>> = {
  */
 export const resourcesRule: Rule<string> = (text) => {
   if (text.trimStart().startsWith("[")) return jsonFault(text);
-  // resource-files.ts reads and checks the file.
+  // Accept a file reference here, because resource-files.ts validates the file's content later.
   if (isResourceFile(text)) return undefined;
   const parts = text
     .split(";")

@@ -15,14 +15,14 @@ import { isMapping, valueAt } from "../problems/document-part";
 import type { View } from "../problems/document-part";
 import { oneOf, show } from "../problems/wording";
 
-/** The limit on the number of flags. No Mesos version has this many, even counting master and agent flags together. */
+/** The maximum number of flags in a config. It exceeds the total of master and agent flags in any Mesos version. */
 const MAX_FLAGS = 300;
 
 interface Holder {
   readonly role: MesosRole;
   /** The node's path in the cluster config: `["masters"]` or `["agents", 0]`. */
   readonly path: Path;
-  /** The node's Mesos version, or undefined if the config gives none or an unknown one. */
+  /** The node's Mesos version, or undefined if the configured version is missing or unknown. */
   readonly version: string | undefined;
   readonly image: unknown;
 }
@@ -35,8 +35,8 @@ interface Level {
 }
 
 /**
- * Checks the flags of a raw cluster config. Each name and value is checked for every role and version that receives it,
- * and then each process's flags and environment are checked together. The faults have paths relative to the document.
+ * Checks the flags of a raw cluster config. First, each flag is checked against every role and version that it is
+ * passed to. Then each process's flags and environment are checked together. Error paths are relative to the document.
  */
 export function checkFlags(view: View): Fault[] {
   if (!isMapping(view.value)) return [];
@@ -120,8 +120,8 @@ function flagRecipientsOf(holders: readonly Holder[]): FlagRecipient[] {
 }
 
 /**
- * Whether a flag can be ignored because the user also set it under the name that these nodes' Mesos versions use. This
- * lets one config list both the old and the new name of a renamed flag.
+ * Whether a renamed flag can be ignored because the user also set it under the name that the nodes accept. This lets
+ * one config list both the old and the new name.
  */
 function hasPartner(name: string, flags: Level["flags"], takers: readonly FlagRecipient[]): boolean {
   const standings = takers.map(({ role, version }) => flagStatus(role, version, name));
@@ -233,7 +233,7 @@ function secretFaults({ role, path }: Holder, version: string, cluster: unknown)
 }
 
 /**
- * Reports flags that are set both in the environment and on the command line. This is fatal until Mesos 1.0.1, and
+ * Reports flags that are set both in the environment and on the command line. Mesos up to 1.0.1 exits in that case, and
  * later versions ignore the variable.
  */
 function variableFaults(

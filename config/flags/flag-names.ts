@@ -31,7 +31,7 @@ export const RESERVED: Readonly<Record<MesosRole, Readonly<Record<string, string
   },
 };
 
-/** Reports a flag that none of the masters or agents it is passed to would accept. */
+/** Reports a flag that is not accepted by any of the masters or agents that would receive it. */
 export function flagNameFault(
   name: string,
   takers: readonly FlagRecipient[],

@@ -3,7 +3,7 @@ import { isMapping } from "../problems/document-part";
 import type { Finding } from "../problems/fault";
 import { show } from "../problems/wording";
 
-/** Flags that contain role names, each with a function that extracts them. */
+/** Maps each flag that contains role names to a function that extracts the roles from the flag's value. */
 const FLAGS: Readonly<Record<string, (text: string) => string[]>> = {
   roles: (text) => text.split(","),
   default_role: (text) => [text],

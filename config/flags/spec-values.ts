@@ -14,7 +14,7 @@ type FlagInput =
   | boolean
   | { readonly file?: string | undefined; readonly secret?: SecretInput | undefined };
 
-/** Converts environment values to their spec form. `secretAt` returns the decrypted value of a secret variable. */
+/** Converts environment variables to the format used in a cluster spec. `secretAt` looks up decrypted secrets. */
 export function buildEnv(
   env: Readonly<Record<string, EnvInput>> = {},
   secretAt: (key: string) => string | undefined = () => undefined,
@@ -28,7 +28,7 @@ export function buildEnv(
   );
 }
 
-/** Converts flags to their spec form. `secretAt` returns the decrypted value of a secret flag. */
+/** Converts flags to the format used in a cluster spec. `secretAt` looks up decrypted secrets. */
 export function buildFlags(
   flags: Readonly<Record<string, FlagInput>> = {},
   secretAt: (key: string) => string | undefined = () => undefined,
@@ -43,7 +43,7 @@ export function buildFlags(
   );
 }
 
-/** Converts a secret's source to its spec form. */
+/** Converts a reference to a secret (a variable or a file) to the format used in a cluster spec. */
 export function secretSource({ env, file }: SecretInput): SecretValue {
   return { secret: env === undefined ? { file: file ?? "" } : { env } };
 }

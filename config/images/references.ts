@@ -11,13 +11,11 @@ export function referencesFor(name: string, registry: Mirror | undefined): strin
   return repositoriesFor(repository, registry).map((one) => `${one}:${tag}`);
 }
 
-/**
- * Lists the repository names to try for an image. They point to the mirror, unless the name includes a registry host.
- */
+/** Lists the repository names to try for an image. The mirror is used unless the name includes a registry host. */
 export function repositoriesFor(repository: string, registry: Mirror | undefined): string[] {
   if (registry === undefined || isHosted(repository)) return [repository];
   const { address } = registry;
-  // Mirrors keep official images under `library/`, like Docker Hub. Other registries use the plain name.
+  // Try both names for an official image, because Docker Hub mirrors add `library/` and other registries do not.
   const official = repository.includes("/") ? [] : [`${address}/library/${repository}`];
   return [...official, `${address}/${repository}`];
 }

@@ -74,7 +74,7 @@ export function buildRegistry(
   return { address: at, login: { username, password: secret } };
 }
 
-/** Basic authentication uses a colon to separate the name from the password (RFC 7617). */
+/** Checks a user name. It must not contain a colon, which is the separator in Basic authentication (RFC 7617). */
 function usernameRule(name: string): ReturnType<Rule<string>> {
   if (name !== "" && !name.includes(":")) return processTextRule(name);
   return { message: `${show(name)} is not a valid login name`, cure: "write a name without a colon" };

@@ -1,6 +1,6 @@
 import { printable } from "./wording";
 
-/** The location of a value: keys and indexes from the root of a document or view. */
+/** The location of a value, as a list of keys and indexes that starts at the document's (or view's) root. */
 export type Path = readonly (string | number)[];
 
 /** A rule violation and its remedy. */

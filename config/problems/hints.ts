@@ -7,7 +7,7 @@ export interface Hint {
   readonly wanted: string;
   /** A valid value, in YAML syntax. */
   readonly example: string;
-  /** Suggests a remedy for a particular value of the wrong type, to show instead of the generic example. */
+  /** Suggests a fix for a specific value of the wrong type. The suggestion replaces the generic example. */
   readonly remedyFor?: (value: unknown) => string | undefined;
   /** Additional JSON Schema keywords for editors, such as `enum` or `pattern`. */
   readonly editor?: Readonly<Record<string, unknown>>;
@@ -26,7 +26,7 @@ export function hintOf(schema: z.ZodType): Hint | undefined {
   return hints.get(schema);
 }
 
-/** Adds a validation function to a Zod schema. The Zod issue carries the function's remedy (see schema-check.ts). */
+/** Adds a validation function to a Zod schema. Its suggested fix is attached to the Zod issue (schema-check.ts). */
 export function withRule<S extends z.ZodType>(schema: S, rule: Rule<z.output<S>>): S {
   return schema.superRefine((value, context) => {
     const finding = rule(value);

@@ -15,7 +15,7 @@ export interface Problem {
   readonly place: Place;
   /** The key path: `cluster.agents[0].count`, `mesos-matrix:cluster.masters` or "". */
   readonly path: string;
-  /** A description of the invalid value and the rule that it breaks, in terms that the user knows. */
+  /** A user-facing description of the invalid value and the rule that it breaks. */
   readonly message: string;
   /** What to write instead. */
   readonly cure: string;
@@ -23,7 +23,7 @@ export interface Problem {
   readonly rule?: string;
 }
 
-/** Reports all problems of a config at once, in file order. */
+/** An error that lists all the problems in a config file, in the order in which they appear. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
   constructor(

@@ -24,7 +24,7 @@ export function asNumber(value: Scalar): Scalar {
   return typeof value === "string" && /^ *-?\d{1,15}(?:\.\d{1,15})? *$/.test(value) ? Number(value) : value;
 }
 
-/** Converts a boolean word, including YAML 1.1's, to a boolean. Other values are unchanged. */
+/** Converts true/false, yes/no or on/off (as in YAML 1.1) to a boolean. Other values are returned unchanged. */
 export function asBoolean(value: Scalar): Scalar {
   if (typeof value !== "string") return value;
   if (/^(?:true|yes|on)$/i.test(value)) return true;

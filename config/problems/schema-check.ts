@@ -94,8 +94,8 @@ function remedyFor(key: string, known: readonly string[], value: unknown, home: 
   }
   const near = nearest(key, known);
   if (near !== undefined) return `did you mean ${near}?`;
-  // Find where in the schema this key is valid. List the least nested places first, because the key has probably lost
-  // its indentation.
+  // Find the places where the schema allows this key. List the least nested places first, because the user probably
+  // forgot to indent the key.
   const homes = pathsIn(home)
     .filter((path) => path.at(-1) === key)
     .toSorted((a, b) => a.length - b.length);

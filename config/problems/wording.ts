@@ -1,8 +1,8 @@
 const LONGEST = 60;
 
 /**
- * Formats a user's value for a message: truncated, on one line, and quoted if it is a string. Lists and
- * mappings are named rather than printed.
+ * Formats a user's value for a message: truncated, on one line, and quoted if it is a string. For a list or mapping,
+ * only the type is shown.
  */
 export function show(value: unknown): string {
   if (typeof value === "string") {

@@ -5,7 +5,7 @@ import { printable } from "../problems/wording";
 import type { JsonObject } from "../spec";
 
 // The field types below come from mesosphere/marathon docs/docs/rest-api/public/api/v2/types/.
-/** Keys whose contents Marathon accepts only as strings, wherever they appear in an app. */
+/** The keys in an app definition under which Marathon accepts only string values, at any depth. */
 const TEXTS = /^(?:labels|env|constraints|args|parameters)$/;
 const NUMBERS =
   /^(?:instances|cpus|mem|disk|gpus|size|ports?|portIndex|(?:container|host|service)Port|\w+Seconds|backoffFactor|maxConsecutiveFailures|minimumHealthCapacity|maximumOverCapacity)$/;

@@ -11,7 +11,7 @@ import { isMapping, valueAt } from "../problems/document-part";
 import type { View } from "../problems/document-part";
 import { oneOf, show } from "../problems/wording";
 
-/** The Mesos-DNS config keys that users may not set, each with a description of where mesos-matrix gets its value. */
+/** The Mesos-DNS config keys that are reserved for mesos-matrix. Each entry says where the key's value comes from. */
 const RESERVED: Readonly<Record<string, string>> = {
   zk: "the cluster's ZooKeeper",
   masters: "the cluster's masters",
@@ -32,7 +32,7 @@ const WANTED: Readonly<Record<MesosDnsKeyType, string>> = {
   mapping: "a mapping",
 };
 
-/** Keys that must be at least 1. With 0, Mesos-DNS either panics (a zero-length ticker) or never answers. */
+/** Keys whose value must be at least 1. If one is 0, Mesos-DNS panics (a zero-length ticker) or never answers. */
 const AT_LEAST_ONE = ["refreshSeconds", "timeout", "stateTimeoutSeconds"];
 
 /**

@@ -95,7 +95,7 @@ export const mesosDnsSchema = field(
         wanted: "the domain of the names, such as mesos",
         example: "mesos",
       }).optional(),
-      // mesos-dns-config.ts checks the keys and values against the version.
+      // Accept any JSON here, because mesos-dns-config.ts checks the keys and values against the Mesos-DNS version.
       config: field(z.record(z.string(), z.json()), {
         wanted: "a mapping from keys of Mesos-DNS to values",
         example: "{ refreshSeconds: 5 }",

@@ -19,9 +19,9 @@ export function encryptedPaths(value: unknown, path: Path = []): Path[] {
 }
 
 /**
- * Whether the value at `path` may be encrypted. This is allowed for flags, the registry password, and environment
- * variables of masters and agents. It is not allowed for Marathon's variables, because Marathon cannot read them from a
- * file and `docker inspect` would show them.
+ * Whether the value at `path` may be encrypted. Flags, the registry password, and the environment variables of masters
+ * and agents may be. Marathon's variables may not, because Marathon cannot read them from a file, so `docker inspect`
+ * would reveal their values.
  */
 export function mayBeEncrypted(path: Path): boolean {
   const [role, second] = path;
@@ -75,15 +75,16 @@ function refusal(path: Path, key: string): Pick<Fault, "message" | "cure"> {
   };
 }
 
-/** Replaces permitted encrypted values with a placeholder, and removes the others. */
+/** Replaces each encrypted value with a placeholder, or removes the value if it is not allowed to be encrypted. */
 export function withoutEncrypted(value: unknown, sealed: readonly Path[]): unknown {
   const isSealed = new Map(sealed.map((path) => [formatPath(path), mayBeEncrypted(path)]));
   const copy = (at: unknown, path: Path): unknown => {
     const allowed = isSealed.get(formatPath(path));
-    // Mark the value as a secret even before decryption, because not every flag or variable accepts one.
+    // Mark the value as a secret even before decryption, so that validation can reject it where secrets are not
+    // allowed.
     if (allowed === true) return { secret: { file: STILL_ENCRYPTED } };
-    // An environment variable that may not be encrypted keeps a placeholder, so that it is not also reported as
-    // missing.
+    // Keep a placeholder for an environment variable that must not be encrypted. Otherwise its value would also be
+    // reported as missing.
     if (allowed === false) return path.at(-2) === "env" ? STILL_ENCRYPTED : undefined;
     if (Array.isArray(at)) return at.map((item, i) => copy(item, [...path, i]) ?? {});
     if (!isMapping(at)) return at;

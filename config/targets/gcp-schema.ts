@@ -95,7 +95,7 @@ export function buildGcp(input: GcpInput & { firewall?: string | undefined }, ne
     region,
     zones: input.zones === undefined || input.zones.length === 0 ? zonesOf(region) : input.zones,
     count: input.count ?? needed,
-    // The default has 2 vCPUs and 8 GB, which is enough for Docker, a master, ZooKeeper and an agent with tasks.
+    // The default machine type has 2 vCPUs and 8 GB: enough for Docker, a master, ZooKeeper and an agent with tasks.
     machineType: input.machineType ?? "e2-standard-2",
     // Debian 12 is the newest release whose Docker (20.10) runs old image formats and whose systemd
     // can still boot with cgroup v1.

@@ -77,7 +77,7 @@ export const hostSchema = field(
   { wanted: "an address, or a mapping with it", example: "{ address: 192.0.2.10, user: root }" },
 );
 
-/** The schema for `target`, which says where the containers run. It is either a kind or a mapping with settings. */
+/** The schema for `target`, which says where the containers run. It is a name such as `local`, or a mapping. */
 export const targetSchema = field(
   z.union([
     field(withRule(z.string(), bareTargetRule), {

@@ -63,7 +63,7 @@ export function buildHost(input: HostInput, index: number, common: LoginInput = 
   };
 }
 
-/** Checks the hosts of an otherwise valid target for conflicts, such as duplicates. `view` is the cluster config. */
+/** Checks the hosts in a cluster config for conflicts, such as duplicates. An invalid target is skipped. */
 export function targetFaults(view: View): Fault[] {
   const { success, data } = targetSchema.safeParse(valueAt(view.value, ["target"]));
   const target = success ? buildTarget(data) : undefined;

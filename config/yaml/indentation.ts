@@ -7,13 +7,13 @@ export interface MovedLine {
   readonly wants: number;
 }
 
-/** Longer files are not analysed for indentation mistakes, because every guess costs a full parse. */
+/** The size limit for finding indentation mistakes. Longer files are skipped, because each attempt parses the file. */
 const MAX_TEXT_LENGTH = 50_000;
 
 /**
- * Finds a misindented line by testing whether the text becomes valid YAML when the line, or its whole block, is aligned
- * with a neighbour. This is needed because the parser usually reports a later, correct line. Returns undefined if no
- * single line explains the error.
+ * Finds a misindented line, because the parser usually reports the error on a later line that is correct. Tries
+ * aligning each candidate line, or its whole block, with a neighbour to see whether the text becomes valid YAML.
+ * Returns undefined if no single line explains the error.
  * @param at the 1-based line at which the parser failed
  * @param faultsIn counts the problems left in a text; returns undefined for invalid YAML
  */

@@ -17,7 +17,8 @@ const MAX_SYNTAX_ERRORS = 10;
 const parseOptions = {
   prettyErrors: false,
   schema: "core",
-  // Disable the parser's duplicate key check, which is quadratic (a minute for 1 MB). readNodes checks instead.
+  // Disable the parser's duplicate key check, which is quadratic and takes a minute for 1 MB. `readNodes` finds
+  // duplicate keys instead.
   uniqueKeys: false,
   logLevel: "error",
 } as const;

@@ -24,7 +24,7 @@ export class NodeFinder {
     private readonly anchors: ReadonlyMap<string, Node>,
   ) {}
 
-  /** Returns the source offset of `path`. If part of the path is missing, uses the last key that exists. */
+  /** Returns the offset of `path` in the source text. If the path is partly missing, uses its last existing key. */
   offset(path: Path, at: Fault["at"]): number {
     const { node, key, missing } = this.#find(path);
     const chosen = (at === "key" || missing > 0) && key !== undefined ? key : node;

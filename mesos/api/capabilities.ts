@@ -3,8 +3,8 @@ import { atLeast } from "../versions";
 type Row = readonly [name: string, since: string];
 
 /**
- * The source of the tables below, which were taken at each Mesos tag from AGENT_CAPABILITIES, MASTER_CAPABILITIES,
- * SlaveInfo::Capability and FrameworkInfo::Capability.
+ * The Mesos source files for the tables below. The tables were compiled from AGENT_CAPABILITIES, MASTER_CAPABILITIES,
+ * SlaveInfo::Capability and FrameworkInfo::Capability at each Mesos tag.
  */
 export const capabilitySource =
   "apache/mesos src/slave/constants.cpp, src/master/constants.cpp, include/mesos/mesos.proto";
@@ -38,7 +38,7 @@ const masterRows: readonly Row[] = [
   ["QUOTA_V2", "1.9.0-rc1"],
 ];
 
-/** Returns the capabilities that an agent of this version reports when it registers, in the same order. */
+/** Returns the capabilities that an agent of this version reports at registration, in the order Mesos uses. */
 export function agentCapabilities(version: string): string[] {
   return namesAt(agentRows, version);
 }

@@ -19,7 +19,9 @@ export type Guard =
 /** A master or agent endpoint, and the versions that serve it. */
 export interface EndpointRow {
   readonly role: MesosRole | "both";
-  /** The path without its libprocess id: `/state` covers `/master/state` and `/slave(1)/state`. */
+  /**
+   * The path without its libprocess id prefix. For example, `/state` stands for `/master/state` or `/slave(1)/state`.
+   */
   readonly path: string;
   readonly range: Range;
   readonly guard: Guard;

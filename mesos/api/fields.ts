@@ -13,9 +13,9 @@ export interface FieldRow {
 }
 
 /**
- * The fields of each message, taken from the .proto files at every Apache tag. Clusterd releases are treated as 1.11.0,
- * and call types are in `calls.ts`. For each message, the table maps version ranges such as
- * `1.6.2-rc1..1.6.2, 1.7.1-rc1..master` to space-separated field names.
+ * The fields of each protobuf message, taken from the .proto files at every Apache tag. For each message, the table
+ * maps version ranges such as `1.6.2-rc1..1.6.2, 1.7.1-rc1..master` to space-separated field names. Clusterd releases
+ * are treated as 1.11.0. Call types are listed in `calls.ts`.
  */
 const rows: readonly FieldRow[] = Object.entries<Readonly<Record<string, string>>>(table).flatMap(
   ([of, byRanges]) =>
@@ -34,8 +34,8 @@ export function everyField(): readonly FieldRow[] {
 }
 
 /**
- * Lists the API fields that version `newer` has and version `older` lacks. For a new message, lists only the field that
- * holds it, not its contents.
+ * Lists the API fields that exist in version `newer` but not in version `older`. If a whole message type is new, the
+ * field that refers to it is listed, but the message's own fields are not.
  */
 export function fieldsAdded(older: string, newer: string): FieldRow[] {
   const messages = new Set(rows.filter((row) => has(older, row)).map(({ of }) => of));

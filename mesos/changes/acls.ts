@@ -52,11 +52,11 @@ export type AclAction =
   | "prune_images"
   | `${"launch" | "kill" | "wait" | "remove"}_standalone_containers`;
 
-/** A field of the ACLs message, and the versions whose local authorizer reads it. */
+/** A field of the `ACLs` protobuf message, and the Mesos versions in which the local authorizer reads that field. */
 export interface AclRow extends Fact {
   readonly name: string;
   readonly action: AclAction;
-  /** The name of the field in an ACL entry that lists what the action applies to, such as `roles` or `users`. */
+  /** The ACL entry's field that lists the objects of the action, such as `roles` or `users`. */
   readonly objects: string;
   readonly range: readonly [first: string, last: string];
 }
@@ -208,7 +208,7 @@ export function enforcedAcls(): readonly AclRow[] {
   return rows;
 }
 
-/** Looks up an ACL by name. It is found only if this Mesos version supports it and the simulator enforces it. */
+/** Looks up an ACL by name. Returns undefined unless this Mesos version supports it and the simulator enforces it. */
 export function aclRow(name: string, version: string): AclRow | undefined {
   return rows.find((one) => one.name === name && inRange(version, one.range));
 }

@@ -5,7 +5,7 @@ import { atLeast } from "../versions";
 export interface WireChange extends Fact {
   /** The first tag with the new behaviour. */
   readonly since: string;
-  /** For each older release line that the change was backported to, the first tag that includes it. */
+  /** The tags that first included the change as a backport, one for each older release line. */
   readonly backports: readonly string[];
 }
 

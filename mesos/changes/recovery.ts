@@ -1,7 +1,7 @@
 import type { Fact } from "../fact";
 import { change, changeTable } from "./change";
 
-/** Changes between Mesos versions in how a master recovers from faults, and in what it reports about them. */
+/** Differences between Mesos versions in how a master recovers from failures and reports them. */
 export const recoveryChanges = changeTable({
   reportsRecovery: change(
     "1.2.0-rc1",

@@ -29,9 +29,9 @@ export function flagFileForm(role: MesosRole, version: string, name: string): "p
 }
 
 /**
- * Whether a flag's environment variable may point to a file with `file://`. This is allowed for a flag that exists only
- * in other Mesos versions, because this version ignores the variable. It is not allowed for libprocess variables,
- * because those that expect a path, such as LIBPROCESS_SSL_KEY_FILE, would use the file's content as the path.
+ * Whether a flag's environment variable may be set to a `file://` URL. A URL is harmless if only other Mesos versions
+ * have the flag, because this version then ignores the variable. A URL is not allowed for libprocess variables, because
+ * those that expect a path (such as LIBPROCESS_SSL_KEY_FILE) would use the file's content as the path.
  * Source: stout flags/fetch.hpp, libprocess ssl/flags.hpp, src/{master,slave}/main.cpp.
  */
 export function variableMayNameFile(role: MesosRole, version: string, name: string): boolean {

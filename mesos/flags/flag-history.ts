@@ -64,7 +64,7 @@ export function flagsAt<T>(
   return Object.fromEntries(known.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)));
 }
 
-/** Picks the name that a master or agent of this version accepts for a renamed flag. `names` lists the newest first. */
+/** Picks the name of a renamed flag that this Mesos version accepts. `names` is ordered from newest to oldest. */
 export function firstKnown(role: MesosRole, version: string, names: readonly string[]): string | undefined {
   return names.find((name) => acceptsFlag(role, version, name));
 }

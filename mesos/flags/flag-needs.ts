@@ -6,7 +6,7 @@ import type { MesosRole } from "./flags";
  */
 export type GivenFlags = ReadonlyMap<string, string | undefined>;
 
-/** A conflict between two flags: either one requires the other and it is missing, or they are mutually exclusive. */
+/** A violated constraint between two flags: a required flag is missing, or two mutually exclusive flags are set. */
 export interface FlagConflict {
   /** The flag, as the user spelled it. */
   readonly name: string;
@@ -20,7 +20,7 @@ export interface FlagConflict {
 interface Row {
   readonly role: MesosRole;
   readonly names: readonly string[];
-  /** Set if `names` are boolean flags that only require or exclude the `other` flag when their value is true. */
+  /** Whether `names` are boolean flags, in which case the constraint applies only when they are set to true. */
   readonly on: boolean;
   readonly kind: FlagConflict["kind"];
   readonly other: readonly string[];

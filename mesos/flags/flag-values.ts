@@ -1,6 +1,6 @@
 /** Why a value is invalid for a flag's type, and what the user probably meant. */
 export interface ValueFault {
-  /** What is wrong with the value. The text completes the sentence "<value> is ...". */
+  /** A description of what is wrong with the value, worded to complete the sentence "<value> is ...". */
   readonly why: string;
   /** The value in Mesos' syntax, if it can be guessed. */
   readonly meant: string | undefined;
@@ -120,7 +120,7 @@ function suggestDuration(text: string): string | undefined {
 
 function suggestBytes(text: string): string | undefined {
   const [, amount, letter = ""] = /^(\d{1,9}(?:\.\d{1,3})?)\s*([KMGT]?)i?B?$/i.exec(text.trim()) ?? [];
-  // A bare number is ambiguous: Mesos measures memory in MB, and most other tools use bytes.
+  // Make no guess for a bare number. It is ambiguous, because Mesos measures memory in MB and most tools use bytes.
   if (amount === undefined || /^[\d.]+$/.test(text.trim())) return undefined;
   const unit = `${letter.toUpperCase()}B`;
   if (!amount.includes(".")) return `${amount}${unit}`;

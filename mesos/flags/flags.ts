@@ -29,7 +29,7 @@ export function flagRow(role: MesosRole | "libprocess" | "ssl", name: string): F
   return Object.hasOwn(table, name) ? table[name] : undefined;
 }
 
-/** Lists, in sorted order, every flag name that any Mesos version has for this role. */
+/** Returns the sorted names of all flags that exist for this role in any Mesos version. */
 export function everyFlagName(role: MesosRole): string[] {
   return Object.keys(flags[role] ?? {}).sort();
 }

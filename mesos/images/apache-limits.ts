@@ -34,9 +34,7 @@ export const apacheLimits: readonly ApacheLimit[] = [
   { role: "agent", flag: "csi_plugin_config_dir", allowed: [] },
 ];
 
-/**
- * The configure options of Apache's published libmesos, each with the first release that was built with that option.
- */
+/** Maps each configure option of Apache's published libmesos to the first release that was built with it. */
 const buildOptions: Readonly<Record<string, string>> = {
   "--enable-nvidia-gpu-support": "1.4.3",
   "--enable-seccomp-isolator": "1.8.1",

@@ -34,9 +34,7 @@ export function realSources(version: string): string[] {
   return publishedSources.filter((source) => sourceHas(source, version) === true);
 }
 
-/**
- * Lists the available Mesos versions that are closest to `wanted`, closest first. Tags of the same commit count once.
- */
+/** Lists the available Mesos versions nearest to `wanted`, nearest first. Two tags of one commit are listed once. */
 export function nearestWith(has: (version: string) => boolean, wanted: string, count = 3): string[] {
   const tags = allVersions().map(({ tag }) => tag);
   // The closest version to a release candidate is its final release.

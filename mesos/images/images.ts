@@ -94,8 +94,8 @@ function knownTag(vendor: ImageVendor, version: string): string | undefined {
 }
 
 /**
- * Lists the image tags to try for a version: first its own tag, then the tag of any other version with the same commit.
- * The caller must query the registry to find out which of them exist.
+ * Lists the image tags to try for a version. The version's own tag comes first, followed by the tag of any version that
+ * points to the same commit. The caller must query the registry to find out which tags exist.
  */
 export function vendorTags(
   vendor: ImageVendor,

@@ -16,7 +16,7 @@ export const libmesosLimits: readonly Fact[] = [
 ];
 
 /**
- * The environment for agents that use `image: apache` with `java: true`. Setting it also ensures that an agent's
- * container is replaced when Java is added or removed. A change of image alone would be treated as an in-place upgrade.
+ * The environment variables for agents that use `image: apache` with `java: true`. They also force an agent's container
+ * to be replaced when Java is added or removed. If only the image changed, the agent would be upgraded in place.
  */
 export const javaEnvironment: Readonly<Record<string, string>> = { JAVA_HOME: "/usr/lib/jvm/default-java" };

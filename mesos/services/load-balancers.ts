@@ -6,8 +6,8 @@ export interface LoadBalancer {
   /** The oldest Marathon release line (major.minor) that each mode supports, if there is a minimum. */
   readonly marathonSince: Readonly<Partial<Record<"events" | "poll", string>>>;
   /**
-   * How many seconds the load balancer's configuration can lag behind Marathon, according to its source code. Undefined
-   * if Marathon notifies it of changes immediately.
+   * How many seconds the load balancer's configuration can lag behind Marathon, as determined from the load balancer's
+   * source code. Undefined if Marathon notifies the load balancer of changes immediately.
    */
   readonly staleSeconds: number | undefined;
   readonly source: string;

@@ -1,6 +1,6 @@
 import flagFile from "../data/marathon-flags.json";
 
-/** A flag's syntax: with a value, as a bare `--x`, or as `--x` and `--disable_x`. */
+/** How a Marathon flag is written: with a value, as a bare `--x`, or as a toggle (`--x` or `--disable_x`). */
 export type MarathonFlagType = "int" | "string" | "bool" | "toggle";
 
 type Range = readonly [first: string, last: string, type: MarathonFlagType];
@@ -77,8 +77,8 @@ export function compareMarathon(a: string, b: string): number {
 }
 
 /**
- * Returns the range of Marathon releases that have a flag, if `version` is in it. A version newer than any in our table
- * is treated as the newest known one.
+ * Finds the range of Marathon releases that supports a flag and contains `version`. A version that is newer than any in
+ * our table is treated as the newest known version.
  */
 function rangeOf(version: string, name: string): Range | undefined {
   if (!Object.hasOwn(table, name)) return undefined;

@@ -4,11 +4,11 @@ export interface MarathonLine {
   readonly line: string;
   /** The bundled libmesos versions, oldest first. Each is paired with the first Marathon release that bundles it. */
   readonly libmesos: readonly (readonly [since: string, version: string])[];
-  /** The oldest supported master, if Marathon declares one. */
+  /** The oldest Mesos master version that Marathon supports, if Marathon declares a minimum. */
   readonly minimum: string | undefined;
   /**
-   * The oldest Mesos version that Marathon's documentation recommends. If it recommends none, this is the version that
-   * Marathon was built for.
+   * The oldest Mesos version that Marathon's documentation recommends. If there is no recommendation, this is the Mesos
+   * version that Marathon was built for.
    */
   readonly recommended: string;
   /** How Marathon fails with a master older than `minimum`. */

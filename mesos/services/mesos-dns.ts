@@ -24,7 +24,8 @@ export type MesosDnsKeyType = "text" | "number" | "flag" | "list" | "mapping";
 type Keys = Readonly<Record<string, MesosDnsKeyType>>;
 
 /**
- * Config keys, with the first and (if renamed) last release that reads them. Other keys are silently ignored.
+ * The Mesos-DNS config keys, grouped by the first release that reads them. Keys that were later renamed also have a
+ * last release. Mesos-DNS silently ignores any other key.
  * Source: mesosphere/mesos-dns records/config.go at each tag.
  */
 const keys: readonly { since: string; until?: string; types: Keys }[] = [
@@ -71,8 +72,8 @@ const keys: readonly { since: string; until?: string; types: Keys }[] = [
 export const mesosDnsIpSources = ["host", "mesos", "netinfo", "docker"] as const;
 
 /**
- * Tags of mesosphere/mesos-dns on Docker Hub, by release, and the path of the binary in those images. Source: public
- * files that build on these tags or start them (xebia/mesos-dns Dockerfile, Mobius5150/acs-mesos-dns and others).
+ * The Docker Hub tag of each mesosphere/mesos-dns release, and the path of the binary in those images. Source: public
+ * files that use these tags (xebia/mesos-dns Dockerfile, Mobius5150/acs-mesos-dns and others).
  */
 export const mesosDnsImages = {
   repository: "mesosphere/mesos-dns",

@@ -40,7 +40,7 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
   };
 }
 
-/** An empty plan to compare the first plan against. */
+/** Returns an empty plan, which serves as the baseline when a cluster is first created. */
 export function emptyPlan(plan: ClusterPlan): ClusterPlan {
   return {
     ...plan,
@@ -92,7 +92,7 @@ function onMarathon(
   return stays && isElection ? [{ about: "frameworks", text: marathonFailover }] : [];
 }
 
-/** Merges a change that the masters and all agent groups share, and reports it under the `mesos` or `flags` key. */
+/** If the masters and all agent groups have the same change, reports it once, under the `mesos` or `flags` key. */
 function shared(owners: readonly Owner[], changes: readonly Change[]): Change[] {
   const everyone = owners.filter(({ role }) => role === "master" || role === "agent").map(({ name }) => name);
   const all = changes.filter(({ subject }) => everyone.includes(subject));

@@ -6,8 +6,8 @@ import type { Change } from "./types";
 const marathonRule = "marathon-master-too-old";
 
 /**
- * Lists the risks of these changes that need the user's confirmation, including risks that are already confirmed. They
- * are in the same order as in mesos/dangers.ts.
+ * Lists the risks that require the user's confirmation, whether or not they are already confirmed. The order is the
+ * same as in mesos/dangers.ts.
  * @param review the compatibility findings for the cluster after the changes
  */
 export function dangersOf(changes: readonly Change[], { refused, warnings }: Review): Danger[] {

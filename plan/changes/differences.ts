@@ -111,8 +111,8 @@ function splitArgv(argv: readonly string[]): {
 }
 
 /**
- * Maps each uploaded file to its content. The plan does not contain secrets or user files, so these map to their source
- * instead.
+ * Maps each uploaded file to its content. Secrets and user files are mapped to their source instead, because the plan
+ * does not include their content.
  */
 function filesOf(uploads: readonly UploadPlan[]): Texts {
   return Object.fromEntries(

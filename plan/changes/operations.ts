@@ -8,7 +8,7 @@ import { changesInPlace, differences } from "./differences";
 import { same } from "./same";
 import type { Operation, ResourceOperation } from "./types";
 
-/** Predicts the Pulumi operations that turn one plan into the other. Unchanged resources are omitted. */
+/** Predicts the Pulumi operations needed to get from `before` to `after`. Unchanged resources are omitted. */
 export function operationsBetween(before: ClusterPlan, after: ClusterPlan): ResourceOperation[] {
   const network = networkOperation(before, after);
   const renewed = renewedHosts(before, after);
@@ -94,8 +94,8 @@ function networkOperation(before: ClusterPlan, after: ClusterPlan): Operation | 
 }
 
 /**
- * Predicts the operations on the commands that stop surplus containers. Each host has one such command, which reruns
- * when the set of containers planned for that host changes.
+ * Predicts the Pulumi operations for the commands that stop containers that are no longer needed. Each host has one
+ * such command. It runs again whenever the set of containers planned for the host changes.
  */
 function retirements(
   before: ClusterPlan,

@@ -4,7 +4,7 @@ import type { ClusterPlan, ContainerPlan, Role } from "../types";
 import { volumeName } from "./operations";
 import type { Operation, ResourceOperation } from "./types";
 
-/** The containers of one config section, such as `masters`, in the old and new plans, and how each one changes. */
+/** Describes how the containers of one config section, such as `masters`, differ between the old and new plans. */
 export interface Owner {
   /** The section's key in the config file, such as `masters` or `agents[0]`. */
   readonly name: string;

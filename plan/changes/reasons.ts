@@ -36,7 +36,8 @@ export function reasonsOf(owner: Owner): Reason[] {
       : [
           {
             what: `count ${before.length} -> ${after.length}`,
-            // The config has no count for Docker proxies, because their number depends on the agents.
+            // Attribute a change in the number of Docker proxies to `agents`, because the proxies have no count in the
+            // config.
             key: owner.role === "docker-proxy" ? "agents" : `${owner.name}.count`,
           },
         ];

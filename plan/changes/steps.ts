@@ -5,7 +5,7 @@ import { subjectOf } from "../logical-names";
 
 /**
  * Lists the operations in the order in which Pulumi applies them, with deletions last.
- * @param keptRunning containers whose program is changed in place, masters first
+ * @param keptRunning the containers in which Mesos is upgraded or reconfigured in place, masters first
  */
 export function stepsOf(
   after: ClusterPlan,

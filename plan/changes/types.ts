@@ -13,14 +13,14 @@ export interface PlanChanges {
 /** All changes to one part of the cluster. */
 export interface Change {
   /**
-   * The part that changes, such as `masters`, `agents[0]` or `network`. Matches the key in the config file, if there is
-   * one.
+   * The part of the cluster that changes, such as `masters`, `agents[0]` or `network`. If the config file has a key for
+   * that part, the same name is used here.
    */
   readonly subject: string;
   readonly reasons: readonly Reason[];
   /** The affected resources and their operations. */
   readonly touched: readonly ResourceOperation[];
-  /** The effects on the running cluster. Empty if nothing that is running is affected. */
+  /** The effects on the running cluster. Empty if the change does not disturb anything that is running. */
   readonly consequences: readonly Consequence[];
   readonly dangers: readonly DangerId[];
 }

@@ -17,7 +17,7 @@ export interface AgentAccess {
   readonly flags: readonly Flag[];
 }
 
-/** The only privileges that earlier mesos-matrix releases granted, and only to agents that run Docker tasks. */
+/** The privileges that earlier mesos-matrix releases granted to agents with Docker tasks. Other agents got none. */
 const earlierRights: readonly Right[] = ["engine", "cgroups", "namespaces", "inspect"];
 
 /**

@@ -67,8 +67,8 @@ export function common(
       [LABEL.role]: role,
       [LABEL.node]: key,
       [LABEL.image]: image.reference,
-      // Record the ports in a label, so that other clusters on the host avoid them and this cluster reuses them next
-      // time.
+      // Record the ports in a label, so that other clusters on the host avoid them and this cluster reuses them in
+      // later updates.
       ...(network === "host" ? { [LABEL.ports]: portsText({ listen: ports, tasks }) } : {}),
     },
     // Restart on failure, because a leading master exits when it loses its ZooKeeper session
@@ -83,8 +83,8 @@ export function volumePlan(key: string, name: string, role: Role, { host }: Plac
 }
 
 /**
- * Lists the ports to publish. Nothing is published with host networking, because the container already listens on the
- * host, where its port stays closed to outsiders.
+ * Lists the ports to publish. With host networking, nothing is published: the container already listens on the host,
+ * and its port must stay closed to outside traffic.
  */
 export function published({ network, ports }: Place): PortPlan[] {
   return network === "cluster" ? [{ port: ports[0], protocol: "tcp" }] : [];

@@ -8,8 +8,8 @@ import { engineSocketMount, proxyFolder, proxyFolderOnHost } from "./docker-task
 const settingsFile = "/etc/mesos-matrix/docker-proxy.json";
 
 /**
- * Plans the proxy between an agent and the engine that runs its Docker tasks. The proxy owns the network that
- * the agent's container and HOST-mode tasks share, so the network survives an agent restart.
+ * Plans the proxy between an agent and the Docker engine that runs its tasks. The agent's container and its HOST-mode
+ * tasks share the proxy's network namespace, so the network survives an agent restart.
  * @param agent the agent's key
  */
 export function planDockerProxy(

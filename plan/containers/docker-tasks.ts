@@ -6,14 +6,14 @@ import { nodeKey } from "../addresses-and-ports";
 import type { CgroupViewInputs, PlanInputs } from "../inputs";
 import type { ContainerPlan, HostMountPlan } from "../types";
 
-/** What an agent's container needs in order to run tasks as containers on the host's engine. */
+/** The mounts and settings that an agent's container needs to run Docker tasks on the host's engine. */
 export interface DockerTasks extends Pick<ContainerPlan, "uploads"> {
   readonly socket: HostMountPlan;
   /** Mounts for the host's docker client and the Docker proxy's directory, if the agent needs them. */
   readonly hostMounts: readonly HostMountPlan[];
   /**
-   * The agent's work_dir. It has the same path on the host and in the container, because the engine mounts sandboxes at
-   * the paths the agent gives it.
+   * The agent's work_dir. It must have the same path on the host and in the container, because the Docker engine
+   * resolves the agent's sandbox paths on the host.
    */
   readonly workDir: string;
   readonly flags: readonly Flag[];
@@ -102,7 +102,6 @@ export function dockerTasks(
     ],
     uploads: wrapped ? [{ path: wrapper, content: wrapperText(old, socket), executable: true }] : [],
     flags: [
-      // With docker_kill_orphans, a restarted agent also kills tasks whose containerized executors survived the
       // Disable docker_kill_orphans. Otherwise a restarted agent kills tasks even if their containerized executors
       // survived the restart (observed in Mesos 1.11.0).
       ["docker_kill_orphans", "false"],

@@ -30,9 +30,9 @@ const fastAgent: readonly Flag[] = [
 ];
 
 /**
- * After an in-place upgrade, an agent drops executors that do not reregister within this time. The default of 2 seconds
- * is too short on a busy machine and would lose tasks. This is not used with `timings: fast`, because the master would
- * then drop the agent before the timeout expired.
+ * Gives executors more time to reregister after an in-place agent upgrade. The default of 2 seconds is too short on a
+ * busy machine, so tasks would be lost. The flag is not set with `timings: fast`, because the master would drop the
+ * agent before this timeout expired.
  */
 const patientAgent: readonly Flag[] = [["executor_reregistration_timeout", "5secs"]];
 
@@ -78,8 +78,8 @@ export const agentDefaults: readonly (readonly [flag: string, value: string])[] 
 interface AgentOptions {
   readonly docker: Pick<DockerTasks, "workDir" | "flags"> | undefined;
   /**
-   * Flags that give this agent its own names for host-wide objects, such as its cgroup root, so that it does not
-   * collide with other agents on the same host.
+   * Flags that give host-wide objects, such as the cgroup root, names unique to this agent. This prevents collisions
+   * with other agents on the same host.
    */
   readonly ownNames: readonly Flag[];
   /** Whether the agent is upgraded in place, without replacing its container. */

@@ -78,8 +78,8 @@ function marathonLb(
       mode === "events" ? "sse" : "poll",
       "--health-check",
       ...groups.flatMap((group) => ["--group", group]),
-      // Pass all URLs to a single `--marathon` option, because only its last occurrence counts. Put it at the end,
-      // because it consumes all arguments up to the next option.
+      // Pass all URLs to a single `--marathon` option, because marathon-lb ignores all but the last occurrence. The
+      // option must come last, because it consumes all arguments up to the next option.
       "--marathon",
       ...marathons,
     ],

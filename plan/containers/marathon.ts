@@ -41,8 +41,8 @@ export function planMarathons(
       version: marathon.version,
       container: {
         ...common(spec, nodeKey.marathon(i + 1), "marathon", image, place, labels),
-        // Keep a real image's own entrypoint, because it starts Java with JAVA_OPTS and its path differs between
-        // releases.
+        // Only the simulator's entrypoint is overridden. A real Marathon image needs its own entrypoint, which starts
+        // Java with JAVA_OPTS and has a different path in different releases.
         entrypoint: marathon.image.kind === "simulator" ? ["marathon"] : [],
         argv: marathonArgv(spec, marathon, place, zk),
         env: { ...image.env, ...marathonEnvironment(place), ...env },
@@ -55,7 +55,7 @@ export function planMarathons(
 }
 
 /**
- * Builds Marathon's arguments. They include only flags that the release accepts, and the user's flags override our
+ * Builds Marathon's arguments. Only flags that the release accepts are included, and the user's flags override our
  * defaults. Flags are never passed as variables, because the meaning of MARATHON_X differs between releases.
  */
 function marathonArgv(

@@ -32,9 +32,9 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
       env: image.env,
       publish: [
         ...published(place),
-        // Publish only the UDP port. If one port has two protocols, the Docker provider reads them back in random order
-        // and recreates the container. A separate TCP port would not help, because a client that falls back to TCP uses
-        // the same port number.
+        // Publish the DNS port for UDP only. If a port is published for two protocols, the Docker provider reads them
+        // back in random order and recreates the container. Publishing TCP on another port would not help, because DNS
+        // clients fall back to TCP on the same port number.
         ...(place.network === "host" ? [] : [{ port, protocol: "udp" as const }]),
       ],
       mounts: [],

@@ -57,7 +57,8 @@ export function userFlags(owner: FlagOwner): UserFlags {
     const { name, secret } = flagFile(owner, flag, value);
     const path = flagFilePath(flag);
     uploads.push(secret ? { path, secret: name } : { path, file: name });
-    // Flags that take a path would treat `file://` as part of it. For flags that take JSON, a bare path is deprecated.
+    // Pass a bare path to flags that expect a path, because they would not strip `file://`. Pass a URL to other flags,
+    // because a bare path is deprecated for flags that take JSON.
     return [flag, flagFileForm(owner.role, owner.version, flag) === "path" ? path : `file://${path}`];
   });
   return { values: Object.fromEntries(values), uploads };
@@ -73,8 +74,8 @@ export function flagFiles(spec: ClusterSpec): FlagFile[] {
 }
 
 /**
- * Returns a note for each cluster-wide flag that is omitted because a node's Mesos version does not support it. Only
- * flags that other versions support for the same role are noted.
+ * Returns a note for each cluster-wide flag that is omitted because a node's Mesos version does not support it. There
+ * is no note if the flag does not exist for the node's role in any version.
  */
 export function flagNotes(spec: ClusterSpec): string[] {
   const notes = flagOwners(spec).flatMap(({ role, version }) =>
@@ -98,7 +99,7 @@ function flagFile(owner: FlagOwner, flag: string, source: FileValue | SecretValu
 }
 
 /**
- * A flag as a name and a value. A renamed flag lists all its names, newest first, and the first name that the Mesos
- * version knows is used.
+ * A flag's name and value. For a renamed flag, all names are listed, newest first. The first name that the Mesos
+ * version accepts is used.
  */
 export type Flag = readonly [names: string | readonly string[], value: string];

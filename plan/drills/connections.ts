@@ -5,8 +5,8 @@ import type { Connection } from "./faults";
 const socketLine = /^(\S+)\s+\d+\s+\d+\s+[\d.]+\S*:(\d+)\s+([\d.]+):(\d+|\*)(?:.*?\bpid=(\d+))?/;
 
 /**
- * Parses the established connections of the process that listens on the node's port. `ss` shows pids only if it has
- * permission. If it shows none, every connection in the network namespace is assumed to be the node's.
+ * Parses `ss` output to find the established connections of the process that listens on the node's port. If `ss` lacks
+ * permission to show pids, all connections in the network namespace are assumed to belong to that process.
  */
 export function connectionsOf({ port }: Pick<ReadinessNode, "port">, listing: string): Connection[] {
   const sockets = listing.split("\n").flatMap((line) => {

@@ -6,7 +6,7 @@ import type { ClusterPlan } from "../types";
 /** The default of `--zk_session_timeout` in all Mesos releases, in seconds. */
 const defaultSessionSeconds = 10;
 
-/** Extracts from a running cluster's plan the properties that determine which drills can run. */
+/** Reads from a cluster's plan the properties that determine which drills (injected faults) are possible. */
 export function factsOfPlan(plan: ClusterPlan): DrillFacts {
   const { nodes } = plan.readiness;
   return {

@@ -15,7 +15,7 @@ export type NodeFault = { readonly node: ReadinessNode } & (
   | { readonly kind: "erase"; readonly volume: string }
   /** Drops packets with rules in the container's own network namespace. */
   | { readonly kind: "drop-packets"; readonly flows: readonly Flow[] }
-  /** Makes the node's sockets drop packets from these peers. Used if the node shares the host's network namespace. */
+  /** Makes the node's sockets drop packets from these peers. This fault is used when the node has host networking. */
   | { readonly kind: "deafen-sockets"; readonly flows: readonly Connection[] }
 );
 
@@ -29,7 +29,7 @@ export interface Connection {
   readonly peerPort: number;
 }
 
-/** The targets of a drill, as observed just before the fault is injected. */
+/** The nodes and connections that a drill can target, as observed just before the fault is injected. */
 export interface DrillTargets {
   readonly leader: ReadinessNode;
   /** The agent with the most running tasks. */
@@ -39,8 +39,8 @@ export interface DrillTargets {
 }
 
 /**
- * Decides which faults a drill injects into which nodes. With host networking, the containers share their host's
- * firewall, which a drill must not change, so network faults are applied to the Mesos process instead.
+ * Decides which faults to inject into which nodes for a drill. With host networking, network faults are applied to the
+ * Mesos process, because the containers share the host's firewall and a drill must not change that firewall.
  */
 export function faultsOf(
   name: DrillName,
@@ -59,8 +59,9 @@ export function faultsOf(
     case "agent-lost":
       return [{ kind: "erase", node: agent, volume: workVolume(plan, agent) }];
     case "agent-partitioned": {
-      // Freeze the whole container if the agent does not run under our supervisor. The agent is then PID 1, which only
-      // `docker kill` can suspend, and that would cancel the container's restart policy (moby/moby daemon/kill.go).
+      // Freeze the whole container if the agent does not run under our supervisor. Such an agent is PID 1, so it can
+      // only be suspended with `docker kill`. That command would cancel the container's restart policy (moby/moby
+      // daemon/kill.go).
       if (!ownNetwork)
         return [{ kind: agent.program === undefined ? "freeze" : "suspend-process", node: agent }];
       const others = nodes.filter(({ role }) => role === "master" || role === "zookeeper");

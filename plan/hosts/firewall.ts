@@ -16,9 +16,9 @@ export interface FirewallPlan {
 }
 
 /**
- * The ephemeral port range (Linux, net.ipv4.ip_local_port_range). It must be closed too: executors and
- * libmesos drivers listen there on the host's network (libprocess without LIBPROCESS_PORT: apache/mesos
- * 3rdparty/libprocess/src/process.cpp), and anyone who can connect to an executor can start tasks.
+ * Linux's ephemeral port range (net.ipv4.ip_local_port_range). The firewall must close this range too, because
+ * executors and libmesos drivers listen in it when LIBPROCESS_PORT is unset. Anyone who can connect to an executor can
+ * start tasks. Source: apache/mesos 3rdparty/libprocess/src/process.cpp.
  */
 export const anyPorts: Range = [32768, 60999];
 

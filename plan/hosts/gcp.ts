@@ -87,7 +87,7 @@ const firstAddress = 11;
  * Plans all machines of a stack.
  * @param name the name of the cluster or run
  * @param sshFrom the IPv4 ranges that may connect over SSH
- * @param cgroupV1 whether the clusters need cgroup v1; the default suits a pool whose clusters are not known yet
+ * @param cgroupV1 whether the machines need cgroup v1; defaults to true, in case a cluster added later needs it
  */
 export function planGcp(
   name: string,
@@ -137,12 +137,12 @@ export function planGcp(
   };
 }
 
-/** Names get a prefix, because Google's resource names must start with a letter but cluster names need not. */
+/** The prefix for Google Cloud resource names. They must start with a letter, and a cluster's name might not. */
 const namePrefix = "mesos-";
 
 /**
- * Derives a service account id by hashing the network's name. Google allows only 30 characters, too few for the name
- * itself.
+ * Derives a service account id by hashing the network's name. The name itself may be too long, because Google limits
+ * the id to 30 characters.
  */
 function accountId(network: string): string {
   const hash = createHash("sha256").update(network.slice(namePrefix.length)).digest("hex");

@@ -11,15 +11,15 @@ export interface HostNeeds {
 }
 
 /**
- * The limit that we configure in sshd for both sessions per connection and concurrent connections. The default is 10
- * (sshd_config(5)). All clusters use the same limit, because sshd uses the first value it finds.
+ * The sshd limit on both sessions per connection and concurrent connections, raised from the default of 10
+ * (sshd_config(5)). All clusters must use the same limit, because sshd uses the first value it finds.
  */
 export const sshSessions = 100;
 
 /** The free space required in Docker's folder on a host. */
 const diskMegabytes = 1024;
 
-/** The major Docker versions that dropped features which old Mesos images need (mesos/host-needs.ts). */
+/** The major Docker versions that removed features needed by old Mesos images (see mesos/host-needs.ts). */
 const engineSteps = [26, 28];
 
 /**
@@ -49,9 +49,10 @@ export interface ScriptHost {
 }
 
 /**
- * Variables for check.sh.
- * @param options prepare: ignore problems that prepare.sh will fix; firewall: whether rules will be
- * installed; now: Unix time in seconds, or undefined to skip the clock check
+ * Builds the variables for the host check script, check.sh.
+ * @param options.prepare whether to ignore problems that prepare.sh will fix
+ * @param options.firewall whether firewall rules will be installed
+ * @param options.now the Unix time in seconds, or undefined to skip the clock check
  */
 export function checkVariables(
   { name, needs }: ScriptHost,
@@ -67,7 +68,7 @@ export function checkVariables(
   };
 }
 
-/** Variables for prepare.sh. `cluster` tags the changes that are undone when the cluster is removed. */
+/** Builds the variables for prepare.sh. Changes are tagged with `cluster`, so they can be undone when it is removed. */
 export function prepareVariables({ name, user, needs }: ScriptHost, cluster: string): Record<string, string> {
   return {
     MM_HOST: name,
