@@ -8,8 +8,10 @@ shift
 
 install -m 644 "$library" /usr/lib/libmesos.so
 # An agent sets MESOS_NATIVE_JAVA_LIBRARY for executors only if it finds a library named after its release. Create a
-# link for every release, because the agent may be upgraded.
-for release; do ln -s libmesos.so "/usr/lib/libmesos-$release.so"; done
+# link for every release, because the agent may be upgraded. Some builds, such as 1.6.1, look in /usr/lib64.
+for release; do
+  for folder in /usr/lib /usr/lib64; do ln -s /usr/lib/libmesos.so "$folder/libmesos-$release.so"; done
+done
 
 # Once a release's files are added to mesos/, this folder needs only glibc and libstdc++ from the system.
 portable=/opt/mesos-matrix/libmesos
