@@ -78,7 +78,7 @@ export interface HostSetupPlan {
 
 export interface NetworkPlan {
   readonly name: string;
-  /** The subnet in CIDR notation, such as `10.209.17.0/24`. */
+  /** The subnet in CIDR notation, such as `10.209.16.0/20`. */
   readonly subnet: string;
   /** This machine's own address on the network. */
   readonly gateway: string;

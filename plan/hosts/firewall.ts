@@ -40,17 +40,17 @@ export function chainOf(cluster: string): string {
  * same host has opened to its peers.
  */
 export function firewallRules({ chain, peers, ports }: FirewallPlan, family: 4 | 6): string {
-  const [updateSshRule, bar] = [`${chain}-let`, `${chain}-bar`];
+  const [allowChain, bar] = [`${chain}-let`, `${chain}-bar`];
   const sources = family === 4 ? peers : [];
   const toHost = "-m addrtype --dst-type LOCAL";
   const drop = (protocol: string, list: string): string =>
     `-A ${bar} -p ${protocol} -m multiport --dports ${list} ${toHost} -j DROP`;
   return [
     "*mangle",
-    `:${updateSshRule} - [0:0]`,
+    `:${allowChain} - [0:0]`,
     `:${bar} - [0:0]`,
     ...sources.map(
-      (ip) => `-A ${updateSshRule} -s ${ip} -p tcp --dport ${portText(anyPorts)} ${toHost} -j ACCEPT`,
+      (ip) => `-A ${allowChain} -s ${ip} -p tcp --dport ${portText(anyPorts)} ${toHost} -j ACCEPT`,
     ),
     `-A ${bar} -m conntrack --ctstate RELATED,ESTABLISHED -j RETURN`,
     // Allow loopback and Docker's bridges, which carry traffic from this host's own containers.
@@ -60,7 +60,7 @@ export function firewallRules({ chain, peers, ports }: FirewallPlan, family: 4 |
     ...portLists(merged([...ports, anyPorts])).map((list) => drop("tcp", list)),
     // Leave ephemeral UDP ports open: Mesos does not use them, but the host's own tunnels do.
     ...portLists(merged(ports)).map((list) => drop("udp", list)),
-    `-I PREROUTING 1 -j ${updateSshRule}`,
+    `-I PREROUTING 1 -j ${allowChain}`,
     `-A PREROUTING -j ${bar}`,
     "COMMIT",
   ].join("\n");
