@@ -4,11 +4,11 @@ import { checkVariable } from "../../automation/hosts/gcp/project-check";
 import type { Restrictions } from "./api/project";
 import { exits, Rig } from "./rig";
 
+const noCredentials =
+  /^Google Cloud has no valid credentials for you\.\n {2}gcloud auth application-default login$/m;
+
 const refusals: Readonly<Record<string, readonly [Restrictions, RegExp]>> = {
-  "credentials that Google rejects": [
-    { rejectsToken: true },
-    /^Google Cloud has no valid credentials for you\.\n {2}gcloud auth application-default login$/m,
-  ],
+  "credentials that Google rejects": [{ rejectsToken: true }, noCredentials],
   "an API that is not enabled": [
     { disabledApis: ["iam.googleapis.com"] },
     /^The API iam\.googleapis\.com is not enabled in project my-project\.\n {2}gcloud services enable iam\.googleapis\.com --project=my-project$/m,
@@ -52,6 +52,14 @@ describe("a Google Cloud project that rejects requests", () => {
       assert.deepEqual(rig.instances, []);
     });
   }
+
+  it("reports missing credentials before creating anything", async () => {
+    const env = { GOOGLE_OAUTH_ACCESS_TOKEN: "", GOOGLE_APPLICATION_CREDENTIALS: "", HOME: user.folder };
+    const output = await exits(3, user.start(up, { env }).ended);
+    assert.match(output, noCredentials);
+    assert.doesNotMatch(output, /^\s+at /m);
+    assert.deepEqual(rig.api.writes, []);
+  });
 
   it("lists the leftovers and a removal command if deletion is denied", async () => {
     rig.api.project.restrictions = { cpuQuota: 1, deniedPermissions: ["compute.networks.delete"] };
