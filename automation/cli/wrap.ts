@@ -23,11 +23,11 @@ const unbreakable =
   /(?<=^|: |\(| {2})(?:curl|docker|kill|node|unset) [^;,)]*|(?:\beval |\bnpx )?(?:'[^']*\/|\S*)mesos-matrix'? [a-z]+\b(?:'[^']*'|[^;,)])*|`[^`]*`|^(?:\$|logs:|report:) .*/g;
 
 /** A placeholder for a non-breaking space. It never occurs in human-readable text. */
-const nonBreakingSpace = "\0";
+const spacePlaceholder = "\0";
 
 const help = Object.assign(new Help(), {
   minWidthToWrap: 1,
-  displayWidth: (text: string) => columnsOf(stripVTControlCharacters(text).replaceAll(nonBreakingSpace, " ")),
+  displayWidth: (text: string) => columnsOf(stripVTControlCharacters(text).replaceAll(spacePlaceholder, " ")),
 });
 
 /**
@@ -44,8 +44,8 @@ export function wrapped(text: string, width: number | undefined): string {
     const hanging = start === indent ? indent.length + 2 : columnsOf(start);
     const body = line
       .slice(start.length)
-      .replace(unbreakable, (command) => command.replaceAll(" ", nonBreakingSpace));
-    const lines = help.boxWrap(body, width - hanging).replaceAll(nonBreakingSpace, " ");
+      .replace(unbreakable, (command) => command.replaceAll(" ", spacePlaceholder));
+    const lines = help.boxWrap(body, width - hanging).replaceAll(spacePlaceholder, " ");
     return start + lines.replaceAll("\n", `\n${" ".repeat(hanging)}`);
   };
   return text.split("\n").map(wrappedLine).join("\n");

@@ -70,7 +70,9 @@ export function parseCredentials(text: string): Credential[] {
       if (isRecord(item) && isWord(item.principal) && isWord(item.secret)) {
         return { principal: item.principal, secret: item.secret };
       }
-      throw new CredentialsError(`credential ${i + 1} lacks a principal or a secret, or one is no text`);
+      throw new CredentialsError(
+        `credential ${i + 1} lacks a principal or a secret, or one of them is not a string`,
+      );
     });
   }
   return text
@@ -93,7 +95,7 @@ function parsed(text: string): unknown {
     return JSON.parse(text);
   } catch {
     // Do not pass on the parser's message, which would quote the credentials.
-    throw new CredentialsError("it begins like JSON but is none");
+    throw new CredentialsError("it starts like JSON but is not valid JSON");
   }
 }
 

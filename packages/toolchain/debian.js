@@ -40,7 +40,7 @@ async function installNow(packages, what) {
   if (!isRoot() || debianVersion() === undefined) {
     throw new Precondition(`${what}. The set-up installs packages only on Debian and as root.`, [
       "sudo apt-get update",
-      `sudo apt-get install --no-install-recommends ${packages.join(" ")}   # or your system's way to the same`,
+      `sudo apt-get install --no-install-recommends ${packages.join(" ")}   # or your system's equivalent`,
     ]);
   }
   const env = { DEBIAN_FRONTEND: "noninteractive" };

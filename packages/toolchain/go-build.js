@@ -74,7 +74,7 @@ async function buildGoBinary(binary) {
   if (fs.existsSync(target)) return target;
   if ((await run(["go", "version"])).code !== 0) {
     throw new Precondition(`${binary.name} cannot be downloaded and there is no Go to build it with`, [
-      "https://go.dev/dl/   # install Go 1.26 or newer, then run the set-up again; or, with a way to the internet,",
+      "https://go.dev/dl/   # install Go 1.26 or newer, then run the set-up again; or, if you have internet access,",
       "https://www.pulumi.com/docs/iac/download-install/   # install Pulumi, then run the set-up again",
     ]);
   }

@@ -129,10 +129,10 @@ export class Scene implements AsyncDisposable {
     let found: Offer | undefined;
     this.#wanted = (offer) => {
       // Skip small offers, which contain only the resources that a finished task released.
-      const isFullyRunning = offer.resources.some(
+      const isLargeOffer = offer.resources.some(
         ({ name, scalar }) => name === "cpus" && (scalar?.value ?? 0) >= 2,
       );
-      if (!isFullyRunning || offer.attributes?.[0]?.name !== agent) return false;
+      if (!isLargeOffer || offer.attributes?.[0]?.name !== agent) return false;
       [found, this.#wanted] = [offer, undefined];
       return true;
     };

@@ -49,13 +49,13 @@ describe("Mesos credentials file conversion", () => {
     ["an empty file", "\n", /there are no credentials in it/],
     ["a line of one word", "agent s1\nhunter2\n", /line 2 is not "principal secret"/],
     ["a line of three words", "agent hunter2 x", /line 1 is not/],
-    ["broken JSON", '{"principal": "hunter2"', /begins like JSON but is none/],
+    ["broken JSON", '{"principal": "hunter2"', /starts like JSON but is not valid JSON/],
     ["a list that is not an array", '{"credentials": "hunter2"}', /`credentials` is not a list/],
     ["a credential without its secret", '{"credentials": [{"principal": "hunter2"}]}', /credential 1 lacks/],
     [
       "a secret that is a number",
       '{"principal": "hunter2", "secret": 12}',
-      /credential 1 lacks .* or one is no text/,
+      /credential 1 lacks .* or one of them is not a string/,
     ],
   ] as const) {
     it(`rejects ${title} without revealing the contents`, () => {

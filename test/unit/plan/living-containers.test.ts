@@ -285,7 +285,7 @@ describe("rollout order of an in-place change", () => {
             this.registries.add(act.change.node.key);
           }
         }
-        this.#isFullyRunning();
+        this.#assertQuorumAndReplicate();
       }
       return acts;
     }
@@ -294,7 +294,7 @@ describe("rollout order of an in-place change", () => {
      * Asserts that enough running masters have the registry to elect a leader. Then simulates replication by
      * copying the registry to the other running masters.
      */
-    #isFullyRunning(): void {
+    #assertQuorumAndReplicate(): void {
       const running = [...this.shown].filter(([, [, program]]) => program === "mesos");
       const holding = running.filter(([key]) => this.registries.has(key));
       const least = Math.min(...running.map(([, [, , votes]]) => Number(votes)));
