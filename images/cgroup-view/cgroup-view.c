@@ -52,7 +52,7 @@ __attribute__((constructor)) static void start(void) {
   else unsetenv("LD_PRELOAD");
 }
 
-// The mount table: list the fake `cpu` hierarchy right after the cgroup2 entry.
+// Add a fake `cpu` hierarchy to the mount table, right after the cgroup2 entry.
 
 static struct mntent hierarchy = {"cgroup", FOLDER, "cgroup", "ro,cpu", 0, 0};
 static __thread int hierarchy_is_next;

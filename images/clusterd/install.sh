@@ -16,7 +16,7 @@ fail() {
 
 if [ -n "$address" ]; then
   /usr/lib/apt/apt-helper download-file "$address" "$here/key" >/dev/null ||
-    fail "the key that signs the packages cannot be fetched from $address: name a file with it as clusterd: { key: FILE }"
+    fail "the signing key cannot be downloaded from $address: provide a local copy with clusterd: { key: FILE }"
 fi
 # apt relies on the file extension to distinguish ASCII-armoured keys from binary keys.
 case $(head -n 1 "$here/key" | tr -d '\0') in
@@ -31,9 +31,9 @@ echo "--- looking for $release"
 said=$(apt-get update -q -o "Dir::Etc::sourcelist=$list" -o Dir::Etc::sourceparts=- 2>&1) || true
 case $said in
   *EXPKEYSIG*)
-    fail "the key that signs the packages has expired: fetch the renewed one from its publisher and name it as clusterd: { key: FILE }, or name a mirror whose key is valid as packages:" ;;
+    fail "the signing key has expired: download the renewed key from the publisher and set clusterd: { key: FILE }, or set clusterd: { packages: ... } to a mirror with a valid key" ;;
   *NO_PUBKEY*)
-    fail "the packages are signed by another key than the one that was given: name the one of their publisher as clusterd: { key: FILE }" ;;
+    fail "the packages are not signed with the given key: set clusterd: { key: FILE } to the publisher's key" ;;
 esac
 # Package versions look like 1.11.0-0.7.1.ubuntu2404. Older versions have no distribution suffix.
 versions=$(apt-cache madison "$package" | awk '{ print $3 }' | sort -uV)
@@ -44,10 +44,10 @@ for version in $versions; do
 done
 if [ -z "$versions" ]; then
   why=$(echo "$said" | grep '^[EW]:' | head -n 1) || true
-  fail "there is no package $package for $processor at $packages${why:+ ($why)}: name a mirror that has it as clusterd: { packages: ... }"
+  fail "there is no package $package for $processor at $packages${why:+ ($why)}: set clusterd: { packages: ... } to a mirror that has it"
 fi
 [ -n "${found:-}" ] ||
-  fail "there is no $release for $processor at $packages, only $(echo $versions): take one of these, or name another place as clusterd: { packages: ... }"
+  fail "there is no $release for $processor at $packages, only $(echo $versions): choose an available version, or set clusterd: { packages: ... } to another repository"
 
 echo "--- installing $found"
 apt-get update -qq
@@ -61,7 +61,7 @@ ldconfig
 for program in mesos-master mesos-agent; do
   missing=$(ldd "$(command -v "$program")" | awk '/not found/ { print $1 }')
   [ -z "$missing" ] ||
-    fail "$program $found does not run on this system, which lacks $(echo $missing): name the one for which it was built as clusterd: { base: ... }"
+    fail "$program $found cannot run because the base image lacks $(echo $missing): set clusterd: { base: ... } to the distribution it was built for"
 done
 
 # Remove the repository and its key, so that images built on this one can run apt without them.

@@ -3,7 +3,7 @@
 set -eu
 export DEBIAN_FRONTEND=noninteractive
 
-echo "--- installing what Clusterd needs"
+echo "--- installing Clusterd's dependencies"
 apt-get update -qq
 # List the libraries explicitly, because Clusterd packages before 0.7.0 do not declare their dependencies.
 apt-get install -y -qq --no-install-recommends ca-certificates \

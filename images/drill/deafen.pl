@@ -35,7 +35,7 @@ sub borrow {
   if ($copy < 0) {
     # ESRCH (3) or EBADF (9): the process has exited or has closed the descriptor.
     return if $error == 3 || $error == 9;
-    # If the sockets are inaccessible, "on" cannot have worked either, so there is nothing to undo.
+    # If the sockets are inaccessible, the earlier run with "on" failed too, so there is nothing to undo.
     exit 0 if $switch eq "off";
     die "cannot reach the master's sockets ($error); this needs Linux 5.6 and Docker 20.10 or newer on its host\n";
   }

@@ -27,7 +27,7 @@ parts &
   ca-certificates curl python3 libarchive-tools unzip bzip2 xz-utils iproute2 net-tools libbinutils g++
 wait $!
 
-echo "--- compiling the programs of Mesos"
+echo "--- compiling the Mesos programs"
 pip() {
   python3 -m zipfile -e /tmp/parts/usr/share/python-wheels/pip-*.whl /opt/mesos-matrix/pip
   python3 -m compileall -q /opt/mesos-matrix/pip

@@ -32,7 +32,7 @@ using std::string;
 static const fs::path FOLDER = "/run/mesos-keeper";
 static const fs::path CHOSEN = FOLDER / "chosen";
 static const fs::path PROCESS = FOLDER / "process";
-// Where the programs look for the library and its VERSION.
+// The path at which the Mesos programs look for the library and its VERSION file.
 static const fs::path LIBRARY = "/usr/lib/mesos/release";
 static const char* const OWN_LIBRARY = "original";
 
@@ -115,7 +115,7 @@ static int keep(char** words) {
     // restarts the container and counts the restart.
     if (!fs::exists(CHOSEN)) return code;
     std::cerr << "mesos-keeper: " << &now[strlen(now.c_str()) + 1] << " ended with exit code " << code
-              << "; it starts again" << std::endl;
+              << "; restarting it" << std::endl;
     sleep(1);
   }
 }

@@ -1,6 +1,6 @@
 // Waits until a ZooKeeper server is ready to serve requests.
 //
-// This speeds up start-up, because a cluster's containers all start at once. Mesos' ZooKeeper
+// Waiting makes startup faster, because a cluster's containers all start at once. Mesos' ZooKeeper
 // client tries each server once, then waits for a third of its session timeout (3.3 seconds),
 // although the servers are up after one second.
 

@@ -169,6 +169,6 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
     }
     // Poll until all three tasks respond, because HAProxy may briefly drop a task on a busy machine.
     assert.equal((await answerers(3)).size, 3);
-    assert.match(await (await page("/")).text(), /stale: last full look at Marathon/);
+    assert.match(await (await page("/")).text(), /stale: last synced with Marathon/);
   });
 }

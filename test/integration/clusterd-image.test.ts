@@ -68,15 +68,15 @@ describe("the Clusterd package image", function () {
       repository.publish(suite, { deb, release, processor: "amd64", signedBy });
     assert.match(
       await refusal({ key: `${repository.address}/expired.asc`, packages: await of("jammy", "expired") }),
-      /^image: clusterd: 1\.11\.0-0\.9\.0 cannot be built: the key .* has expired: fetch the renewed one .*key:.*$/,
+      /^image: clusterd: 1\.11\.0-0\.9\.0 cannot be built: the signing key has expired: download the renewed key .*key:.*$/,
     );
     assert.match(
       await refusal({ key: `${repository.address}/other.asc`, packages: await of("noble", "publisher") }),
-      /^image: clusterd: .* signed by another key than the one that was given: .*$/,
+      /^image: clusterd: .* not signed with the given key: .*$/,
     );
     assert.match(
       await refusal({ key: `${repository.address}/none.asc`, packages: await of("noble", "publisher") }),
-      /^image: clusterd: .* the key .* cannot be fetched from http:.*none\.asc: .*$/,
+      /^image: clusterd: .* the signing key cannot be downloaded from http:.*none\.asc: .*$/,
     );
     assert.match(
       await refusal({ key: "nowhere.asc" }),

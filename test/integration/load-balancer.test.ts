@@ -167,7 +167,7 @@ describe("the load balancer", () => {
     await eventually("listener at 9999", 30, () => fetch(url).catch(() => undefined));
     scene.say([taken, webApp()], scene.tasks);
     const status = await scene.balancer.until("taken is refused", ({ refused }) => refused.length > 0);
-    assert.deepEqual(status.refused, [{ app: "/taken", why: "port 9999 is taken on this machine" }]);
+    assert.deepEqual(status.refused, [{ app: "/taken", why: "port 9999 is in use on this machine" }]);
     assert.deepEqual(await scene.answering(6), ports(scene.tasks));
   });
 
@@ -175,10 +175,10 @@ describe("the load balancer", () => {
     await Promise.all(scene.marathons.map((marathon) => marathon.stop()));
     try {
       const stale = await scene.balancer.until("the routes are stale", (status) => status.stale);
-      assert.match(stale.lastError?.text ?? "", /no Marathon answers|event stream/);
+      assert.match(stale.lastError?.text ?? "", /no Marathon instance responded|event stream/);
       const health = await fetch(`http://${scene.balancer.address}:9091/health`);
       assert.equal(health.status, 503);
-      assert.match(await health.text(), /^stale: last full look at Marathon \d+ s ago; the last good routes/);
+      assert.match(await health.text(), /^stale: last synced with Marathon \d+ s ago; the last good routes/);
       // Wait longer than any timeout in the load balancer: 5 s per response, and 2 s between polls.
       await pause(12_000);
       assert.deepEqual(await scene.answering(6), ports(scene.tasks));

@@ -10,7 +10,7 @@ import type { ProxySettings } from "./settings";
 import { TaskPorts } from "./task-ports";
 import { agentLabel, asAsked, isOnHost, orphansOf, taskRequest, type TaskFile } from "./tasks";
 
-/** The Docker proxy for one agent. It shows the agent only its own tasks, and makes the agent act as their host. */
+/** The Docker proxy for one agent. It hides other agents' tasks, and makes this agent act as its tasks' host. */
 export class DockerProxy implements Changes {
   readonly agent: string;
   oldestApi: string | undefined;

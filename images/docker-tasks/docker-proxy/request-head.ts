@@ -21,7 +21,7 @@ export function kindOf(head: string): Kind {
   return kinds.find(([, pattern]) => pattern.test(head))?.[0] ?? "pass";
 }
 
-/** The oldest minor API version that is safe to raise. Newer engines reject the number but understand the requests. */
+/** Requests from API 1.40 onwards can be relabelled with a newer version, because newer engines understand them. */
 const oldestRaised = 40;
 
 /**

@@ -104,7 +104,7 @@ export class Bridge {
       if (config.text !== this.haproxy.text) {
         await this.haproxy.reload(config);
         this.#reloads++;
-        log(`serving ${shown.services.length} ports of apps`);
+        log(`serving ${shown.services.length} app ports`);
       }
       for (const { app, why } of news(shown.refused, this.#shown.refused))
         log(`${app} is not served: ${why}`);
@@ -114,7 +114,7 @@ export class Bridge {
       this.#failing = false;
     } catch (error) {
       const text = reason(error);
-      if (!this.#failing || text !== this.#lastError?.text) log(`what was last good is kept: ${text}`);
+      if (!this.#failing || text !== this.#lastError?.text) log(`keeping the last good routes: ${text}`);
       this.#lastError = { at: new Date().toISOString(), text };
       this.#failing = true;
     }
@@ -141,7 +141,7 @@ export class Bridge {
         ...found.refused,
         ...found.services
           .filter(isTaken)
-          .map(({ app, port }) => ({ app, why: `port ${port} is taken on this machine` })),
+          .map(({ app, port }) => ({ app, why: `port ${port} is in use on this machine` })),
       ],
     };
   }
@@ -167,9 +167,11 @@ export class Bridge {
           return owner === undefined ? [] : [[owner, why] as const];
         }),
       );
-      if (culprits.size === 0) throw new Error(`HAProxy refuses: ${objections[0]?.why ?? ""}`);
+      if (culprits.size === 0)
+        throw new Error(`HAProxy rejected the configuration: ${objections[0]?.why ?? ""}`);
       services = services.filter((service) => !culprits.has(service));
-      for (const [{ app }, why] of culprits) refused.push({ app, why: `HAProxy refuses it: ${why}` });
+      for (const [{ app }, why] of culprits)
+        refused.push({ app, why: `HAProxy rejected its configuration: ${why}` });
     }
   }
 

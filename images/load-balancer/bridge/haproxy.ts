@@ -46,7 +46,7 @@ export class Haproxy {
       stdio: ["ignore", "inherit", "inherit"],
     });
     child.once("error", (error) => onExit(error.message));
-    child.once("exit", (code, signal) => onExit(`it ended with ${signal ?? `code ${code ?? 0}`}`));
+    child.once("exit", (code, signal) => onExit(`exited with ${signal ?? `code ${code ?? 0}`}`));
     this.#process = child;
   }
 
@@ -77,7 +77,7 @@ export class Haproxy {
       await pause(50);
     }
     writeFileSync(this.#active, before);
-    throw new Error(`HAProxy did not take the new configuration within ${reloadTimeout} s; see its log`);
+    throw new Error(`HAProxy did not load the new configuration within ${reloadTimeout} s; see its log`);
   }
 
   /** The id of the configuration that HAProxy is running, or undefined if it does not respond. */

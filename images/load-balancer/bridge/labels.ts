@@ -42,7 +42,7 @@ export function portLabels(labels: Labels, n: number): { read: PortLabels; fault
       faults.push({ label: name(key), why: `${JSON.stringify(text)} is not ${wanted}` });
     return value ?? missing;
   };
-  const vhosts = get("VHOST", readHosts, "a list of host names with commas between them", []);
+  const vhosts = get("VHOST", readHosts, "a comma-separated list of host names", []);
   const group = labels[name("GROUP")] ?? labels.HAPROXY_GROUP ?? "";
   return {
     read: {

@@ -32,7 +32,7 @@ export class MarathonClient {
         this.#current = (this.#current + 1) % this.urls.length;
       }
     }
-    throw new Error(`no Marathon answers (${failures.join("; ")})`);
+    throw new Error(`no Marathon instance responded (${failures.join("; ")})`);
   }
 
   /**
@@ -47,7 +47,7 @@ export class MarathonClient {
         headers: { Accept: "text/event-stream" },
         signal: AbortSignal.any([control.signal, signal]),
       });
-      if (!response.ok || response.body === null) throw new Error(`/v2/events answers ${response.status}`);
+      if (!response.ok || response.body === null) throw new Error(`/v2/events returned ${response.status}`);
       on.open();
       const heard = (): void => {
         clearTimeout(quiet);
@@ -68,7 +68,7 @@ export class MarathonClient {
       headers: { Accept: "application/json" },
       signal: AbortSignal.timeout(answerTimeout * 1000),
     });
-    if (!response.ok) throw new Error(`${path} answers ${response.status}`);
+    if (!response.ok) throw new Error(`${path} returned ${response.status}`);
     return response.json();
   }
 }

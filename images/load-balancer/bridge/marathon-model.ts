@@ -71,7 +71,7 @@ function readList<T>(
   schema: z.ZodType<T>,
 ): { readonly good: T[]; readonly bad: Unreadable[] } {
   const list = z.object({ [key]: z.array(z.unknown()) }).safeParse(body).data?.[key];
-  if (list === undefined) throw new Error(`the answer of /v2/${key} has no list of ${key}`);
+  if (list === undefined) throw new Error(`the response from /v2/${key} has no list of ${key}`);
   const good: T[] = [];
   const bad: Unreadable[] = [];
   for (const item of list) {

@@ -41,7 +41,7 @@ function answer(path: string, source: PageSource): readonly [code: number, type:
 function headline(status: BridgeStatus): string {
   const { staleSeconds } = status;
   if (staleSeconds === undefined) return "starting: Marathon has not answered yet";
-  const age = `last full look at Marathon ${staleSeconds.toFixed(0)} s ago`;
+  const age = `last synced with Marathon ${staleSeconds.toFixed(0)} s ago`;
   return status.stale ? `stale: ${age}; the last good routes are served` : `up to date: ${age}`;
 }
 
@@ -49,8 +49,8 @@ function page(status: BridgeStatus): string {
   const facts: [string, string][] = [
     ["Marathon", `${status.marathon} (of ${status.marathons.join(", ")})`],
     ["event stream", status.stream],
-    ["last full look", status.lastSync ?? "none yet"],
-    ["reloads of HAProxy", String(status.reloads)],
+    ["last sync", status.lastSync ?? "none yet"],
+    ["HAProxy reloads", String(status.reloads)],
     [
       "last error",
       status.lastError === undefined ? "none" : `${status.lastError.at}: ${status.lastError.text}`,
@@ -90,7 +90,7 @@ ${table(
   ["app", "why"],
   status.refused.map(({ app, why }) => [app, why]),
 )}
-<h2>Labels without effect</h2>
+<h2>Ignored labels</h2>
 ${table(
   ["app", "label"],
   status.notes.map(({ app, why }) => [app, why]),

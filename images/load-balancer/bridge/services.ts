@@ -62,7 +62,7 @@ export function servicesOf(state: MarathonState, options: ServiceOptions): Servi
     }
     const owner = owners.get(found.port);
     if (owner !== undefined) {
-      refused.push({ app: found.app, why: `port ${found.port} is served for ${owner}` });
+      refused.push({ app: found.app, why: `port ${found.port} is already used by ${owner}` });
       continue;
     }
     owners.set(found.port, found.app);
@@ -147,7 +147,7 @@ function sharedHosts(services: readonly Service[]): Refusal[] {
       const place = `${host}${labels.path}`;
       const owner = owners.get(place);
       if (owner === undefined) owners.set(place, app);
-      return owner === undefined ? [] : [{ app, why: `${place} is served for ${owner}` }];
+      return owner === undefined ? [] : [{ app, why: `${place} is already used by ${owner}` }];
     }),
   );
 }

@@ -79,7 +79,7 @@ void AgentLink::listen(std::string ip) {
   inBackground([link = shared_from_this(), server] {
     for (;;) {
       int client = accept4(server, nullptr, nullptr, SOCK_CLOEXEC);
-      // Errors such as running out of file descriptors are temporary, and the agent must be able to
+      // Keep listening after an error such as running out of file descriptors, so that the agent can
       // connect afterwards.
       if (client < 0)
         std::this_thread::sleep_for(std::chrono::milliseconds(100));

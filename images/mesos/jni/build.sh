@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compiles the library that the jar org.apache.mesos:mesos loads. It is the same for all releases.
+# Compiles the JNI library that the Mesos jar (org.apache.mesos:mesos) loads. All releases use the same library.
 # Usage: ./build.sh FOLDER_WITH_JNI_H OUTPUT
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)

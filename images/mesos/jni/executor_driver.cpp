@@ -22,7 +22,7 @@ Status ExecutorDriver::start() {
   recoveryTime = environmentDuration("MESOS_RECOVERY_TIMEOUT", "15mins");
   gracePeriod = environmentDuration("MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD", "5secs");
 
-  // The link keeps the driver alive from now on, until the process exits.
+  // The agent link holds a reference to the driver, which keeps it alive until the process exits.
   auto self = shared_from_this();
   auto onMessage = [self](const std::string& name, const std::string& sender, const std::string& body) {
     self->worker.post([=] { self->handle(name, sender, wire::Reader(body)); });

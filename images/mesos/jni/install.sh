@@ -13,7 +13,7 @@ for release; do
   for folder in /usr/lib /usr/lib64; do ln -s /usr/lib/libmesos.so "$folder/libmesos-$release.so"; done
 done
 
-# Once a release's files are added to mesos/, this folder needs only glibc and libstdc++ from the system.
+# Build the portable copy. Once a release's files are added to mesos/, it needs only the system's glibc and libstdc++.
 portable=/opt/mesos-matrix/libmesos
 system=/usr/lib/x86_64-linux-gnu
 mkdir -p "$portable/mesos/sasl2"

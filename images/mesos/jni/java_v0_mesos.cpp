@@ -41,7 +41,7 @@ class V0Mesos : SchedulerCallbacks {
       SUPPRESS
     };
     auto part = [&](int number) { return wire::Reader(call[number]); };
-    // The driver takes a TaskStatus, whose state is required but ignored.
+    // The driver takes a TaskStatus. Its state field must be set, although the value is ignored.
     auto status = [](const Bytes& taskId) { return field(1, taskId) + wire::integer(2, 1); };
     SchedulerDriver::List tasks;
     switch (call.integer(2)) {
@@ -77,7 +77,7 @@ class V0Mesos : SchedulerCallbacks {
  private:
   enum Type { SUBSCRIBED = 1, OFFERS, RESCIND, UPDATE, MESSAGE, FAILURE, ERROR, HEARTBEAT };
 
-  // The payload of these event types is in the field numbered type + 1.
+  // For these events, the payload's field number is the event type plus 1.
   static Bytes event(Type type, const Bytes& details) { return wire::integer(1, type) + field(type + 1, details); }
 
   void registered(void*, const void* id, const void* masterInfo) override {

@@ -38,7 +38,7 @@ fs::path folder() {
   return fs::canonical(self.dli_fname).parent_path() / "mesos";
 }
 
-// Preloads the dependencies, because our rpath does not apply to those of a library opened with dlopen(). Failures are
+// Preloads the Mesos library's dependencies, because dlopen() would not search our rpath for them. Failures are
 // ignored here; they are reported later if this release needs the dependency.
 void openDependencies(bool libevent) {
   // Sort the names, so that libevent_core is loaded before libevent_pthreads needs it.

@@ -184,7 +184,7 @@ async function fetchState() {
     signal: AbortSignal.timeout(login === "needed" ? 600_000 : TIMEOUT_MS),
   }).catch(() => undefined);
   if (answer === undefined) {
-    throw new Problem("This master does not answer. It may have ended, or be starting again.");
+    throw new Problem("This master is not responding. It may have stopped or be restarting.");
   }
   if (answer.status === 401 && login === "not needed") {
     login = "needed";
@@ -195,18 +195,18 @@ async function fetchState() {
     const state = await fetchJsonp(url).catch(() => undefined);
     if (state !== undefined) return { state, standby: true };
     throw new Problem(
-      "This master does not lead, and this browser gets no answer from the one that does: it cannot reach that address, " +
-        "or has to log in there. Open the page of the leading master itself. `mesos-matrix status` tells which one leads.",
+      "This master is not the leader, and the leader is not responding. Your browser may be unable to reach it, " +
+        "or you may need to log in. Open the leader's page directly. `mesos-matrix status` shows which master leads.",
     );
   }
   if (answer.status === 401) {
     throw new Problem(
-      "This cluster tells its state only to those who log in. Reload the page, and give a name and password.",
+      "You must log in to see this cluster's state. Reload the page and enter a name and password.",
     );
   }
   if (answer.status === 403) throw new Problem("This cluster's rules (ACLs) do not let you see its state.");
   if (answer.status === 503)
-    throw new Problem("No master leads at the moment. An election usually takes seconds.");
+    throw new Problem("There is no leading master at the moment. An election usually takes seconds.");
   if (!answer.ok) throw new Problem(`The master answered ${answer.status}: ${await answer.text()}`);
   return { state: await answer.json(), standby: false };
 }
@@ -214,7 +214,7 @@ async function fetchState() {
 /** @param {string} id */
 const keyOf = (id) => `address of ${id}`;
 
-/** An agent's URL: its own address, unless the user entered another. @param {Agent} agent */
+/** Returns an agent's URL. An address entered by the user takes precedence. @param {Agent} agent */
 function agentUrl({ id, pid }) {
   return `${location.protocol}//${sessionStorage.getItem(keyOf(id)) ?? addressOf(pid)}`;
 }
@@ -227,7 +227,7 @@ function agentUrl({ id, pid }) {
 async function fetchFiles(agent, place) {
   const url = agentUrl(agent);
   const folder = sandboxOf(await fetchJsonp(`${url}/state`), place);
-  if (folder === undefined) throw new Problem("The agent has no files of this task any more.");
+  if (folder === undefined) throw new Problem("The agent no longer has this task's files.");
   const path = `path=${encodeURIComponent(folder + place.path)}`;
   if (place.path === "" || place.path.endsWith("/")) {
     return { files: await fetchJsonp(`${url}/files/browse?${path}`), folder };
@@ -360,9 +360,7 @@ function overview(state, standby, now) {
       "p",
       { class: "note" },
       `Leading master: ${addressOf(state.pid)}, elected ${ago(state.elected_time, now)}.`,
-      ...(standby
-        ? [" The master of this page does not lead; what you see comes from the one that does."]
-        : []),
+      ...(standby ? [" This master is not the leader; the data shown comes from the leader."] : []),
     ),
     section(
       "Agents",
@@ -480,7 +478,7 @@ function unreachableView(agent, place) {
         {},
         "The address belongs to the cluster's own network, which only the machine that runs the cluster can reach. ",
         el("code", {}, "mesos-matrix up"),
-        " tells where you reach each agent from your machine. Give that address here:",
+        " shows how to reach each agent from your machine. Enter that address here:",
         el(
           "form",
           { "data-agent": agent.id },
@@ -497,7 +495,7 @@ function unreachableView(agent, place) {
       el(
         "li",
         {},
-        "The agent wants you to log in. ",
+        "The agent requires a login. ",
         el("a", { href: `${url}/state`, target: "_blank", rel: "noopener" }, "Log in there"),
         ", then come back.",
       ),
@@ -517,7 +515,7 @@ async function view() {
   const place = placeFrom(location.hash);
   if (place === undefined) return overview(state, standby, Date.now());
   const agent = state.slaves.find(({ id }) => id === place.agent);
-  if (agent === undefined) throw new Problem("The agent of this task is gone, and its files with it.");
+  if (agent === undefined) throw new Problem("This task's agent is gone, so its files are unavailable.");
   try {
     return filesView(agent, place, await fetchFiles(agent, place));
   } catch (error) {

@@ -39,7 +39,7 @@ describe("HAProxy bridge status page", () => {
       ...["/health", "/_haproxy_health_check", "/status"],
     ]);
     assert.deepEqual([stale?.code, check?.code, json?.code], [503, 503, 200]);
-    assert.match(stale?.text ?? "", /^stale: last full look at Marathon 61 s ago/);
+    assert.match(stale?.text ?? "", /^stale: last synced with Marathon 61 s ago/);
   });
 
   it("returns 503 until Marathon has responded for the first time", async () => {

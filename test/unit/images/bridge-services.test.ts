@@ -163,7 +163,7 @@ describe("HAProxy bridge service discovery", () => {
     );
     assert.deepEqual(
       refused.map(({ why }) => why),
-      ["port 10000 is served for /a", "port 80 is served for the load balancer itself"],
+      ["port 10000 is already used by /a", "port 80 is already used by the load balancer itself"],
     );
   });
 

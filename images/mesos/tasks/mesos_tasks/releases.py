@@ -14,12 +14,12 @@ CHANGES: dict[str, tuple[str, str, str]] = {
     "starting": ("1.5.0", "executors report TASK_STARTING", "src/launcher/executor.cpp, docs/upgrades.md"),
     "docker_addresses": (
         "1.5.0",
-        "a Docker task's IPv6 address is told, and its IPv4 address no longer as a label as well",
+        "a Docker task's IPv6 address is reported, and its IPv4 address is no longer repeated in a label",
         "src/docker/executor.cpp",
     ),
     "group_launch_errors": (
         "1.5.1",
-        "a task of a group that cannot be launched fails with the agent's message; before, its executor exited",
+        "a group's task that cannot be launched fails with the agent's message; previously, its executor exited",
         "src/launcher/default_executor.cpp",
     ),
     "docker_check_arguments": (
@@ -27,7 +27,7 @@ CHANGES: dict[str, tuple[str, str, str]] = {
         "a command health check reaches a Docker container unchanged; before, a shell on the agent expanded it first",
         "src/docker/executor.cpp, src/checks/checker_process.cpp",
     ),
-    "completion_time": ("1.6.0", "max_completion_time is followed", "src/launcher/executor.cpp"),
+    "completion_time": ("1.6.0", "max_completion_time is enforced", "src/launcher/executor.cpp"),
     "group_grace": (
         "1.6.0",
         "tasks that end with their group or executor get 3 s; before, their kill policy applied",
@@ -37,7 +37,7 @@ CHANGES: dict[str, tuple[str, str, str]] = {
     "role": ("1.9.0", "tasks find their role in MESOS_ALLOCATION_ROLE", "src/launcher/executor.cpp"),
     "docker_kill_policy": (
         "1.9.0",
-        "the kill policy of a KILL call holds for Docker tasks, too",
+        "the kill policy of a KILL call also applies to Docker tasks",
         "src/docker/executor.cpp",
     ),
 }
