@@ -184,7 +184,7 @@ const setUp = {
     const words = [path.join(root, "packages", "toolchain", "setup.js"), "--tests"];
     const { code } = await run([process.execPath, ...words], { cwd: root, show: true, timeout: 3600 });
     if (code === 0) return { passed: 0, failed: 0 };
-    return { passed: 0, failed: 1, reasons: [`it ended with exit code ${code}; what it said stands above`] };
+    return { passed: 0, failed: 1, reasons: [`it exited with code ${code}; see its output above`] };
   },
 };
 

@@ -28,7 +28,7 @@ export function addClusterCommands(root: Command, act: Act): void {
   root
     .command("preview")
     .description(
-      "show what a change of a file means for the running cluster, or for a matrix; nothing is changed",
+      "show how an edited file would change the running cluster or the matrix, without applying anything",
     )
     .argument("[file]", "cluster file, matrix file or Pulumi.<stack>.yaml")
     .option("--stack <name>", "a stack of this folder's Pulumi project, instead of a file")
