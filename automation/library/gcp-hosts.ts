@@ -7,6 +7,7 @@ import { newestRelease } from "../../mesos/versions";
 import { planGcp } from "../../plan/hosts/gcp";
 import { sshRanges } from "../hosts/gcp/ports";
 import { checkProject } from "../hosts/gcp/project-check";
+import { refusal } from "./refusal";
 import type { GcpHostsSettings } from "./settings";
 import { physicalName } from "./settings-spec";
 
@@ -34,7 +35,7 @@ function planned(resource: string, settings: GcpHostsSettings): GcpHostsArgs {
       // Log the error separately, because the SDK buries the message of a rejected input in its own stack
       // trace.
       await pulumi.log.error(error.message, hosts);
-      throw new pulumi.RunError("the project refuses these machines");
+      throw refusal("the project refuses these machines", hosts);
     });
   return { plan, sshFrom: sshRanges(target).then((ranges) => [...ranges]), adoptUnprefixed: false, check };
 }

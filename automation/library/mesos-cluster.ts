@@ -9,6 +9,7 @@ import type { ClusterPlan } from "../../plan/types";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf, settled } from "./inputs";
 import { prepareInside, type MesosClusterArgs } from "./prepare-cluster";
+import { refusal } from "./refusal";
 import type { MesosClusterSettings } from "./settings";
 import { specOf } from "./settings-spec";
 
@@ -136,8 +137,7 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
 
   /** Reports invalid settings or a missing prerequisite without a stack trace. */
   #fail(error: unknown): never {
-    if (error instanceof ConfigError || isPrecondition(error))
-      throw new pulumi.ResourceError(error.message, this, true);
+    if (error instanceof ConfigError || isPrecondition(error)) throw refusal(error.message, this);
     throw error;
   }
 }

@@ -87,17 +87,24 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
     await asAnn("", 0, "destroy", ...now);
   });
 
-  it("checks project quotas when a program uses the GcpHosts component", async () => {
-    const pulumi = await project(rig.user());
-    const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
-    const settings = JSON.stringify({ ...target, kind: undefined, count: 2 });
-    rig.api.project.restrictions = { cpuQuota: 2 };
-    rig.api.writes.length = 0;
-    const output = await pulumi(`new (require(${library}).GcpHosts)("pool", ${settings});`, 1, "up", ...now);
-    assert.match(
-      output,
-      /^ +error: Project my-project has a CPUS quota of 2 in europe-west1, and would need 4\.$/m,
-    );
-    assert.deepEqual(rig.api.writes, []);
-  });
+  const machines = { ...target, count: 2 };
+  for (const [component, settings] of [
+    ["GcpHosts", { ...machines, kind: undefined }],
+    ["MesosCluster", { mesos: "1.11.0", target: machines }],
+  ] as const) {
+    it(`reports an exceeded quota without a stack trace when a program uses ${component}`, async () => {
+      const pulumi = await project(rig.user());
+      const library = JSON.stringify(path.join(root, "dist/automation/library/program.js"));
+      rig.api.project.restrictions = { cpuQuota: 2 };
+      rig.api.writes.length = 0;
+      const program = `new (require(${library}).${component})("own", ${JSON.stringify(settings)});`;
+      const output = await pulumi(program, 1, "up", ...now);
+      assert.match(
+        output,
+        /^ +error: Project my-project has a CPUS quota of 2 in europe-west1, and would need 4\.$/m,
+      );
+      assert.doesNotMatch(output, /^\s+at |error serializing/m);
+      assert.deepEqual(rig.api.writes, []);
+    });
+  }
 });

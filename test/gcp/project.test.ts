@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import * as os from "node:os";
+import * as path from "node:path";
 import { checkVariable } from "../../automation/hosts/gcp/project-check";
 import type { Restrictions } from "./api/project";
 import { exits, Rig } from "./rig";
@@ -54,7 +56,12 @@ describe("a Google Cloud project that rejects requests", () => {
   }
 
   it("reports missing credentials before creating anything", async () => {
-    const env = { GOOGLE_OAUTH_ACCESS_TOKEN: "", GOOGLE_APPLICATION_CREDENTIALS: "", HOME: user.folder };
+    // Google's library also looks for gcloud's login under HOME, so move that and keep our cache where it is.
+    const withoutGcloudLogin = {
+      HOME: user.folder,
+      XDG_CACHE_HOME: process.env.XDG_CACHE_HOME ?? path.join(os.homedir(), ".cache"),
+    };
+    const env = { GOOGLE_OAUTH_ACCESS_TOKEN: "", GOOGLE_APPLICATION_CREDENTIALS: "", ...withoutGcloudLogin };
     const output = await exits(3, user.start(up, { env }).ended);
     assert.match(output, noCredentials);
     assert.doesNotMatch(output, /^\s+at /m);
