@@ -22,9 +22,9 @@ export interface InitCommandOptions {
 export function initCommand(file: string | undefined, options: InitCommandOptions): number {
   const { kind = /matrix/i.test(path.basename(file ?? "")) ? "matrix" : "cluster", json } = options;
   const target = file ?? `${kind}.yaml`;
-  const test = kind === "matrix" ? testCommand(process.cwd()) : undefined;
-  const variable = kind === "matrix" ? masterVariable(process.cwd()) : undefined;
   const jvm = jvmNeeds(process.cwd());
+  const test = kind === "matrix" ? testCommand(process.cwd(), jvm?.executor) : undefined;
+  const variable = kind === "matrix" ? masterVariable(process.cwd()) : undefined;
   const text = withJvmKeys(startingFile(kind, target, test ?? { command: [] }, variable), jvm);
   try {
     writeFileSync(target, text, { flag: "wx" });

@@ -12,6 +12,8 @@ interface Project {
    * in one folder at the same time.
    */
   readonly build?: readonly string[];
+  /** Extra arguments that make `build` package the project's jar as well. */
+  readonly jar?: readonly string[];
 }
 
 /** The detected command for running a project's tests, and the file that it was detected from. */
@@ -23,6 +25,8 @@ export interface FoundTests extends Pick<Project, "command" | "build"> {
 const hasTests = /"test"\s*:\s*"(?!echo )/;
 
 const rakeTests = /\bTestTask\b|\btask[ (]+(?::test\b|test:)/;
+
+const mavenJar = ["package", "-DskipTests"];
 
 /** How each kind of project runs its tests. The first match wins. */
 const projects: readonly Project[] = [
@@ -37,12 +41,12 @@ const projects: readonly Project[] = [
     // This compiles the tests without running them: `-exec true` replaces each test binary with `true`.
     build: ["go", "test", "-exec=true", "./..."],
   },
-  { files: ["gradlew"], command: ["./gradlew", "cleanTest", "test"], build: ["./gradlew", "testClasses"] },
-  { files: ["build.gradle"], command: ["gradle", "cleanTest", "test"], build: ["gradle", "testClasses"] },
-  { files: ["build.gradle.kts"], command: ["gradle", "cleanTest", "test"], build: ["gradle", "testClasses"] },
-  { files: ["mvnw"], command: ["./mvnw", "test"], build: ["./mvnw", "test-compile"] },
-  { files: ["pom.xml"], command: ["mvn", "test"], build: ["mvn", "test-compile"] },
-  { files: ["build.sbt"], command: ["sbt", "test"], build: ["sbt", "Test/compile"] },
+  { files: ["gradlew"], command: ["./gradlew", "cleanTest", "test"], build: ["./gradlew", "testClasses"], jar: ["jar"] },
+  { files: ["build.gradle"], command: ["gradle", "cleanTest", "test"], build: ["gradle", "testClasses"], jar: ["jar"] },
+  { files: ["build.gradle.kts"], command: ["gradle", "cleanTest", "test"], build: ["gradle", "testClasses"], jar: ["jar"] },
+  { files: ["mvnw"], command: ["./mvnw", "test"], build: ["./mvnw", "test-compile"], jar: mavenJar },
+  { files: ["pom.xml"], command: ["mvn", "test"], build: ["mvn", "test-compile"], jar: mavenJar },
+  { files: ["build.sbt"], command: ["sbt", "test"], build: ["sbt", "Test/compile"], jar: ["package"] },
   { files: ["Cargo.toml"], command: ["cargo", "test"], build: ["cargo", "test", "--no-run"] },
   { files: ["tox.ini"], command: ["tox"] },
   { files: [".rspec", "Gemfile"], command: ["bundle", "exec", "rspec"] },
@@ -58,17 +62,21 @@ const projects: readonly Project[] = [
   },
 ];
 
-/** Detects how the project in `folder` runs its tests. */
-export function testCommand(folder: string): FoundTests | undefined {
+/**
+ * Detects how the project in `folder` runs its tests.
+ * @param needsJar whether the build must also package a jar, from which agents run the project's executor
+ */
+export function testCommand(folder: string, needsJar = false): FoundTests | undefined {
   const exists = (file: string): boolean => existsSync(path.join(folder, file));
-  for (const { files, says, command, build } of projects) {
+  for (const { files, says, command, build, jar = [] } of projects) {
     const [file = ""] = files;
     if (
       files.every(exists) &&
       (says === undefined || says.test(readFileSync(path.join(folder, file), "utf8")))
     ) {
       const all = moreArguments(folder, file, command);
-      return { file, command: [...command, ...all], ...(build === undefined ? {} : { build }) };
+      const before = build === undefined ? {} : { build: needsJar ? [...build, ...jar] : build };
+      return { file, command: [...command, ...all], ...before };
     }
   }
   return pythonTests(folder);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { startingFile } from "../../../automation/cli/info/init";
 import { jvmNeeds, withJvmKeys } from "../../../automation/cli/info/jvm-project";
+import { testCommand } from "../../../automation/cli/info/test-command";
 import type { ClusterSpec } from "../../../config/spec";
 import { Scratch } from "../../e2e/harness";
 import { cluster, matrix } from "../config/problems";
@@ -31,6 +32,13 @@ describe("mesos-matrix init in a JVM project", () => {
     const clusters = written({ "pom.xml": "", "Main.scala": "new MesosExecutorDriver(this).run()" });
     for (const { agents } of clusters)
       assert.deepEqual([agents[0]?.java, agents[0]?.image.kind], [true, "apache"]);
+  });
+
+  it("packages the jar before the test only if agents need it", () => {
+    using project = new Scratch();
+    project.file("pom.xml", "");
+    const build = (needsJar: boolean): string | undefined => testCommand(project.path, needsJar)?.build?.join(" ");
+    assert.deepEqual([build(false), build(true)], ["mvn test-compile", "mvn test-compile package -DskipTests"]);
   });
 
   it("does not add libmesos to a project that does not use the JVM", () => {
