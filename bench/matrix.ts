@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import type { RunReport } from "../automation/report/run-report";
 import type { ClusterPlan } from "../plan/types";
 import { waitFor } from "../readiness/wait";
-import { cli, cliProgram, execute, progress, specOf, text } from "./common";
+import { cli, cliProgram, execute, limits, progress, specOf, text } from "./common";
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";
 import { type Bench, separator } from "./samples";
 
@@ -31,7 +31,7 @@ export async function measureRun(bench: Bench): Promise<void> {
 export async function measureWarm(bench: Bench): Promise<void> {
   const { rounds } = bench;
   progress("warm: creating the clusters");
-  const { stdout } = await cli(...runArguments(bench), "--reuse");
+  const { stdout } = await inProject(bench, [...runArguments(bench), "--reuse"]);
   const clusters = (JSON.parse(stdout) as RunReport).cells.flatMap((cell) => cell.cluster ?? []);
   try {
     for (let round = 1; round <= rounds; round++) {
@@ -51,6 +51,17 @@ export async function measureWarm(bench: Bench): Promise<void> {
 /** Returns a test command that logs its start time and then sleeps for a second. */
 function testOf({ folder }: Bench): readonly [string, ...string[]] {
   return ["sh", "-c", 'date +%s.%N >>"$0"; sleep 1', path.join(folder, "test-starts")];
+}
+
+/** The folder in which all runs start, because a warm cluster is reused only from the folder that created it. */
+function projectOf({ folder }: Bench): string {
+  const project = path.join(folder, "project");
+  mkdirSync(project, { recursive: true });
+  return project;
+}
+
+function inProject(bench: Bench, args: readonly string[]): Promise<{ stdout: string }> {
+  return execute(cliProgram, args, { ...limits, cwd: projectOf(bench) });
 }
 
 function runArguments(bench: Bench): string[] {
@@ -75,7 +86,9 @@ function runArguments(bench: Bench): string[] {
 
 async function timeRun(what: string, bench: Bench, ...flags: string[]): Promise<RunReport> {
   const args = [...runArguments(bench), ...flags];
-  const report = JSON.parse((await bench.samples.time(what, () => cli(...args))).stdout) as RunReport;
+  const report = JSON.parse(
+    (await bench.samples.time(what, () => inProject(bench, args))).stdout,
+  ) as RunReport;
   for (const { phase, seconds } of report.cells.flatMap(({ phases }) => phases))
     bench.samples.add(`a cell of ${what.replace(/:.*/, "")}${separator}${phase}`, seconds);
   return report;
@@ -101,11 +114,13 @@ async function matrixByDocker(bench: Bench): Promise<void> {
   );
 }
 
-/** Measures the time from saving a file to the start of the first test. Two cells keep the rounds short. */
+/**
+ * Measures the time from saving a file to the start of the first test. Every other save comes right after a round,
+ * and so has to wait for the reset. Two cells keep the rounds short.
+ */
 async function measureWatch(bench: Bench, clusters: readonly string[]): Promise<void> {
-  const project = path.join(bench.folder, "project");
+  const project = projectOf(bench);
   const starts = path.join(bench.folder, "test-starts");
-  mkdirSync(project);
   const args = [
     ...runArguments(bench),
     "--watch",
@@ -121,17 +136,17 @@ async function measureWatch(bench: Bench, clusters: readonly string[]): Promise<
   let saved = 0;
   for await (const line of createInterface({ input: child.stderr })) {
     if (!line.startsWith("watching for changes")) continue;
-    if (saves > 0)
-      bench.samples.add("run --watch: save to test", parseFloat(readFileSync(starts, "utf8")) - saved);
-    await untilReset(clusters);
-    if (saves++ === bench.rounds) break;
+    const row = `run --watch: save to test${saves % 2 === 0 ? ", during the reset" : ""}`;
+    if (saves > 0) bench.samples.add(row, parseFloat(readFileSync(starts, "utf8")) - saved);
+    if (saves % 2 === 0) await untilReset(clusters);
+    if (saves++ === 2 * bench.rounds) break;
     writeFileSync(starts, "");
     saved = Date.now() / 1000;
     writeFileSync(path.join(project, "source"), `${saves}`);
   }
   child.kill();
   await closed;
-  if (saves <= bench.rounds) throw new Error("run --watch ended by itself");
+  if (saves <= 2 * bench.rounds) throw new Error("run --watch ended by itself");
 }
 
 async function untilReset(clusters: readonly string[]): Promise<void> {

@@ -9,6 +9,7 @@ const pairs: readonly (readonly [ours: string, baseline?: string])[] = [
   ["run", "docker client: matrix"],
   ["run --reuse: second run", "docker client: matrix"],
   ["run --watch: save to test"],
+  ["run --watch: save to test, during the reset"],
   ["up", "docker client: start"],
   ["up", "Compose: start"],
   ["pulumi up", "docker client: start"],

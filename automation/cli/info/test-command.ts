@@ -41,9 +41,24 @@ const projects: readonly Project[] = [
     // This compiles the tests without running them: `-exec true` replaces each test binary with `true`.
     build: ["go", "test", "-exec=true", "./..."],
   },
-  { files: ["gradlew"], command: ["./gradlew", "cleanTest", "test"], build: ["./gradlew", "testClasses"], jar: ["jar"] },
-  { files: ["build.gradle"], command: ["gradle", "cleanTest", "test"], build: ["gradle", "testClasses"], jar: ["jar"] },
-  { files: ["build.gradle.kts"], command: ["gradle", "cleanTest", "test"], build: ["gradle", "testClasses"], jar: ["jar"] },
+  {
+    files: ["gradlew"],
+    command: ["./gradlew", "cleanTest", "test"],
+    build: ["./gradlew", "testClasses"],
+    jar: ["jar"],
+  },
+  {
+    files: ["build.gradle"],
+    command: ["gradle", "cleanTest", "test"],
+    build: ["gradle", "testClasses"],
+    jar: ["jar"],
+  },
+  {
+    files: ["build.gradle.kts"],
+    command: ["gradle", "cleanTest", "test"],
+    build: ["gradle", "testClasses"],
+    jar: ["jar"],
+  },
   { files: ["mvnw"], command: ["./mvnw", "test"], build: ["./mvnw", "test-compile"], jar: mavenJar },
   { files: ["pom.xml"], command: ["mvn", "test"], build: ["mvn", "test-compile"], jar: mavenJar },
   { files: ["build.sbt"], command: ["sbt", "test"], build: ["sbt", "Test/compile"], jar: ["package"] },

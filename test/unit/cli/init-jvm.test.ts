@@ -37,8 +37,12 @@ describe("mesos-matrix init in a JVM project", () => {
   it("packages the jar before the test only if agents need it", () => {
     using project = new Scratch();
     project.file("pom.xml", "");
-    const build = (needsJar: boolean): string | undefined => testCommand(project.path, needsJar)?.build?.join(" ");
-    assert.deepEqual([build(false), build(true)], ["mvn test-compile", "mvn test-compile package -DskipTests"]);
+    const build = (needsJar: boolean): string | undefined =>
+      testCommand(project.path, needsJar)?.build?.join(" ");
+    assert.deepEqual(
+      [build(false), build(true)],
+      ["mvn test-compile", "mvn test-compile package -DskipTests"],
+    );
   });
 
   it("does not add libmesos to a project that does not use the JVM", () => {
