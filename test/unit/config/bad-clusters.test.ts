@@ -385,7 +385,7 @@ const cases: readonly Case[] = [
     },
   ],
   [
-    "resources with a unit",
+    "a resource amount that has a unit",
     `${MESOS}\nagents: [{ resources: «"cpus:1;mem:2GB" }]`,
     {
       path: "agents[0].resources",
@@ -422,7 +422,7 @@ const cases: readonly Case[] = [
     { path: "name", message: /^"\\u001b\]0;x\\u0007" is not a valid name/, cure: /write 0-x/ },
   ],
   [
-    "an invalid agent group with a single error, even if a YAML alias repeats the group",
+    "an invalid agent group that a YAML alias repeats, without duplicating the error",
     `${MESOS}\nagents:\n  - &group { count: «0 }\n  - *group`,
     { path: "agents[0].count", message: /a group of 0 agents/, cure: /write 1 or more/ },
   ],

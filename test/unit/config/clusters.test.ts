@@ -12,7 +12,7 @@ const NO_SERVICES = {
 };
 
 describe("cluster config", () => {
-  it("defaults to the smallest cluster with real images if only a Mesos version is given", () => {
+  it("defaults to a minimal cluster if only a Mesos version is given", () => {
     assert.deepEqual(cluster(clusterFile(MESOS), "Small Cluster"), {
       name: "small-cluster",
       target: { kind: "local" },
@@ -123,7 +123,7 @@ describe("cluster config", () => {
     assert.deepEqual(cluster(clusterFile(keys)), stack(stackFile(keys)));
   });
 
-  it("fills in missing host settings from the target, then from the defaults", () => {
+  it("lets an SSH host inherit missing settings from the target", () => {
     const hosts = "[10.0.0.1, { address: b.example.org, port: 2222, roles: [agent] }]";
     const { target } = cluster(clusterFile(`${MESOS}\ntarget: { kind: ssh, user: jane, hosts: ${hosts} }`));
     assert.ok(target.kind === "ssh");
@@ -167,7 +167,7 @@ describe("cluster config", () => {
     assert.deepEqual(spec.agents[1], spec.agents[0]);
   });
 
-  it("accepts variables that have the same name as a member of Object.prototype", () => {
+  it("accepts environment variables named after members of Object.prototype", () => {
     const spec = cluster(clusterFile(`${MESOS}\nmasters: { env: { constructor: a, toString: b } }`));
     assert.deepEqual(Object.entries(spec.masters.env), [
       ["constructor", "a"],

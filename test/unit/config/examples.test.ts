@@ -11,7 +11,7 @@ import { parse } from "yaml";
 import { packageRoot } from "../../../automation/system/paths";
 
 describe("the example configuration", () => {
-  it("defines three small clusters with different real Mesos versions in quickstart.yaml", () => {
+  it("in quickstart.yaml defines small clusters for three Mesos versions", () => {
     const { name, cells, test } = loadMatrixFile(join(packageRoot, "examples", "quickstart.yaml"));
     assert.equal(name, "quickstart");
     assert.deepEqual(
@@ -37,7 +37,7 @@ describe("the example configuration", () => {
     });
   });
 
-  it("defines a valid cluster in google-cloud.yaml that runs services on an old Mesos release", () => {
+  it("in google-cloud.yaml defines a valid cluster with an old Mesos release", () => {
     const spec = loadClusterFile(join(packageRoot, "examples", "google-cloud.yaml"));
     assert.deepEqual(clusterNotes(spec), billingNotes(spec));
     assert.deepEqual(
@@ -48,7 +48,7 @@ describe("the example configuration", () => {
     assert.deepEqual([spec.masters.image.kind, spec.marathon?.image.kind], ["mesosphere", "mesosphere"]);
   });
 
-  it("lets the old Mesos release in google-cloud.yaml run tasks on a current Docker engine", () => {
+  it("in google-cloud.yaml is compatible with a current Docker engine", () => {
     const { cluster, ...rest } = parse(
       readFileSync(join(packageRoot, "examples", "google-cloud.yaml"), "utf8"),
     ) as { cluster: object };
@@ -70,7 +70,7 @@ describe("the example configuration", () => {
     }
   });
 
-  it("defines a valid cluster in docs/marathon.md", () => {
+  it("in docs/marathon.md defines a valid cluster", () => {
     const page = readFileSync(join(packageRoot, "docs", "marathon.md"), "utf8");
     const [, text = ""] = /^```yaml\n([^]*?)^```$/m.exec(page) ?? [];
     const spec = parseCluster(text, "cluster.yaml", { defaultName: "example" });
@@ -81,7 +81,7 @@ describe("the example configuration", () => {
     for (const token of APP_TOKENS) assert.ok(page.includes(`\${${token}}`), `it tells of ${token}`);
   });
 
-  it("defines a cluster in docs/services.md that stays valid with the page's snippets added", () => {
+  it("in docs/services.md is valid, as are the other snippets on that page", () => {
     const page = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
     const [whole = "", dns = "", balancer = "", docker = ""] = [
       ...page.matchAll(/^```yaml\n([^]*?)^```$/gm),
@@ -97,7 +97,7 @@ describe("the example configuration", () => {
     assert.equal(added.agents[0]?.flags.containerizers, "docker,mesos");
   });
 
-  it("defines a small local cluster that runs real Mesos in Pulumi.dev.yaml", () => {
+  it("in Pulumi.dev.yaml defines a small local cluster that runs real Mesos", () => {
     const spec = loadStackConfig({
       file: join(packageRoot, "Pulumi.dev.yaml"),
       projectKey: KEY,

@@ -68,7 +68,7 @@ describe("validation of files passed to Mesos flags", () => {
     );
   });
 
-  it("reads only the files that the plan uploads, and leaves their contents unchanged", () => {
+  it("reads only the files that will be uploaded to the containers", () => {
     const cluster = spec("1.11.0", {
       acls: { file: file("acls.json", '{"permissive": true}\n') },
       jwt_secret_key: { file: file("key", "k1\n") },
@@ -140,7 +140,7 @@ describe("validation of files passed to Mesos flags", () => {
       /^masters\.flags\.credentials: line 1 is not "principal secret".*\n {2}write \{"credentials"/,
     ],
   ] as const) {
-    it(`names the config key but does not reveal the secret if a file ${title}`, () => {
+    it(`reports an error without revealing any secret if a file ${title}`, () => {
       assert.throws(
         () => read(spec("1.11.0", flags)),
         (error) =>

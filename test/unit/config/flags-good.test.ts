@@ -19,7 +19,7 @@ describe("Mesos flag parsing in a config file", () => {
     assert.equal(spec.flags.zk_session_timeout, "2secs");
   });
 
-  it("stores each flag as a string at the level where it was set (cluster, masters or agents)", () => {
+  it("keeps cluster-wide, master and agent flags separate", () => {
     const spec = cluster(
       clusterFile(
         [
@@ -65,7 +65,7 @@ describe("Mesos flag parsing in a config file", () => {
       `${mesos("0.22.2")}\nmasters: { env: { MESOS_CREDENTIALS: { secret: { file: c } }, MESOS_ROLES: { secret: { file: r } } } }`,
     ],
     [
-      "a secret variable for a flag that only later versions have",
+      "a secret variable for a flag that exists only in later versions",
       `${mesos("0.21.2")}\nagents: [{ env: { MESOS_JWT_SECRET_KEY: { secret: { file: k } } } }]`,
     ],
     [

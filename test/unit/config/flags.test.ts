@@ -25,7 +25,7 @@ const names: readonly Case[] = [
     },
   ],
   [
-    "a misspelling of a flag that only other versions have",
+    "a misspelling of a flag that exists only in other Mesos versions",
     `${mesos("1.11.0")}\nagents: [{ flags: { «check-point: true } }]`,
     {
       path: "agents[0].flags.check-point",
@@ -48,7 +48,7 @@ const names: readonly Case[] = [
     { path: "flags.constructor", message: /"constructor" is not a flag/, cure: /remove it/ },
   ],
   [
-    "a name with dashes, as on a command line",
+    "a flag name written with dashes, as on a command line",
     `${mesos("1.11.0")}\nflags: { «--zk-session-timeout: 2secs }`,
     {
       path: "flags.--zk-session-timeout",
@@ -71,7 +71,7 @@ const names: readonly Case[] = [
     },
   ],
   [
-    "a TLS setting and suggests the variable that this version reads",
+    "a TLS setting given as a flag instead of an environment variable",
     `${mesos("0.28.3")}\nflags: { «ssl_enabled: true }`,
     { path: "flags.ssl_enabled", message: /libprocess reads it/, cure: /env:, as SSL_ENABLED/ },
   ],
@@ -196,7 +196,7 @@ const values: readonly Case[] = [
     },
   ],
   [
-    "a boolean in YAML 1.1 spelling",
+    "a YAML 1.1-style boolean",
     `${mesos("1.11.0")}\nflags: { quiet: «no }`,
     { path: "flags.quiet", message: /"no" is neither true nor false/, cure: /write quiet: false$/ },
   ],
@@ -289,7 +289,7 @@ const values: readonly Case[] = [
     },
   ],
   [
-    "a file and a secret at once",
+    "a flag value that specifies both a file and a secret",
     `${mesos("1.11.0")}\nflags: { acls: «{ file: a, secret: { env: A } } }`,
     { path: "flags.acls", message: /two values/, cure: /either file: PATH or secret/ },
   ],
@@ -423,7 +423,7 @@ const together: readonly Case[] = [
     },
   ],
   [
-    "a flag that needs a build option that a published image may lack",
+    "a flag whose required build option may be missing from a published image",
     `mesos: { version: 1.11.0, image: mesosphere }\nagents: [{ flags: { «jwt_secret_key: { file: key } } }]`,
     {
       path: "agents[0].flags.jwt_secret_key",

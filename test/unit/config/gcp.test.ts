@@ -27,7 +27,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
     { message: /not a Google Cloud region/, cure: /europe-west1/ },
   ],
   [
-    "with a zone of another region",
+    "with a zone in another region",
     `${MESOS}\ntarget: «{ kind: gcp, ${REGION}, zones: [us-east1-b] }`,
     { message: /"us-east1-b" is not in region europe-west1/, cure: /zones of europe-west1/ },
   ],
@@ -96,12 +96,12 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
     },
   ],
   [
-    "with an address instead of a range",
+    "with a single IP address instead of a CIDR range",
     target(`${REGION}, sshFrom: [«203.0.113.7]`),
     { message: /has no prefix length/, cure: /203\.0\.113\.7\/32/ },
   ],
   [
-    "with host bits set in a range",
+    "with a CIDR range that has host bits set",
     target(`${REGION}, sshFrom: [«203.0.113.7/24]`),
     { message: /bits set after its \/24/, cure: /203\.0\.113\.0\/24/ },
   ],
@@ -138,7 +138,7 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
 ];
 
 describe("gcp target config", () => {
-  it("needs only a region, and has defaults for everything else", () => {
+  it("has defaults for everything except the region", () => {
     const text = `${target(REGION)}\nmasters: { count: 3 }\nagents: [{ count: 2 }, { count: 2 }]`;
     assert.deepEqual(cluster(clusterFile(text)).target, {
       kind: "gcp",

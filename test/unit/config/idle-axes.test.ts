@@ -25,7 +25,7 @@ describe("validation of matrix axes that have no effect", () => {
     refused(keys, "«mesos.image: [simulator, mesosphere]", /have images of their own/, /remove these/);
   });
 
-  it("rejects an axis on a list index that does not exist", () => {
+  it("rejects an axis that refers to a nonexistent list entry", () => {
     const keys = 'mesos: "1.11.0"\nmarathon: "1.8.222"\nloadBalancer: { image: haproxy, groups: [external] }';
     const message = /an entry that does not exist \(the list has 1/;
     refused(keys, '«"loadBalancer.groups[1]": [a, b]', message, /under cluster: loadBalancer\.groups/);
@@ -38,7 +38,7 @@ describe("validation of matrix axes that have no effect", () => {
 });
 
 describe("validation of matrix axes that affect part of the cluster", () => {
-  it("accepts an axis that affects only some nodes, or that adds the first entry to a list", () => {
+  it("accepts an axis that changes at least one setting", () => {
     const masters = 'mesos: { image: simulator }\nmasters: { version: "1.11.0" }';
     const axes = 'mesos: ["1.10.0", "1.11.0"], "allow[0]": [masters-even, zookeeper-even]';
     assert.equal(matrix(matrixFile(masters, `axes: { ${axes} }\n${TEST}`)).cells.length, 4);

@@ -17,7 +17,7 @@ describe("agent install script", () => {
       clusterFile(`mesos: { version: "1.11.0", image: simulator }\nagents: [{ install: ${install} }, {}]`),
     );
 
-  it("changes the image of its own agent group only", () => {
+  it("affects only the image of the agent group that defines it", () => {
     const { agents } = spec("apt-get install -y jq");
     assert.deepEqual([agents[0]?.install, agents[1]?.install], ["apt-get install -y jq", undefined]);
     const questions = imageRequestKeys(spec("apt-get install -y jq"));
@@ -30,7 +30,7 @@ describe("agent install script", () => {
     assert.equal(images["agents[0]"]?.reference, "simulator of 1.11.0 with install: apt-get install -y jq");
   });
 
-  it("gets a stable image name for each combination of base image and script", () => {
+  it("produces an image whose name is derived from the base image and the script", () => {
     const names = [
       ["sha256:1", "a"],
       ["sha256:1", "b"],
@@ -56,7 +56,7 @@ describe("Clusterd image source", () => {
   const from =
     '{ clusterd: { key: k.asc, packages: "http://127.0.0.1:80/U/noble noble main", base: "my:1" } }';
 
-  it("accepts a package mirror and selects only Clusterd releases from a version range", () => {
+  it("accepts a custom package mirror", () => {
     const { masters } = clusterText(`mesos: { version: "1.11.0-0.9.0", image: ${from} }`);
     const packages = "http://127.0.0.1:80/U/noble noble main";
     assert.deepEqual(masters.image, { kind: "clusterd", key: "k.asc", packages, base: "my:1" });
@@ -104,7 +104,7 @@ describe("Clusterd image source", () => {
 });
 
 describe("custom image config", () => {
-  it("accepts a registry, archive, build or install tree, and substitutes {version}", () => {
+  it("substitutes {version} in every kind of image source", () => {
     const sources: readonly (readonly [string, unknown])[] = [
       [
         '{ custom: { repository: "my/mesos-{version}", tag: "v{version}" } }',
@@ -130,7 +130,7 @@ describe("custom image config", () => {
     }
   });
 
-  it("accepts an image for ZooKeeper or another service, and substitutes that service's version", () => {
+  it("replaces {version} in a service's image with the version of that service", () => {
     const spec = clusterText(
       [
         'mesos: { version: "1.9.0", image: simulator }',

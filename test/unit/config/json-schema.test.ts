@@ -28,7 +28,7 @@ describe("the JSON Schema for config files", () => {
     });
   }
 
-  it("is referenced by every example file and accepts all of them", () => {
+  it("accepts every example file", () => {
     const examples = readdirSync(join(packageRoot, "examples"), { recursive: true, encoding: "utf8" }).filter(
       // Skip Pulumi.yaml, because it follows Pulumi's schema rather than this project's.
       (name) => name.endsWith(".yaml") && !name.endsWith("/Pulumi.yaml"),
@@ -57,7 +57,7 @@ describe("the JSON Schema for config files", () => {
     assert.deepEqual(faults("matrix", matrixFile("mesos: { image: simulator }", axes)), []);
   });
 
-  it("rejects wrong keys, types, enum values and numbers", () => {
+  it("rejects unknown keys and invalid values", () => {
     const wrong: readonly [keys: string, at: RegExp][] = [
       ["mesos: 1.10", /\/cluster\/mesos must be/],
       ['mesos: "1.99.0"', /\/cluster\/mesos must be equal to one of/],

@@ -14,7 +14,7 @@ const planOf = (keys: string): ClusterPlan => {
 };
 
 describe('the "libmesos" key', () => {
-  it("selects the libmesos that matches the masters' version when it is set to true", () => {
+  it("defaults to the masters' Mesos version when set to true", () => {
     assert.equal(cluster(file('mesos: "1.8.1", libmesos: true')).libmesos, "1.8.1");
     assert.equal(cluster(file('mesos: "1.8.0-rc3", libmesos: true')).libmesos, "1.8.0");
     assert.equal(cluster(file('mesos: "1.8.1", libmesos: "1.4.3"')).libmesos, "1.4.3");
@@ -28,7 +28,7 @@ describe('the "libmesos" key', () => {
     });
   });
 
-  it("rejects a release without a published library, and suggests the nearest one", () => {
+  it("suggests the nearest release if no library was published for the requested version", () => {
     assertRefused(cluster, file('mesos: "1.8.1", libmesos: «"1.6.0"'), {
       message: /published no library for "1\.6\.0"/,
       cure: /1\.6\.1/,
@@ -71,12 +71,12 @@ describe('the "java" key', () => {
     assert.notEqual(asked(withJava("1.8.1")), asked(apache("1.8.1")));
   });
 
-  it("causes the agent containers to be replaced when it is first set, but not on later upgrades", () => {
+  it("forces the agent containers to be replaced only when it is first enabled", () => {
     assert.equal(agentStays(apache("1.8.1"), withJava("1.8.1")), false);
     assert.equal(agentStays(withJava("1.8.1"), withJava("1.9.0")), true);
   });
 
-  it("rejects a version number, and reports which Java version is available", () => {
+  it("reports which Java version is available if the user gives a version number", () => {
     assertRefused(cluster, file('mesos: "1.8.1", agents: [{ java: «21 }]'), {
       message: /17 for apache/,
       cure: /true/,

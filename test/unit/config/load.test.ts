@@ -39,7 +39,7 @@ describe("config file loading", () => {
     assert.equal(loadClusterFile(file).name, "my-small-one-cluster");
   });
 
-  it('attributes errors in command-line options to "command line" instead of a file position', () => {
+  it('gives "command line" as the location of an error in a command-line option', () => {
     const problems = refusals(() => defaultCluster({ version: "1.8.99" }));
     assert.match(
       new ConfigError(problems).message,
@@ -70,7 +70,7 @@ describe("config file loading", () => {
     }
   });
 
-  it("reports a problem with its path and position", () => {
+  it("reports the file, line and column of an error", () => {
     const file = written("c.yaml", clusterFile(`${MESOS}\nmasters: { count: 2 }`));
     const [problem] = refusals(() => loadClusterFile(file));
     assert.deepEqual(problem?.place, { file, line: 5, column: 21 });

@@ -25,7 +25,7 @@ describe("matrix config", () => {
     assert.deepEqual(notes('[sh, -c, "test $MESOS_MATRIX_MASTER"]'), []);
   });
 
-  it("adds a note if a cell starts on the release that the test is meant to upgrade to", () => {
+  it("adds a note if a cell already runs the version that the test upgrades to", () => {
     const test = 'test: { command: ["true"], upgrade: { to: "1.11.0" } }';
     const text = matrixFile("mesos: { image: apache }", `axes: { mesos: ["1.7.3", "1.11.0"] }\n${test}`);
     const [note = ""] = matrix(text).notes ?? [];
@@ -62,7 +62,7 @@ describe("matrix config", () => {
     });
   });
 
-  it("applies the versions from the axes and leaves the rest of the cluster unchanged", () => {
+  it("changes only the cluster settings that the axes name", () => {
     const { cells } = matrix(
       matrixFile(
         `${SIMULATED}\nzookeeper: { count: 3 }`,
@@ -107,7 +107,7 @@ describe("matrix config", () => {
     assert.match(displayName, /^agents\[1\]\.version=1\.9\.0 .* masters\.count=3 /);
   });
 
-  it("lets an axis set a field even if the enclosing section is missing or in short form", () => {
+  it("lets an axis set a field whose parent section is omitted or written in short form", () => {
     const { cells } = matrix(
       matrixFile("mesos: 1.9.0", `axes: { mesos.image: [simulator], agents.*.version: [1.8.0] }\n${TEST}`),
     );
@@ -116,7 +116,7 @@ describe("matrix config", () => {
     assert.equal(cells[0].cluster.agents[0]?.version, "1.8.0");
   });
 
-  it("leaves out the excluded cells and adds the included ones at the end", () => {
+  it('applies the "exclude" and "include" lists to the generated cells', () => {
     const rest = [
       "axes:",
       "  mesos: [1.9.0, 1.11.0]",
@@ -137,7 +137,7 @@ describe("matrix config", () => {
     assert.deepEqual(cellsOf(SIMULATED, rest), ["mesos=1.11.0 zookeeper=3.8", "mesos=1.11.0 zookeeper=3.9"]);
   });
 
-  it("reads the test's command, its timeout in seconds, and its variables", () => {
+  it('reads the settings in the "test" section', () => {
     const test =
       'test: { command: [node, t.js], image: "node:24", timeout: 1h, junit: "**/*.xml", env: { A: "1", B: { secret: { env: PW } } } }';
     const spec = matrix(matrixFile(SIMULATED, `axes: { mesos: [1.9.0] }\n${test}`));
@@ -150,7 +150,7 @@ describe("matrix config", () => {
     });
   });
 
-  it("defaults to a ten-minute test timeout, and names the matrix after its file", () => {
+  it("provides defaults for the test timeout and the matrix name", () => {
     const text = matrixFile(SIMULATED, `axes: { mesos: [1.9.0] }\n${TEST}`);
     assert.equal(matrix(text).test.timeout, 600);
     assert.equal(matrix(text).name, "matrix");
@@ -223,7 +223,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
     { message: /sets the same value as the axis "mesos"/, cure: /keep one/ },
   ],
   [
-    "an unknown version on an axis, reporting it only once",
+    "an unknown version on an axis without repeating the error for each cell",
     `axes: { mesos: [1.9.0, «1.99.0], timings: [fast, default] }\n${TEST}`,
     { path: "axes.mesos[1]", message: /"1\.99\.0" was never a release/, cure: /1\.11\.0/ },
   ],
@@ -406,7 +406,7 @@ describe("matrix validation", () => {
     assert.match(problems[0]?.message ?? "", /128000 cells, more than the 1000/);
   });
 
-  it("reports all problems at once, in file order and without duplicates", () => {
+  it("reports each problem once, in file order", () => {
     const text = [
       "apiVersion: mesos-matrix/v2",
       "kind: Matrix",

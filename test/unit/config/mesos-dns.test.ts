@@ -38,7 +38,7 @@ describe("Mesos-DNS config", () => {
     );
   });
 
-  it("rejects user values for settings that are derived from the cluster", () => {
+  it("does not let the user override settings that are derived from the cluster", () => {
     refused(
       '{ version: "0.6.0", config: { «zk: "zk://x/mesos" } }',
       /set from the cluster's ZooKeeper/,

@@ -37,7 +37,7 @@ describe("host mount config", () => {
     return loadClusterFile(file);
   };
 
-  it("resolves sources relative to the file and mounts them read-only by default", () => {
+  it("resolves source paths relative to the config file", () => {
     const spec = load(
       "{ source: shared, target: /shared }, { source: ./shared, target: /out, readOnly: false }",
     );
@@ -72,7 +72,7 @@ describe("host mount config", () => {
     for (const [i, message] of wanted.entries()) assert.match(found[i]?.message ?? "", message);
   });
 
-  it("rejects mounts that use Docker's short syntax, share a target or hide a Mesos path", () => {
+  it("rejects malformed or conflicting mounts", () => {
     const file = (mounts: string): string => clusterFile(`${mesos}\nmasters:\n  mounts: ${mounts}`);
     assertRefused(cluster, file("[{ source: a, target: «/var/lib }]"), {
       path: "cluster.masters.mounts[0].target",
@@ -140,7 +140,7 @@ describe("host mount config", () => {
     );
   });
 
-  it('reports "mounts" as the reason when a changed mount replaces a container', () => {
+  it("gives a changed mount as the reason for replacing a container", () => {
     const plan = (target: string): ReturnType<typeof planCluster> =>
       planCluster(
         clusterSpec({ agents: [agentGroup({ mounts: [{ source: "/a", target, readOnly: true }] })] }),

@@ -25,12 +25,12 @@ describe("version range expansion on a matrix axis", () => {
     ]);
   });
 
-  it('selects the newest patch of each minor release with "latest-patch"', () => {
+  it('expands "latest-patch" to the newest patch of each minor release', () => {
     assert.deepEqual(cellsOf('mesos: ">=1.4 <1.8 latest-patch"'), ["1.4.3", "1.5.3", "1.6.2", "1.7.3"]);
     assert.deepEqual(cellsOf("mesos: latest-patch").slice(0, 2), ["0.20.1", "0.21.2"]);
   });
 
-  it('includes release candidates only with "rc: include"', () => {
+  it('includes release candidates only if "rc: include" is set', () => {
     assert.deepEqual(cellsOf('mesos: { range: ">=1.8 <1.9", rc: include }'), [
       ...["1.8.0-rc1", "1.8.0-rc2", "1.8.0-rc3", "1.8.0", "1.8.1-rc1", "1.8.1"],
     ]);
@@ -38,7 +38,7 @@ describe("version range expansion on a matrix axis", () => {
     assert.deepEqual(cellsOf('mesos: { range: "1.3 latest-patch", rc: exclude }'), ["1.3.2"]);
   });
 
-  it('includes Clusterd releases only with "clusterd: include" or if the range names one', () => {
+  it("includes Clusterd releases only if they are explicitly requested", () => {
     assert.deepEqual(cellsOf('mesos: { range: ">=1.10 latest-patch", clusterd: include }').slice(0, 6), [
       ...["1.10.0", "1.11.0", "1.11.0-0.2.0", "1.11.0-0.3.0", "1.11.0-0.4.0", "1.11.0-0.5.1"],
     ]);

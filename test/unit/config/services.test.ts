@@ -13,7 +13,7 @@ describe("service config", () => {
     );
   });
 
-  it("expands short forms and fills in the defaults", () => {
+  it("fills in the defaults for a service that is written in short form", () => {
     const spec = cluster(
       clusterFile('mesos: "1.7.1"\nmarathon: "1.7.216"\nmesosDns: "0.6.0"\nloadBalancer: { mode: poll }'),
     );
@@ -69,7 +69,7 @@ describe("service config", () => {
     ]);
   });
 
-  it("accepts apps copied from Marathon's API, and drops their read-only fields", () => {
+  it("drops the read-only fields of apps copied from Marathon's API", () => {
     const added =
       "version: 2019-03-01T10:00:00.000Z, versionInfo: {}, tasksRunning: 1, tasks: [], deployments: []";
     const { apps } = cluster(
@@ -105,7 +105,7 @@ describe("service config", () => {
       /remove mara/,
     ],
     [
-      "an image source that only Mesos has",
+      "an image source that is available only for Mesos",
       "marathon: { version: 1.8.222, image: «redjack }",
       /redjack/,
       /simulator/,
@@ -160,7 +160,7 @@ describe("service config", () => {
       /remove command:/,
     ],
     [
-      "groups together with a custom command",
+      "a load balancer that sets both app groups and a custom command",
       `${SIM}\nloadBalancer: { image: { custom: { repository: my/lb, tag: "1" } }, command: [x], «groups: [a] }`,
       /command: overrides groups/,
       /in the arguments of command/,

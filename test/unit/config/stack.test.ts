@@ -13,7 +13,7 @@ describe("Pulumi stack config", () => {
     assert.equal(stack(stackFile(`name: other\n${MESOS}`)).name, "other");
   });
 
-  it("ignores keys that belong to Pulumi or other projects, or that hold run metadata", () => {
+  it("ignores keys that are not part of the cluster definition", () => {
     const others = [
       "encryptionsalt: v1:abc",
       stackFile(MESOS).trimEnd(),
@@ -115,7 +115,7 @@ describe("Pulumi stack config", () => {
     });
   });
 
-  it("refuses a file without config", () => {
+  it('rejects a file that has no "config" section', () => {
     assertRefused(stack, "«encryptionsalt: v1:abc\n", {
       path: "config",
       message: /config: is missing/,

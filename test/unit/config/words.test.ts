@@ -67,7 +67,7 @@ describe("cluster name validation", () => {
     ]);
   });
 
-  it("derives a valid name from any text, and leaves a valid name unchanged", () => {
+  it("derives a valid name from any text", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         const name = nearestName(text);
@@ -85,7 +85,7 @@ describe("the search for spelling suggestions", () => {
     assert.equal(editDistance("", "abc"), 3);
   });
 
-  it("ignores case and hyphens, and suggests nothing if there is no close match", () => {
+  it("suggests only close matches, ignoring case and hyphens", () => {
     assert.equal(nearest("READY-TIMEOUT", ["timings", "readyTimeout"]), "readyTimeout");
     assert.equal(nearest("marathon", ["masters", "agents"]), undefined);
     assert.equal(nearest(`${"x".repeat(70)}y`, ["x".repeat(70)]), undefined, "too long to be a slip");

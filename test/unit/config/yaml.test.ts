@@ -144,7 +144,7 @@ describe("config file header validation", () => {
 });
 
 describe("no-break space handling in YAML", () => {
-  it("treats a no-break space as whitespace before a value, and keeps it inside a value", () => {
+  it("treats a no-break space as an ordinary space, except inside a value", () => {
     const spec = cluster(
       'apiVersion:\u00a0mesos-matrix/v1\nkind: Cluster\ncluster:\n\u00a0\u00a0mesos: "1.11.0"\n\u00a0 agents:\n  -\u00a0{ env: { A: "a\u00a0b" } }\n',
     );

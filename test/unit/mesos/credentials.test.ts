@@ -9,7 +9,7 @@ const TEXT = "agent s1\nmarathon s2\n";
 const JSON_TEXT = JSON.stringify({ credentials: two });
 
 describe("Mesos credentials file conversion", () => {
-  it("parses text, a JSON list and a single JSON object", () => {
+  it("accepts both plain text and JSON as input", () => {
     assert.deepEqual(parseCredentials(TEXT), two);
     assert.deepEqual(parseCredentials("\r\n  agent   s1\r\nmarathon s2"), two);
     assert.deepEqual(parseCredentials(JSON_TEXT), two);
@@ -33,7 +33,7 @@ describe("Mesos credentials file conversion", () => {
     assert.throws(() => credentialsFor("1.11.0", "one", TEXT), /holds 2 credentials, and an agent has one/);
   });
 
-  it("writes JSON if a secret contains a space, using base64 if the Mesos version expects it", () => {
+  it("encodes a secret that contains a space in the way that each Mesos version expects", () => {
     const spaced = JSON.stringify({ credentials: [{ principal: "a", secret: "two words" }] });
     const secretAt = (version: string): unknown =>
       (JSON.parse(credentialsFor(version, "list", spaced)) as { credentials: { secret: string }[] })

@@ -29,7 +29,7 @@ describe("Mesos flag value validation", () => {
     });
   }
 
-  it('suggests the Mesos spelling for other common spellings, such as "2s"', () => {
+  it('suggests the correct Mesos syntax for a value such as "2s"', () => {
     const meant = (type: string, text: string): unknown => flagValueFault(type, text)?.meant;
     const durations = {
       "2": "2secs",
@@ -47,7 +47,7 @@ describe("Mesos flag value validation", () => {
     for (const [type, text] of [
       ["duration", "2 constructor"],
       ["duration", "soon"],
-      // No correction is suggested for a size without a unit, because it is ambiguous.
+      // A size without a unit is ambiguous, so no correction is suggested.
       ["bytes", "2048"],
       ["bytes", "1.3KB"],
       ["bool", "maybe"],

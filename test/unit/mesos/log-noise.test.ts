@@ -12,7 +12,7 @@ const advice = [
 ];
 
 describe("withoutLogNoise", () => {
-  it("keeps the error and drops the agent's advice to remove all containers", () => {
+  it("drops the agent's advice to remove all containers", () => {
     const life = ["starting", error];
     assert.deepEqual(withoutLogNoise([...life, ...advice, ...life, ...advice]), [...life, ...life]);
   });

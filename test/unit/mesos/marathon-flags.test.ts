@@ -31,7 +31,7 @@ describe("Marathon flag table", () => {
     assert.deepEqual(tags, [...tags].sort(compareMarathon));
   });
 
-  it("records which releases support each flag, and the flag's type in each release", () => {
+  it("records the availability and type of each flag in each release", () => {
     assert.equal(marathonFlagType("0.8.2", "zk_session_timeout"), undefined);
     assert.equal(marathonFlagType("0.9.0", "zk_session_timeout"), "int");
     assert.equal(marathonFlagType("0.11.1", "ha"), "bool");
@@ -133,7 +133,7 @@ describe("Marathon flag parsing in a config file", () => {
     ],
     ["with a word instead of a boolean", "1.7.216", "ha: «maybe", /neither true nor false/, /write ha: true/],
     [
-      "set to false if it can only be turned on",
+      "that is set to false but can only be turned on",
       "1.7.216",
       "disable_http: «false",
       /only be turned on/,
@@ -152,7 +152,7 @@ describe("Marathon flag parsing in a config file", () => {
     });
   }
 
-  it("uploads the files that are passed to flags without exposing the secret ones", () => {
+  it("treats a file passed to a flag as a secret only if the flag is sensitive", () => {
     const spec = cluster(
       withFlags("1.7.216", "plugin_conf: { file: p.json }, mesos_authentication_secret_file: { file: s }"),
     );
@@ -181,7 +181,7 @@ describe("Marathon flag parsing in a config file", () => {
 });
 
 describe("marathonExit", () => {
-  it("returns a cause and a remedy for a documented exit code", () => {
+  it("returns the cause and a suggested fix for a documented exit code", () => {
     assert.match(marathonExit(106)?.cause ?? "", /scheduler driver failed/);
     assert.match(marathonExit(111)?.cure ?? "", /http_port/);
     assert.equal(marathonExit(3), undefined);

@@ -65,7 +65,7 @@ describe("the per-version Mesos data", () => {
       for (const tag of [since, ...backports]) assert.ok(tags.includes(tag), tag);
   });
 
-  it("lists each endpoint once per role, and each metric once", () => {
+  it("contains no duplicate endpoints or metrics", () => {
     const ends = everyEndpoint().flatMap(({ role, path }) =>
       (role === "both" ? ["master", "agent"] : [role]).map((one) => `${one} ${path}`),
     );

@@ -90,7 +90,7 @@ describe("Marathon release table", () => {
     }
   });
 
-  it("finds a tag's release series and libmesos version, even if the tag starts with v", () => {
+  it("looks up the release series and libmesos version of a Marathon tag", () => {
     assert.equal(marathonLine("v1.4.12")?.line, "1.4");
     assert.equal(marathonLine("1.10")?.line, "1.10");
     assert.equal(marathonLine("1.1.5")?.line, "1.1");
@@ -135,7 +135,7 @@ describe("Mesos-DNS release table", () => {
 });
 
 describe("load balancer table", () => {
-  it("cites a source for each row, and refers only to known Marathon versions", () => {
+  it("has a valid source and Marathon version in every row", () => {
     for (const row of loadBalancers()) {
       assertSource(row.source);
       for (const line of Object.values(row.marathonSince)) assert.ok(marathonLine(line) !== undefined, line);
@@ -145,7 +145,7 @@ describe("load balancer table", () => {
 });
 
 describe("upgrade rule table", () => {
-  it("is sorted by known versions, and cites a source for each rule", () => {
+  it("lists the rules in version order", () => {
     const places = upgradeRules().map(({ to }) => tags.indexOf(to));
     assert.ok(places.every((place) => place >= 0));
     assert.deepEqual(
@@ -155,7 +155,7 @@ describe("upgrade rule table", () => {
     for (const { source } of [...upgradeRules(), fromOneMaster]) assertSource(source);
   });
 
-  it("finds the rules for an upgrade, treating a release candidate like its final release", () => {
+  it("finds the rules that apply to an upgrade between two versions", () => {
     const between = (from: string, to: string): string[] => [
       ...new Set(upgradesBetween(from, to).map((rule) => rule.to)),
     ];
@@ -177,7 +177,7 @@ describe("upgrade rule table", () => {
 });
 
 describe("downgrade rule table", () => {
-  it("finds the rules that apply to a downgrade, and none for an upgrade", () => {
+  it("returns rules only for a downgrade, not for an upgrade", () => {
     assert.deepEqual(
       downgradesBetween("1.11.0", "1.8.1").map(({ from }) => from),
       ["1.9.0"],
@@ -272,7 +272,7 @@ describe("the host and image requirements table", () => {
     );
   });
 
-  it("determines from an engine's minimum API version whether it rejects old clients", () => {
+  it("uses a Docker engine's minimum API version to decide whether it rejects old clients", () => {
     assert.deepEqual(["1.12", "1.24", "1.40", "1.44", undefined].map(refusesOldClients), [
       ...[false, false, true, true, false],
     ]);
@@ -309,7 +309,7 @@ describe("the host and image requirements table", () => {
     assert.equal(imageTraits("mesosphere", "agent", "1.0.0").dockerCli, true);
   });
 
-  it("accounts for an image tag that the vendor misspelt", () => {
+  it("maps an image tag that the vendor misspelt to the intended tag", () => {
     const wrong = "1.0.11.0.1-2.0.93.ubuntu1404";
     assert.equal(misspeltTag("mesosphere/mesos-master", wrong), "1.0.1-2.0.93.ubuntu1404");
     assert.equal(misspeltTag("mesosphere/mesos-master", "1.0.1-2.0.93.ubuntu1404"), undefined);

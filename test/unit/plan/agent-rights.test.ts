@@ -72,7 +72,7 @@ describe("agent container privilege planning", () => {
     });
   }
 
-  it("grants privileges for the Linux launcher if it is the default or MESOS_LAUNCHER selects it", () => {
+  it("grants the Linux launcher's privileges even if no flag selects that launcher", () => {
     assert.equal(granted(agent({ env: { MESOS_LAUNCHER: "linux" } })), ofLauncher);
     assert.equal(granted(agent({ version: "0.24.1", flags: { isolation: "cgroups/cpu" } })), ofLauncher);
   });
@@ -101,7 +101,7 @@ describe("agent cgroup root planning", () => {
     assert.equal(new Set(roots).size, 4);
   });
 
-  it("sets a cgroup root only if the agent creates cgroups and the user has set none", () => {
+  it("sets a default cgroup root only for agents that create cgroups", () => {
     assert.equal(rootOf(agent({ flags: docker })), undefined);
     assert.equal(rootOf(agent({ flags: linux, env: { MESOS_CGROUPS_ROOT: "mine" } })), undefined);
     assert.notEqual(rootOf(agent({ flags: { isolation: "cgroups/cpu" } })), undefined);
@@ -125,7 +125,7 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
   const renewed = (plan: ClusterPlan): boolean[] =>
     agents(plan).map((one) => rootOf(one) !== undefined && one.sharesMounts === true);
 
-  it("leaves the agents unchanged and tells the user how to update them", () => {
+  it("tells the user how to update the agents instead of replacing them automatically", () => {
     const plan = again({});
     assert.deepEqual(changesBetween(deployed, plan).operations, []);
     const [note = ""] = earlierAgentNotes({ spec: spec({ flags }), plan }, inputs());
@@ -144,7 +144,7 @@ describe("planning for agents created by an earlier mesos-matrix release", () =>
     }
   });
 
-  it("recreates an agent only on request, or if its config or required privileges change", () => {
+  it("recreates an agent only if its configuration changes or the user requests it", () => {
     assert.deepEqual(renewed(again({ count: 3 })), [false, false, true]);
     assert.deepEqual(renewed(again({ env: { A: "b" } })), [true, true]);
     assert.deepEqual(renewed(again({ flags: { ...flags, isolation: "posix/rlimits" } })), [true, true]);

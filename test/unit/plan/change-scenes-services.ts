@@ -17,14 +17,14 @@ export const services: Config = {
 export const servicesScenes: readonly ChangeScene[] = [
   scene("touches no service if the config is identical", (c) => c, [], [], {}),
   scene(
-    "adds a second Marathon and replaces the load balancer",
+    "replaces the load balancer when a second Marathon instance is added",
     (c) => ({ ...c, marathon: { ...of(c, "marathon"), count: 2 } }),
     [/count 1 -> 2 \(marathon\.count\)/],
     [],
     { create: ["marathon-2"], replace: ["load-balancer"] },
   ),
   scene(
-    "replaces Marathon for a newer version",
+    "replaces the Marathon container when Marathon is upgraded",
     (c) => ({ ...c, marathon: { ...of(c, "marathon"), version: "1.8.222" } }),
     [/1\.7\.216 -> 1\.8\.222/, /applications keep running; the new Marathon takes its state from ZooKeeper/],
     [],
@@ -59,7 +59,7 @@ export const servicesScenes: readonly ChangeScene[] = [
     {},
   ),
   scene(
-    "changes one app's command and adds another app",
+    "handles a changed app and a new app in the same update",
     (c) => ({
       ...c,
       apps: [

@@ -2,8 +2,8 @@ import type { DangerId } from "../../../mesos/dangers";
 import type { Operation } from "../../../plan/changes/types";
 
 /**
- * A test case that describes a config change, the explanation that the preview should print, and the expected
- * Pulumi operations.
+ * A test case for a config change. It lists the expected Pulumi operations and the explanation that the preview
+ * should print.
  */
 export interface ChangeScene {
   readonly title: string;
@@ -60,7 +60,7 @@ export const smallScenes: readonly ChangeScene[] = [
     { create: ["agent-3"] },
   ),
   scene(
-    "removes an agent and warns that its tasks are lost",
+    "warns that tasks will be lost when an agent is removed",
     (c) => group(c, 0, { count: 1 }),
     [/count 2 -> 1 \(agents\[0\]\.count\)/, /agent-2 leaves, and the tasks there are lost/],
     ["tasks-lost"],
@@ -253,7 +253,7 @@ export const smallScenes: readonly ChangeScene[] = [
     { replace: ["master-1"] },
   ),
   scene(
-    "replaces masters and agents for a cluster-wide flag",
+    "replaces masters and agents when a cluster-wide flag is added",
     (c) => ({ ...c, flags: { hostname_lookup: false } }),
     [/--hostname_lookup set to false \(flags\.hostname_lookup\)/],
     ["quorum-loss", "tasks-lost"],
@@ -371,7 +371,7 @@ export const largeScenes: readonly ChangeScene[] = [
     { replace: three },
   ),
   scene(
-    "replaces only the masters for a cluster-wide flag that agents lack",
+    "replaces only the masters if a new cluster-wide flag does not apply to agents",
     (c) => ({ ...c, flags: { max_completed_tasks_per_framework: 10 } }),
     [/--max_completed_tasks_per_framework set to 10/],
     ["quorum-loss"],

@@ -71,7 +71,7 @@ describe("changing a cluster with services", () => {
 });
 
 describe("changesBetween", () => {
-  it("reports a first deployment as new and not dangerous", () => {
+  it("reports no risks for a first deployment", () => {
     const after = planOf(specOf(small));
     const { changes, operations } = changesBetween(emptyPlan(after), after);
     assert.ok(operations.every(({ operation }) => operation === "create"));
@@ -146,7 +146,7 @@ describe("changesBetween", () => {
     assert.deepEqual(tasks(plan("a", 1)), [["agent-2-tasks", "delete"]]);
   });
 
-  it("reports no change between two random clusters only if their plans are equal", () => {
+  it("detects a change whenever the plans of two random clusters differ", () => {
     const tags = allVersions().map(({ tag }) => tag);
     const text = fc.constantFrom("a", "b", "x;y:z", "`|<b>", "");
     const group = fc

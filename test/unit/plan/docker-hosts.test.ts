@@ -136,7 +136,7 @@ for (const release of ["51ae3a4", "24683eb"]) {
         assert.deepEqual(JSON.parse(JSON.stringify(next.setups)), deployed.setups);
       });
 
-      it("has its Docker socket moved to /run only in agents that are new or being replaced", () => {
+      it("mounts the Docker socket under /run only in new or replaced agents", () => {
         const grown = withAgents({ count: 2 });
         assert.equal(targets(container(grown))[0], "/var/run/docker.sock");
         assert.equal(targets(container(grown, "agent-2"))[0], "/run/docker.sock");

@@ -110,7 +110,7 @@ describe("planning agents that run Docker tasks", () => {
     assert.deepEqual([proxy.capabilities, proxy.hostProcesses], [[], false]);
   });
 
-  it("recreates an agent when its Docker proxy changes, but not the other way round", () => {
+  it("recreates an agent when its Docker proxy changes, but not vice versa", () => {
     const change = (after: ClusterPlan): string[] =>
       changesBetween(plan({}), after).operations.flatMap(({ kind, key, operation }) =>
         kind === "container" ? [`${operation} ${key}`] : [],
@@ -174,7 +174,7 @@ describe("planning agents that run Docker tasks", () => {
 });
 
 describe("isSandboxOf", () => {
-  it("matches a sandbox path only for the cluster that owns the agent's volume", () => {
+  it("returns true only if the sandbox is on a volume of the given cluster", () => {
     const sandbox = "/var/lib/docker/volumes/x-agent-2-1-work-0a1b2c3d/_data/slaves/S0/runs/1";
     assert.equal(isSandboxOf("x", sandbox), true);
     assert.equal(isSandboxOf("x-agent-2", sandbox), false);

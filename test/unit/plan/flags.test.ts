@@ -52,7 +52,7 @@ function split(word: string): [name: string, value: string] {
 }
 
 describe("Mesos flag planning", () => {
-  it("passes each flag once, and only if the Mesos version supports it", () => {
+  it("passes no duplicate or unsupported flags to any Mesos version", () => {
     const flags = fc.dictionary(
       fc.constantFrom(...new Set([...everyFlagName("master"), ...everyFlagName("agent")]), "isolator"),
       fc.oneof(
@@ -147,7 +147,7 @@ describe("Mesos flag planning", () => {
     assert.equal(flagsOf("agent", { agents: { env: { MESOS_ISOLATION: "x" } } }).isolation, undefined);
   });
 
-  it("uses the name that the Mesos version expects if a flag is given under both of its names", () => {
+  it("picks the right name for the Mesos version if a flag is set under its old and new names", () => {
     const common = { slave_ping_timeout: "2secs", agent_ping_timeout: "2secs" };
     const pings = (version: string): string[] =>
       Object.keys(flagsOf("master", { version, common })).filter((name) => name.includes("ping_timeout"));
@@ -155,7 +155,7 @@ describe("Mesos flag planning", () => {
     assert.deepEqual(pings("1.11.0"), ["agent_ping_timeout"]);
   });
 
-  it("uploads the file given for a flag, and passes its path or file:// URL to Mesos", () => {
+  it("points a file-valued flag at the uploaded copy of the file", () => {
     const common: Wanted["common"] = {
       acls: { file: "acls.json" },
       whitelist: { file: "agents.txt" },

@@ -98,7 +98,7 @@ describe("hostNeeds", () => {
     assert.equal(hostNeeds(allowed).cgroupV1, false, "who allows it, knows better");
   });
 
-  it("does not require an old engine for schema 1 images, since they are converted", () => {
+  it("does not require an old Docker engine for schema 1 images, which are converted automatically", () => {
     const image = { kind: "mesosphere" } as const;
     const old = clusterSpec({
       masters: { ...clusterSpec().masters, version: "0.22.1", image },

@@ -41,12 +41,12 @@ function released({ containers, ...rest }: ClusterPlan): ClusterPlan {
 
 describe("/etc/hosts planning for containers on the host network", () => {
   for (const target of [ssh, gcp]) {
-    it(`adds each container's own hostname on the ${target.kind} target`, () => {
+    it(`adds an entry for each container's own hostname (${target.kind} target)`, () => {
       for (const { key, address, extraHosts } of plan(cluster(target)).containers)
         assert.deepEqual(extraHosts, { [key]: address });
     });
 
-    it(`does not replace an existing container just to add its hostname on the ${target.kind} target`, () => {
+    it(`does not replace an existing container just to add its hostname (${target.kind} target)`, () => {
       const deployed = released(plan(cluster(target)));
       assert.deepEqual(changesBetween(deployed, plan(cluster(target), deployed)).operations, []);
     });
@@ -61,7 +61,7 @@ describe("/etc/hosts planning for containers on the host network", () => {
     );
   });
 
-  it("copies the host's /etc/hosts entries, but does not replace a container when they change", () => {
+  it("copies the host's /etc/hosts entries only when a container is created", () => {
     const deployed = plan(cluster(ssh), undefined, { artifacts: "192.0.2.7", "master-1": "192.0.2.8" });
     const master = deployed.containers.find(({ key }) => key === "master-1");
     assert.deepEqual(master?.extraHosts, { artifacts: "192.0.2.7", "master-1": master?.address });

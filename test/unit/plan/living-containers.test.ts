@@ -57,7 +57,7 @@ describe("in-place upgrade planning", () => {
     assert.deepEqual(withLivingContainers(planOf(specOf("1.4.3")), next), old);
   });
 
-  it("describes the upgrade as ordered steps that keep tasks running", () => {
+  it("describes a rolling upgrade during which tasks keep running", () => {
     const { changes, steps } = changesBetween(old, next);
     assert.ok(
       steps.includes(
@@ -76,7 +76,7 @@ describe("in-place upgrade planning", () => {
     );
   });
 
-  it("replaces a container if its attributes change or it has no supervisor process", () => {
+  it("replaces a container that cannot be upgraded in place", () => {
     const moved = withLivingContainers(
       planOf(
         specOf("1.11.0", {
@@ -143,7 +143,7 @@ describe("resizing a running ZooKeeper ensemble", () => {
     assert.deepEqual(only(back, "zookeeper-1"), only(one, "zookeeper-1"));
   });
 
-  it("warns of quorum loss on ZooKeeper versions before 3.5, which cannot be resized while running", () => {
+  it("warns of quorum loss if ZooKeeper is older than 3.5", () => {
     const [one, three] = [1, 3].map((count) => sized(count, { version: "3.4.14" })) as [
       ClusterPlan,
       ClusterPlan,
@@ -196,7 +196,7 @@ describe("rollout order of an in-place change", () => {
     assert.deepEqual(order(all, 5, "master-2"), ["master-1", "master-3", "master-2", "master-4", "master-5"]);
   });
 
-  it("copies the Mesos registry to new masters if too few masters are running for the new quorum", () => {
+  it("copies the Mesos registry to new masters if the existing masters cannot form the new quorum", () => {
     const joining = ["master-2", "master-3", "master-4", "master-5"].map(waiting);
     assert.deepEqual(order([running("master-1"), ...joining.slice(0, 2)], 3, "master-1"), [
       "master-1+master-2 copied",

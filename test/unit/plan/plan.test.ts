@@ -61,7 +61,7 @@ describe("planCluster", () => {
       assert.equal(addresses.has(other), false);
   });
 
-  it("configures the masters with a majority quorum and all nodes with one ZooKeeper address", () => {
+  it("derives the quorum size and the ZooKeeper URL from the size of the cluster", () => {
     for (const [count, quorum] of [
       [1, 1],
       [3, 2],
@@ -114,7 +114,7 @@ describe("planCluster", () => {
     assert.equal(volume({ count: 5 }), before);
   });
 
-  it("refers to a secret by file, and never includes its value", () => {
+  it("refers to a secret by its file path instead of including its value", () => {
     const env = { MESOS_CREDENTIALS: { secret: { value: "planted-5e1f" } }, MESOS_QUIET: "true" };
     const plan = planCluster(clusterSpec({ masters: { ...clusterSpec().masters, env } }), planInputs());
     const master = find(plan, "master-1");
@@ -133,7 +133,7 @@ describe("planCluster", () => {
     assert.equal(node.reports, "1.8.0");
   });
 
-  it("enables dynamic reconfiguration of ZooKeeper unless the ensemble is static or runs 3.4", () => {
+  it("enables dynamic reconfiguration for ZooKeeper ensembles that support it", () => {
     const files = (count: number, version?: string, fixedEnsemble = false): Record<string, string> => {
       const inputs = planInputs(1, { fixedEnsemble });
       const plan = planCluster(clusterSpec({ zookeeper: { count, version } }), inputs);
@@ -152,7 +152,7 @@ describe("planCluster", () => {
     assert.equal(files(3, "3.4.14")["/conf/zoo.cfg.dynamic"], undefined);
   });
 
-  it("passes only the flags that each Mesos version supports, under the names that it expects", () => {
+  it("uses only the flag names that each Mesos version supports", () => {
     const tags = allVersions().map((v) => v.tag);
     fc.assert(
       fc.property(fc.constantFrom(...tags), fc.constantFrom("default", "fast"), (version, timings) => {

@@ -52,7 +52,7 @@ const dnsConfig = (spec: Partial<ClusterSpec>): JsonObject =>
   JSON.parse(uploaded(container(spec, "mesos-dns"))) as JsonObject;
 
 describe("the planned Mesos-DNS container", () => {
-  it("finds the leader through ZooKeeper and disables DNS forwarding by default", () => {
+  it("does not forward DNS queries by default", () => {
     const config = dnsConfig({ mesosDns: dns() });
     assert.equal(config.zk, "zk://10.192.16.11:2181/mesos");
     assert.deepEqual(config.IPSources, ["host"]);
@@ -77,7 +77,7 @@ describe("the planned Mesos-DNS container", () => {
     assert.deepEqual([config.resolvers, config.externalon, config.ttl], [["10.0.0.2"], true, 5]);
   });
 
-  it("listens only on its own IP address, with its ports published on the host's loopback", () => {
+  it("listens only on its own IP address", () => {
     const plan = container({ mesosDns: dns() }, "mesos-dns");
     const config = JSON.parse(uploaded(plan)) as JsonObject;
     assert.deepEqual([config.listener, config.httpListener], [plan.address, plan.address]);

@@ -14,7 +14,7 @@ import { cellResult, runReport } from "../../report/fixtures";
 const OLD = 'mesos: { version: "1.3.0", image: simulator }\nagents: [{ version: «"0.28.3" }]';
 
 describe("compatibility check of a cluster", () => {
-  it("refuses an incompatible cluster and reports the file position, reason and remedy", () => {
+  it("rejects an incompatible cluster with an error that explains how to fix it", () => {
     const expected = {
       message: /^agents of Mesos 0\.28\.3 are ignored by masters of 1\.3\.0$/,
       cure: /^use agents 1\.0\.4 or newer, or masters 1\.0\.4, or allow: \[agent-ignored\]$/,
@@ -23,14 +23,14 @@ describe("compatibility check of a cluster", () => {
     assertRefused(stack, stackFile(OLD), { path: "mesos-matrix:cluster.agents[0].version", ...expected });
   });
 
-  it('prints the reason, the remedy and the "explain" command on separate lines', () => {
+  it('prints the reason, the suggested fix and the "explain" command on separate lines', () => {
     assert.throws(() => cluster(clusterFile(OLD.replace("«", ""))), {
       message:
         /: agents of Mesos .* 1\.3\.0\n {2}use agents .*\n {2}details: mesos-matrix explain agent-ignored$/,
     });
   });
 
-  it("reports the error at the cluster-wide Mesos version if that version is the cause", () => {
+  it("points to the cluster-wide Mesos version if that setting causes the error", () => {
     const shared = 'mesos: { version: «"0.22.1", image: simulator }\nmasters: { version: "0.25.0" }';
     const find = { message: /cannot find the leader/, cure: /agent-cannot-find-leader/ };
     assertRefused(cluster, clusterFile(shared), { path: "cluster.mesos.version", ...find });
@@ -60,13 +60,13 @@ describe("compatibility check of a cluster", () => {
     });
   });
 
-  it('accepts an incompatible cluster with a note if the rule is listed under "allow"', () => {
+  it('accepts an incompatible cluster if the violated rule is listed under "allow"', () => {
     const spec = cluster(clusterFile(`${OLD.replace("«", "")}\nallow: [agent-ignored]`));
     const lines = reviewCluster(spec).warnings.map(noteLine);
     assert.match(lines.join("\n"), /^allowed: agents\[0\]\.version: .* \(rule agent-ignored\)$/m);
   });
 
-  it("warns about, but does not refuse, a combination that is not known to work", () => {
+  it("only warns about a combination that is not known to work", () => {
     const spec = cluster(
       clusterFile('mesos: { version: "1.8.0-rc3", image: simulator }\nagents: [{ version: "1.8.0" }]'),
     );
@@ -104,7 +104,7 @@ describe("compatibility check of matrix cells", () => {
     'axes: { mesos: ["1.0.4", "1.1.0", "1.3.0"] }\ntest: { command: ["true"] }',
   );
 
-  it("marks an incompatible cell as refused but still accepts the rest of the matrix", () => {
+  it("refuses only the incompatible cell, not the whole matrix", () => {
     const { cells } = matrix(skewed);
     assert.deepEqual(
       cells.map(({ refused }) => refused.map(({ rule }) => rule)),
@@ -116,13 +116,13 @@ describe("compatibility check of matrix cells", () => {
     );
   });
 
-  it("prints a warning once per run, with the number of affected cells", () => {
+  it("prints a single warning that says how many cells are affected", () => {
     const notes = matrixNotes(matrix(skewed));
     assert.equal(notes.filter((line) => line.includes("explain agent-never-supported")).length, 1);
     assert.match(notes.join("\n"), /^warning: agents\[0\]\.version: .*\(1 of 3 cells\)$/m);
   });
 
-  it('gives an incompatible cell the verdict "refused" and exit code 0, or 2 in strict mode', () => {
+  it("gives an incompatible cell a non-zero exit code only in strict mode", () => {
     const [, , cell] = matrix(skewed).cells;
     assert.ok(cell !== undefined);
     const judged = judgeRefused(cell.refused, false);
@@ -132,7 +132,7 @@ describe("compatibility check of matrix cells", () => {
     assert.equal(judgeRefused(cell.refused, true).exitCode, 2);
   });
 
-  it("fails a run because of incompatible cells only if no other cell passed", () => {
+  it("tolerates incompatible cells in a run as long as another cell passes", () => {
     const refused = { verdict: "refused" as const, exitCode: 0 };
     const passed = { verdict: "passed" as const, exitCode: 0 };
     assert.equal(runExitCode([refused, passed]), 0);

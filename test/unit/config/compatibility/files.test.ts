@@ -150,7 +150,7 @@ const files: Readonly<Record<string, Written>> = {
 
 describe("compatibility checking of a cluster file", () => {
   for (const { id } of clusterRules) {
-    it(`reports the rule "${id}" and lets the "allow" key override it`, () => {
+    it(`reports a violation of "${id}" that the "allow" key can override`, () => {
       const written = files[id];
       assert.ok(written !== undefined, "every rule has a file");
       const spec = cluster(clusterFile(`${written.keys}\nallow: [${id}]`));

@@ -588,7 +588,7 @@ describe("the compatibility rule set", () => {
     assert.match(ruleIdRule("x")?.cure ?? "", /the id that a refusal names/);
   });
 
-  it("suggests different remedies for renamed, newer, removed and misplaced flags", () => {
+  it("suggests a fix that depends on why a MESOS_* variable matches no flag", () => {
     const cureOf = (scene: Scene): string =>
       notesFor(scene).find(({ rule }) => rule === "env-no-flag")?.cure ?? "";
     assert.match(
