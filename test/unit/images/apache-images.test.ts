@@ -11,7 +11,7 @@ const matrix = (mesos: string, source: string): string =>
   `apiVersion: mesos-matrix/v1\nkind: Matrix\ncluster: { ${source} }\naxes: { mesos: ${mesos} }\ntest: { command: [x] }\n`;
 
 describe('the list of releases available as "image: apache"', () => {
-  it("contains known versions in order, each with a distinct checksum", () => {
+  it("lists only known versions, in release order and with distinct checksums", () => {
     const versions = apacheVersions();
     const order = allVersions().map(({ tag }) => tag);
     assert.deepEqual(
@@ -30,7 +30,7 @@ describe('the list of releases available as "image: apache"', () => {
 });
 
 describe("default image source", () => {
-  it('prefers Clusterd packages, then a known registry image, then "image: apache"', () => {
+  it('prefers Clusterd packages to registry images, and registry images to "image: apache"', () => {
     const kinds = (version: string): string[] => {
       const { masters, agents } = cluster(clusterFile(`mesos: "${version}"`));
       return [masters, ...agents].map(({ image }) => image.kind);
@@ -104,7 +104,7 @@ describe("version range filtering by image source", () => {
     assert.deepEqual(versionsOf(text), ["1.4.3"]);
   });
 
-  it("rejects a range that matches no available image, and suggests the nearest release", () => {
+  it("suggests the nearest release if no available image matches the range", () => {
     const [problem] = refusals(() =>
       parseMatrix(matrix('">=1.2 <1.4"', "mesos: { image: apache }"), "m.yaml"),
     );
@@ -120,7 +120,7 @@ describe("pipSettings", () => {
     read: (file) => (files[file] === undefined ? undefined : Buffer.from(files[file])),
   });
 
-  it("merges pip's config files in order, then the environment variables", () => {
+  it("merges pip's config files in order before applying the environment variables", () => {
     const files = {
       "/etc/pip.conf": "[global]\nindex-url = http://a.example/simple\ntimeout = 5\n",
       "/home/jane/.config/pip/pip.conf":

@@ -50,7 +50,7 @@ describe("HAProxy bridge status page", () => {
     assert.match(page.text, /^starting/);
   });
 
-  it("escapes ids, labels and errors", async () => {
+  it("escapes HTML in ids, labels and error messages", async () => {
     const evil = '<script>alert("1")</script>';
     const refused = [{ app: evil, why: `label ${evil}` }];
     const lastError = { at: "2026-01-31T12:00:00.000Z", text: evil };
@@ -59,7 +59,7 @@ describe("HAProxy bridge status page", () => {
     assert.match(page?.text ?? "", /&lt;script&gt;/);
   });
 
-  it("serves HAProxy's configuration at marathon-lb's path, and no other file", async () => {
+  it("serves only the HAProxy config file, at the same path that marathon-lb uses", async () => {
     const [config, none] = await pages(fresh, ["/_haproxy_getconfig", "/etc/passwd"]);
     assert.equal(config?.text, "global\n");
     assert.equal(none?.code, 404);

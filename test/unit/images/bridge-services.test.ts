@@ -47,7 +47,7 @@ const text = (apps: object[], tasks: object[]): string =>
   haproxyConfig(discover(apps, tasks).services, settings).text;
 
 describe("HAProxy bridge service discovery", () => {
-  it("routes each app's service port to its running tasks if the app is in a configured group", () => {
+  it("routes service ports to the running tasks of apps in the configured groups", () => {
     const { services } = discover(
       [
         app("/web", {}),
@@ -69,7 +69,7 @@ describe("HAProxy bridge service discovery", () => {
     );
   });
 
-  it("finds service ports in the format of every Marathon release", () => {
+  it("reads service ports from the app format of every Marathon release", () => {
     const bare = { portDefinitions: undefined };
     const { services } = discover(
       [
@@ -101,7 +101,7 @@ describe("HAProxy bridge service discovery", () => {
     );
   });
 
-  it("omits unhealthy tasks, even while a new Marathon leader has no health check results", () => {
+  it("keeps excluding unhealthy tasks while a new Marathon leader has no health check results", () => {
     const checked = app("/web", {}, { healthChecks: [{ protocol: "HTTP" }] });
     const alive = task({ app: "/web", healthCheckResults: [{ alive: true }] });
     const dead = task({ app: "/web", port: 31_001, healthCheckResults: [{ alive: false }] });
@@ -222,7 +222,7 @@ describe("HAProxy bridge settings validation", () => {
     ...{ httpPort: 80, statsPort: 9090, pagePort: 9091 },
   };
 
-  it("rejects an unknown key and an empty Marathon list", () => {
+  it("rejects settings with an unknown key or an empty list of Marathon instances", () => {
     assert.equal(readSettings(JSON.stringify(good)).mode, "events");
     assert.throws(() => readSettings(JSON.stringify({ ...good, marathon: "x" })), /marathon/);
     assert.throws(() => readSettings(JSON.stringify({ ...good, marathons: [] })), /marathons/);

@@ -38,7 +38,7 @@ describe("image build context", () => {
 
 // The hard-coded names below are the image names that release 0.1 (24683eb) generates for the same input.
 describe("naming of locally built images", () => {
-  it("does not reuse image names from release 0.1, whose images may have wrong file modes", () => {
+  it("avoids the names used by release 0.1, because those images may have incorrect file modes", () => {
     const context = { name: "x", files: { a: "unread" }, known: { a: "a" }, args: { BASE: "sha256:1" } };
     assert.notEqual(buildReference(context), "mesos-matrix/x:6964bbfeab3d");
   });

@@ -65,7 +65,7 @@ ERROR: failed to build: failed to solve: process "/bin/sh -c ./install.sh && tru
     );
   });
 
-  it("keeps the last 20 lines, truncating them and removing control characters", () => {
+  it("shows only the last 20 lines of output, truncated and stripped of control characters", () => {
     const lines = Array.from({ length: 50 }, (_, i) => `line ${i}`);
     const stdout = ["Step 1/1 : RUN x", ...lines, "\u001B]0;title\u0007a\bb", "x".repeat(5000)].join("\n");
     const shown = read(stdout, "returned a non-zero code: 1").message.split("\n").slice(2);

@@ -119,7 +119,7 @@ describe("Docker proxy API server", () => {
     return [answer.statusCode, await text(answer)];
   };
 
-  it("rewrites create and inspect calls, and passes other calls through unchanged", async () => {
+  it("rewrites only the calls that create a container or inspect a container or image", async () => {
     assert.deepEqual(await ask("POST", "/v1.18/containers/create", "body"), [200, "BODY"]);
     assert.deepEqual(await ask("GET", "/containers/x/json"), [200, "nothing as asked"]);
     assert.deepEqual(await ask("GET", "/images/my/web:1/json"), [200, "nothing left out"]);
@@ -135,7 +135,7 @@ describe("Docker proxy API server", () => {
     assert.deepEqual(seen, asked);
   });
 
-  it("opens a container's ports before starting it, or else returns a Docker API error", async () => {
+  it("starts a container only after its ports have been opened successfully", async () => {
     assert.deepEqual(await ask("POST", "/containers/x/start"), [200, "nothing"]);
     assert.deepEqual(await ask("POST", "/containers/wrong/start"), [404, "nothing"]);
     const started = ["before x", "POST /containers/x/start"];

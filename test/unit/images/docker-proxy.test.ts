@@ -25,8 +25,8 @@ const bridge = (HostConfig: CreateRequest["HostConfig"]): CreateRequest =>
     .request;
 
 /**
- * Returns what `docker inspect` would show for a container created by this request. Its ports are published
- * on 40001, 40002 and so on.
+ * Returns what `docker inspect` would show for a container created by this request. The container's ports are
+ * published on 40001, 40002 and so on.
  */
 function createdContainer({ HostConfig, Labels }: CreateRequest): Container {
   const ports = Object.entries(HostConfig?.PortBindings ?? {}).map(([name, of], i) => [
@@ -50,7 +50,7 @@ function createdContainer({ HostConfig, Labels }: CreateRequest): Container {
 }
 
 describe("Docker proxy task rewriting", () => {
-  it("attaches a HOST-mode task to its agent's network and drops conflicting settings", () => {
+  it("moves a task that requests host networking onto its agent's network", () => {
     const asked = {
       Image: "web",
       Hostname: "",
@@ -83,7 +83,7 @@ describe("Docker proxy task rewriting", () => {
     ]);
   });
 
-  it("forwards an agent's ports to a BRIDGE task through ports published on the gateway", () => {
+  it("publishes a bridge-mode task's ports on the gateway, so that the agent can forward to them", () => {
     const task = createdContainer(
       bridge({
         PortBindings: {
@@ -114,7 +114,7 @@ describe("Docker proxy task rewriting", () => {
     assert.deepEqual(portsOf(createdContainer(request)), []);
   });
 
-  it("leaves a task on a user-defined network unchanged, apart from a label", () => {
+  it("changes only the labels of a task that uses a user-defined network", () => {
     const asked = { Image: "web", Cmd: ["a"], HostConfig: { NetworkMode: "own", Binds: ["/a:/b"] } };
     const { request } = taskRequest(asked, settings);
     assert.deepEqual(request, { ...asked, Labels: { "mesos-matrix.task-of": "c-agent-1" } });
@@ -164,7 +164,7 @@ const answers = {
 };
 
 describe("Docker proxy inspect response rewriting", () => {
-  it("fills in the image fields that Mesos reads, for engines 20.10 to 29", () => {
+  it("adds the image fields that Mesos needs to responses from Docker Engine 20.10 to 29", () => {
     const config = { Cmd: ["sh"], Entrypoint: null, Env: null };
     for (const [engine, image] of Object.entries(answers)) {
       const ContainerConfig = engine === "Engine 20.10" ? answers[engine].ContainerConfig : config;
@@ -205,7 +205,7 @@ describe("orphaned task detection after an agent exits", () => {
 });
 
 describe("Docker proxy request handling", () => {
-  it("classifies requests in every API version", () => {
+  it("classifies a request correctly regardless of its API version", () => {
     const kind = (line: string): string => kindOf(`${line} HTTP/1.1\r\n\r\n`);
     assert.equal(kind("POST /v1.18/containers/create?name=x"), "create");
     assert.equal(kind("POST /containers/create"), "create");

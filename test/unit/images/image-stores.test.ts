@@ -24,7 +24,7 @@ describe("containerd image store support", () => {
 
   /**
    * Installs a fake docker client that chooses its response by matching the start of its arguments. The file
-   * `loaded` exists once an image has been loaded.
+   * `loaded` is created when the client loads an image.
    */
   const client = (answers: Readonly<Record<string, string>>): void => {
     const cases = Object.entries(answers).map(([words, answer]) => `"${words}"*) ${answer} ;;`);
@@ -66,7 +66,7 @@ describe("containerd image store support", () => {
     assert.deepEqual([found.id, found.source], ["sha256:d0", "engine"]);
   });
 
-  it("returns the new id of an image that was copied from an engine with the classic image store", async () => {
+  it("returns an image's new id after copying it from the classic store to a containerd store", async () => {
     client({
       "image inspect": print(classic),
       "save my/mesos:1": "echo archive",

@@ -9,7 +9,7 @@ import { placeOf } from "../../../automation/images/registry/tags";
 import { isTagOf, vendorTags } from "../../../mesos/images/images";
 
 describe("vendor image tag lookup", () => {
-  it("uses the known tag for a version, or else derives one from the vendor's naming scheme", () => {
+  it("derives a tag from the vendor's naming scheme if no tag is known for the version", () => {
     assert.deepEqual(vendorTags("mesosphere", "master", "0.28.2"), {
       repository: "mesosphere/mesos-master",
       tags: ["0.28.2-2.0.27.ubuntu1404"],
@@ -72,7 +72,7 @@ describe("registry login", () => {
       return Promise.resolve(Object.keys((JSON.parse(text) as { auths: object }).auths));
     });
 
-  it("stores the login under the registry's host, or under the legacy index URL for Docker Hub", async () => {
+  it("stores credentials under the key that Docker expects for each registry", async () => {
     for (const address of ["docker.io", "index.docker.io", "docker.io/my"])
       assert.deepEqual(await keyOf(address), ["https://index.docker.io/v1/"], address);
     assert.deepEqual(await keyOf("registry.example.com:5000/mirror"), ["registry.example.com:5000"]);

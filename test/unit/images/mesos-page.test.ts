@@ -65,7 +65,7 @@ describe("master web UI", () => {
     }
   });
 
-  it("lists all tasks newest first, and groups unreachable tasks with finished ones", () => {
+  it("lists running and ended tasks separately, newest first", () => {
     const framework = {
       tasks: [task("old", 1), task("new", 2)],
       completed_tasks: [task("done", 3)],
@@ -106,7 +106,7 @@ describe("master web UI", () => {
     assert.equal(page.placeFrom("#"), undefined);
   });
 
-  it("formats resources and sizes readably", () => {
+  it("formats resources and sizes in a human-readable form", () => {
     assert.equal(
       page.inWords({ disk: 10, ports: "[1-2]", mem: 2048, cpus: 0.1 + 0.2 }),
       "0.3 cpus, 2 GB mem, 10 MB disk",

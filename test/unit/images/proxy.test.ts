@@ -11,7 +11,7 @@ describe("proxy configuration for downloads", () => {
     assert.deepEqual(proxySettings({ no_proxy: "corp", http_proxy: " " }, { noProxy: "x" }).env, {});
   });
 
-  it("sets both upper- and lower-case variables, and bypasses the proxy for loopback", () => {
+  it("sets each proxy variable in both upper and lower case", () => {
     assert.deepEqual(proxySettings({ HTTP_PROXY: "proxy:3128", NO_PROXY: ".corp, localhost" }).env, {
       http_proxy: "http://proxy:3128",
       HTTP_PROXY: "http://proxy:3128",
@@ -42,7 +42,7 @@ describe("proxy configuration for downloads", () => {
       assert.ok(!loopback(address), address);
   });
 
-  it("replaces a loopback proxy address with the host's name if the Docker engine runs in a VM", () => {
+  it("replaces a loopback proxy address with host.docker.internal if the engine runs in a VM", () => {
     const { env, loopback } = proxySettings(
       { http_proxy: "http://a:b@localhost:1" },
       undefined,

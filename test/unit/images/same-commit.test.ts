@@ -47,7 +47,7 @@ describe("handling of Mesos tags that point to the same commit", () => {
     assert.equal(candidates.filter((tag) => apacheLibrary(tag) !== undefined).length, 14);
   });
 
-  it('lists in candidates.yaml every release candidate that is available as "image: apache"', () => {
+  it('checks that candidates.yaml lists every release candidate available as "image: apache"', () => {
     const { cells } = loadMatrixFile(join(packageRoot, "test", "releases", "candidates.yaml"));
     assert.deepEqual(
       cells.map(({ coordinates }) => coordinates.mesos),
@@ -55,7 +55,7 @@ describe("handling of Mesos tags that point to the same commit", () => {
     );
   });
 
-  it("tries a version's own image tag first, then the tag of another version with the same commit", () => {
+  it("tries a version's own image tag before the tag of another version with the same commit", () => {
     const tags = (version: string): readonly string[] => vendorTags("mesosphere", "master", version).tags;
     assert.deepEqual(tags("0.22.1-rc6"), ["0.22.1-rc6", "0.22.1-1.0.ubuntu1404"]);
     assert.deepEqual(tags("1.0.1"), ["1.0.1-2.0.93.ubuntu1404", "1.0.1-1.0.90.rc1.ubuntu1404"]);

@@ -29,7 +29,7 @@ describe("schema 1 image conversion", () => {
     assert.doesNotMatch(registriesConf("quay.io", engine), /mirror/);
   });
 
-  it("falls back to the user's proxy if docker info masks the credentials of the engine's proxy", () => {
+  it("uses the user's proxy settings if \"docker info\" hides the password of the engine's proxy", () => {
     const users = proxySettings({ https_proxy: "http://ann:secret@proxy:3128" });
     const proxy = (HttpsProxy: string): string | undefined => proxyFor({ HttpsProxy }, users).env.https_proxy;
     assert.equal(proxy(""), undefined);

@@ -45,7 +45,7 @@ describe("MesosCluster settings parsing", () => {
     rmSync(scratch, { recursive: true });
   });
 
-  it("accepts the same keys as a cluster file, with outputs and promises at any depth", async () => {
+  it("accepts Pulumi outputs and promises at any depth in the settings", async () => {
     const given = await spec({
       name: "demo",
       mesos: pulumi.output("1.11.0"),
@@ -107,7 +107,7 @@ describe("MesosCluster settings parsing", () => {
     );
   });
 
-  it("accepts a host list that is a Pulumi secret, and writes its private key to a 0600 file", async () => {
+  it("writes the private key from a secret host list to a file with mode 0600", async () => {
     const hosts = pulumi.secret([{ address: "192.0.2.10", privateKey: "planted" }]);
     const { target } = await spec({ mesos: "1.11.0", target: { kind: "ssh", hosts } });
     assert.ok(target.kind === "ssh");

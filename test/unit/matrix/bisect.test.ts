@@ -34,7 +34,7 @@ test: { command: [npm, test] }
 
 const never = (): boolean => false;
 
-/** Bisects with verdicts from a function instead of real clusters, and records the versions tested. */
+/** Runs a bisection in which a callback supplies the verdicts, so that no real clusters are needed. */
 async function search(
   verdictOf: (version: string) => CellResult["verdict"],
   change: Partial<BisectOptions> = {},
@@ -76,7 +76,7 @@ const from =
     atLeast(version, first) ? "failed" : "passed";
 
 describe("bisect", () => {
-  it("never lists the same commit twice between a good and a bad version", () => {
+  it("never includes two versions with the same commit in the search range", () => {
     const tags = allVersions().filter(({ kind }) => kind !== "clusterd");
     for (const [i, good] of tags.slice(0, -2).entries()) {
       for (const bad of [tags[i + 2]!, tags.at(-1)!]) {
@@ -95,7 +95,7 @@ describe("bisect", () => {
     assert.ok(!versions.includes("1.4.1"), versions.join());
   });
 
-  it("tests only the versions that have an image, and lists the skipped versions", async () => {
+  it("skips the versions that have no image and lists them in the output", async () => {
     const printed: string[] = [];
     const { result, versions } = await search(
       from("1.8.0-rc1"),
@@ -145,7 +145,7 @@ describe("bisect", () => {
     );
   });
 
-  it("prints the remedy of a likely cause on its own line", async () => {
+  it("prints the suggested fix on its own line below the likely cause", async () => {
     const { result } = await search(from("1.7.3"), { good: "1.7.2", bad: "1.7.3" });
     const tested = result.tested.map((one) => ({ ...one, cause: "/state.json is gone\n  use /state" }));
     assert.match(
@@ -214,7 +214,7 @@ describe("bisect", () => {
     );
   });
 
-  it("skips refused or unavailable versions, and reports the range that contains the change", async () => {
+  it("narrows the change down to a range if some versions are incompatible or unavailable", async () => {
     const { result } = await search((version) =>
       ["1.7.3", "1.8.0-rc1", "1.8.0-rc2"].includes(version) ? "error" : from("1.8.0-rc1")(version),
     );
@@ -227,7 +227,7 @@ describe("bisect", () => {
     assert.match(printed, /^– {2}1\.7\.3 +left out +because of 1\.7\.3$/m);
   });
 
-  it("warns if the test is flaky on a version next to the change", async () => {
+  it("warns that the answer is uncertain if the test is flaky on an adjacent version", async () => {
     const { result } = await search((version) =>
       version === "1.7.3" ? "flaky" : from("1.8.0-rc1")(version),
     );
@@ -289,7 +289,7 @@ describe("bisect", () => {
     assert.equal(interrupted.result.exitCode, 130);
   });
 
-  it("includes Clusterd releases only if the good or bad version is one of them", () => {
+  it("includes Clusterd releases only if --good or --bad names a Clusterd release", () => {
     const series = (good: string, bad: string): string[] =>
       seriesBetween(good, bad).map(({ version }) => version);
     assert.deepEqual(series("1.11.0", "1.11.0-0.4.0"), [
@@ -316,7 +316,7 @@ describe("bisect", () => {
     );
   });
 
-  it('is ignored when "--rerun failed" looks for the previous run', async () => {
+  it('does not count as the previous run for "--rerun failed"', async () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     const keep = (report: RunReport, seconds: number): RunReport => {
       const file = path.join(folder, report.run, "report.json");
@@ -360,7 +360,7 @@ describe("bisect", () => {
     }
   });
 
-  it("detects changes to git-ignored settings and packages, except those made by a test run", async () => {
+  it("detects changes to git-ignored settings and packages unless a test run made them", async () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     const write = (name: string, seconds: number): void => {
       const file = path.join(folder, name);
@@ -462,7 +462,7 @@ describe("bisect", () => {
   });
 });
 
-/** Builds one single-cell report for each version and verdict. List the newest run first. */
+/** Builds one single-cell report for each version and verdict. Callers must pass the newest run first. */
 async function reports(
   ...verdicts: readonly (readonly [version: string, CellResult["verdict"]])[]
 ): Promise<RunReport[]> {

@@ -46,7 +46,7 @@ describe("readJunit", () => {
     }
   });
 
-  it("does not expand custom entities, and truncates long texts", () => {
+  it("guards against entity expansion and oversized failure messages", () => {
     const bomb = `<!DOCTYPE t [<!ENTITY a "aaaa"><!ENTITY b "&a;&a;">]><testsuite name="s"><testcase name="x"><failure>&b;</failure></testcase></testsuite>`;
     assert.throws(() => read(bomb), /is not well-formed XML/);
     const long = `<testsuite name="s"><testcase name="x"><failure message="${"m".repeat(9000)}">${"d".repeat(90_000)}</failure></testcase></testsuite>`;
@@ -61,7 +61,7 @@ describe("collectTests", () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
   const write = (name: string, text: string): void => writeFileSync(path.join(folder, name), text);
 
-  it("merges JUnit files, and warns about an invalid one without losing the others", () => {
+  it("warns about an invalid JUnit file but still merges the valid ones", () => {
     mkdirSync(path.join(folder, "deep"));
     write(
       "a.xml",

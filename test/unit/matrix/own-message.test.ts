@@ -138,7 +138,7 @@ const noScheme = `    def run():
 >       requests.get("10.0.0.1:5050/state")
 E       requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'`;
 
-/** Output from pytest for a failed comparison. One of the lines that start with `E` is otherwise empty. */
+/** Output from pytest for a failed comparison. It includes a line that contains only the `E` prefix. */
 const compared = `E       AssertionError: ended as TASK_FAILED
 E       assert 'TASK_FAILED' == 'TASK_FINISHED'
 E
@@ -275,7 +275,7 @@ FAIL`;
     assert.equal(messageOf(two), "TestOne: x_test.go:23: no offer\nTestTwo: x_test.go:23: TASK_ERROR");
   });
 
-  it("extracts pytest's full error for a single failure, or one line each for several failures", () => {
+  it("extracts pytest's full error if one test failed, and one line per test if several failed", () => {
     assert.equal(
       messageOf(pytest(["test_hello", noScheme])),
       "test_hello: requests.exceptions.InvalidSchema: No connection adapters were found for '10.0.0.1:5050/state'",
@@ -442,7 +442,7 @@ Timeout::Error: execution expired
     assert.equal(messageOf(rspec), 'a task ends: expected: "TASK_FINISHED" got: nil');
   });
 
-  it("extracts the failed GoogleTest check, or else ctest's summary", () => {
+  it("extracts the failed GoogleTest assertion, falling back to ctest's output", () => {
     const ctest = (output: string, how = "Failed"): string => `    Start 1: Run.Ends
 1/1 Test #1: Run.Ends ....***${how}    6.20 sec
 ${output}

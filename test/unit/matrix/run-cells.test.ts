@@ -11,7 +11,7 @@ const endless = { slots: 100, memory: Number.POSITIVE_INFINITY };
 /** Lets all pending promise callbacks run. */
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A set of fake jobs that finish only when the test ends them. Tracks which jobs have started and are running. */
+/** Tracks a set of fake jobs, each of which keeps running until the test tells it to finish. */
 class FakeJobs {
   readonly started: number[] = [];
   readonly #ends = new Map<number, () => void>();
@@ -75,7 +75,7 @@ describe("runQueued", () => {
     });
   }
 
-  it("never exceeds the memory limit, but runs an oversized job alone", () =>
+  it("exceeds the memory limit only for an oversized job that runs alone", () =>
     fc.assert(
       fc.asyncProperty(
         fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 12 }),
@@ -102,7 +102,7 @@ describe("runQueued", () => {
       ),
     ));
 
-  it("starts no more jobs after an error, and rejects once the running jobs have finished", async () => {
+  it("stops starting jobs after an error but waits for running jobs before rejecting", async () => {
     const shop = new FakeJobs();
     const all = [0, 1, 2].map((id) => ({ id, memory: 1 }));
     let rejected = false;
@@ -225,7 +225,7 @@ describe("runCells", () => {
     );
   });
 
-  it("stops at the first failed cell if failFast is set, but not at a flaky or incompatible one", async () => {
+  it("stops at the first real failure if failFast is set, ignoring flaky and incompatible cells", async () => {
     const refused: Scripted = {
       ...scripted(0),
       decided: { verdict: "refused", reason: "rule", exitCode: 0 },
@@ -285,7 +285,7 @@ describe("runCells", () => {
 });
 
 describe("longestFirst", () => {
-  it("puts cells that have never run first, and sorts the rest by descending duration", () => {
+  it("sorts cells by descending duration, with cells that have never run at the front", () => {
     const cell = (displayName: string): { displayName: string } => ({ displayName });
     const names = ["a", "b", "new", "c", "d", "never ran"].map(cell);
     const earlier = runReport([

@@ -64,7 +64,7 @@ describe("the --only option", () => {
     ]);
   });
 
-  it("lists the valid values if nothing matches, and suggests the right axis", () => {
+  it("suggests valid axes or values if a filter matches no cell", () => {
     assert.equal(
       refusal({ only: ["mesos=2.*"] }),
       'command line: --only: "mesos=2.*" matches none of the 6 cells\n  mesos is 1.7.1, 1.8.0-rc3 or 1.8.1; marathon is 1.6.549 or 1.8.222',
@@ -126,7 +126,7 @@ describe("the --rerun failed option", () => {
     assert.equal(total, 3);
   });
 
-  it("is rejected if everything passed", () => {
+  it("is rejected if every cell passed in the previous run", () => {
     const good = runReport(cells.map((cell, i) => placedCell(cell.coordinates, i, "passed")));
     assert.match(refusal({ failedIn: good }), /no cell of the run 0a1b2c3d failed.*\n.*leave --rerun out/);
     assert.match(

@@ -21,7 +21,7 @@ const past = "2026-01-31T11:59:59.000Z";
 const future = "2026-01-31T12:00:01.000Z";
 
 describe("maintenance of reusable clusters", () => {
-  it("resets a cluster only if it has been used and its reset is due", () => {
+  it("resets a used cluster only when its scheduled reset time has passed", () => {
     assert.equal(dueMaintenance({ state: "used", idleUntil: future, resetAt: future }, now), undefined);
     assert.equal(dueMaintenance({ state: "used", idleUntil: future, resetAt: past }, now), "reset");
     assert.equal(dueMaintenance({ state: "ready", idleUntil: future, resetAt: past }, now), undefined);
@@ -40,7 +40,7 @@ describe("maintenance of reusable clusters", () => {
 });
 
 describe("eviction order of reusable clusters", () => {
-  it("evicts clusters from other matrices before clusters that the current run can reuse", () => {
+  it("evicts other matrices' clusters first, because the current run cannot reuse them", () => {
     const idle = ["own 1", "other 4", "own 3", "other 2"].map((name) => ({ name, lastUsed: name.slice(-1) }));
     assert.deepEqual(
       evictionOrder(idle, ({ name }) => name.startsWith("own")).map(({ name }) => name),
@@ -139,7 +139,7 @@ describe("the report of a run with --reuse", () => {
     }
   });
 
-  it("suggests a down command with the cluster's name rather than its cell's folder name", () => {
+  it("uses the cluster's name, not the cell's folder name, in the suggested \"down\" command", () => {
     assert.match(verdictTable(reportOf({})), /mesos-matrix down warm-0$/m);
   });
 });

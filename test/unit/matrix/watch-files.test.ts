@@ -106,7 +106,7 @@ describe("project file watcher", () => {
     assert.deepEqual(await changes(), ["created a"]);
   });
 
-  it("reports an atomic save as one modification, and ignores mode changes", async () => {
+  it("reports an atomic save as a single modification", async () => {
     write("src/a");
     await watch();
     for (const text of ["first", "second"]) {

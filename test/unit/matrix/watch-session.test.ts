@@ -6,8 +6,8 @@ import type { Verdict } from "../../../automation/report/run-report";
 import { Scratch } from "../../e2e/harness";
 
 /**
- * A test harness for watch mode that calls `test` on each rerun. `test` may change files, and returns the
- * verdict of each cell.
+ * A test harness for watch mode. On each run it calls the `test` callback, which may change files and
+ * return the verdict of each cell.
  */
 class Watched {
   readonly session = new WatchSession("matrix.yaml");
@@ -73,7 +73,7 @@ describe("WatchSession", () => {
     assert.deepEqual(watched.outputs, ["log-1"]);
   });
 
-  it("reruns only once if the test itself rewrites a file, and then ignores that file", async () => {
+  it("ignores a file that the test itself keeps rewriting, after one extra run", async () => {
     const watched = new Watched((self) => self.change("results"));
     assert.equal(await watched.count(), 2);
     assert.equal(watched.rounds[0]?.superseded.aborted, false);
@@ -84,7 +84,7 @@ describe("WatchSession", () => {
     assert.deepEqual([watched.outputs, watched.rounds[2]?.changed], [["results"], ["source"]]);
   });
 
-  it("stops ignoring a file once a run leaves it unchanged", async () => {
+  it("watches an ignored file again once a test run no longer modifies it", async () => {
     const watched = new Watched((self, n) => ([1, 2, 4].includes(n) ? self.change("source") : undefined));
     for (const rounds of [2, 3]) {
       assert.equal(await watched.count(), rounds);

@@ -3,8 +3,8 @@ import { compare } from "../../../automation/preview/agreement";
 import type { PulumiOperation } from "../../../automation/preview/pulumi";
 
 /**
- * Compares a prediction of "no change" with a Pulumi preview that updates the given properties of the readiness
- * command.
+ * Returns the comparison for a case in which no change was predicted, but Pulumi's preview updates the given
+ * properties of the readiness command.
  */
 function unexplained(...properties: string[]): ReturnType<typeof compare> {
   const type = "command:local:Command";

@@ -71,7 +71,7 @@ describe("Markdown preview", () => {
     assert.match(text, /@everyone/);
   });
 
-  it("collapses all but the first twenty changes to stay within the size limit for comments", () => {
+  it("stays within the comment size limit even if there are hundreds of changes", () => {
     const many = Array.from({ length: 500 }, (_, i) =>
       change(`agents[${i}]`, `rack:a -> rack:${"b".repeat(200)}`),
     );
@@ -141,7 +141,7 @@ describe("previewExitCode", () => {
   it("returns 0 for any change without --detailed-exitcode", () => {
     assert.equal(previewExitCode(dangerous, false), 0);
   });
-  it("returns 0 (no change), 10 (changes) or 11 (dangerous changes) with --detailed-exitcode", () => {
+  it("distinguishes no change (0), changes (10) and dangerous changes (11) with --detailed-exitcode", () => {
     assert.deepEqual(
       [report([]), confirmed, dangerous].map((one) => previewExitCode(one, true)),
       [0, 10, 11],
@@ -164,7 +164,7 @@ describe("matrix preview", () => {
       ),
     );
 
-  it("lists the cells that were added, were removed or became incompatible, with reasons", () => {
+  it("explains which cells were added, removed or made incompatible", () => {
     const { cells, total } = compareMatrices(
       of('"0.28.3", "1.0.4", "1.1.1"', "1.0.4"),
       of('"1.0.4", "1.1.1", "1.3.0"'),
@@ -221,7 +221,7 @@ describe("matrix preview", () => {
     );
   });
 
-  it("reports no change between an unnamed matrix and its committed version or a copy", async () => {
+  it("reports no change if an unnamed matrix is compared with an identical commit or file", async () => {
     const folder = mkdtempSync(join(tmpdir(), "mesos-matrix-test-"));
     const home = process.cwd();
     process.chdir(folder);

@@ -25,7 +25,7 @@ describe("the readiness check while Marathon restarts", () => {
   const info = { leader: addressOf("marathon-1"), frameworkId: "f" };
 
   /**
-   * Evaluates the readiness of a healthy cluster that has master-2 as its leader and one active framework. `change`
+   * Checks the readiness of a healthy cluster in which master-2 is the leader and one framework is active. `change`
    * overrides the observed state of Marathon.
    */
   const readinessWith = (change: Partial<NodeObservation>): Judgement =>
@@ -43,7 +43,7 @@ describe("the readiness check while Marathon restarts", () => {
       })),
     );
 
-  it("keeps waiting if Marathon exits after a failover, but gives up if Marathon cannot start", () => {
+  it("tolerates Marathon exiting after a failover, but not Marathon failing to start", () => {
     const dead = (exitCode: number, status = "restarting"): number =>
       readinessWith({ healthy: false, container: { ...running, status, exitCode, restarts: 7 } }).dead.length;
     assert.deepEqual([dead(103), dead(104), dead(101)], [0, 0, 0]);
@@ -60,7 +60,7 @@ describe("the readiness check while Marathon restarts", () => {
     assert.deepEqual(missing("https://mesos.example/"), []);
   });
 
-  it("hides socket error details in progress output, but includes them in the failure message", () => {
+  it("shows socket error details in the failure message but not in progress output", () => {
     const errors = ["connect ECONNREFUSED 127.0.0.1:32793", "socket hang up", "read ECONNRESET"];
     const all = errors.map((error) => readinessWith({ healthy: false, marathon: undefined, error }));
     assert.deepEqual(
@@ -114,7 +114,7 @@ describe("the readiness check while Marathon restarts", () => {
 });
 
 describe("marathonSessionSeconds", () => {
-  it("returns the session timeout plus one tick, within ZooKeeper's limits", () => {
+  it("adds one ZooKeeper tick to the session timeout after clamping it to ZooKeeper's limits", () => {
     const seconds = (timings: ClusterSpec["timings"], flags = {}): number => {
       const own = planCluster(clusterSpec({ timings, marathon: marathon({ flags }) }), planInputs());
       return marathonSessionSeconds(
@@ -137,7 +137,7 @@ describe("preview of a change to the masters", () => {
     return changes.flatMap((change) => change.consequences.map(({ text }) => text)).join("\n");
   };
 
-  it("warns that Marathon restarts if the cluster has Marathon", () => {
+  it("warns about a Marathon restart only if the cluster includes Marathon", () => {
     assert.match(
       consequences(spec),
       /Marathon exits when the leading master changes, and is back within about a minute/,

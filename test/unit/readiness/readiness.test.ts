@@ -137,7 +137,7 @@ describe("readiness check", () => {
     );
   });
 
-  it("gives up on a container that stays down or keeps crashing, but not on a slow one", () => {
+  it("gives up on a container that has exited or keeps crashing, but waits for a slow one", () => {
     const dead = (container: NodeObservation["container"]): number =>
       judge(seen((node) => (node.key === "agent-1" ? { container, healthy: false } : {}))).dead.length;
     assert.equal(dead({ ...running, status: "exited", exitCode: 1 }), 1);
@@ -187,7 +187,7 @@ describe("waitFor", () => {
     assert.equal(ended.value, 3);
   });
 
-  it("gives up before the deadline only if the probe reports that waiting is hopeless", async () => {
+  it("stops before the deadline only if the probe reports that the condition can never be met", async () => {
     const hopeless = await waitFor(() => Promise.resolve({ state: "hopeless" as const, value: 1 }), options);
     assert.equal(hopeless.ended, "hopeless");
     const late = await waitFor(() => Promise.resolve({ state: "waiting" as const, value: 1 }), {

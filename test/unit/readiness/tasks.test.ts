@@ -61,7 +61,7 @@ describe("the readiness check that runs a task on each agent", () => {
   const resources = { cpus: 1, mem: 128 };
   const agent = { id: "a", pid: "slave(1)@10.0.0.1:5051", resources };
 
-  it("picks a role that can get both cpus and mem from the agent", () => {
+  it("picks a role for which the agent has both CPU and memory", () => {
     const reserved_resources = { web: { cpus: 1 }, db: { mem: 128 } };
     assert.equal(roleFor({ ...agent, unreserved_resources: resources, reserved_resources }), "*");
     assert.equal(roleFor({ ...agent, unreserved_resources: { cpus: 1 }, reserved_resources }), "db");
@@ -73,7 +73,7 @@ describe("the readiness check that runs a task on each agent", () => {
     assert.equal(isFull({ ...agent, resources: { cpus: 1, mem: 16 } }), false);
   });
 
-  it("requests no more resources than were offered, and preserves their reservation", () => {
+  it("requests only resources that the offer contains, keeping their reserved role", () => {
     const cpus = { name: "cpus", scalar: { value: 0.05 }, role: "db" };
     const offer = { id: { value: "o" }, agent_id: { value: "a" }, resources: [cpus] };
     const ready = { id: "t", agent: "agent-1", agentId: "a", image: undefined };

@@ -26,7 +26,7 @@ function drilled(index: number, connected: boolean) {
 describe("drill reporting", () => {
   const report = runReport([drilled(0, true), drilled(1, false)]);
 
-  it("stores the drill in report.json, and omits the key for a cell without a drill", () => {
+  it('includes the "drill" key in report.json only for cells that ran a drill', () => {
     assert.deepEqual(runReportSchema.parse(report), report);
     const [plain] = runReportSchema.parse(runReport([placedCell({}, 0, "passed")])).cells;
     assert.ok(plain !== undefined && !("drill" in plain));
@@ -54,7 +54,7 @@ describe("drill reporting", () => {
     );
   });
 
-  it("draws the timelines of the fault, leader, framework and task to scale in the HTML chart", () => {
+  it("draws the drill's timeline to scale in the HTML report", () => {
     const page = htmlReport(report);
     const chart = page.slice(page.indexOf('id="drill-cell-cell-0"'), page.indexOf('id="drill-cell-cell-1"'));
     assert.deepEqual(

@@ -43,7 +43,7 @@ describe("report file reading and writing", () => {
     return "";
   };
 
-  it("writes all four reports, and regenerates them identically from report.json", () => {
+  it("regenerates all four report files identically from report.json", () => {
     writeReports(sampleReport(), folder);
     const names = ["junit.xml", "report.html", "report.json", "report.md"];
     assert.deepEqual(readdirSync(folder).sort(), names);
@@ -53,7 +53,7 @@ describe("report file reading and writing", () => {
     assert.deepEqual(read(), first);
   });
 
-  it("preserves any text in report.json without writing raw control characters", () => {
+  it("escapes control characters in report.json without losing any text", () => {
     fc.assert(
       fc.property(hostileReports, ({ hostile }) => {
         writeReports(hostile, folder);

@@ -32,7 +32,7 @@ describe("HTML report", () => {
     assert.doesNotMatch(page, /Likely cause/);
   });
 
-  it("draws every phase of every cell to scale, with a text equivalent", () => {
+  it("draws each cell's phases to scale and also describes them in text", () => {
     const page = htmlReport(sampleReport());
     assert.equal(page.match(/<svg class="bar"/g)?.length, 2 + 24, "the scale, the images, one for each cell");
     assert.match(page, /<text x="20\.00%" y="12">20 s<\/text><text x="40\.00%" y="12">40 s<\/text>/);
@@ -55,7 +55,7 @@ describe("HTML report", () => {
     assert.ok((longest.match(/<text /g)?.length ?? 0) <= 6);
   });
 
-  it("shows failed cells first, with each failure message next to the test's last output", () => {
+  it("shows failed cells and their output before the cells that passed", () => {
     const page = htmlReport(sampleReport());
     const order = ["matrix", "why", "timeline", "passed"].map((id) => page.indexOf(`<h2 id="${id}"`));
     assert.deepEqual(
@@ -85,7 +85,7 @@ describe("HTML report", () => {
     assert.doesNotMatch(page, /\u001b/);
   });
 
-  it("needs no network access or scripts, and has a strict Content-Security-Policy", () => {
+  it("has a strict Content-Security-Policy that blocks scripts and network access", () => {
     const page = htmlReport(sampleReport());
     const policy =
       /Content-Security-Policy" content="([^"]*)"/.exec(page)?.[1]?.replaceAll("&#39;", "'") ?? "";

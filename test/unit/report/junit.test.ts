@@ -95,7 +95,7 @@ describe("JUnit report", () => {
     assert.match(textOf(cases[0], "system-out"), /is the simulator, not a real Mesos/);
   });
 
-  it('marks a failed test as "failure", a cluster problem as "error" and a cell that never ran as "skipped"', () => {
+  it('maps each cell\'s verdict to the matching JUnit element, such as "failure" or "error"', () => {
     const kindOf = (verdict: Parameters<typeof cellResult>[0]): string[] => {
       const root = parseXml(junitReport(runReport([cellResult({ ...verdict, images: [], reason: "why" })])));
       assertJunit(root);

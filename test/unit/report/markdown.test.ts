@@ -60,7 +60,7 @@ describe("Markdown report", () => {
     assert.match(text, /#### ⊘ refused: .*\n\n```text\nMarathon 1\.8\.222 needs/);
   });
 
-  it("keeps table columns intact and puts user text in code spans, whatever the input", () => {
+  it("escapes user text so that it cannot break a table or inject markup", () => {
     fc.assert(
       fc.property(hostileReports, ({ hostile, plain }) => {
         const text = markdownReport(hostile);

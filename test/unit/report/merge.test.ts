@@ -36,7 +36,7 @@ describe("mergeReports", () => {
     );
   });
 
-  it("combines the run ids and keeps the earliest start and the latest end", () => {
+  it("reports a time span that runs from the earliest shard's start to the latest shard's end", () => {
     const merged = mergeReports(
       [
         shard("s0", (index) => index < 12, { run: "bbbb", ended: "2026-01-31T12:09:00.000Z" }),
@@ -80,7 +80,7 @@ describe("mergeReports", () => {
     assert.equal(merged.exitCode, 1);
   });
 
-  it("gives exit code 1 if a shard left machines behind, even if all cells passed", () => {
+  it("gives exit code 1 if a shard failed to remove its machines, even if all cells passed", () => {
     const passed = whole.cells.filter(({ verdict }) => verdict === "passed").map(({ index }) => index);
     const half = (n: number, change: Partial<RunReport>): Shard =>
       shard(`s${n}`, (index) => passed.indexOf(index) % 2 === n, { total: passed.length, ...change });

@@ -71,7 +71,7 @@ describe("RunRecord", () => {
   const begin = (out = folder): RunRecord =>
     new RunRecord({ run: "r", matrix: "m", out, cells, total: cells.length }, handClock().read);
 
-  it("holds a valid report from the start, with unfinished cells marked as skipped", () => {
+  it("keeps a valid report on disk throughout the run, marking unfinished cells as skipped", () => {
     const record = begin();
     const verdicts = (): string[] => readReport(folder).cells.map(({ verdict }) => verdict);
     assert.deepEqual(verdicts(), ["skipped", "skipped"]);
@@ -83,7 +83,7 @@ describe("RunRecord", () => {
     assert.match(readFileSync(path.join(folder, "report.html"), "utf8"), /2 of 2 cells passed/);
   });
 
-  it("writes all reports even if no cell could start, and includes the reason", () => {
+  it("still writes the reports, including the reason, if no cell could start", () => {
     begin().abandon("not started: image mesosphere/mesos:1.7.1 is not on the Docker engine", 3);
     const report = readReport(folder);
     assert.equal(report.exitCode, 3);
@@ -104,7 +104,7 @@ describe("RunRecord", () => {
     assert.deepEqual(record.end(), readReport(folder));
   });
 
-  it("fails early, with a remedy, if its folder is not writable", () => {
+  it("fails early and suggests a fix if its folder is not writable", () => {
     const file = path.join(folder, "file");
     writeFileSync(file, "");
     assert.throws(
@@ -141,7 +141,7 @@ describe("keptFiles", () => {
     rmSync(path.dirname(folder), { recursive: true, force: true });
   });
 
-  it("lists a cell's files, and includes the end of each log if the cell did not pass", () => {
+  it("includes the end of each log only if the cell did not pass", () => {
     writeFileSync(
       path.join(folder, "test.log"),
       Array.from({ length: 100 }, (_, i) => `line ${i}\n`).join(""),

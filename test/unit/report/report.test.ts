@@ -57,7 +57,7 @@ describe("cell verdict calculation", () => {
     assert.equal(failed({ code: undefined, signal: "SIGSEGV" }), "the test was ended by SIGSEGV");
   });
 
-  it("passes a cell that tests an upgrade only if the upgrade finished", () => {
+  it("marks an upgrade test as passed only if the upgrade finished", () => {
     const step = (text: string): CellEvent => ({ at: "2026-01-01T00:00:00.000Z", source: "upgrade", text });
     const upgrade = {
       to: "1.11.0",
@@ -102,7 +102,7 @@ describe("cell verdict calculation", () => {
 });
 
 describe("verdictTable", () => {
-  it("shows the reason for each cell's verdict, and notes that the simulator was used", () => {
+  it("shows each cell's verdict and the reason for it", () => {
     const cells = [
       cell({}),
       cell({
@@ -134,7 +134,7 @@ describe("verdictTable", () => {
     assert.ok(verdictTable(report, 160).split("\n")[0]?.endsWith(longMessage));
   });
 
-  it('prints the "unknown cause" hint only once for all cells', () => {
+  it("prints a single hint if several cells failed for unknown reasons", () => {
     const cause = { id: "unknown", text: "unknown: none of the 18 known causes fits" };
     const failed = cell({ verdict: "failed", reason: "exit code 1", exitCode: 5, cause });
     const table = verdictTable(runReport([failed, { ...failed, displayName: "other" }]));

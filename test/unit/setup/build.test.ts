@@ -97,7 +97,7 @@ describe("automatic compilation before a run", () => {
   /** Returns the time of the last compilation. Every compilation rewrites the stamp file. */
   const compiledAt = (): bigint => statSync(stamp(), { bigint: true }).mtimeNs;
 
-  it("compiles a fresh clone, and recompiles only after a source file is edited", async () => {
+  it("compiles on the first run, and after that only if a source file has changed", async () => {
     assert.deepEqual(await runProgram(), { code: 0, stdout: "the first", stderr: "" });
     assert.match(readFileSync(path.join(clone, "dist/simulator.cjs"), "utf8"), /"first"/);
     const before = compiledAt();
@@ -226,8 +226,8 @@ describe("setup lock", () => {
   afterEach(() => machine[Symbol.dispose]());
 
   /**
-   * Starts processes that each increment a counter in a file. They do so slowly, so that updates would be lost if
-   * the lock did not work.
+   * Starts processes that each increment a counter in a file. Each increment is deliberately slow, so that
+   * updates would be lost if the lock did not work.
    */
   const count = (processes: number): Promise<readonly Ended[]> => {
     const code = `
@@ -253,7 +253,7 @@ describe("setup lock", () => {
     assert.equal(existsSync(path.join(machine.folder, "lock")), false);
   });
 
-  it("is taken over if it is empty or too old, even if a running process has its pid", async () => {
+  it("can be taken over if the lock file is empty or too old, even if its pid is still in use", async () => {
     machine.write("lock", "");
     assert.equal((await count(1))[0]?.code, 0);
     utimesSync(machine.write("lock", String(process.pid)), 1, 1);

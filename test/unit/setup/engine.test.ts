@@ -126,7 +126,7 @@ describe("Docker engine setup", () => {
     assert.ok(machine.calls().includes("systemctl start docker"));
   });
 
-  it("prints the install commands instead of running them unless the user is root on Debian", async () => {
+  it("prints the install commands without running them if not run as root on Debian", async () => {
     machine.program("apt-get", "");
     for (const identity of [debianUser, fedoraRoot]) {
       precondition(

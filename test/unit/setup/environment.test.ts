@@ -93,7 +93,7 @@ describe("the Pulumi environment for a repository clone", () => {
     assert.equal(PULUMI_BACKEND_URL, "file:///a%252Fb/c%23/why%3F/50%25 ü/mesos-matrix/pulumi?metadata=skip");
   });
 
-  it('still finds stacks that an earlier release saved in the wrong folder due to a "#" in the path', async () => {
+  it('finds stacks that an earlier release misplaced because the state path contains a "#"', async () => {
     ready();
     const env = { XDG_STATE_HOME: path.join(machine.folder, "job#12") };
     const stack = machine.write("job/.pulumi/stacks/mesos-matrix/old.json", "{}");
@@ -114,7 +114,7 @@ describe("the Pulumi environment for a repository clone", () => {
     assert.ok(!("PULUMI_HOME" in (await environment())));
   });
 
-  it("returns undefined before setup, or if the selected Pulumi CLI has been removed", async () => {
+  it("is undefined if setup has not run or the selected Pulumi CLI has been removed", async () => {
     assert.equal(await environment(), null);
     machine.write(
       "home/.cache/mesos-matrix/toolchain.json",
@@ -214,7 +214,7 @@ describe("the Pulumi environment for a repository clone", () => {
       }
     });
 
-    it('lets "mesos-matrix --help" and "--version" work before setup', async () => {
+    it('allows "mesos-matrix --help" and "--version" to run before setup', async () => {
       machine.write("clone/package.json", readFileSync(path.join(root, "package.json"), "utf8"));
       const script = readFileSync(path.join(root, "bin/mesos-matrix"), "utf8");
       const bare = machine.write("clone/bin/mesos-matrix", script, 0o755);

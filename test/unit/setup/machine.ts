@@ -18,7 +18,7 @@ import { packageRoot } from "../../../automation/system/paths";
 /** The root folder of the clone under test. */
 export const root = packageRoot;
 
-/** Loads one of the untyped setup modules. The caller casts the result. */
+/** Loads one of the untyped setup modules. The caller must cast the result to the right type. */
 export const load = (file: string): unknown => createRequire(path.join(root, "package.json"))(`./${file}`);
 
 /** A process's exit code and output. */

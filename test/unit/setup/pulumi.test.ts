@@ -51,7 +51,7 @@ describe("Pulumi setup", () => {
     const answers = `case "$1" in version) echo '${version}';; plugin) echo '${JSON.stringify(plugins)}';; esac`;
     return path.dirname(machine.program("pulumi", answers, folder));
   };
-  /** A fake `go` that builds instantly, but fails in the folder named by `refuses`. */
+  /** Installs a fake `go` command. Its builds succeed instantly, except in the folder named by `refuses`. */
   const fakeGo = (refuses = "nowhere"): string =>
     machine.program(
       "go",
@@ -76,7 +76,7 @@ describe("Pulumi setup", () => {
       assert.ok(!isSuitable(version), version);
   });
 
-  it("uses the first suitable CLI on PATH, with the user's own plugins", async () => {
+  it("uses the first suitable CLI on PATH together with the user's own plugins", async () => {
     const PATH = [
       pulumi("old", "v3.99.0"),
       pulumi("good", "v3.250.0"),
@@ -109,7 +109,7 @@ describe("Pulumi setup", () => {
     assert.ok(decision().pulumiRoot.startsWith(machine.cache), decision().pulumiRoot);
   });
 
-  it('downloads the CLI and plugins through the npm package "pulumi" if none is installed', async () => {
+  it('uses the "pulumi" npm package to download the CLI and plugins if no CLI is installed', async () => {
     // The fake npm installs into PULUMI_HOME/versions/VERSION/bin, as the real package does (npm pulumi
     // 3.265.0, lib/cache.js and lib/resolve.js).
     machine.program(
@@ -171,7 +171,7 @@ describe("Pulumi setup", () => {
     assert.match(again.stderr, /already there: pulumi/);
   });
 
-  it("does not rebuild on the next setup, even if toolchain.json is corrupt", async () => {
+  it("does not rebuild when setup runs again, even if toolchain.json is corrupt", async () => {
     fakeGo();
     await provide();
     assert.match((await machine.setup(debianUser, ["--only", "pulumi"])).stderr, /already there: pulumi/);
@@ -249,7 +249,7 @@ describe("Go build cache", () => {
     return path.join(machine.folder, "module");
   };
 
-  it("reuses the binary while the sources' content is unchanged", () => {
+  it("reuses the cached binary as long as the source files are unchanged", () => {
     const module = sources();
     const before = goBinaryPath(binary(module));
     utimesSync(path.join(module, "main.go"), 1, 1);

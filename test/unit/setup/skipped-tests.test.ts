@@ -49,7 +49,7 @@ describe("needsRoot", () => {
     assert.equal(countsLine(total([countsOf(0, tests)])), "4 passed, 0 failed");
   });
 
-  it("skips the tests and their hooks if the user is not root, and counts them by reason", () => {
+  it("skips tests that need root, along with their hooks, if the user is not root", () => {
     const counts = total([countsOf(1000, tests), { passed: 2, failed: 0 }]);
     assert.equal(countsLine(counts), "3 passed, 0 failed, 3 skipped");
     assert.deepEqual(skippedLines(counts), ["2 tests: needs root to boot", "1 test: needs root to mount"]);

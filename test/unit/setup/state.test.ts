@@ -70,7 +70,7 @@ describe("Pulumi passphrase setup", () => {
     assert.equal(passphrase(), first);
   });
 
-  it("fails and suggests a remedy if the passphrase file is empty", async () => {
+  it("fails and suggests a fix if the passphrase file is empty", async () => {
     machine.write("home/.config/mesos-matrix/passphrase", "");
     const { code, stderr } = await setup();
     assert.equal(code, 3);

@@ -46,7 +46,7 @@ describe("base image setup", () => {
     assert.deepEqual(machine.left("tmp"), []);
   });
 
-  it("imports nothing if creating the archive fails", async () => {
+  it("does not import an image if the archive cannot be created", async () => {
     machine.program("docker", offline);
     machine.program("debootstrap", "");
     machine.program("tar", "exit 2");

@@ -71,7 +71,7 @@ describe("test job queue", () => {
     assert.equal(overlaps.get("a")?.includes("d"), false);
   });
 
-  it("runs two lightweight jobs per core, and starts the next job when one finishes", async () => {
+  it("runs two lightweight jobs per core at a time", async () => {
     await run(["a", "b", "c", "d", "e"].map((name) => job(name)));
     assert.deepEqual([...overlaps.keys()], ["a", "b", "c", "d", "e"]);
     assert.deepEqual(overlaps.get("a")?.slice(0, 3), ["b", "c", "d"]);
@@ -102,7 +102,7 @@ describe("test job queue", () => {
     );
   });
 
-  it("runs tests that depend on the setup job only after it has succeeded", async () => {
+  it("starts the tests that depend on the setup job only after that job has succeeded", async () => {
     const setUp = (failed: number): Job => {
       const made = job("set-up", { cores: 1, setUp: true });
       return { ...made, work: async () => ({ ...(await made.work()), failed }) };
