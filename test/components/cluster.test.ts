@@ -36,7 +36,7 @@ describe("MesosCluster", () => {
     });
   });
 
-  it("creates one network, one volume per node and exactly the planned containers", () => {
+  it("creates exactly the network, volumes and containers that the plan lists", () => {
     assert.equal(of("docker:index/network:Network").length, 1);
     assert.deepEqual(
       of("docker:index/volume:Volume")
@@ -113,7 +113,7 @@ describe("MesosCluster", () => {
     }
   });
 
-  it("checks readiness once all containers exist, and repeats the check if one is replaced", () => {
+  it("runs the readiness check again whenever a container is replaced", () => {
     const readinessCheck = of(commandType).find((r) => r.name === "ready");
     assert.deepEqual(
       [...(readinessCheck!.inputs.triggers as string[])].sort(),
@@ -122,7 +122,7 @@ describe("MesosCluster", () => {
     assert.equal(readinessCheck?.inputs.stdin, JSON.stringify(plan.readiness));
   });
 
-  it("passes a secret to a container only as an uploaded file that Pulumi treats as secret", () => {
+  it("passes secrets to containers only in uploaded files that are marked as Pulumi secrets", () => {
     const holders = graph.filter((r) => JSON.stringify(r.inputs).includes("planted-77aa"));
     assert.deepEqual(holders.map((r) => r.name).sort(), ["master-1", "master-2", "master-3"]);
     for (const holder of holders) {
@@ -135,7 +135,7 @@ describe("MesosCluster", () => {
     }
   });
 
-  it("uploads a flag's file to the container in clear text if the file is not a secret", () => {
+  it("uploads a non-secret file in clear text when a Mesos flag refers to it", () => {
     for (const key of ["master-1", "master-3"]) {
       const { uploads } = container(key).inputs;
       const text = JSON.stringify(uploads);
@@ -144,7 +144,7 @@ describe("MesosCluster", () => {
     assert.equal(JSON.stringify(container("agent-1").inputs).includes("permissive"), false);
   });
 
-  it("fails if no content was provided for a file that it must upload", async () => {
+  it("fails if the content of a file to be uploaded is missing", async () => {
     const secrets = { "masters.env.MESOS_CREDENTIALS": "planted-77aa" };
     await assert.rejects(
       graphOf(() => {
@@ -162,7 +162,7 @@ describe("MesosCluster", () => {
     assert.equal(cluster.zookeeper, "zk://10.192.16.11:2181,10.192.16.12:2181,10.192.16.13:2181/mesos");
   });
 
-  it("fails if no value was provided for a secret that it needs", async () => {
+  it("fails if the value of a required secret is missing", async () => {
     await assert.rejects(
       graphOf(() => {
         new MesosCluster("test", { plan, secrets: {}, files, hosts: {} });
@@ -187,7 +187,7 @@ describe("MesosCluster with Marathon", () => {
     });
   });
 
-  it("creates each Marathon instance as a child of the cluster and outputs its URL", async () => {
+  it("creates each Marathon instance as a child resource of the cluster", async () => {
     for (const { key, argv } of planned.containers.filter(({ role }) => role === "marathon")) {
       const made = graph.find(({ type, name }) => type === containerType && name === key);
       assert.deepEqual(made?.inputs.command, argv);
@@ -196,7 +196,7 @@ describe("MesosCluster with Marathon", () => {
     }
   });
 
-  it("deploys apps once Marathon is ready and deletes them along with Marathon", () => {
+  it("deploys the apps only after Marathon is ready", () => {
     const commands = graph.filter(({ type }) => type === commandType);
     const apps = commands.filter(({ name }) => name.endsWith("-applied"));
     assert.deepEqual(apps.map(({ name }) => name).sort(), ["app-shop-applied", "app-web-applied"]);
@@ -224,7 +224,7 @@ describe("MesosCluster with agents that run Docker tasks", () => {
   const docker = agentGroup({ count: 1, flags: { containerizers: "docker,mesos" } });
   const planned = planCluster(clusterSpec({ agents: [docker] }), planInputs());
 
-  it("removes task containers after their agent is removed and before the sandbox volume is", async () => {
+  it("removes the agent first, then its task containers, and finally its sandbox volume", async () => {
     const graph = await graphOf(() => {
       new MesosCluster("test", { plan: planned, secrets: {}, files: {}, hosts: {} });
     });

@@ -49,7 +49,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     rmSync(state, { recursive: true });
   });
 
-  it("places the masters in different zones at fixed private addresses", () => {
+  it("places each master in a different zone", () => {
     const masters = of("docker:index/container:Container").filter((r) => r.name.startsWith("master-"));
     const addresses = masters.map(({ inputs }) => /--ip=(\S+?)"/.exec(JSON.stringify(inputs.command))?.[1]);
     assert.deepEqual(addresses, ["10.201.0.11", "10.201.0.12", "10.201.0.13"]);
@@ -81,7 +81,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     }
   });
 
-  it("opens the cluster's ports only to its own machines", () => {
+  it("allows only the cluster's own machines to reach its ports", () => {
     const rules = of("command:remote:Command").filter((r) => r.name.endsWith("-firewall"));
     assert.equal(rules.length, 3);
     for (const { inputs } of rules)
@@ -128,7 +128,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     assert.deepEqual(names, ["h1 198.51.100.1", "h2 198.51.100.2", "h3 198.51.100.3"]);
   });
 
-  it("saves the SSH login key in a private file, and never stores it unencrypted in the state", () => {
+  it("keeps the unencrypted SSH key in a private file rather than in the Pulumi state", () => {
     const file = path.join(state, "mesos-matrix", "keys", "cloud");
     assert.ok(readFileSync(file, "utf8").startsWith(plantedKey));
     assert.equal(statSync(file).mode & 0o777, 0o600);
@@ -136,7 +136,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
       assert.equal(JSON.stringify(clearText(inputs) ?? null).includes(plantedKey), false, name);
   });
 
-  it("updates the SSH firewall rule without contacting the machines if the client's address changes", async () => {
+  it("updates only the SSH firewall rule when the user's IP address changes", async () => {
     const moved = { ...spec, target: gcpTarget({ count: 3, sshFrom: ["198.51.100.77/32"] }) };
     const targets: string[] = [];
     const declared = await graphOf(() =>
@@ -158,7 +158,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     );
     const [rule, ...others] = declared.filter(({ urn }) => pattern.test(urn));
     assert.deepEqual([rule?.inputs.sourceRanges, others], [["198.51.100.77/32"], []]);
-    // The firewall rule keeps its URN, and no Docker resource is declared.
+    // Check that the firewall rule keeps its URN and that the update declares no Docker resources.
     assert.ok(graph.some(({ urn }) => urn === rule?.urn));
     assert.deepEqual(
       declared.filter(({ type }) => type.includes("docker")),

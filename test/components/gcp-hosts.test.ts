@@ -56,7 +56,7 @@ describe("GcpHosts", () => {
     }
   });
 
-  it("allows only SSH from the given address ranges and traffic between its own machines", () => {
+  it("blocks all traffic from outside, except SSH from the given address ranges", () => {
     const rules = of("gcp:compute/firewall:Firewall").map(({ inputs }) => inputs);
     for (const rule of rules) {
       assert.equal(rule.direction, "INGRESS");
@@ -79,7 +79,7 @@ describe("GcpHosts", () => {
     assert.deepEqual([network, ipCidrRange, region], ["network-id", "10.201.0.0/20", "europe-west1"]);
   });
 
-  it("gives each stack its own stable cloud resource names, even if two stacks have the same name", async () => {
+  it("gives two stacks different cloud resource names even if the stacks have the same name", async () => {
     const names = (resources: Registered[]): unknown[] =>
       resources
         .filter(({ type }) => type.startsWith("gcp:"))
@@ -97,7 +97,7 @@ describe("GcpHosts", () => {
     assert.deepEqual(custom(named("gcp:compute/network:Network", "network")).ignoreChanges, ["name"]);
   });
 
-  it("spreads the machines over the zones at fixed private addresses", () => {
+  it("distributes the machines evenly across the zones", () => {
     const places = of(instanceType).map(({ inputs }) => {
       const [card] = inputs.networkInterfaces as { networkIp: string; subnetwork: string }[];
       assert.equal(card?.subnetwork, "subnetwork-id");
@@ -111,7 +111,7 @@ describe("GcpHosts", () => {
     ]);
   });
 
-  it("has Google Cloud delete each machine when its time to live expires", () => {
+  it("tells Google Cloud to delete each machine when its time to live expires", () => {
     for (const { inputs } of of(instanceType)) {
       assert.deepEqual(inputs.scheduling, {
         provisioningModel: "STANDARD",
@@ -158,7 +158,7 @@ describe("GcpHosts", () => {
     }
   });
 
-  it("authorises only the stack's SSH key and pins each host key before the first boot", () => {
+  it("configures each machine to accept only the stack's SSH key", () => {
     for (const { name, inputs } of of(instanceType)) {
       // The metadata contains a secret, so the mocks wrap the whole object as one secret. Unwrap it.
       const { value: metadata } = inputs.metadata as { value: Record<string, unknown> };
@@ -172,7 +172,7 @@ describe("GcpHosts", () => {
     }
   });
 
-  it("creates the firewall rules and then waits until each machine is reachable over SSH", () => {
+  it("waits until each machine is reachable over SSH", () => {
     for (const { name, inputs, ...wait } of of(commandType)) {
       const key = name.replace("-prepared", "");
       const connection = (inputs.connection as { value: Record<string, unknown> }).value;
@@ -208,7 +208,7 @@ describe("GcpHosts", () => {
       assert.ok(custom(machine).additionalSecretOutputs?.includes("metadata"));
   });
 
-  it("returns its hosts in the format that the ssh target accepts", async () => {
+  it("returns its hosts in the format used to configure SSH hosts", async () => {
     const [first] = made.hosts;
     assert.ok(first);
     assert.equal(await promiseOf(first.address), "198.51.100.1");
@@ -217,7 +217,7 @@ describe("GcpHosts", () => {
     assert.deepEqual([name, port, user, privateAddress], ["h1", 22, "mesos", "10.201.0.11"]);
   });
 
-  it("exports its hosts for use with `hostsFrom`, keeping the private key secret", async () => {
+  it("exports its hosts as a secret output that `hostsFrom` can read", async () => {
     const hosts = await promiseOf(made.pool);
     assert.deepEqual(hosts[0], {
       ...{ name: "h1", address: "198.51.100.1", port: 22, user: "mesos" },

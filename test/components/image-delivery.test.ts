@@ -25,7 +25,7 @@ async function delivered(login: { username: string; password: string } | undefin
 }
 
 describe("ImageDelivery", () => {
-  it("passes the registry credentials to the host and stores them as a secret", async () => {
+  it("passes the registry credentials to the host as a Pulumi secret", async () => {
     const login = { username: "robot", password: "planted-9b1c" };
     const { inputs } = await delivered(login);
     const { value } = inputs.stdin as { value: string };

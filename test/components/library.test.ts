@@ -55,7 +55,7 @@ describe("resource naming in a stack with several components", () => {
     assert.equal(new Set(values(graph, "gcp:serviceaccount/account:Account", "accountId")).size, 2);
   });
 
-  it("aliases child resources to their old unprefixed names only if `adoptUnprefixed` is set", async () => {
+  it("adds aliases for the old, unprefixed resource names only if `adoptUnprefixed` is set", async () => {
     const args = planned("a", { marathon: "1.8.222", apps: [{ id: "/web", cmd: "sleep 9" }] });
     const children = async (adoptUnprefixed: boolean): Promise<Registered[]> =>
       (

@@ -52,7 +52,7 @@ describe("SshHost", () => {
     assert.match(String(rules.inputs.stdin), /-A mesos-abc-bar -s 10\.0\.0\.2 -j RETURN/);
   });
 
-  it("prepares a host before it checks the host and sets up the firewall", async () => {
+  it("prepares the host before running the host check and the firewall setup", async () => {
     const all = await steps({ prepare: true });
     assert.deepEqual(names(all), ["h1-prepare", "h1-check", "h1-firewall"]);
     assert.match(String(all[0]?.inputs.delete), /sh -s undo; fi$/);
@@ -61,7 +61,7 @@ describe("SshHost", () => {
     assert.deepEqual(urns, [0, 1, 1]);
   });
 
-  it("reboots a host only if the cluster needs cgroup v1, and waits until the host is back", async () => {
+  it("reboots the host if the cluster needs cgroup v1", async () => {
     const all = await steps({ prepare: true, needs: { cgroupV1: true, engineBelow: 26 } });
     assert.deepEqual(names(all), ["h1-prepare", "h1-reboot", "h1-rebooted", "h1-check", "h1-firewall"]);
     assert.match(String(all[0]?.inputs.stdin), /\nMM_CGROUP=v1\nMM_ENGINE_BELOW=26\n/);
@@ -75,7 +75,7 @@ describe("SshHost", () => {
     assert.match(String(all[0]?.inputs.stdin), /\nMM_FIREWALL=0\n/);
   });
 
-  it("logs in with the pinned host key, and stores the private key only as a secret", async () => {
+  it("stores the private SSH key only as a Pulumi secret", async () => {
     for (const { inputs } of await steps({ prepare: true })) {
       const { value } = inputs.connection as { value: Record<string, unknown> };
       assert.deepEqual([value.host, value.port, value.user], ["192.0.2.10", 2222, "admin"]);

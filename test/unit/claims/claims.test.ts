@@ -35,7 +35,7 @@ describe("the cluster health check after a drill", () => {
     assert.match(verdict("subscription", "leader-freezes", steps), /^failed: web did not subscribe again/);
   });
 
-  it("attributes a missing leader or node to the cluster rather than to the framework", () => {
+  it("blames the cluster, not the framework, if the leader or a node is missing", () => {
     const after = { leader: undefined, missing: ["agent-2 is registered"] };
     const steps = elected({ frameworks: [away] });
     assert.match(verdict("leader", "leader-dies", steps, { after }), /^failed: no master leads 6\.0 s after/);
@@ -89,7 +89,7 @@ describe("the framework subscription check after a drill", () => {
     );
   });
 
-  it("fails if the framework resubscribes with a new id, but not if another framework joins", () => {
+  it("fails if the framework resubscribes with a new id", () => {
     assert.match(
       after({ frameworks: [away, framework({ id: "f2" })] }),
       /^failed: web subscribed again with a new id/,
@@ -125,7 +125,7 @@ describe("the framework subscription check after a drill", () => {
     assert.match(ending(60), /^failed: web tore itself down during the drill; keep it running/);
   });
 
-  it("reports a disconnection rather than a failure to resubscribe if the scheduler exits", () => {
+  it("reports that the framework disconnected if its scheduler exits", () => {
     const gone = { second: 6, frameworks: [{ ...web, connected: false }] };
     const steps = [...elected({ frameworks: [web] }), { ...gone, master: "master-2" }];
     assert.match(
@@ -210,7 +210,7 @@ describe("the lost task check after a drill", () => {
     assert.equal(verdict("tasks", "leader-dies", steps), "skipped: no task was running when the fault began");
   });
 
-  it("falls back to the task state reported by the agent if the new leader does not know the task", () => {
+  it("uses the task state reported by the agent if the new leader has no record of the task", () => {
     const steps = elected({ frameworks: [web], tasks: [] });
     assert.match(verdict("tasks", "leader-dies", steps), /^failed: task a\.1 vanished/);
     const agentTasks = new Map([["agent-1", [task("a.1", "FINISHED")]]]);
@@ -236,7 +236,7 @@ describe("the status update acknowledgement check after a drill", () => {
       ...[second, 9].map((s) => ({ ...baseline, second: s, tasks: [one] })),
     ]);
 
-  it("fails if an unacknowledged update is terminal or is blocking the next update", () => {
+  it("fails if the framework has not acknowledged a terminal or superseded update", () => {
     assert.match(
       since(2, task("a.1", "FINISHED")),
       /^failed: web has not acknowledged TASK_FINISHED of task a\.1; send ACKNOWLEDGE/,
@@ -273,7 +273,7 @@ describe("the orphaned task check after a drill", () => {
     );
   });
 
-  it("expects the framework, not Mesos, to kill a task that reappears on Mesos 1.5 or newer", () => {
+  it("expects the framework to kill a task that reappears after a partition (Mesos 1.5+)", () => {
     assert.match(partition(false, [task("a.1")], "1.5.0"), /^failed: .* the framework itself must kill/);
     assert.match(partition(false, [task("a.1")], "1.4.3"), /^failed: .* this Mesos should have killed it/);
   });

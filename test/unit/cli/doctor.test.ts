@@ -50,8 +50,8 @@ const findingsForEngine = (change: Partial<Engine>): Finding[] =>
   findingsFor({ engine: { ...engine, ...change } });
 
 /**
- * The test cases for `doctor`. Each case lists the name of a check, the expected severity, the findings for a
- * machine that has the problem, the expected message, and the findings for a similar machine that does not.
+ * The test cases for `doctor`. Each case lists the name of a check, the expected severity, the findings for a faulty
+ * machine, the expected message, and the findings for a similar machine without that fault.
  */
 const scenes: readonly [check: string, level: Finding["level"], Finding[], RegExp, Finding[]][] = [
   ["node", "block", findingsFor({ node: "20.20.2" }), /require/, findingsFor({ node: "22.12.0" })],
@@ -154,7 +154,7 @@ describe("mesos-matrix doctor", () => {
   });
 
   for (const [i, [check, level, findings, words, silent]] of scenes.entries()) {
-    it(`reports the "${check}" check at level "${level}" with a reason and a remedy (case ${i + 1})`, () => {
+    it(`reports a failed "${check}" check with severity "${level}" (case ${i + 1})`, () => {
       const found = findings.find((one) => one.check === check);
       assert.ok(found !== undefined, JSON.stringify(findings));
       assert.equal(found.level, level);

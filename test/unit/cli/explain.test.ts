@@ -22,7 +22,7 @@ const one = (word: string, kind: string): Topic => {
 const textOf = (word: string, kind: string): string => topicText(one(word, kind));
 
 describe("mesos-matrix explain", () => {
-  it("shows a compatibility rule's title, explanation and source, and how to override the rule", () => {
+  it("explains each compatibility rule, including how to override it", () => {
     for (const { id, title, fact, source } of allRules()) {
       const topic = one(id, "rule");
       assert.equal(topic.title, title);
@@ -31,11 +31,11 @@ describe("mesos-matrix explain", () => {
     }
   });
 
-  it("explains each kind of dangerous change when given the id of that kind", () => {
+  it("looks up each kind of dangerous change by its id", () => {
     for (const { id, fact } of dangers()) assert.equal(one(id, "danger").facts[0]?.text, fact);
   });
 
-  it("explains every flag, version, endpoint and metric, and cites a source for each", () => {
+  it("cites a source for every flag, version, endpoint and metric that it explains", () => {
     const words: [string, string][] = [
       ...[...everyFlagName("master"), ...everyFlagName("agent")].map((name): [string, string] => [
         name,
@@ -105,7 +105,7 @@ describe("mesos-matrix explain", () => {
     assert.equal(one("libprocess_ip", "variable").name, "LIBPROCESS_IP");
   });
 
-  it("shows a Mesos version's additions, removals and requirements", () => {
+  it("shows what a Mesos version adds, removes and requires", () => {
     const text = textOf("1.8.0", "version");
     assert.match(text, /gone paths +\/state\.json/);
     assert.match(text, /before +1\.7\.3; "new" and "gone" compare with it/);
@@ -152,7 +152,7 @@ describe("mesos-matrix explain", () => {
     assert.match(textOf("field:hostname", "field"), /FrameworkInfo +since/);
   });
 
-  it("lists the changes between the two ends of a version range", () => {
+  it("lists the changes between two versions when given a version range", () => {
     const text = textOf("1.5.3..1.6.1", "version");
     assert.match(text, /new fields .*TaskInfo\.max_completion_time/);
     assert.match(text, /new calls .*GROW_VOLUME/);
@@ -174,7 +174,7 @@ describe("mesos-matrix explain", () => {
     assert.match(textOf("/health", "endpoint"), /nothing: anybody may ask/);
   });
 
-  it("lists every meaning of an ambiguous term, unless a prefix such as marathon: selects one", () => {
+  it("lists every meaning of an ambiguous term unless the term has a prefix such as marathon:", () => {
     assert.deepEqual(
       topicsOf("1.4.0").map(({ kind }) => kind),
       ["version", "marathon"],

@@ -34,7 +34,7 @@ describe("mesos-matrix init in a JVM project", () => {
       assert.deepEqual([agents[0]?.java, agents[0]?.image.kind], [true, "apache"]);
   });
 
-  it("packages the jar before the test only if agents need it", () => {
+  it("builds the jar before the test only if the agents need the jar", () => {
     using project = new Scratch();
     project.file("pom.xml", "");
     const build = (needsJar: boolean): string | undefined =>

@@ -12,7 +12,7 @@ import { cluster, matrix } from "../config/problems";
 const uncommentAll = (text: string): string =>
   text
     .split("\n")
-    // If a key appears twice, once as a commented example, use the example.
+    // If a key is followed by a commented-out example of the same key, keep only the example.
     .filter(
       (line, i, lines) =>
         !/^\s*# /.test(lines[i + 1] ?? "") ||
@@ -25,7 +25,7 @@ const uncommentAll = (text: string): string =>
 const keyOf = (line = ""): string | undefined => /^\s*(?:# )?([a-zA-Z]\w*):/.exec(line)?.[1];
 
 describe("mesos-matrix init", () => {
-  it("writes a cluster file that lists the defaults and passes all compatibility checks", () => {
+  it("writes a valid cluster file that contains the default settings", () => {
     const text = startingFile("cluster", "cluster.yaml", { command: [] });
     const spec = cluster(text, "cluster");
     assert.deepEqual(clusterNotes(spec), []);
@@ -59,7 +59,7 @@ describe("mesos-matrix init", () => {
     );
   });
 
-  it("sets the environment variable from which the project reads the master's address", () => {
+  it("passes the master's address in the environment variable that the project already uses", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-init-"));
     const found = (files: Record<string, string>): string => {
       const project = mkdtempSync(path.join(folder, "project-"));

@@ -40,7 +40,7 @@ class Screen {
 }
 
 describe("plainView", () => {
-  it("writes a line for each event, but not for progress within a phase", () => {
+  it("prints a line when a phase starts, but not for progress within the phase", () => {
     let text = "";
     const view = plainView((line) => (text += line));
     view.show({ kind: "started", run: "0a1b2c3d", total: 1, slots: 2 });
@@ -51,7 +51,7 @@ describe("plainView", () => {
     assert.equal(text, "1 cell\nmesos=1.7.1: create\nmesos=1.7.1: test\n✓ mesos=1.7.1  41 s\n");
   });
 
-  it("prints a remedy on its own line below the message", () => {
+  it("prints a suggested fix on its own line below the message", () => {
     const message = "the image is too old\n  pull a newer one";
     let text = "";
     plainView((line) => (text += line)).show({ kind: "images", text: message });
@@ -104,7 +104,7 @@ describe("plainView", () => {
 });
 
 describe("jsonView", () => {
-  it("writes one JSON object per line, and includes test output only in verbose mode", () => {
+  it("writes each event as one line of JSON", () => {
     const lines = (verbose: boolean): unknown[] => {
       let text = "";
       const view = jsonView(
@@ -175,7 +175,7 @@ describe("the table of cells in watch mode", () => {
 });
 
 describe("the estimate of the remaining time", () => {
-  it("is available as soon as one cell has finished, and covers running and queued cells", () => {
+  it("is calculated from the durations of the cells that have already finished", () => {
     const left = (change: object): number | undefined =>
       secondsLeft({ times: [10, 20], running: [], waiting: 0, slots: 2, ...change });
     assert.equal(left({ times: [] }), undefined);
@@ -197,7 +197,7 @@ describe("terminal line truncation", () => {
 });
 
 describe("statusLine", () => {
-  it("stays below other output until it is erased at the end", () => {
+  it("stays below all other output until it is erased", () => {
     const screen = new Screen(80, 24);
     const line = statusLine(screen);
     line.write("before\n");
@@ -236,7 +236,7 @@ describe("liveView", () => {
     }
   });
 
-  it("keeps running cells at the bottom of the screen and lets finished cells scroll up", () => {
+  it("keeps running cells at the bottom of the screen while finished cells scroll up", () => {
     const screen = new Screen(80, 24);
     const view = liveView(screen);
     try {

@@ -22,7 +22,7 @@ describe("a message that suggests a command", () => {
     assert.equal(withInvokedName("mesos-matrix ls", "npx mesos-matrix"), "npx mesos-matrix ls");
   });
 
-  it("repeats the user's arguments and inserts the new option before the test command", () => {
+  it("inserts the suggested option between the user's arguments and the test command", () => {
     assert.equal(
       currentCommandLine("up", ["--keep"], ["--quiet", "up", "my cluster.yaml", "--", "sh", "-c", "a && up"]),
       "mesos-matrix up --quiet 'my cluster.yaml' --keep -- sh -c 'a && up'",
@@ -134,7 +134,7 @@ describe("shell completion", () => {
     assert.equal(completed("up", "--", "--"), "", "the user's own command");
   });
 
-  it("completes cluster and node names, and prints nothing if Docker is unreachable", () => {
+  it("completes cluster and node names if Docker is reachable", () => {
     assert.equal(completed("down", "t"), "try-1 try-2");
     assert.equal(completed("logs", "--tail", "5", "try-1", ""), "leader master-1");
     assert.equal(completed("kill", "try-1", ""), "leader master-1");

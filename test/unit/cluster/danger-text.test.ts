@@ -27,7 +27,7 @@ function changeTo(
 }
 
 describe("the warning about a dangerous change", () => {
-  it("describes the change and its consequences, and explains how to confirm it", () => {
+  it("explains what the change would do and how to confirm it", () => {
     const text = dangerWarning(changeTo(of("b"))) ?? "";
     assert.match(
       text,

@@ -46,7 +46,7 @@ describe("reconciling the Pulumi state with the local cluster metadata", () => {
     assert.deepEqual({ doubts, unknown, plan }, { doubts: [], unknown: [], plan: upgraded });
   });
 
-  it("names the containers that an unfinished update replaced", () => {
+  it("lists the containers that were replaced by an unfinished update", () => {
     const { unknown, doubts } = reconcile(stateOf(planOf("1.11.0"), old), undefined);
     assert.deepEqual(unknown, ["container agent-1", "container master-1"]);
     assert.match(doubts.join(), /^the last `up` did not finish/);
@@ -71,7 +71,7 @@ describe("reconciling the Pulumi state with the local cluster metadata", () => {
     assert.deepEqual(reconcile(undefined, { plan: old, applied: true }).plan, old);
   });
 
-  it("ignores a stored plan whose format belongs to a different mesos-matrix release", () => {
+  it("ignores a plan that another mesos-matrix release stored in a different format", () => {
     const { plan, applied, doubts } = reconcile(stateOf(old, { ...old, schema: 2 }), undefined);
     assert.deepEqual([plan, applied], [undefined, undefined]);
     assert.deepEqual(doubts, ["the stack's plan was written by another release"]);

@@ -41,7 +41,7 @@ describe("Docker engine inspection", () => {
     assert.equal(factsOf({ Architecture: "arm64" }).architecture, "aarch64");
   });
 
-  it("refuses a cluster that the engine cannot run, but only warns about a lack of resources", () => {
+  it("treats an incompatible engine as an error, but a lack of resources only as a warning", () => {
     const old = { version: "0.25.0", image: { kind: "mesosphere" }, resources: "cpus:8;mem:512" } as const;
     const spec = clusterSpec({
       masters: { count: 1, version: "0.25.0", image: { kind: "mesosphere" }, flags: {}, env: {} },

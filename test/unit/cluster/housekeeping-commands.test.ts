@@ -26,14 +26,14 @@ esac
 `;
 
 describe("mesos-matrix logs", () => {
-  it("merges the containers' logs by timestamp and follows them until the containers are removed", async () => {
+  it("merges the logs of all containers in timestamp order", async () => {
     using docker = new FakeDocker(client);
     const { stdout, stderr } = await docker.run("logs", "c", "--follow");
     const old = "master-1 | starts\nagent-1 | registers\nmaster-1 | elected\nagent-1 | old\nmaster-1 | old\n";
     assert.deepEqual([stdout, stderr], [`${old}master-1 | leads\nagent-1 | down\n`, ""]);
   });
 
-  it("passes --tail and --since to Docker, and rejects an invalid time", async () => {
+  it("passes valid --tail and --since options on to Docker", async () => {
     using docker = new FakeDocker(client);
     assert.match((await docker.run("logs", "c", "--since", "soon")).stderr, /such as 10m, or a time/);
     await docker.run("logs", "c", "agent-1", "--tail", "5", "--since", "2026-01-31");
@@ -80,7 +80,7 @@ esac`;
 });
 
 describe("removeLeftovers", () => {
-  /** A fake docker client that fails `last` removals with "already in progress" before its container disappears. */
+  /** A fake docker client. The first `last` attempts to remove its container fail with "already in progress". */
   const client = (last: number): string => `
 tries="$(cat "$0.tries" 2>/dev/null)"
 case "$*" in

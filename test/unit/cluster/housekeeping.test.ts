@@ -39,7 +39,7 @@ function known(change: Partial<KnownCluster>): KnownCluster {
   };
 }
 
-/** A lock holder on another machine. This machine cannot tell whether that process is alive. */
+/** A process on another machine that holds a lock. This machine cannot tell whether the process is alive. */
 const remoteHolder = { process: "4711.1@another-boot", pid: 4711, host: "ci-7", since: past, work: "run" };
 const unseenText = /process 4711 on ci-7, which cannot be seen.*\nif that process is gone, remove \S+\.lock$/;
 
@@ -157,7 +157,7 @@ describe("garbage collection of clusters", () => {
     });
   }
 
-  it("makes a test cluster expire after its ttl, or after a default period if it has none", () => {
+  it("uses a default lifetime for a test cluster that has no ttl", () => {
     const cluster = { ttl: undefined, readyTimeout: 120 };
     assert.equal(cellExpiry(cluster, { timeout: 600 }, now), "2026-02-01T12:00:00.000Z");
     assert.equal(cellExpiry(cluster, { timeout: 24 * 3600 }, now), "2026-02-02T12:04:00.000Z");
@@ -168,7 +168,7 @@ describe("garbage collection of clusters", () => {
 });
 
 describe("extendedExpiry", () => {
-  it("returns the later of two expiry dates, or no date for a permanent cluster", () => {
+  it("never shortens a cluster's lifetime", () => {
     assert.equal(extendedExpiry(past, future), future);
     assert.equal(extendedExpiry(future, past), future);
     assert.equal(extendedExpiry(undefined, future), undefined);
@@ -209,7 +209,7 @@ describe("lock file", () => {
     assert.deepEqual(readdirSync(folder), []);
   });
 
-  it("is taken over if it is corrupt or its holder is dead", () => {
+  it("can be taken over if it is corrupt or the process that held it has died", () => {
     for (const text of [JSON.stringify({ process: deadProcess() }), "{", ""]) {
       writeFileSync(file, text);
       const lock = takeLock(file, "next");
@@ -256,7 +256,7 @@ describe("lock file", () => {
     }
   });
 
-  it("is granted to one process at a time when several race to take over a stale lock", async () => {
+  it("is granted to only one process at a time when several try to take over a stale lock", async () => {
     writeFileSync(file, JSON.stringify({ process: deadProcess() }));
     const script = `
       const { takeLock } = require(${JSON.stringify(require.resolve("../../../automation/system/lock-file"))});
@@ -309,7 +309,7 @@ describe("abandonedTempFolders", () => {
 });
 
 describe("garbage collection of reusable clusters", () => {
-  it("removes a dirty or long-idle cluster unless a process is using it", () => {
+  it("removes an unused cluster if it is dirty or has been idle for too long", () => {
     const removes = (state: "ready" | "dirty", expires: string, claim?: typeof remoteHolder): boolean =>
       judgeGarbage(known({ expires, warm: { state, idleUntil: expires, claim } }), now).remove;
     assert.equal(removes("ready", future), false);

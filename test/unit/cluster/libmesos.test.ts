@@ -23,7 +23,7 @@ describe("libmesos setup for a test", () => {
     assert.deepEqual(setByUser(env), { library: false, address: false });
   });
 
-  it("refuses platforms that cannot load libmesos, and suggests test.image", () => {
+  it("suggests setting test.image if the platform cannot load libmesos", () => {
     assert.throws(() => requirePlatform("darwin", "x64"), /is macOS on x64\n.*test\.image/);
     assert.throws(() => requirePlatform("linux", "arm64"), /is linux on arm64\n.*test\.image/);
     requirePlatform("linux", "x64");

@@ -8,13 +8,13 @@ describe("abortOnUncaughtError", () => {
   const endless = (signal: AbortSignal): Promise<void> => pause(60_000, undefined, { signal });
   const never = new AbortController().signal;
 
-  it("aborts the update shortly after an uncaught error, and rejects with that error", async () => {
+  it("aborts the update shortly after an uncaught error occurs", async () => {
     const update = abortOnUncaughtError(never, endless, 0.01);
     fail();
     await assert.rejects(update, { message: "no such type" });
   });
 
-  it("does not change the outcome of an update that finishes or is interrupted first", async () => {
+  it("has no effect if the update finishes or is interrupted before it would be aborted", async () => {
     const update = abortOnUncaughtError(never, async () => pause(1, "done"), 0.05);
     fail();
     assert.equal(await update, "done");

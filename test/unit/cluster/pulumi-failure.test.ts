@@ -15,7 +15,7 @@ function reported(err: object): string | undefined {
 }
 
 describe("Pulumi error formatting", () => {
-  it("keeps the error lines and drops progress, summary and stack frames", () => {
+  it("keeps only the error messages from Pulumi's output", () => {
     const stdout = [
       "Previewing update (a):",
       " +  docker:index:Container agent-1 create",
@@ -30,13 +30,13 @@ describe("Pulumi error formatting", () => {
     assert.equal(reported({ stdout, stderr: "" }), "pulumi preview failed: the image is gone");
   });
 
-  it("reports a signal or a panic in one line", () => {
+  it("prints a one-line message if Pulumi panics or is killed by a signal", () => {
     assert.equal(reported({ signal: "SIGKILL" }), "pulumi preview was killed by SIGKILL");
     const stderr = "panic: nil map\n\ngoroutine 1 [running]:\nmain.main()\n\t/src/main.go:1 +0x1";
     assert.equal(reported({ stderr }), "pulumi preview failed: panic: nil map");
   });
 
-  it("extracts the same message from the two error events that a failed resource emits", () => {
+  it("extracts the same message from both error events for a failed resource", () => {
     const texts = [
       "  sdk-v2/provider2.go:572: sdk.helper_schema: Unable to start container: provider=docker@5.2.0\n",
       `creating ${urn}: 1 error occurred:\n\t* Unable to start container\n\n`,

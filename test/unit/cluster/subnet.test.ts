@@ -45,7 +45,7 @@ const best = (ranges: readonly UsedRange[]): ReturnType<typeof candidates>[numbe
   candidates(privateRanges, ranges, "a")[0] ?? assert.fail("there is no subnet");
 
 describe("routesOf", () => {
-  it("reads routes from all routing tables, and skips throw and broadcast entries", () => {
+  it("reads the routes from all routing tables, except for throw and broadcast entries", () => {
     assert.deepEqual(
       routesOf(trie).map(({ name, kind }) => `${kind}: ${name}`),
       [
@@ -75,13 +75,13 @@ describe("subnet selection for a new cluster", () => {
     assert.equal(inside, undefined);
   });
 
-  it("picks a subnet inside the broadest route if routes cover every private address range", () => {
+  it("picks a subnet within the least specific route if every private range is already routed", () => {
     const vpn = used("route", "10.0.0.0/8", "10.192.0.0/11", "172.16.0.0/12", "192.168.0.0/16");
     assert.equal(best(vpn).inside?.cidr, "10.0.0.0/8");
     assert.ok(overlaps(best(vpn).subnet, "10.224.0.0/11"));
   });
 
-  it("prefers to overlap a main-table route rather than a policy route if no range is free", () => {
+  it("overlaps an ordinary route rather than a policy route if no address range is free", () => {
     const vpn = [...used("policy", "10.0.0.0/8", "172.16.0.0/12"), ...used("route", "192.168.0.0/16")];
     assert.equal(best(vpn).inside?.cidr, "192.168.0.0/16");
   });

@@ -59,7 +59,7 @@ function replaying(answers: Record<string, unknown>): AppClient & { changes: str
 describe("updating Marathon after apps or groups are removed from the cluster file", () => {
   const shop = { id: "/shop", apps: [app("web")], groups: [{ id: "back", apps: [app("db")] }] };
 
-  it("removes a group's last subgroup and stops its apps", async () => {
+  it("stops the apps in a removed subgroup, even if it was the group's only subgroup", async () => {
     const marathon = await deployed(shop);
     await applyApp(marathon, planOf({ id: "/shop", apps: shop.apps }), silent);
     assert.deepEqual([marathon.running, marathon.groups], [["/shop/web"], ["/shop"]]);
@@ -81,7 +81,7 @@ describe("updating Marathon after apps or groups are removed from the cluster fi
     assert.deepEqual(marathon.groups, []);
   });
 
-  it("keeps an app that is defined separately, even if its id is inside a removed group", async () => {
+  it("keeps a separately defined app when the group that contains it is removed", async () => {
     const [group, below] = plansOf({ id: "/shop", apps: [app("web")] }, app("/shop/back/db"));
     const marathon = new SimulatedMarathon();
     for (const plan of [below!, group!]) await applyApp(marathon, plan, silent);
@@ -115,7 +115,7 @@ describe("app reconciliation (keepApp) with an unchanged app", () => {
     });
   }
 
-  it("does not resend apps or groups, given recorded responses from a real Marathon", async () => {
+  it("does not resend apps or groups (using recorded Marathon responses)", async () => {
     const { web, oldNotation, group } = recorded;
     const [a, b, c] = group.shown as [JsonObject, JsonObject, JsonObject];
     const client = replaying({
@@ -158,7 +158,7 @@ describe("app reconciliation (keepApp) after a manual change", () => {
     });
   }
 
-  it("removes a manually added label, given recorded responses from a real Marathon", async () => {
+  it("removes a manually added label (using recorded Marathon responses)", async () => {
     const { sent, shown } = recorded.web;
     const client = replaying({ "/v2/apps/web": { app: { ...shown, labels: { tier: "front", a: "b" } } } });
     await keepApp(client, planOf(sent), silent);
@@ -172,7 +172,7 @@ describe("app reconciliation (keepApp) after a manual change", () => {
     assert.deepEqual([(await marathon.app("/shop/web")).env, marathon.running], [{}, ["/shop/web"]]);
   });
 
-  it("removes apps and subgroups that were added to a group, without restarting the other apps", async () => {
+  it("removes manually added apps and subgroups without restarting the other apps", async () => {
     const shop = { id: "/shop", apps: [web] };
     const marathon = await deployed(shop);
     const tasks = marathon.tasks.map(({ id }) => id);
@@ -184,7 +184,7 @@ describe("app reconciliation (keepApp) after a manual change", () => {
 });
 
 describe("app definition normalisation", () => {
-  it("adds a port index to a health check that has no port if the app is in a group", async () => {
+  it("adds a default port index to the health checks of apps in a group", async () => {
     const checked = app("db", { healthChecks: [{ protocol: "TCP" }, { port: 80 }] });
     const marathon = await deployed({ id: "/shop", groups: [{ id: "back", apps: [checked] }] });
     const shown = await marathon.app("/shop/back/db");
@@ -236,21 +236,21 @@ describe("stuck deployment diagnosis", () => {
     );
   };
 
-  it("reports that no agent has enough CPUs, given recorded responses from a real Marathon", async () => {
+  it("reports that no agent has enough CPUs (using recorded Marathon responses)", async () => {
     await assert.rejects(
       stuck(recorded.tooLarge),
       /0 of 1 instances run; Marathon declines offers: too few CPUs on 2 agents\n.*agents more/,
     );
   });
 
-  it("reports the launch delay after a task fails, given recorded responses from a real Marathon", async () => {
+  it("reports the launch delay after a task fails (using recorded Marathon responses)", async () => {
     await assert.rejects(stuck(recorded.failing), /status 3\n.*next launch by 68 s \(backoffSeconds\)/);
   });
 });
 
 describe("the simulated Marathon with the documented example apps", () => {
   for (const page of ["services.md", "marathon.md"]) {
-    it(`can redeploy the app in docs/${page} on agents of the size shown on that page`, async () => {
+    it(`has enough resources to redeploy the example app in docs/${page}`, async () => {
       const [, yaml = ""] = /```yaml\n(.*?)```/s.exec(read("docs", page)) ?? [];
       const { apps, agents } = parseCluster(yaml, page, { defaultName: "example" });
       assert.match(JSON.stringify(agents), /^\[\{"count":3,.*"cpus:1;mem:512;/);

@@ -39,7 +39,7 @@ const marathonOf = (
 };
 
 describe("app planning", () => {
-  it("normalises each app's id and expands the variables in its definition", () => {
+  it("normalises ids and expands variables in app definitions", () => {
     const spec = clusterSpec({
       marathon: marathon(),
       apps: [
@@ -89,7 +89,7 @@ describe("app planning", () => {
     assert.deepEqual(appNames({ spec, plan }), ["v1-web.apps.test", "a-shop.apps.test"]);
   });
 
-  it("reads apps from files, and reports errors with their position in the file", () => {
+  it("reports the line and column of an error in an app file", () => {
     const spec = clusterSpec({ apps: [{ file: "a.json" }, { definition: { id: "/b" } }] });
     const good = withAppFiles(spec, () => '{ "id": "/a", "cmd": "true" }');
     assert.deepEqual(good.apps[0], { definition: { id: "/a", cmd: "true" } });
@@ -105,7 +105,7 @@ describe("app planning", () => {
 });
 
 describe("app deployment", () => {
-  it("sends the app to Marathon and waits until all instances are healthy", async () => {
+  it("waits until all instances of the app are healthy", async () => {
     const client = marathonOf((request, n) => {
       if (request.startsWith("PUT")) return n === 1 ? { status: 503, body: {} } : { status: 200, body: {} };
       const healthy = n < 4 ? 1 : 2;
@@ -146,7 +146,7 @@ describe("app deployment", () => {
     );
   });
 
-  it("waits until an app is removed, and succeeds if it was already gone", async () => {
+  it("waits until a deleted app is gone", async () => {
     const client = marathonOf((request, n) =>
       request.startsWith("DELETE")
         ? { status: 200, body: { deploymentId: "d" } }
@@ -215,7 +215,7 @@ describe("app deployment", () => {
     assert.deepEqual(appIds({ id: "web" }), ["/web"]);
   });
 
-  it("requires an app without health checks to stay up for a while", () => {
+  it("considers an app without health checks ready only after it has run for a while", () => {
     const steadiness = new Steadiness();
     const state = (task: string, running = 1): AppState =>
       stateOf("/a", { instances: 1, tasksRunning: running, deployments: [], tasks: [{ id: task }] });

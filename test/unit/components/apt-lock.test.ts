@@ -16,7 +16,7 @@ describe("Debian host preparation", () => {
     using scratch = new Scratch();
     const lists = path.join(scratch.path, "lists");
     mkdirSync(path.join(lists, "partial"), { recursive: true });
-    // This server holds back its response, so that the first apt-get keeps the lock.
+    // This server delays its response, so that the apt-get process that connects to it keeps holding the lock.
     const server = createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
     const { port } = server.address() as AddressInfo;

@@ -14,7 +14,7 @@ for (const page of pages) {
     );
 
     if (codeBlocks(text, "yaml").length > 0) {
-      it("contains only valid YAML examples that pass the compatibility checks", () => {
+      it("has YAML examples that are all valid and pass the compatibility checks", () => {
         for (const block of codeBlocks(text, "yaml")) assert.deepEqual(problemsOf(block), [], block);
       });
     }

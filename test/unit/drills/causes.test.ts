@@ -10,7 +10,7 @@ describe("likelyCause for a cell with a drill", () => {
     return likelyCause({ ...seen, test: seen.test && { ...seen.test, drill } }).id;
   };
 
-  it("ignores a node that exited during the drill, but reports one that exited before or after", () => {
+  it("reports a node's exit only if it happened before or after the drill", () => {
     assert.deepEqual([12, 15, 18].map(causeOfExitAt), ["node-died", "unknown", "node-died"]);
   });
 });

@@ -11,7 +11,7 @@ const withAxis = (cluster: string, axes: string, test = ""): string =>
   matrixFile(cluster, `axes: ${axes}\ntest: { command: ["true"]${test} }`);
 
 describe("drill config in a matrix file", () => {
-  it("starts a drill once the first task is running, unless another start time is set", () => {
+  it("starts a drill by default as soon as the first task is running", () => {
     assert.deepEqual(matrix(withKey(three, "drill: leader-dies")).cells[0]?.drill, {
       ...{ name: "leader-dies", when: "task", after: 0, for: undefined, recovery: 90 },
     });
@@ -45,7 +45,7 @@ describe("drill config in a matrix file", () => {
       /masters: \{ count: 3 \}/,
     ],
     [
-      "the leader-freezes drill on single-master cells, reporting it only once",
+      "the leader-freezes drill on single-master cells with just one error message",
       withAxis(
         apache,
         "{ masters.count: [1, 3], timings: [default, fast], drill: [agent-lost, «leader-freezes] }",

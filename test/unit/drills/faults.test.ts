@@ -50,7 +50,7 @@ describe("fault planning for drills", () => {
     assert.deepEqual(killed, [1, 2, 3]);
   });
 
-  it("reads the same cluster properties from a cluster file as from its plan", () => {
+  it("derives the same cluster properties from a cluster file and from the resulting plan", () => {
     const timeouts = [
       "",
       "timings: fast",

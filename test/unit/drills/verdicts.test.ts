@@ -36,7 +36,7 @@ describe("a matrix cell that runs a drill", () => {
     );
   });
 
-  it("reports the test failure first if the test failed before the drill could start", () => {
+  it("reports the test's failure first if it happened before the drill could start", () => {
     assert.match(
       verdictFor({ missed: "no task ran" }, 1),
       /^failed 5 the test .*code 1\nthe drill .* never began/,

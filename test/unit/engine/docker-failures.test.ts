@@ -86,12 +86,12 @@ describe("docker command error handling", () => {
 
 describe("Podman detection", () => {
   const engines = {
-    "behind its Docker socket": `[ "$1" = info ] && exec echo '{"Architecture":"amd64"}'
+    "reached through its Docker-compatible socket": `[ "$1" = info ] && exec echo '{"Architecture":"amd64"}'
 echo '{"Components":[{"Name":"Podman Engine","Version":"5.8.6"}],"MinAPIVersion":"1.24"}'`,
     "installed as the docker command": `[ "$1" = info ] && echo '{"host":{"buildahVersion":"1.43.0"}}'`,
   };
   for (const [how, script] of Object.entries(engines)) {
-    it(`refuses Podman ${how}`, async () => {
+    it(`refuses Podman when it is ${how}`, async () => {
       using fake = new FakeDocker(`[ "$2" = ls ] && exit\n${script}`);
       const { stderr } = await fake.run("up", "--mesos", "1.11.0", "--image", "apache");
       assert.match(stderr, /^the engine is Podman, which is not supported.*\nuse Docker.*\n$/m);
@@ -110,7 +110,7 @@ describe("the engine check for rootless Docker without cgroups", () => {
 });
 
 describe("expectedFailure", () => {
-  it("names the path and a remedy for a file system error", () => {
+  it("reports the path and suggests a fix for a file system error", () => {
     assert.throws(
       () => mkdirSync(`${__filename}/state`, { recursive: true }),
       (error) => {

@@ -33,7 +33,7 @@ describe("secret redaction", () => {
     }
   });
 
-  it("hides a secret that is split across stream chunks at any byte", () => {
+  it("hides a secret no matter where it is split between stream chunks", () => {
     const secret = "pässwörd à";
     const text = Buffer.from(`before ${secret} after`);
     for (let cut = 0; cut <= text.length; cut++) {

@@ -76,7 +76,7 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, says: Re
   ],
   [
     "unknown-call",
-    "a 1.9 API call that the test's output names",
+    "a Mesos 1.9 API call that is mentioned in the test's output",
     evidence({
       nodes: { "master-1": { version: "1.8.1" } },
       test: {
@@ -836,7 +836,7 @@ describe("likelyCause", () => {
     });
   }
 
-  it("has the same causes as the table in docs/reports.md", () => {
+  it("knows exactly the causes that are listed in docs/reports.md", () => {
     const text = readFileSync(path.join(packageRoot, "docs", "reports.md"), "utf8");
     const rows = [...text.matchAll(/^\| `([a-z-]+)` +\| (.+?) +\|$/gm)].map(
       ([, id, title]) => `${id ?? ""}: ${title ?? ""}`,

@@ -62,7 +62,7 @@ describe("likelyCause for JVM frameworks", () => {
     ],
   ];
   for (const [what, scene, says] of scenes) {
-    it(`suggests a remedy for ${what}`, () => assert.match(likelyCause(scene).text, says));
+    it(`suggests a fix for ${what}`, () => assert.match(likelyCause(scene).text, says));
   }
 
   const lookalikes: readonly (readonly [string, Evidence])[] = [

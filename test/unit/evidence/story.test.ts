@@ -9,7 +9,7 @@ import { TestLines } from "../../../automation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
 
 describe("the timeline of a matrix cell", () => {
-  it("interleaves log, Docker and test events by time, without glog prefixes", () => {
+  it("merges log lines, Docker events and test events in chronological order", () => {
     const scene = evidence({
       nodes: {
         "master-1": {
@@ -51,7 +51,7 @@ describe("the timeline of a matrix cell", () => {
     );
   });
 
-  it("strips ZooKeeper's log prefixes and ignores lines that only print a setting", () => {
+  it("shows only the significant messages from ZooKeeper's log", () => {
     const log = logLines(
       "2026-01-31 12:00:00.309+0000 [main] INFO org.apache.zookeeper.server.NIOServerCnxnFactory - binding to port 0.0.0.0/0.0.0.0:2181",
       "2026-01-31 12:00:01.324+0000 [main] INFO org.apache.zookeeper.server.RequestThrottler - zookeeper.request_throttler.shutdownTimeout = 10000 ms",
@@ -84,7 +84,7 @@ describe("the timeline of a matrix cell", () => {
     );
   });
 
-  it("omits events from the middle of a long timeline and reports how many were omitted", () => {
+  it("replaces the middle of a long timeline with a count of the omitted events", () => {
     const events = Array.from({ length: 100 }, (_, i) => ({ at: at(i), source: "test", text: String(i) }));
     const short = shortened(events, 11);
     assert.equal(short.length, 11);
@@ -126,7 +126,7 @@ describe("evidence collection", () => {
     ]);
   });
 
-  it("reads Docker events and skips a truncated line", () => {
+  it("skips a truncated line when reading Docker events", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
     const file = path.join(folder, "events");
     const died = {

@@ -13,7 +13,7 @@ const ports = {
 } as const;
 
 describe("the host-to-host connectivity check", () => {
-  it("tests only the connections between containers on different hosts, and omits none", () => {
+  it("tests exactly those container connections that cross from one host to another", () => {
     const containers = [
       { key: "zookeeper-1", host: "h1", role: "zookeeper" },
       { key: "master-1", host: "h1", role: "master" },

@@ -40,7 +40,7 @@ describe("Google Cloud resource naming", () => {
     );
   });
 
-  it("keeps names within Google's length limits when it adds the network name's suffix to them", () => {
+  it("keeps names within Google's length limits after adding a suffix", () => {
     for (const name of planned) {
       const actual = nameOn(`${plan.network}-0a1b2c`, plan, name);
       assert.ok(actual !== name && actual.length <= (name === plan.account ? 30 : 63), actual);
@@ -97,14 +97,14 @@ describe("exceededQuotas", () => {
       Object.entries(limits).map(([metric, limit]) => ({ metric, limit, usage: 2 })),
     ).map(({ metric }) => metric);
 
-  it("reports a quota that would be exceeded, but not one that would only be reached", () => {
+  it("reports a quota only if usage would exceed it, not merely reach it", () => {
     assert.deepEqual(exceeded({}, { CPUS: 8, IN_USE_ADDRESSES: 4, SSD_TOTAL_GB: 91, DISKS_TOTAL_GB: 2 }), [
       "IN_USE_ADDRESSES",
       "SSD_TOTAL_GB",
     ]);
   });
 
-  it("checks CPUs against the spot quota if one exists, or else against the usual CPU quota", () => {
+  it("checks the CPU quota that applies to the machine type, including spot machines", () => {
     assert.deepEqual(exceeded({ machineType: "n2-standard-2" }, { CPUS: 2, N2_CPUS: 2 }), ["N2_CPUS"]);
     assert.deepEqual(exceeded({ spot: true }, { CPUS: 2, PREEMPTIBLE_CPUS: 0 }), ["CPUS"]);
     assert.deepEqual(exceeded({ spot: true }, { CPUS: 2, PREEMPTIBLE_CPUS: 8 }), []);

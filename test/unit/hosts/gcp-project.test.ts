@@ -3,7 +3,7 @@ import { declareMachines } from "../../../automation/hosts/gcp/machines";
 import { gcpTarget } from "../gcp-fixtures";
 
 describe("declareMachines", () => {
-  it("fails if no Google Cloud project is set, and says how to set one", async () => {
+  it("explains how to set a Google Cloud project if none is configured", async () => {
     const ownership = { run: "r", cell: "c", expires: undefined };
     const order = { name: "demo", target: gcpTarget({ project: undefined }), ownership };
     await assert.rejects(

@@ -33,7 +33,7 @@ const free: TakenPorts = { ours: () => false, foreign: () => false };
 const nothing = (): undefined => undefined;
 
 describe("node placement on hosts", () => {
-  it("assigns hosts round-robin, counting from the end for negative indexes", () => {
+  it("assigns nodes to hosts in round-robin order", () => {
     assert.deepEqual(
       [0, 1, 2, 3].map((n) => hostFor(hosts, "agent", n).name),
       ["h1", "h2", "h3", "h1"],
@@ -85,7 +85,7 @@ describe("port allocation on hosts", () => {
     }
   });
 
-  it("gives a host's first agent the default ports, and its second agent higher ones", () => {
+  it("gives the default ports to the first agent on a host and higher ports to the second", () => {
     const { ports, taken } = choosePorts([agent(1), agent(2), agent(3, "h2")], () => free, nothing);
     assert.deepEqual(ports["agent-1"], { listen: [5051], tasks: [31_000, 31_099] });
     assert.deepEqual(ports["agent-2"], { listen: [5151], tasks: [31_100, 31_199] });
