@@ -10,8 +10,8 @@ const judge = "src/checks/health_checker.cpp";
 const tests = "src/tests/health_check_tests.cpp";
 
 /**
- * Returns a health check command that exits with the given statuses, one per run, and then always with 0.
- * Each run prints `run N` to the task's stderr.
+ * Returns a health check command that exits with the next of the given statuses on each run. Once they are
+ * used up, it exits with 0. Each run prints `run N` to the task's stderr.
  */
 const exits = (...statuses: number[]): string =>
   `echo >> runs; n=$(wc -l < runs); echo run $n; set -- ${statuses.join(" ")}; eval exit \\\${$n:-0}`;

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../schema/matrix.json
-# What a framework can observe of the fetcher, checks and executors of `image: apache`: `npm run test:behaviours`.
+# Tests the fetcher, checks and executors of `image: apache` from a framework's point of view. Run it with
+# `npm run test:behaviours`.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: behaviours

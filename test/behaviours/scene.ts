@@ -27,7 +27,10 @@ export class Scene implements AsyncDisposable {
   readonly port = ++lastPort;
   #launched = 0;
   #declining: NodeJS.Timeout | undefined;
-  /** Receives offers while a task is waiting to be launched, and returns whether it accepted the offer. */
+  /**
+   * A callback that is set while a task is waiting to be launched. It receives each offer and returns whether
+   * it accepted the offer.
+   */
   #wanted: ((offer: Offer) => boolean) | undefined;
 
   private constructor(

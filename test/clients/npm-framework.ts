@@ -53,8 +53,8 @@ const client = new Scheduler({
     wait: {
       instances: WANTED,
       commandInfo: new (Mesos.getMesos().CommandInfo)(null, null, true, `cat '${fifo}'`, null, null),
-      // Request enough disk that only ten tasks fit on an agent, because the client launches as many tasks as
-      // fit in the first offer.
+      // The client launches as many tasks as fit in the first offer, so request enough disk that only ten fit
+      // on an agent.
       resources: { cpus: 0.1, mem: 32, ports: 0, disk: 100 },
     },
   },

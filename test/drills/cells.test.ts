@@ -43,7 +43,7 @@ const cases = [
 describe("a matrix cell with a drill", function () {
   this.timeout(600_000);
   for (const { what, command, test, reason } of cases) {
-    it(`fails and leaves no fault active if the test ${what}`, async () => {
+    it(`fails cleanly if the drill cannot begin because the test ${what}`, async () => {
       using scratch = new Scratch();
       const cluster = { masters: { flags: shortTimeouts } };
       const file = scratch.file("drills.yaml", matrixFile({ command, test, cluster }));

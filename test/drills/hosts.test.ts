@@ -29,7 +29,7 @@ needsLab.describe("the drill command on SSH hosts", function () {
 
   for (const drill of drillNames) it(`completes the ${drill} drill`, () => passesDrill(name, drill));
 
-  it("resumes a suspended agent if the drill is killed, leaving the hosts' networking unchanged", async () => {
+  it("resumes a suspended agent even if the drill process is killed", async () => {
     const onHosts = async (script: string): Promise<string> =>
       (await Promise.all(lab.hosts.map((host) => host.must("sh", "-ec", script)))).join("");
     const network = (): Promise<string> => onHosts("iptables -S; iptables -t mangle -S; ip route; ip rule");

@@ -53,7 +53,7 @@ describe("the drill function of withCluster", function () {
           await framework[Symbol.asyncDispose]();
         }
 
-        // Teardown must cope with a drill that is still running.
+        // Leave a drill running, to check that the cluster can still be torn down.
         void drill({ name: "agent-lost", when: "now", for: "5m" }).catch(() => undefined);
         return cluster;
       },

@@ -6,7 +6,7 @@ import { queryLeader } from "../../readiness/ask";
 import { cli, Scratch, start } from "../e2e/harness";
 import { until } from "../integration/until";
 
-/** Short master timeouts that are still long enough for a busy machine. */
+/** Master timeouts that keep the drills quick but are still long enough for a busy machine. */
 export const shortTimeouts = {
   zk_session_timeout: "6secs",
   agent_ping_timeout: "2secs",

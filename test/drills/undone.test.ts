@@ -38,7 +38,7 @@ describe("an interrupted drill", function () {
   };
 
   for (const [drill, mark] of faults) {
-    it(`undoes the ${drill} fault whether it is stopped by Ctrl-C or by kill -9`, async () => {
+    it(`undoes the ${drill} fault after either Ctrl-C or kill -9`, async () => {
       const interrupted = await inEffect(drill, mark);
       interrupted.child.kill("SIGINT");
       assert.equal((await interrupted.ended).code, 130);
@@ -52,7 +52,7 @@ describe("an interrupted drill", function () {
   }
 
   for (const command of [["start", name], ["gc"]])
-    it(`is undone by the "${command[0]}" command if both the drill and its watchdog were killed`, async () => {
+    it(`is undone by the "${command[0]}" command if its watchdog was also killed`, async () => {
       const running = await inEffect("agent-partitioned", /filtered/);
       const second = await cli(["drill", name, "leader-dies", "--when", "now"]);
       assert.equal(second.code, 3);

@@ -23,7 +23,7 @@ describe("an agent that runs Docker tasks", () => {
   });
   after(() => cluster[Symbol.asyncDispose]());
 
-  it("is checked with one task per containerizer by a temporary readiness framework", async () => {
+  it("runs one task per containerizer during the readiness check", async () => {
     const answer = await fetch(`http://127.0.0.1:${await cluster.masterPort()}/frameworks`);
     const { frameworks, completed_frameworks } = (await answer.json()) as Record<
       string,
@@ -77,7 +77,7 @@ describe("an agent that runs Docker tasks", () => {
 });
 
 describe("the readiness task @long", () => {
-  it("reports its stderr if it fails on a broken agent", async () => {
+  it("has its stderr shown to the user when it fails on a broken agent", async () => {
     await using cluster = new AgentCluster();
     const resources = "cpus:1;mem:256";
     const broken = cluster.scratch.file(

@@ -22,8 +22,8 @@ describe("mesos-matrix bisect", function () {
       "m.yaml",
       matrixFile({ command: [process.execPath, script], cluster: { mesos: { image: "simulator" } } }),
     );
-    // Run outside this repository, because other tests write files here and bisect discards cached verdicts
-    // when a project file changes.
+    // Run outside this repository, where other tests write files. Otherwise bisect would see the changed
+    // files and discard its cached results.
     const cwd = scratch.path;
     const args = ["bisect", file, "--good", "1.7.3", "--bad", "1.8.0-rc3"];
     const first = await cli([...args, "--json"], { seconds: 290, cwd });

@@ -82,7 +82,7 @@ describe("mesos-matrix without a cluster", function () {
     assert.deepEqual([code, stderr], [0, ""]);
   });
 
-  it("explains a term, or suggests alternatives if the term is unknown", async () => {
+  it("explains a known term and suggests alternatives for an unknown term", async () => {
     const flag = await cli(["explain", "--zk_session_timeout"]);
     assert.match(flag.stdout, /^flag zk_session_timeout: [^]*^ {2}agents +since 1\.5\.0-rc1 /m, flag.stderr);
     const json = await cli(["explain", "agent-ignored", "--json"]);
@@ -109,7 +109,7 @@ describe("mesos-matrix without a cluster", function () {
     }
   });
 
-  it("suggests a matrix for the project's test command when init has no arguments", async () => {
+  it('suggests creating a matrix file if "init" is run in a project that has tests', async () => {
     using scratch = new Scratch();
     scratch.file("Makefile", "test:\n\t./run\n");
     const { stdout, stderr } = await cli(["init"], { cwd: scratch.path });
@@ -117,7 +117,7 @@ describe("mesos-matrix without a cluster", function () {
     assert.match(stderr, /^to run "make test" against many versions: \S*mesos-matrix init matrix\.yaml$/m);
   });
 
-  it('reports through the "doctor" command whether a Docker engine is available', async () => {
+  it('reports whether a Docker engine is available when "doctor" is run', async () => {
     const fit = await cli(["doctor"]);
     assert.equal(fit.code, 0, fit.stdout);
     assert.match(fit.stdout, /^✓ Docker Engine \d+/m);

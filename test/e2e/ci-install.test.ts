@@ -4,8 +4,8 @@ import { CiRunner } from "./ci-runner";
 
 const npx = "npx --no -- mesos-matrix";
 
-// test/install/npm-package.test.ts covers the other documented installation method, which takes twice as
-// long.
+// The docs also describe installing mesos-matrix as an npm package. That takes twice as long, and is tested
+// in test/install/npm-package.test.ts.
 describe("mesos-matrix installed in CI as a git clone", () => {
   it("runs the documented install commands and the whole GitLab example @long", async () => {
     using runner = new CiRunner();

@@ -151,7 +151,7 @@ describe("the example CI configuration for previews", function () {
     assert.equal(calls.join().includes("the-token"), false);
   });
 
-  it("keeps a single GitLab merge request note up to date", async () => {
+  it("updates its existing note on a GitLab merge request instead of adding another", async () => {
     // Start with a full page of notes, so that the preview note lands on the second page.
     const notes = Array.from({ length: 100 }, (_, i) => ({ id: i + 1, body: "somebody's" }));
     const asked: string[] = [];

@@ -27,7 +27,7 @@ describe("mesos-matrix with a local cluster", function () {
   const written = (): number =>
     statSync(path.join(stateDir(), "pulumi", ".pulumi", "stacks", "mesos-matrix", `${name}.json`)).mtimeMs;
 
-  it('changes nothing and does not start Pulumi on a second "up"', async () => {
+  it('skips Pulumi when "up" is run again on an unchanged cluster', async () => {
     const before = await labelled(`mesos-matrix.cluster=${name}`);
     const state = written();
     const { code, stdout, stderr } = await cli([
@@ -136,7 +136,7 @@ describe("mesos-matrix with a local cluster", function () {
     }
   });
 
-  it("returns the exit code of a command that it runs against a temporary cluster", async () => {
+  it("runs a command against a temporary cluster and returns the command's exit code", async () => {
     using scratch = new Scratch();
     const other = uniqueName("cl");
     const file = scratch.file(

@@ -40,14 +40,14 @@ const kinds = {
 type Limits = Readonly<Record<keyof typeof kinds, number>>;
 
 /**
- * Matches Docker API requests that are polled. Each is counted only once, because the number of polls depends
- * on the machine's speed.
+ * Matches the Docker API requests that mesos-matrix uses for polling. Each is counted only once, because the
+ * number of polls depends on the machine's speed.
  */
 const polledRequest = /^question \/(?:containers\/[a-z]\S*\/json$|networks\?filters=%7B%22name)/;
 
 /**
- * Matches requests that inspect other tests' containers during the search for leftover Docker tasks. These
- * requests are not counted.
+ * Matches the requests that inspect other tests' containers while mesos-matrix searches for leftover Docker
+ * tasks. These requests are not counted.
  */
 const unrelatedRequest = /^question \/containers\/[0-9a-f]{64}\/json$/;
 

@@ -26,7 +26,7 @@ needsLab.describe("a machine with a recent Docker and a non-root user", function
     assert.ok(Number.parseInt(docker) >= 26, docker);
   });
 
-  it("can run a matrix cell that launches a Docker task, using images built with BuildKit", async () => {
+  it("can run a matrix cell that launches a Docker task", async () => {
     assert.ok(machine);
     await loadSlowImages(machine, version);
     const matrix = matrixFile({

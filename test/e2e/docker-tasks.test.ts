@@ -37,7 +37,7 @@ async function tasksOf(cluster: string): Promise<string[]> {
 }
 
 describe("mesos-matrix with the Docker containerizer", () => {
-  it("runs tasks in local containers that are removed with the cluster", async () => {
+  it("removes the tasks' Docker containers when the cluster is removed", async () => {
     using scratch = new Scratch();
     const name = uniqueName("dk");
     const file = scratch.file(

@@ -19,7 +19,7 @@ needsLab.describe("mesos-matrix run during a Docker engine restart @long", funct
     await lab[Symbol.asyncDispose]();
   });
 
-  it("continues with the next cell after recording the interrupted test's result", async () => {
+  it("continues with the next cell after the restart interrupts a test", async () => {
     using scratch = new Scratch();
     const host = lab.host(1);
     const [begun, again] = [path.join(scratch.path, "begun"), path.join(scratch.path, "again")];

@@ -36,7 +36,7 @@ describe("a failed matrix cell", function () {
     scratch[Symbol.dispose]();
   });
 
-  it("is shown with its likely cause, if known, in every report", () => {
+  it("has the likely cause of its failure shown in every report format", () => {
     assert.equal(cell("1.11.0").cause?.id, "unknown");
     assert.equal(cell("1.4.3").cause?.id, "killed");
     assert.equal(cell("1.8.1").cause, null);

@@ -67,7 +67,7 @@ describe("an unreachable cluster on Google Cloud", () => {
     assert.equal(recordedHosts(name).length, 2);
   });
 
-  it('keeps its machines after "extend", even if the run that created them has died', async () => {
+  it('is protected from garbage collection by "extend", even if the run that created it has died', async () => {
     // Filter the output, because gc also reports other tests' clusters.
     const own = new RegExp(`^(${name}|${pool}|${guest}):.*`, "gm");
     const gc = async () => (await cli(["gc", "--dry-run"], { env })).stdout.match(own)?.join("\n") ?? "";

@@ -19,8 +19,8 @@ export const quietOptions: ImageOptions = {
 };
 
 /**
- * Master flags that lengthen the timeouts. If `timings: fast` is used on a busy machine, a master can lose
- * both its leadership and its agents.
+ * Master flags that lengthen the timeouts. Without them, `timings: fast` can cause a master on a busy machine
+ * to lose its leadership and its agents.
  */
 export const patient = { zk_session_timeout: "10secs", agent_ping_timeout: "10secs" };
 

@@ -17,7 +17,7 @@ function engineWithCgroup2(scratch: Scratch): Readonly<Record<string, string>> {
 }
 
 describe("a cluster that the local Docker engine cannot run", function () {
-  it('causes "up" to exit with 3 and print a remedy before creating anything', async () => {
+  it('makes "up" fail and suggest a fix before anything is created', async () => {
     using scratch = new Scratch();
     const name = uniqueName("cgroup");
     const agents = '[{ flags: { isolation: "cgroups/mem" } }]';
@@ -47,7 +47,7 @@ withCluster(spec, () => console.log("it runs")).catch((error) => console.log(err
     assert.match(stdout, /cannot run on this machine: agents\[0\]: .*cgroup v2/, stderr);
   });
 
-  it('is refused by "run" but accepted by "check", which does not query Docker', async () => {
+  it('is rejected by "run" but not by "check", because "check" does not query Docker', async () => {
     using scratch = new Scratch();
     const agents = [{ count: 1, flags: { isolation: "cgroups/mem" } }];
     const file = scratch.file(

@@ -97,7 +97,7 @@ needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH
       Promise.all(keys.map(async (key) => (await hostOf(key)).must("docker", ...verb, `${name}-${key}`))),
   }));
 
-  it("runs a Docker task in a container that is removed with the cluster", async () => {
+  it("removes a Docker task's container when the cluster is removed", async () => {
     const [, port] = split(endpoints.leader.published ?? "");
     using scheduler = await TestScheduler.subscribe({ port: Number(port) });
     const container = { type: "DOCKER", docker: { image: localBase, network: "HOST" } };

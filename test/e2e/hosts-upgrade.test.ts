@@ -8,7 +8,7 @@ import { SteadyFramework } from "./steady-framework";
 import { apacheImage } from "../../automation/images/sources/apache/apache";
 
 needsLab.describe("upgrading real Mesos on an SSH host @long", () => {
-  it('keeps tasks running, even if another user of the same backend runs "up"', async () => {
+  it("keeps the existing tasks running", async () => {
     using scratch = new Scratch();
     const name = uniqueName("hosts-up");
     await using lab = await Lab.start([{ images: await clusterImages() }]);

@@ -58,7 +58,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     return all.flatMap((text) => text.split("\n").filter(Boolean));
   };
 
-  it("starts an 11-node cluster on five hosts, uploading any missing images", async () => {
+  it("starts an 11-node cluster on five hosts", async () => {
     const up = await cli(["up", cluster(`${three}\n  ${agents("a")}`)], { seconds: 600 });
     assert.equal(up.code, 0, up.stderr);
     // Both agent groups share one image, so it is uploaded once. The pattern does not match progress lines.
@@ -113,7 +113,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     assert.match(run.stdout, /finished/i);
   });
 
-  it("makes the master web UIs and the cluster's internal addresses reachable locally", async () => {
+  it('lets this machine reach the cluster\'s internal addresses through the "connect" command', async () => {
     const connected = start(["bin/mesos-matrix", "connect", name], { seconds: 300 });
     let printed = "";
     connected.child.stdout?.on("data", (chunk: Buffer) => (printed += chunk.toString()));
@@ -140,7 +140,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     await assert.rejects(fetch(`${page[1] ?? ""}/health`));
   });
 
-  it('recovers on the next "up" if a host\'s Docker engine dies during "up" @long', async () => {
+  it('succeeds on a second "up" if a Docker engine died during the first attempt @long', async () => {
     const file = cluster(`${three}\n  agents: [{ count: 10, resources: "cpus:1;mem:128" }]`);
     const up = start(["bin/mesos-matrix", "up", "--yes", file], { seconds: 600 });
     await up.sees(/1\/\d+ containers/);

@@ -170,7 +170,7 @@ describe("mesos-matrix housekeeping", function () {
     assert.match(bad.stderr, /"5" has no unit/);
   });
 
-  it('never shortens a cluster\'s lifetime or adds an expiry date on "extend"', async () => {
+  it('never makes a cluster expire sooner when the "extend" command is run', async () => {
     const [cell, endless] = [uniqueName("cell"), uniqueName("endless")];
     try {
       const until = "2099-01-01T00:00:00.000Z";
@@ -205,7 +205,7 @@ describe("mesos-matrix housekeeping", function () {
     assert.deepEqual(JSON.parse(json.stdout), { cluster: live, ready: true, leader: "master-1" });
   });
 
-  it("removes only expired or abandoned clusters", async () => {
+  it("garbage-collects only expired or abandoned clusters", async () => {
     const dry = await cli(["gc", "--dry-run"], { env });
     assert.equal(dry.code, 0, dry.stderr);
     for (const name of [expired, ownerless])
@@ -229,7 +229,7 @@ describe("mesos-matrix housekeeping", function () {
     assert.ok(containers.includes(`${live}-master-1`));
   });
 
-  it("creates and removes stacks in the backend given by --backend", async () => {
+  it("stores stacks in the Pulumi backend given by --backend", async () => {
     const backend = path.join(scratch.path, "backend");
     mkdirSync(backend);
     const flags = ["--backend", `file://${backend}`];

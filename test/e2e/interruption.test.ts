@@ -106,7 +106,7 @@ describe("an interrupted mesos-matrix run", function () {
   });
 
   needsRoot("mount a small file system").it(
-    "still reports the cells' results if the disk is too full to write the reports",
+    "still prints the results if the disk is too full to write the report files",
     async () => {
       using scratch = new Scratch();
       const out = path.join(scratch.path, "small");

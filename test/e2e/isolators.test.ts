@@ -33,8 +33,8 @@ function leftOnHost(cluster: string): string[] {
 }
 
 /**
- * Starts a long-running task, and returns its process name. `agent` is the last octet of the IP address of
- * the agent that should run it.
+ * Starts a long-running task and returns its process name. `agent` selects the agent by the last octet of its
+ * IP address.
  */
 async function startBystander(framework: TestScheduler, agent = 1): Promise<string> {
   const name = uniqueName("bystander");
@@ -47,7 +47,7 @@ async function startBystander(framework: TestScheduler, agent = 1): Promise<stri
 needsRoot("read the host's cgroups and mounts").describe("Mesos with the Linux launcher @long", function () {
   this.timeout(900_000);
 
-  it("keeps tasks running while another cluster is started, restarted and removed", async () => {
+  it("keeps one cluster's tasks running while another cluster is restarted or removed", async () => {
     await using first = new AgentCluster();
     await using second = new AgentCluster();
     // Use the cgroups/devices isolator. It moves tasks out of the agent container's cgroups, so they survive
@@ -77,7 +77,7 @@ needsRoot("read the host's cgroups and mounts").describe("Mesos with the Linux l
     assert.deepEqual([leftOnHost(first.name), await processesNamed(task)], [[], 0]);
   });
 
-  it("fails an upgrade if agents that share a cgroups root kill each other's tasks", async () => {
+  it("reports an upgrade as failed if a restarted agent kills another agent's tasks", async () => {
     await using cluster = new AgentCluster();
     const agents = [
       {

@@ -125,7 +125,7 @@ describe("a JVM framework @long", function () {
     );
   });
 
-  it("authenticates even if its test.image lacks the SASL plugins and libevent", async () => {
+  it("can authenticate even if the test image lacks the SASL plugins and libevent", async () => {
     using scratch = new Scratch();
     const { reference } = await withJava(
       { ...(await apacheImage("1.11.0", quietOptions)), env: {} },
@@ -146,7 +146,7 @@ describe("a JVM framework @long", function () {
     assert.match(log, /^driver 1\.4\.3$/m);
   });
 
-  it('receives the libmesos path from "up", "env" and withCluster', async () => {
+  it('can load libmesos using the environment provided by "up", "env" or withCluster', async () => {
     using scratch = new Scratch();
     const name = uniqueName("jvm");
     const text =
@@ -202,7 +202,7 @@ describe("a JVM framework @long", function () {
     },
   };
   for (const [id, change] of Object.entries(planted)) {
-    it(`has its failure diagnosed as "${id}"`, async () => {
+    it(`gets the diagnosis "${id}" when it fails for that reason`, async () => {
       const { cause, log } = await runCell(change);
       assert.equal(cause?.id, id, `${cause?.text}\n${log}`);
     });

@@ -110,8 +110,8 @@ describe("a cluster with two Marathon instances and apps", function () {
     const before = await restartsOf(container);
     const killed = await cli(["kill", name, standby]);
     assert.equal(killed.code, 0, killed.stderr);
-    // Check the timestamps too. On a slow machine the session could expire before the restart even if the
-    // command did not wait for it.
+    // Also compare the timestamps. Otherwise, on a slow machine, the test could pass even if the command did
+    // not wait for the session to expire.
     const times = await docker([
       "container",
       "inspect",

@@ -16,7 +16,7 @@ function cellFile(report: RunReport, file: string): string {
 }
 
 needsRoot("create network namespaces").describe("a Docker engine on an unreachable network", () => {
-  it("is reached through a relay from a CI job that has only the Docker socket", async () => {
+  it("can be used through a relay by a CI job that has access only to the Docker socket", async () => {
     using scratch = new Scratch();
     const script = `set -e
       "${process.execPath}" "${root}/examples/node-framework/main.js"
@@ -148,13 +148,13 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
       };
     };
 
-    it('causes "doctor" to warn and use a relay if a VPN firewall blocks outgoing traffic', async () => {
+    it('falls back to a relay in the "doctor" check if a firewall blocks traffic to containers', async () => {
       const { code, finding } = await doctor("OUTPUT -o br-+");
       assert.deepEqual([code, finding?.level], [0, "warn"]);
       assert.match(finding?.what ?? "", /through a relay/);
     });
 
-    it('causes "doctor" to fail if a firewall drops responses from containers', async () => {
+    it('fails the "doctor" check if a firewall drops responses from containers', async () => {
       const { code, finding } = await doctor("INPUT -i br-+");
       assert.deepEqual([code, finding?.level], [3, "block"]);
       assert.match(finding?.why ?? "", /did not answer.*\nallow [\d.]+\/20 in your firewall/);

@@ -167,7 +167,7 @@ test: { command: [node, ${test}], timeout: 5m }
       assert.deepEqual(await ofRun(), []);
     });
 
-    it("has its machines and clusters removed by gc if it is killed @long", async () => {
+    it('leaves nothing behind once "gc" has run, even if the run was killed @long', async () => {
       const going = run(matrix("killed", "sleep 300", versions.slice(0, 1)));
       await going.sees(/mesos=1\.4\.3: test\n/);
       going.child.kill("SIGKILL");

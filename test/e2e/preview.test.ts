@@ -32,7 +32,7 @@ describe("mesos-matrix preview", function () {
     scratch[Symbol.dispose]();
   });
 
-  it('shows everything as new before the first "up"', async () => {
+  it("shows every resource as new if the cluster has not been created yet", async () => {
     const file = write(agents("a"));
     const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);
     assert.equal(code, 10, stderr);
@@ -41,7 +41,7 @@ describe("mesos-matrix preview", function () {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it('finds no change right after "up"', async () => {
+  it('shows no changes immediately after "up"', async () => {
     const file = write(agents("a"));
     assert.equal((await cli(["up", file])).code, 0);
     const { code, stdout, stderr } = await cli(["preview", file, "--detailed-exitcode"]);
@@ -58,7 +58,7 @@ describe("mesos-matrix preview", function () {
     assert.equal(code, 0, stdout + stderr);
   });
 
-  it('exits with 11 for a dangerous change that "up" would ask the user to confirm', async () => {
+  it("exits with code 11 if a change is dangerous enough to need confirmation", async () => {
     const file = write(agents("b"));
     const { code, stdout } = await cli(["preview", file, "--detailed-exitcode", "--json"]);
     assert.equal(code, 11, stdout);

@@ -7,7 +7,7 @@ import { cli, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 describe("mesos-matrix reporting", function () {
-  it("reproduces a run's reports byte for byte", async () => {
+  it("regenerates identical reports from a run's saved results", async () => {
     using scratch = new Scratch();
     writeReports(sampleReport(), scratch.path);
     const formats = { json: "report.json", junit: "junit.xml", markdown: "report.md", html: "report.html" };

@@ -92,7 +92,7 @@ describe("cluster reuse between runs @long", () => {
     assert.deepEqual(await settingsOf(cluster), created);
   });
 
-  it("undoes a killed drill's fault when it resets a cluster", async () => {
+  it("undoes a fault left by a killed drill when it resets a cluster", async () => {
     await using project = new Project();
     project.write(waiting);
     const run = project.run();
@@ -109,7 +109,7 @@ describe("cluster reuse between runs @long", () => {
     assert.doesNotMatch((await project.cli("gc", "--dry-run")).stdout, /undone/);
   });
 
-  it("discards a cluster if both its test run and its background process were killed", async () => {
+  it("discards a cluster if the test run and the cluster's background process were both killed", async () => {
     await using project = new Project();
     project.write(waiting);
     const killed = project.start("run", "matrix.yaml", "--reuse");
@@ -126,7 +126,7 @@ describe("cluster reuse between runs @long", () => {
     await vanishes(dirty);
   });
 
-  it("removes a cluster automatically after its run was killed", async () => {
+  it("removes a cluster automatically if the run that was using it is killed", async () => {
     await using project = new Project();
     project.write(waiting);
     const killed = project.start("run", "matrix.yaml", "--reuse");
@@ -189,7 +189,7 @@ describe("cluster reuse between runs @long", () => {
     assert.deepEqual(project.clusters(), [third.cluster]);
   });
 
-  it("resets an idle cluster again if a framework registered or a mounted folder changed", async () => {
+  it("resets a cluster again if it was used or its mounted files changed while it was idle", async () => {
     await using project = new Project();
     const built = path.join(project.scratch.path, "built");
     const build = (text: string): void => {
@@ -216,7 +216,7 @@ describe("cluster reuse between runs @long", () => {
     assert.match(visited.testTail[1] ?? "", /"frameworks":\[\]/);
   });
 
-  it("replaces a cluster if a scheduler from an earlier test subscribes again", async () => {
+  it("replaces a cluster if a scheduler left over from an earlier test reconnects to it", async () => {
     await using project = new Project();
     // Use a cluster with a Marathon app. Redeploying the app slows the reset, so the old scheduler reconnects
     // before the reset ends.
@@ -259,7 +259,7 @@ describe("cluster reuse between runs @long", () => {
     assert.match(second.testTail.join(""), /"version":"1\.8\.1"/);
   });
 
-  it("evicts an idle cluster when target.subnet has room for only one", async () => {
+  it("evicts an idle cluster if target.subnet has no room for another cluster", async () => {
     await using project = new Project();
     const cluster = { ...quiet.cluster, target: { kind: "local", subnet: "10.199.32.0/20" } };
     project.write({ ...quiet, cluster, versions: ["1.8.1", "1.11.0"] });
@@ -317,7 +317,7 @@ describe("cluster reuse between runs @long", () => {
     assert.equal((await project.run())[0].reused, true);
   });
 
-  it("stops reusing the cluster of a failed test if --keep is given", async () => {
+  it("sets a failed test's cluster aside instead of reusing it if --keep is given", async () => {
     await using project = new Project();
     project.write(quiet);
     const [{ cluster = "" }] = await project.run();

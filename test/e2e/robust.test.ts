@@ -65,7 +65,7 @@ describe("mesos-matrix under adverse conditions", function () {
     });
   });
 
-  it('reports what an interrupted "up" could not remove, even with --quiet', async () => {
+  it('lists the resources that an interrupted "up" could not remove, even with --quiet', async () => {
     const name = uniqueName("held");
     const guest = `${name}-guest`;
     const { reference } = await simulatorImage("1.11.0", quietOptions);

@@ -127,7 +127,7 @@ describe("mesos-matrix run", function () {
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
-  it('labels all resources so that "ls" and "down" can find them after kill -9', async () => {
+  it('leaves a cluster that "down" can still remove if the run is killed with SIGKILL', async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
     const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path]);
@@ -154,7 +154,7 @@ describe("mesos-matrix run", function () {
     assert.equal(after.stdout.includes(left.name), false);
   });
 
-  it("kills a test that exceeds its timeout, including its child processes and daemons", async () => {
+  it("kills a test and all the processes it started when the test times out", async () => {
     using scratch = new Scratch();
     const marker = uniqueName("marker");
     const daemon = `setsid bash -c 'exec -a ${marker} sleep 98' </dev/null >/dev/null 2>&1 &`;

@@ -140,7 +140,7 @@ describe("a secret in the config", function () {
     assert.deepEqual(holders(report.out, secret).sort(), written);
   });
 
-  it("is encrypted in the Pulumi state but readable by Mesos", async () => {
+  it("is encrypted in the Pulumi state but reaches Mesos in plain text", async () => {
     using scratch = new Scratch();
     const name = uniqueName("sec");
     const file = clusterFile(scratch, name, { env: { MESOS_ACLS: { secret: { env: "PLANTED" } } } });

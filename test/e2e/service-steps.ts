@@ -20,8 +20,8 @@ export const web = {
 export const services = {
   mesos: { version: "1.7.3", image: "apache" },
   timings: "fast",
-  // Use a longer ping timeout, so that agents are not lost on a busy machine. A lost agent's tasks could not
-  // be replaced while Marathon is down.
+  // Use a longer ping timeout, so that the master does not drop agents on a busy machine. If it dropped one
+  // while Marathon is down, nothing would replace that agent's tasks.
   masters: { flags: { agent_ping_timeout: "10secs" } },
   marathon: { version: "1.7.216", image: "simulator", count: 2 },
   mesosDns: "0.6.0",
@@ -134,7 +134,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
     assert.deepEqual(some, [], `${load.failures.length} of ${load.count} requests failed`);
   });
 
-  it("applies changes to one app while another app has an invalid label", async () => {
+  it("keeps updating an app's routes while another app has an invalid label", async () => {
     const labels = { ...web.labels, HAPROXY_0_VHOST: "no host }" };
     await put("/bad", { ...web, id: "/bad", instances: 1, labels });
     await put("/web", { instances: 2 });

@@ -54,7 +54,7 @@ describe("the test command in a matrix", function () {
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
-  it("is killed with its child processes if it times out inside test.image", async () => {
+  it("is killed along with its child processes if it times out in a test container", async () => {
     using scratch = new Scratch();
     const marker = uniqueName("marker");
     const script = `trap "" TERM; setsid bash -c 'exec -a ${marker} sleep 94' & (exec -a ${marker} sleep 93)`;

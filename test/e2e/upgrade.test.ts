@@ -135,7 +135,7 @@ describe("a real Mesos cluster with running tasks", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("keeps all tasks and containers when upgraded from 1.4.3 to 1.11.0 and back", async () => {
+  it("keeps all tasks and containers when it is upgraded from 1.4.3 to 1.11.0 and downgraded again", async () => {
     const first = await cli(["up", cluster("1.4.3")], { seconds: 600 });
     assert.equal(first.code, 0, first.stderr);
     const before = await containers();
@@ -228,7 +228,7 @@ describe("a test that runs during an upgrade", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("has the upgrade steps listed in its report", async () => {
+  it("gets a report that lists the upgrade steps", async () => {
     const file = scratch.file(
       "matrix.yaml",
       [
@@ -257,7 +257,7 @@ describe("a test that runs during an upgrade", () => {
     );
   });
 
-  it("leaves its cluster ready and running the new release", async () => {
+  it("ends with a healthy cluster that runs the new release", async () => {
     const [name = ""] = await clustersIn(out);
     const { code, stdout, stderr } = await cli(["wait", name, "--timeout", "60s"]);
     assert.equal(code, 0, stderr);

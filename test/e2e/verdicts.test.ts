@@ -6,8 +6,8 @@ import { assertValidJunit } from "../unit/report/junit-schema";
 import { cli, objectsOfRun, Scratch } from "./harness";
 
 /**
- * The master versions to test, all of which are compatible with the agents' version. The matrix's `include`
- * section adds one incompatible combination.
+ * The master versions to test. All of them are compatible with the agents' version, so the matrix adds an
+ * incompatible combination through `include`.
  */
 const versions = ["1.4.3", "1.7.3", "1.8.1", "1.11.0"];
 const old = "agents[0].version";

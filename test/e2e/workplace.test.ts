@@ -65,7 +65,7 @@ describe("mesos-matrix in a corporate environment", function () {
       assert.ok(existsSync(path.join(env.XDG_STATE_HOME ?? "", stack)));
     });
 
-    it("sends the test's external requests through the proxy, but not its cluster requests", async () => {
+    it("uses the proxy for a test's external requests but not for requests to the cluster", async () => {
       const script = `
         const get = (url) => new Promise((end) => require("http").get(url, (one) => end(one.resume().statusCode)));
         const master = "http://" + process.env.MESOS_MATRIX_MASTER + "/version";
@@ -100,7 +100,7 @@ describe("mesos-matrix in a corporate environment", function () {
       );
     });
 
-    it("reports an incorrect Pulumi passphrase in two lines", async () => {
+    it("prints a short error if the Pulumi passphrase is incorrect", async () => {
       const { code, stderr } = await cli(["preview", path.join(scratch.path, "cluster.yaml")], {
         env: { ...env, PULUMI_CONFIG_PASSPHRASE: "another" },
       });
@@ -112,7 +112,7 @@ describe("mesos-matrix in a corporate environment", function () {
     });
   });
 
-  it("runs cells in a small subnet, bypassing Docker's proxy settings", async () => {
+  it("lets a test container reach the cluster directly even if Docker is configured with a proxy", async () => {
     using scratch = new Scratch();
     // Give the docker client a proxy address at which nothing listens, so that any proxied request from the
     // test container fails.
@@ -142,7 +142,7 @@ urllib.request.urlopen("http://" + os.environ["MESOS_MATRIX_MASTER"] + "/version
   });
 
   needsRoot("start an engine with routes of its own").it(
-    "names the failed container on a machine that has a VPN and no Docker logs",
+    "names the container that failed, even if Docker's logging is disabled",
     async () => {
       using scratch = new Scratch();
       await using engine = await OwnEngine.start({ flags: ["--log-driver=none"] });

@@ -74,7 +74,7 @@ describe("the startup script in a Debian 12 virtual machine", function () {
   });
   after(() => vm.stop());
 
-  it("installs Docker and reboots into cgroup v1 before presenting the pinned host key", async () => {
+  it("installs Docker and reboots the machine with cgroup v1 enabled", async () => {
     await until("true");
     await must(asUser(), script(["started"], { MM_HOST: machine.name }));
     assert.equal(boots(), 2);

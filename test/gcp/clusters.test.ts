@@ -79,7 +79,7 @@ describe("pulumi up with target: gcp", () => {
       assert.equal((await host.exec(["test", "-e", "/var/lib/mesos-matrix-rebooted"])).code, 1);
   });
 
-  it("allows only SSH connections, and only from the sshFrom ranges", async () => {
+  it("accepts only SSH connections from the address ranges in sshFrom", async () => {
     const [address = ""] = rig.instances.map(externalAddress);
     const { user: own, stranger } = addresses;
     assert.deepEqual(
@@ -134,7 +134,7 @@ describe("mesos-matrix up with target: gcp", () => {
     ["disk size", { disk: larger.disk }],
     ["machine type", larger],
   ] as const) {
-    it(`previews and replaces the machine when the ${what} changes`, async () => {
+    it(`replaces the machine when the ${what} changes`, async () => {
       const preview = await exits(11, user.cli("preview", file(change), "--detailed-exitcode"));
       assert.match(preview, /other machines in place of h1/);
       assert.match(preview, /^ {2}± gcp:compute\/instance:Instance h1/m);

@@ -40,7 +40,7 @@ describe("a Google Cloud project that rejects requests", () => {
   });
 
   for (const [cause, [restrictions, sentence]] of Object.entries(refusals)) {
-    it(`reports ${cause} before creating anything`, async () => {
+    it(`makes "up" report ${cause} before creating anything`, async () => {
       rig.api.project.restrictions = restrictions;
       const output = await exits(3, user.start(up).ended);
       assert.match(output, sentence);
@@ -48,15 +48,16 @@ describe("a Google Cloud project that rejects requests", () => {
       assert.deepEqual(rig.api.writes, []);
     });
 
-    it(`reports ${cause} and cleans up if the preflight check is off`, async () => {
+    it(`makes "up" report ${cause} even if the preflight check is disabled`, async () => {
       rig.api.project.restrictions = restrictions;
       assert.match(await exits(3, user.start(up, { env: { [checkVariable]: "off" } }).ended), sentence);
       assert.deepEqual(rig.instances, []);
     });
   }
 
-  it("reports missing credentials before creating anything", async () => {
-    // Google's library also looks for gcloud's login under HOME, so move that and keep our cache where it is.
+  it('makes "up" report missing credentials before creating anything', async () => {
+    // Change HOME, because Google's library also looks for gcloud credentials there. Keep using the real
+    // mesos-matrix cache.
     const withoutGcloudLogin = {
       HOME: user.folder,
       XDG_CACHE_HOME: process.env.XDG_CACHE_HOME ?? path.join(os.homedir(), ".cache"),

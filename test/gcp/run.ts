@@ -20,7 +20,7 @@ async function main(args: readonly string[]): Promise<number> {
     await zookeeperImage({ version: undefined }, quietOptions);
   }
   mkdirSync("/run/netns", { recursive: true });
-  // Use /var/tmp, because an overlay file system cannot be stored on another overlay.
+  // Use /var/tmp, because /tmp may be an overlay file system, which cannot hold another overlay.
   const folder = mkdtempSync("/var/tmp/mesos-matrix-gcp-");
   const mocha = [process.execPath, path.join(packageRoot, "node_modules/mocha/bin/mocha.js")];
   const child = spawn(

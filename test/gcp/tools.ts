@@ -4,7 +4,9 @@ import { packageRoot } from "../../automation/system/paths";
 
 const load = (file: string): unknown => createRequire(__filename)(path.join(packageRoot, file));
 
-/** Paths of the tools that the set-up cached for these tests (packages/toolchain/gcp-rig.js). */
+/**
+ * The paths of the tools that the setup script cached for these tests (see packages/toolchain/gcp-rig.js).
+ */
 export const tools = (
   load("packages/toolchain/gcp-rig.js") as {
     gcpRig: () => Record<"bridge" | "providers" | "python" | "image" | "boot", string>;

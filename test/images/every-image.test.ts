@@ -114,12 +114,12 @@ describe("the local image builder", function () {
     assert.match(output, /HAProxy version 2\.6[^]*usage: bridge/);
   });
 
-  it("builds a Mesos-DNS image whose program starts", async () => {
+  it("builds a Mesos-DNS image in which Mesos-DNS starts", async () => {
     const image = await mesosDnsImage({ version: "0.6.0", image: { kind: "go" } }, options);
     assert.match(await shell(image, "/mesos-dns -help || true"), /-config string/);
   });
 
-  it("builds a Docker proxy image whose program starts", async () => {
+  it("builds a Docker proxy image in which the proxy starts", async () => {
     const image = await dockerProxyImage(options);
     assert.match(
       await shell(image, "node /opt/mesos-matrix/docker-proxy.cjs /none.json || true"),
@@ -149,7 +149,7 @@ describe("the local image builder", function () {
     assert.match(await shell(image, "hello; mesos-agent --version"), /Hello, world!\nmesos 1\.11\.0/);
   });
 
-  it("adds a Java runtime for all users to both apache and custom images", async () => {
+  it('adds a Java runtime to both the "apache" image and custom images', async () => {
     const script = "java -version; cat /usr/lib/mesos/VERSION; test -r /usr/lib/libmesos-1.11.0.so";
     const image = await withJava({ ...(await apache()), env: {} }, options);
     assert.match(await shell(image, script), /^1\.11\.0$/m);

@@ -124,7 +124,7 @@ describe("likelyCause with faults injected into real containers", function () {
     });
   }
 
-  it('reports the cause "offers" if a framework declines every offer', async () => {
+  it("identifies declined offers as the cause if a framework declines every offer", async () => {
     const { plan } = cluster;
     const started = new Date().toISOString();
     const address = plan.containers.find((c) => c.key === master)?.address ?? "";
@@ -141,7 +141,7 @@ describe("likelyCause with faults injected into real containers", function () {
     );
   });
 
-  it("distinguishes a failed hostname lookup from an unknown cause", async () => {
+  it("identifies a failed hostname lookup from the test's output", async () => {
     const failing = async (script: string): Promise<TestEvidence> => {
       const started = new Date().toISOString();
       const testOutput = new TestLines();
@@ -215,7 +215,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.deepEqual(order, order.toSorted());
   });
 
-  it('reports the cause "loopback" if a third-party libprocess driver listens on 127.0.0.1', async () => {
+  it("identifies the loopback address as the cause if a scheduler driver listens on 127.0.0.1", async () => {
     const kind = foreignKinds.find(({ name }) => name === "mesos-go-driver");
     assert.ok(kind);
     const address = (key: string): string =>

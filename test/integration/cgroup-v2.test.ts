@@ -66,7 +66,7 @@ needsLab.describe("an SSH host with only cgroup v2", function () {
     assert.doesNotMatch(stdout, /LD_PRELOAD/);
   });
 
-  it('hides the "0::/" cgroup line from the agent, because it breaks Mesos up to 1.3.0', async () => {
+  it('hides the "0::/" cgroup line from the agent, because Mesos 1.3.0 and earlier cannot handle it', async () => {
     // Read the file with sed, which calls fopen just as Mesos does.
     const read = ["sed", "", "/proc/1/cgroup"];
     const { code, stdout } = await runAs("mesos-slave", ...read);

@@ -34,7 +34,7 @@ describe("image delivery", function () {
     return `my/${name}`;
   };
 
-  it("pulls an image once for all cells before any cell starts", async () => {
+  it("pulls a shared image only once, before any matrix cell starts", async () => {
     const image = { kind: "custom", repository: await published(), tag: "1.7.1" } as const;
     const cluster = clusterSpec({
       registry: { address: registry.address, login: undefined },
@@ -62,7 +62,7 @@ describe("image delivery", function () {
     );
   });
 
-  needsLab.it("uploads an image once from this machine if the host cannot reach the registry", async () => {
+  needsLab.it("uploads an image from this machine if the host cannot reach the registry", async () => {
     await using lab = await Lab.start([{}]);
     const host = lab.host(1);
     const image = { kind: "custom", repository: await published(), tag: "1.7.1" } as const;

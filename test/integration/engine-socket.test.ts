@@ -4,13 +4,13 @@ import { quietOptions } from "../e2e/harness";
 import { OwnEngine } from "../lab/own-engine";
 import { needsRoot } from "../needs-root";
 
-/** The path deliberately contains a comma, which separates the fields of --mount. */
+/** The socket path deliberately contains a comma, because --mount treats commas as field separators. */
 const socket = "/run/user/1000/engine,1.sock";
 const tcp = { DOCKER_HOST: "tcp://127.0.0.1:2375" };
 
 /**
- * A script that prints the selected socket or the error, while a fake second engine listens at the default
- * path.
+ * A script that starts a fake second engine at the default socket path, and then prints the selected socket
+ * or the error.
  */
 const find = `
 const other = require("node:http").createServer((_, answer) => answer.writeHead(404).end());
@@ -36,7 +36,7 @@ needsRoot("start a Docker engine").describe("Docker socket selection for agents"
     return stdout.trim();
   };
 
-  it("prefers the client's socket to another engine's socket at the default path", async () => {
+  it("uses the Docker client's socket even if another engine listens at the default path", async () => {
     assert.equal(await found(), socket);
   });
 
@@ -44,7 +44,7 @@ needsRoot("start a Docker engine").describe("Docker socket selection for agents"
     assert.equal(await found(tcp), socket);
   });
 
-  it("fails with a remedy if the engine listens only on TCP", async () => {
+  it("fails and suggests a fix if the engine listens only on TCP", async () => {
     await engine.run(["rm", socket]);
     assert.match(
       await found(tcp),

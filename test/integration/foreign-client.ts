@@ -128,7 +128,7 @@ export class ForeignClient implements AsyncDisposable {
       await until(what, () => (ask() || trouble() ? true : undefined), seconds);
       if (ask() && this.said("error").length === 0) return;
     } catch {
-      // Fall through, so that a timeout is reported in the same way as any other failure.
+      // Ignore the timeout here, so that the code below reports it like any other failure.
     }
     const said = [...this.lines.slice(-60), ...this.errors.split("\n").slice(-40)].join("\n");
     throw new Error(`${this.kind.name}: no ${what} (exit code ${this.child.exitCode}), it said:\n${said}`);

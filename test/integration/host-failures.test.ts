@@ -84,7 +84,7 @@ needsLab.describe("the SSH host check", () => {
     assert.equal(remote.callerIp, lab.network.caller);
   });
 
-  it("accepts a key from ssh-agent, if ssh-agent has one", async () => {
+  it("logs in with a key from ssh-agent if no key file is configured", async () => {
     const socket = path.join(scratch.path, "agent");
     const agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: "ignore" });
     const before = process.env.SSH_AUTH_SOCK;

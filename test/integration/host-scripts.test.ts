@@ -137,7 +137,7 @@ needsLab.describe("host preparation", () => {
     assert.match(stderr, /^h2: Docker 20\.10\S* cannot run the images .* need an engine before 20;/);
   });
 
-  it("installs Docker and configures sshd idempotently", async () => {
+  it("installs Docker and configures sshd on the first run only", async () => {
     // Add an unreachable apt source, like the old Debian backports that cloud images still list.
     lab.host(bare).write("/etc/apt/sources.list.d/gone.list", "deb file:/nonexistent gone main\n");
     const first = await prepare(bare, "prepare");
@@ -286,7 +286,7 @@ needsLab.describe("host preparation", () => {
       assert.equal((await lab.host(user).exec(["ls", "/etc/mesos-matrix"])).code, 2);
     });
 
-    it("fails if it cannot filter IPv6, unless IPv6 is disabled", async () => {
+    it("fails if IPv6 is enabled but cannot be filtered", async () => {
       const host = lab.host(user);
       const [program, off] = ["/etc/alternatives/ip6tables-restore", "net.ipv6.conf.all.disable_ipv6"];
       const before = await rules(user);

@@ -78,7 +78,7 @@ describe("a stack with images from a registry @long", function () {
     assert.equal(label.trim(), `${registry.address}/mesosphere/mesos-master:1.7.1`);
   });
 
-  it("contacts the registry and detects a moved tag only when images are refreshed", async () => {
+  it("ignores a moved tag until the images are refreshed", async () => {
     await publish(uniqueName("second"));
     // A manual pull must not affect the stack's pinned image.
     await docker(["pull", "--quiet", `${registry.address}/mesosphere/mesos-master:1.7.1`]);

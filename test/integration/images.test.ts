@@ -64,7 +64,7 @@ describe("resolveImages with a registry", function () {
     assert.equal((await resolveImages(cluster, quiet)).masters?.source, "engine");
   });
 
-  it("builds locally if the registry is unreachable, but only for the default image source", async () => {
+  it("builds the default image locally if the registry is unreachable", async () => {
     const nowhere: RegistrySpec = { address: "127.0.0.1:1", login: undefined };
     const { masters } = await resolveImages(
       spec("1.7.1", { kind: "mesosphere", usual: true }, nowhere),
@@ -108,7 +108,7 @@ describe("resolveImages with a registry", function () {
     }
   });
 
-  it("uses a release's custom image for the last release candidate of that release", async () => {
+  it("falls back to the final release's custom image for the last release candidate", async () => {
     using scratch = new Scratch();
     await docker(["save", "--output", path.join(scratch.path, "1.7.1.tar"), first]);
     const custom = { repository: "mesosphere/mesos-slave", tag: "{version}" };
@@ -192,7 +192,7 @@ describe("resolveImages with a registry", function () {
     await docker(["rmi", "--force", old, young]);
   });
 
-  it("resolves only pinned and local images while the registry is down", async () => {
+  it("can still use pinned and local images while the registry is down", async () => {
     const cluster = spec("1.7.1", mesosphere, mirror);
     const kept = await resolveImages(cluster, quiet);
     await registry.stop();
@@ -253,7 +253,7 @@ describe("resolveImages with a registry that requires a login", function () {
     assert.doesNotMatch(wrong, /wrong-one-9/);
   });
 
-  it("pulls with valid credentials without leaking them", async () => {
+  it("pulls an image without leaking the credentials", async () => {
     using scratch = new Scratch();
     const log = path.join(scratch.path, "words");
     const real = (process.env.PATH ?? "")

@@ -62,7 +62,7 @@ int main(void) { printf("${this.marker} says %d\\n", own() + borrowed()); return
 }
 
 describe("an image built from a `make install` tree", function () {
-  it("contains the tree's programs and the libraries that they need, but no headers", async () => {
+  it("contains the installed programs and the libraries that they need", async () => {
     using tree = new SmallTree();
     const image = await tree.image();
     try {

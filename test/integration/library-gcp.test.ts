@@ -13,7 +13,7 @@ describe("a Pulumi program that uses GcpHosts", () => {
   const name = uniqueName("lib-pool");
   const mesos = { version: "1.11.0", image: "apache" } as const;
 
-  needsLab.it("plans a cluster whose resources are deleted together with the pool's machines", async () => {
+  needsLab.it("declares containers that are deleted together with their machine", async () => {
     await using lab = await Lab.start([{ user: "mesos" }]);
     using scratch = new Scratch();
     using _env = withEnv({ XDG_STATE_HOME: scratch.path });

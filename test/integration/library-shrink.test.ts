@@ -18,7 +18,7 @@ describe("a Pulumi program that scales from three masters down to one", () => {
     return keys[addresses.indexOf((await leadingState(addresses))?.address ?? "")];
   };
 
-  it("moves leadership to the remaining master before an update, but not during a preview", async () => {
+  it("makes the remaining master the leader before the update is applied", async () => {
     let count = 3;
     let leaderWhenPrepared: string | undefined;
     const { stack } = await openStack(name, async () => {

@@ -73,7 +73,7 @@ describe("SSH key selection for Pulumi", () => {
     );
   });
 
-  it("picks a host key type that Pulumi supports regardless of the order in known_hosts", async () => {
+  it("picks the host key type that Pulumi expects, regardless of the order in known_hosts", async () => {
     key("id_ed25519");
     const known = (...types: string[]): string => {
       const lines = types.map(

@@ -24,8 +24,8 @@ export async function leadingState(
   masters: readonly string[],
 ): Promise<(MasterState & { address: string }) | undefined> {
   for (const address of masters) {
-    // Query /health first, because Mesos can crash if its metrics are requested earlier (see
-    // readiness/observe.ts).
+    // Query /health first, because Mesos can crash if its metrics are requested before it has finished
+    // starting (see readiness/observe.ts).
     if ((await get(`http://${address}/health`).catch(() => undefined))?.status !== 200) continue;
     const metrics = await getJson(`http://${address}/metrics/snapshot`);
     if ((metrics as Record<string, number> | undefined)?.["master/elected"] !== 1) continue;

@@ -78,7 +78,7 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
       lab.hosts.map(async (host) => {
         await using opened = await listeners(lab.network.hostNamespace(host.n), [control]);
         assert.ok(opened);
-        // Probe only the listening ports. host-scripts.test.ts scans all 65,535.
+        // Probe only the listening ports, because host-scripts.test.ts already scans all 65,535 ports.
         const used = await listeningPorts(lab.network.hostNamespace(host.n));
         assert.ok(used.length > 2, `h${host.n}: ${used.join(" ")}`);
         assert.deepEqual(await openPorts(outside, host.address, used), [22, control], `h${host.n}`);
@@ -97,7 +97,7 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
     assert.doesNotMatch(state, /PRIVATE KEY/);
   });
 
-  it("makes firewall and sshd changes that pulumi destroy reverts", async () => {
+  it('has its firewall and sshd changes reverted by "pulumi destroy"', async () => {
     for (const host of [1, 2, 3]) assert.notDeepEqual(await rules(host), []);
     await stack.must("destroy", "--yes", "--skip-preview");
     for (const host of [1, 2, 3]) {

@@ -83,8 +83,8 @@ function kinds(base: Config, scene: ChangeScene): Set<string> {
 const shown = new Set<string>();
 
 /**
- * Selects the fewest scenarios that cover the kinds of change not yet covered by earlier suites.
- * test/unit/plan/changes.test.ts checks all the scenarios without Docker.
+ * Selects as few scenarios as possible while covering every kind of change that earlier suites have not
+ * covered. The full set of scenarios is checked without Docker in test/unit/plan/changes.test.ts.
  */
 function needed(base: Config, scenes: readonly ChangeScene[]): ChangeScene[] {
   const found = new Map(scenes.map((scene) => [scene, kinds(base, scene)]));

@@ -123,7 +123,7 @@ describe("the cluster network relay", function () {
     );
   });
 
-  it("resets client connections and reports the failure if its container is killed", async () => {
+  it("resets client connections if the relay's container is killed", async () => {
     const before = await labelled(label);
     const other = new RelayTunnels(await Relay.open(network, image));
     const client = dial(await other.publish(server, 8));

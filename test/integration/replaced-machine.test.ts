@@ -32,7 +32,7 @@ describe("replacing a machine in Pulumi", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("recreates its resources on the new machine without deleting them from the old one", async () => {
+  it("recreates resources on the new machine without running their delete commands", async () => {
     const { stack } = await openStack(name, program("small"));
     try {
       await stack.up({ suppressOutputs: true });

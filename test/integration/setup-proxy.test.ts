@@ -21,8 +21,8 @@ const installScript = `
   printf '#!/bin/sh\\necho "$PLUGINS"\\n' > pulumi && chmod +x pulumi`;
 
 /**
- * A preload script that disables direct downloads. It keeps the installer from reaching the real server if
- * the installer ignores the proxy.
+ * A preload script that disables direct downloads, so that the installer cannot reach the real server even if
+ * it ignores the proxy.
  */
 const noDirectFetch = 'globalThis.fetch = () => Promise.reject(new Error("fetch ignored the proxy"));';
 

@@ -10,8 +10,8 @@ async function main(image: string): Promise<void> {
     const task = {
       ...{ name: "docker", task_id: { value: "docker" }, agent_id },
       resources: amounts.map(([name, value]) => ({ name, type: "SCALAR", scalar: { value } })),
-      // This command succeeds only if the task runs in its own container, because only the agent's image
-      // contains mesos-agent.
+      // Only the agent's image contains mesos-agent, so this command succeeds only if the task runs in its
+      // own container.
       command: { value: "! command -v mesos-agent" },
       container: { type: "DOCKER", docker: { image, network: "BRIDGE" } },
     };

@@ -102,7 +102,7 @@ export class LabHost {
   }
 
   /**
-   * Creates the host's file system and network. `key` is the file of the public key that is authorised for
+   * Creates the host's file system and network. `key` is the path of a public key, which is authorised for
    * all of the host's users.
    */
   async build(key: string): Promise<void> {
@@ -337,6 +337,6 @@ function removeGroup(folder: string): void {
   try {
     rmdirSync(folder);
   } catch {
-    // The cgroup is already gone, or never existed under this controller.
+    // Ignore the error: the cgroup has already been removed, or never existed under this controller.
   }
 }

@@ -5,7 +5,7 @@ import type { MakeHosts } from "../../automation/hosts/gcp/machines";
 import type { PoolHost } from "../../components/hosts/gcp-hosts";
 
 /**
- * The name of the environment variable that points to a file listing emulated hosts. Tests use those hosts
+ * The name of the environment variable that holds the path of a list of emulated hosts. Tests use those hosts
  * instead of Google Cloud machines.
  */
 export const machinesVariable = "LAB_MACHINES";

@@ -10,10 +10,14 @@ const { setTimeout: pause } = require("node:timers/promises");
 const [what, ...args] = process.argv.slice(2);
 const maxConcurrency = 4000;
 /**
- * The connection timeout in milliseconds. A local connection is instant, but a filtered port never responds.
+ * The connection timeout in milliseconds. It can be short, because a local connection succeeds at once unless
+ * the port is filtered.
  */
 const connectTimeout = 1500;
-/** How long to retry a port that should be open, in milliseconds. Its listener may be restarting. */
+/**
+ * How long to keep retrying a port that should be open, in milliseconds. Retries are needed because its
+ * listener may be restarting.
+ */
 const knockTimeout = 30_000;
 
 /** @param {number[]} ports */

@@ -19,7 +19,7 @@ export function copyPulumi(cache: string): { readonly bin: string; readonly home
   const decision = readDecision();
   if (decision === undefined) throw new Error("Pulumi is not set up; run: node packages/toolchain/setup.js");
   const home = path.join(cache, "mesos-matrix", "pulumi-home");
-  // A locally built CLI keeps its language host in a separate folder.
+  // Copy from both folders, because a locally built CLI keeps its language host in `host` rather than `bin`.
   for (const part of ["bin", "host"]) {
     const folder = path.join(decision.pulumiRoot, part);
     const names = existsSync(folder) ? readdirSync(folder) : [];

@@ -15,7 +15,7 @@ export function tolerant(...argv: readonly string[]): void {
   try {
     run(...argv);
   } catch {
-    // There was nothing to remove.
+    // Ignore the failure, which means that there was nothing to remove.
   }
 }
 

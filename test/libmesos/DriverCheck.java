@@ -40,8 +40,8 @@ public class DriverCheck {
 
   static void launch() throws Exception {
     List<Offer> offers;
-    // Wait for two offers in one list. This checks that the JNI binding uses the right object sizes for this
-    // release.
+    // Wait until two offers arrive in one callback. Reading a list of several offers checks that the JNI
+    // binding uses the right object sizes for this release.
     while ((offers = callbacks.take("resourceOffers").get(1)).size() < 2)
       driver.declineOffer(offers.get(0).getId(), AT_ONCE);
     agent = offers.get(0).getSlaveId();

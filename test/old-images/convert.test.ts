@@ -87,7 +87,7 @@ describe("schema 1 image conversion", function () {
       writeFileSync(file, execFileSync("tar", ["-cz", "-C", __dirname, path.basename(__filename)])),
   };
   for (const [kind, damage] of Object.entries(damages)) {
-    it(`fails without loading an image while one of its layers is ${kind}`, async () => {
+    it(`fails without loading the image if one of the layers is ${kind}`, async () => {
       const name = await published(open);
       const layer = await open.layerFile(name);
       const intact = readFileSync(layer);

@@ -102,7 +102,7 @@ for (const release of ["stable", "testing"] as const) {
 
     if (release === "stable") return;
 
-    it("runs Docker tasks on cgroup v2 with both vendor and custom Mesos images from a registry", async () => {
+    it("runs Docker tasks on cgroup v2 using Mesos images pulled from a registry", async () => {
       const { id } = await apacheImage("1.11.0", quietOptions);
       for (const role of ["master", "slave"])
         await pushOld(`mesosphere/mesos-${role}:1.11.0-2.0.1.debian`, id);
@@ -157,8 +157,8 @@ for (const release of ["stable", "testing"] as const) {
 
       const example = readFileSync(path.join(root, "examples", "google-cloud.yaml"), "utf8");
       const { cluster } = parse(example) as { cluster: { agents: object[] } };
-      // One node of each role is enough. Before Mesos 0.23, only one agent per Docker engine can run Docker
-      // tasks.
+      // Use only one node of each role. Before Mesos 0.23, agents that share a Docker engine cannot all run
+      // Docker tasks.
       const small = {
         zookeeper: { version: "3.5" },
         masters: { count: 1 },

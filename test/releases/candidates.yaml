@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../schema/matrix.json
-# Every candidate that is the same commit as a release of `image: apache`: `npm run test:candidates`.
+# Tests every release candidate that has the same commit as a release available from `image: apache`. Run it
+# with `npm run test:candidates`.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: candidates

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../schema/matrix.json
-# Every release that the image source `apache` has, on a cluster of the usual size: `npm run test:releases`.
+# Tests every release available from `image: apache` on a cluster of the usual size. Run it with
+# `npm run test:releases`.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: releases

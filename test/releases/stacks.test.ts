@@ -79,7 +79,7 @@ describe(`updating a stack created by release 0.1 (${release})`, function () {
     }
   }
 
-  it("keeps its containers, volumes, network and apps", async () => {
+  it("keeps the existing containers, volumes, network and apps", async () => {
     const apps = [{ id: "/sleeper", cmd: "sleep 3600", cpus: 0.1, mem: 32 }];
     const marathon = { version: "1.8.222", image: "simulator" };
     // Set readyTimeout explicitly. The default for Marathon clusters has increased since the earlier release,
@@ -88,14 +88,14 @@ describe(`updating a stack created by release 0.1 (${release})`, function () {
     assert.deepEqual(await growWithCli(settings, { containerizers: "docker,mesos" }), []);
   });
 
-  needsLab.it("keeps its images, checks and firewall on an SSH host", async () => {
+  needsLab.it("does not replace the existing resources on an SSH host", async () => {
     await using lab = await Lab.start([{ images: await clusterImages() }]);
     const { address, hostKey } = lab.host(1);
     const target = { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] };
     assert.deepEqual(await growWithCli({ mesos: { version: "1.11.0", image: "apache" }, target }, {}), []);
   });
 
-  it("keeps the existing cluster when the program declares a second cluster before it", async () => {
+  it("keeps the existing cluster when a new cluster is declared earlier in the program", async () => {
     const name = uniqueName("components-old");
     const folder = path.join(scratch.path, "program");
     mkdirSync(folder);

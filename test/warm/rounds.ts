@@ -86,7 +86,7 @@ async function main(): Promise<void> {
   process.stdout.write(`after round ${settled} -> after round ${rounds}\n`);
   for (const { what, now, then } of rows)
     process.stdout.write(`${what}: ${then.toFixed(0)} -> ${now.toFixed(0)}\n`);
-  // Sizes may grow by 20%, because they vary between starts of a process. Counts must not grow at all.
+  // Allow sizes to grow by 20%, because they vary each time a process starts. Counts must not grow at all.
   const grown = rows.filter(({ what, now, then }) => !(now <= then * (what.endsWith("KiB") ? 1.2 : 1)));
   assert.deepEqual(grown, []);
 }

@@ -72,7 +72,8 @@ export async function createInstance(project: Project, path: string, asked: Inst
 }
 
 /**
- * Deletes an instance. This also simulates Google reclaiming a spot machine or deleting an expired machine.
+ * Deletes an instance. Tests also call this to simulate Google reclaiming a spot machine or deleting an
+ * expired machine.
  */
 export async function deleteInstance(project: Project, path: string): Promise<void> {
   const machine = project.machines.get(path);

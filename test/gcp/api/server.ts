@@ -37,8 +37,8 @@ export class LocalApi extends EventEmitter {
 
   /** Starts the server, and returns the variables that point the provider and mesos-matrix at it. */
   async listen(): Promise<Record<string, string>> {
-    // Refuse proxy tunnels. The provider queries a fixed Google address for the user's identity, and
-    // continues if that fails.
+    // Refuse proxy tunnels. The provider tries to fetch the user's identity from a hard-coded Google address,
+    // but carries on if the request fails.
     this.#server.on("connect", (_request, socket) => socket.end("HTTP/1.1 403 Forbidden\r\n\r\n"));
     await once(this.#server.listen(0, "127.0.0.1"), "listening");
     const origin = `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
