@@ -19,9 +19,9 @@ import { LockedError, takeLock } from "./system/lock-file";
 import { stackLock } from "./system/paths";
 
 /**
- * The entry point of a worker process. Each cluster gets a separate worker, so that a crash in one Pulumi
- * program cannot affect other clusters. If the parent process dies, the worker exits too. The cluster's
- * labelled resources then remain, but no processes do.
+ * The entry point of a worker process. Each cluster gets a separate worker, so that a crash in one Pulumi program
+ * cannot affect other clusters. If the parent process dies, the worker exits too. This leaves the cluster's
+ * labelled resources behind, but no running processes.
  */
 const cancel = new AbortController();
 

@@ -46,7 +46,7 @@ const groups: Readonly<
 /** Groups the commands in `--help`, and adds an example to each command's own help. */
 export function addHelp(root: Command): void {
   const names = Object.values(groups).flatMap((commands) => Object.keys(commands));
-  // Commander lists groups and commands in array order.
+  // Sort the commands, because Commander's help lists them and their groups in array order.
   (root.commands as Command[]).sort((a, b) => names.indexOf(a.name()) - names.indexOf(b.name()));
   for (const [group, commands] of Object.entries(groups)) {
     for (const [name, [summary]] of Object.entries(commands)) {

@@ -17,7 +17,7 @@ export class Interruption {
   readonly giveUp: AbortSignal = this.#second.signal;
   /** Prints a message. The live terminal view replaces this function with its own. */
   say: (text: string) => void = warn;
-  /** Returns a message that describes the cleanup after the first Ctrl-C. Only commands that clean up set it. */
+  /** Returns a message about the cleanup that follows the first Ctrl-C. Undefined if the command has no cleanup. */
   cleaning: (() => string) | undefined;
   readonly #onSignal = (): void => {
     const now = performance.now() / 1000;

@@ -19,7 +19,7 @@ async function main(args: readonly string[]): Promise<number> {
     try {
       code = await work(interruption);
     } catch (error) {
-      // Commander prints its own errors. Argument errors that a command finds are printed here.
+      // Print the argument errors that our commands throw. Commander has already printed its own errors.
       if (error instanceof InvalidArgumentError) warn(`error: ${error.message}`);
       throw error;
     }

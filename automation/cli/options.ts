@@ -26,8 +26,8 @@ export const refresh = new Option(
 );
 
 /**
- * Parses a positive integer. Like all parsers below, it throws an error that says what is expected, and
- * Commander then prints the usage and exits with 2.
+ * Parses a positive integer. On invalid input, this and the parsers below throw an error that describes the
+ * expected value. Commander then prints the usage and exits with 2.
  */
 export function positive(text: string): number {
   return parseInteger(text, 1);

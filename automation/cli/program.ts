@@ -11,7 +11,7 @@ import { type Act, backend } from "./options";
 import { withInvokedName } from "./typed";
 
 /**
- * Defines the CLI's commands and options. Parsing has no side effects, because each command passes its work
+ * Defines the CLI's commands and options. Parsing has no side effects, because each command only hands a callback
  * to `act`.
  */
 export function program(act: Act): Command {

@@ -16,8 +16,8 @@ export function widthOf({ isTTY, columns = 80 }: Stream): number | undefined {
 }
 
 /**
- * Matches text that must not be wrapped because users copy it: shell commands after a colon, parenthesis or
- * double space, our own commands anywhere, and lines with a prompt or a path.
+ * Matches text that must not be wrapped, because users copy it. This covers mesos-matrix commands, lines with a
+ * prompt or a path, and shell commands that follow a colon, a parenthesis or a double space.
  */
 const unbreakable =
   /(?<=^|: |\(| {2})(?:curl|docker|kill|node|unset) [^;,)]*|(?:\beval |\bnpx )?(?:'[^']*\/|\S*)mesos-matrix'? [a-z]+\b(?:'[^']*'|[^;,)])*|`[^`]*`|^(?:\$|logs:|report:) .*/g;

@@ -50,6 +50,6 @@ export async function waitForNames(
       { timeoutSeconds: refresh + grace, pauseMilliseconds: 500, signal },
     ),
   );
-  // A missing name is not a failure, because the user's Mesos-DNS config may change how names are formed.
+  // Do not fail if a name is missing, because the user's Mesos-DNS config may change how names are formed.
   if (outcome.ended !== "ready") say(`not yet: ${outcome.value.join("; ")}`);
 }

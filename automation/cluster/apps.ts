@@ -35,9 +35,9 @@ export async function keepApps(
 }
 
 /**
- * Removes apps whose first deployment failed and that have since been deleted from the config. Marathon still
- * runs them, but Pulumi has no resource to delete. Does nothing if Marathon is down, because the pending change
- * may be needed to repair it.
+ * Removes apps that failed their first deployment and were then deleted from the config. Marathon still runs these
+ * apps, but Pulumi cannot delete them because it never recorded them. Does nothing if Marathon is down, so as not
+ * to block an update that might repair Marathon.
  * @throws PreconditionError if Marathon fails to remove an app
  */
 export async function removeAbandonedApps(

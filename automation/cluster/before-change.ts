@@ -52,8 +52,8 @@ async function requireZookeeperServers(cluster: string, readiness: ReadinessPlan
 }
 
 /**
- * Returns the masters that are about to be removed. The result is empty unless their removal could leave the
- * remaining masters with an incomplete registry.
+ * Returns the masters that are about to be removed, if removing them could leave the remaining masters with an
+ * incomplete registry. Otherwise returns an empty set.
  */
 function leavingMasters(before: ClusterPlan, after: ClusterPlan): ReadonlySet<string> {
   const masters = before.containers.filter(({ role }) => role === "master").map(({ key }) => key);

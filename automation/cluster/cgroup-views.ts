@@ -7,7 +7,7 @@ import type { ClusterPlan } from "../../plan/types";
 import type { ImageOptions } from "../images/registry/look-up";
 import { cgroupViewLibrary } from "../images/sources/cgroup-view";
 
-/** Maps Docker's architecture names to the compiler's. */
+/** Maps Docker's architecture names to the names that the C compiler uses. */
 const processors: Readonly<Record<string, string>> = { amd64: "x86_64", arm64: "aarch64" };
 
 /**

@@ -29,10 +29,9 @@ export interface ProgramOwner {
 }
 
 /**
- * Plans the change to one cluster from inside a Pulumi program, and warns if data or tasks could be lost.
- * Unless this is a preview, it also prepares the running cluster for the change. The caller must therefore go
- * on to declare the resources of the returned `after` cluster. A program may call this for several clusters
- * with different names.
+ * Plans the change to one cluster from inside a Pulumi program, and warns if data or tasks could be lost. Unless
+ * this is a preview, it also prepares the running cluster for the change, so the caller must then declare the
+ * resources of the returned `after` cluster. A program may call this for several clusters with different names.
  * @throws PreconditionError if the change cannot begin
  */
 export async function changeInProgram(spec: ClusterSpec, owner: ProgramOwner = {}): Promise<ClusterChange> {

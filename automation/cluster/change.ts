@@ -74,9 +74,9 @@ export async function planChange(spec: ClusterSpec, options: ChangeOptions): Pro
 }
 
 /**
- * Decides whether Pulumi needs a refresh. Refreshing is the slowest part of a small update, but without it
- * Pulumi does not notice a container that was removed or stopped by hand. For a local cluster, listing the
- * containers shows whether that happened.
+ * Decides whether Pulumi needs a refresh. A refresh is the slowest part of a small update, but Pulumi needs it to
+ * notice containers that were removed or stopped by hand. For a local cluster, the refresh can be skipped if all
+ * containers are still running.
  */
 async function mayDifferFromState({ target }: ClusterSpec, before: Deployed | undefined): Promise<boolean> {
   if (target.kind !== "local" || before?.applied === undefined || before.interrupted) return true;

@@ -52,8 +52,8 @@ export async function reachCluster<T>(
 
 /**
  * Finds or builds the image of the relay container, which forwards connections into the cluster. `up` usually
- * builds this image in advance. However, it wrongly skips the build if a second Docker engine on this machine
- * uses the same default bridge addresses.
+ * builds this image in advance. The image can still be missing, because `up` wrongly skips the build if a second
+ * Docker engine on this machine uses the same default bridge addresses.
  */
 async function relayImageFor(
   { leader }: Endpoints,

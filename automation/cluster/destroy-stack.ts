@@ -36,8 +36,8 @@ export async function destroyStack(
     } catch (error) {
       const holder = otherHolder(error);
       if (holder !== undefined) return { holder };
-      // The destroy can fail if a killed run left a lock and half-created resources in the state. Release the
-      // lock here. The resources are found by their labels and removed later.
+      // Release the stack's lock, because a killed run may have left it behind and caused this failure. Any
+      // half-created resources from that run are found by their labels and removed later.
       if (tries > 1) onProgress("the removal failed; trying once more");
       if (!machines) onProgress("the stack's state is not clean; removing by label");
       await stack.cancel().catch(() => undefined);

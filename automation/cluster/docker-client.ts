@@ -88,9 +88,9 @@ async function localEngine(
 }
 
 /**
- * Whether the cluster's running agents mount the engine's socket directly, because they were created before
- * mesos-matrix added Docker proxies. Adding a proxy would recreate the agents and end their tasks, so they
- * stay unchanged until the user asks for a proxy.
+ * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were
+ * created before mesos-matrix introduced Docker proxies. Adding a proxy would recreate those agents and end their
+ * tasks, so a proxy is added only if the user asks for one.
  */
 export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) => void): Promise<boolean> {
   if (!spec.agents.some((group) => wantsDockerProxy(spec, group))) return false;

@@ -34,10 +34,10 @@ export async function lockAndTakeDown(
 }
 
 /**
- * Removes a cluster. Stops any processes that are still working on it, destroys its stack, removes any
- * resources that still have its label, and finally deletes its record. The label check is needed because Pulumi
- * reports success even for an interrupted destroy. A purely local cluster is removed directly through Docker,
- * which is five times faster than Pulumi.
+ * Removes a cluster. Stops any processes that are still working on it, destroys its stack, removes any resources
+ * that still have its label, and finally deletes its record. Removal by label is needed because Pulumi reports
+ * success even for an interrupted destroy. A purely local cluster is removed directly through Docker, which is
+ * five times faster than Pulumi.
  * @param known the stack, if the caller has already opened it
  * @returns descriptions of what could not be removed
  */
@@ -89,9 +89,9 @@ export async function takeDown(
 }
 
 /**
- * Whether the cluster can be removed without Pulumi. That is possible if the stack contains only a local
- * cluster and its state is in a local folder that we can delete. Other Pulumi backends keep their own history
- * and locks.
+ * Whether the cluster can be removed without Pulumi. The stack must contain only a local cluster, and its state
+ * must be in a local folder that we can delete. Other Pulumi backends do not qualify, because they keep their own
+ * history and locks.
  */
 export function onlyContainers(name: string): boolean {
   return (

@@ -72,7 +72,7 @@ export interface Endpoints {
 
 /**
  * Finds the cluster's endpoints. Returns undefined unless exactly one master is the leader.
- * @param proven the key of the leader, if it was just checked; passing it saves half a second, because Mesos
+ * @param proven the leader's key, if the caller has just verified it; this saves half a second, because Mesos
  * serves its metrics only twice a second
  */
 export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise<Endpoints | undefined> {
@@ -218,6 +218,6 @@ export function testEnvironment(
     ...(library === undefined ? {} : { MESOS_NATIVE_JAVA_LIBRARY: library }),
     ...(setsAddress ? { LIBPROCESS_IP: hostIp } : {}),
   };
-  // A test in a container does not inherit this process's environment.
+  // Ignore this process's environment if the test runs in a container, because the test does not inherit it.
   return withProxyBypass(variables, endpoints, about.inside === undefined ? process.env : {});
 }

@@ -26,8 +26,8 @@ export async function prepareAccess(
 ): Promise<void> {
   const remote = /^(tcp|ssh):/.test((await engineAddress()) ?? process.env.DOCKER_HOST ?? "");
   const routed = await isDefaultBridgeRouted();
-  // Skip the relay only if the engine is both local and reachable. A remote engine's bridge network can appear
-  // to be reachable when an engine on this machine uses the same addresses.
+  // Skip the relay container only if the engine is both local and reachable. Reachability alone is not enough: a
+  // remote engine can appear reachable if an engine on this machine uses the same bridge addresses.
   if (routed && !remote) return;
   let image: string;
   try {
@@ -75,7 +75,7 @@ export async function isDefaultBridgeRouted(): Promise<boolean> {
   const [bridge] = await inspectNetworks(["bridge"]);
   const config = bridge?.IPAM.Config?.find(({ Subnet }) => Subnet?.includes("."));
   if (config?.Subnet === undefined) return false;
-  // A freshly installed engine does not report the gateway until its first restart.
+  // Derive the gateway from the subnet if necessary, because a new engine reports none until its first restart.
   const gateway = config.Gateway ?? ipText(ipNumber(config.Subnet.split("/")[0] ?? "") + 1);
   return isRouted(ipText(ipNumber(gateway) + 1), gateway);
 }

@@ -68,8 +68,8 @@ function isPodman({ Components, host }: Pick<DockerVersion, "Components"> & Dock
 }
 
 /**
- * Maps Go's architecture names to the kernel's. Docker reports the kernel's name, but other engines may use
- * Go's.
+ * Maps Go's architecture names to the Linux kernel's names. Docker reports kernel names, but other engines may
+ * report Go names.
  */
 const kernelNames: Readonly<Record<string, string>> = { amd64: "x86_64", arm64: "aarch64" };
 
@@ -114,8 +114,8 @@ export async function reviewForLocalEngine(spec: ClusterSpec): Promise<Review> {
 }
 
 /**
- * Fails if a compatibility rule refuses the cluster. The config has already been validated, so the cause must
- * be this machine.
+ * Fails if a compatibility rule refuses the cluster. This counts as a problem with this machine, because the
+ * config has already been validated.
  * @throws PreconditionError
  */
 export function throwIfRefused(cluster: string, { refused }: Review): void {

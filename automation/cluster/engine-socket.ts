@@ -36,7 +36,7 @@ export async function findEngineSocket(nodeImage: string, signal?: AbortSignal):
 }
 
 function checkArguments(socket: string, image: string): string[] {
-  // Unlike --volume, --mount creates nothing if the source is missing.
+  // Use --mount, because --volume would create a folder if the source path is missing.
   const mount = bindMountArgs({ source: socket, target: "/run/docker.sock", readOnly: false });
   const options = ["--network", "none", ...mount, "--entrypoint", "node"];
   return [...options, image, "--eval", program("check-socket.cjs")];
@@ -60,8 +60,8 @@ async function daemonSockets(
 }
 
 /**
- * Reads a helper script so that it can be passed to a container as an argument. This is needed because running
- * clusters may use older images that lack the script.
+ * Reads a helper script so that it can be passed to a container as an argument. The script cannot be run from the
+ * image, because running clusters may use older images that lack it.
  */
 function program(name: string): string {
   return readFileSync(path.join(packageRoot, "images", "docker-tasks", name), "utf8");

@@ -69,7 +69,7 @@ async function removeOrphansOn(cluster: string, engine: string | undefined): Pro
   return ended.includes(true);
 }
 
-/** Whether a container is stuck. The engine does not report that, so this tries to start the container. */
+/** Checks whether a container is stuck by trying to start it. The engine offers no other way to find out. */
 async function cannotStart(id: string, engine: string | undefined): Promise<boolean> {
   try {
     await docker(["container", "start", id], { engine });

@@ -96,7 +96,7 @@ export function requirePlatform(platform: string, arch: string): void {
 
 /**
  * Builds the error for a test that needs libmesos but can reach its cluster only through the relay container.
- * That cannot work, because the masters would be unable to connect back to the test.
+ * libmesos cannot work through the relay, because the masters must be able to connect back to the test.
  */
 export function relayOnlyError(): LibmesosError {
   return new LibmesosError(

@@ -42,8 +42,8 @@ export async function prepareCluster(
   images: PlanInputs["images"],
   work: PrepareOptions,
 ): Promise<PreparedCluster> {
-  // Check the mounts again: a cluster defined in code has no config file, and a folder may have been deleted
-  // since the file was read.
+  // Check the mounted paths here as well as when the config file is read. A cluster that is defined in code has no
+  // config file, and a folder may have been deleted in the meantime.
   const spec = withMountedPaths(wanted, wanted.name, inspectPath);
   const { before } = work;
   const place = await placeOf(spec, work);

@@ -50,8 +50,7 @@ export async function clusterArgs(prepared: PreparedCluster, given?: GcpHosts): 
 
 /**
  * Declares the cluster's resources. Call this from a Pulumi program.
- * @param isNew true if none of the resources exists yet; their helper programs receive this flag through
- * `newClusterVariable`
+ * @param isNew true if none of the resources exists yet; the flag is passed to helper programs in `newClusterVariable`
  */
 export async function declareCluster(prepared: PreparedCluster, isNew = false): Promise<ClusterOutputs> {
   const { spec } = prepared;

@@ -44,8 +44,8 @@ export function withProxyBypass(
   inherited: Environment,
 ): Record<string, string> {
   const env = { ...inherited, ...variables };
-  // If tunnels are in use, do not exempt the cluster's internal addresses from the proxy. no_proxy overrides
-  // curl's --proxy option, so curl could no longer reach those addresses through MESOS_MATRIX_PROXY.
+  // If tunnels are in use, leave the cluster's internal addresses out of no_proxy. Otherwise curl could not reach
+  // them through MESOS_MATRIX_PROXY, because no_proxy overrides curl's --proxy option.
   const direct = variables.MESOS_MATRIX_MASTER === endpoints.leader.address;
   const hosts = direct
     ? [...addressesOf(endpoints), endpoints.hostIp, variables.MESOS_MATRIX_HOST_IP ?? ""]
@@ -74,7 +74,7 @@ function addressesOf({ masters, agents, marathon, dns, loadBalancer }: Endpoints
 function noProxy(env: Environment, hosts: readonly string[]): Record<string, string> {
   if (proxyVariables.every((name) => (env[name] ?? "") === "")) return {};
   const own = [env.no_proxy, env.NO_PROXY].flatMap((list) => list?.split(/[\s,]+/) ?? []);
-  // `*` matches all hosts only if it is the sole entry.
+  // If the user's list contains `*`, add nothing, because `*` matches all hosts only as the sole entry.
   const list = own.includes("*") ? "*" : distinct([...own, ...hosts]).join(",");
   // Set both spellings, because clients disagree on which one takes precedence.
   return { no_proxy: list, NO_PROXY: list };

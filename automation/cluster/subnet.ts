@@ -29,7 +29,7 @@ export async function chooseSubnet({ name, target }: Pick<ClusterSpec, "name" | 
     );
   }
   const used = [...networks, ...machineRanges()];
-  // Do not reserve the subnet if it is the only possible one, because a stale reservation would leave none to use.
+  // Skip the reservation if only one subnet is possible, because a stale reservation would then block the cluster.
   const only = wanted?.endsWith(`/${subnetBits}`) === true;
   const chosen = candidates(wanted === undefined ? privateRanges : [wanted], used, name).find(
     ({ subnet }) => only || reserve(reservations, subnet.replace("/", "_"), name),
@@ -63,8 +63,8 @@ export async function subnetCapacity(
 }
 
 /**
- * Returns the route that a new cluster's subnet would overlap if this machine's routes cover every private
- * address range.
+ * If this machine's routes cover every private address range, returns the route that a new cluster's subnet would
+ * overlap.
  */
 export function coveringRoute(): string | undefined {
   return candidates(privateRanges, machineRanges(), "")[0]?.inside?.name;
@@ -88,8 +88,8 @@ function noFreeSubnetError(wanted: string | undefined, used: readonly UsedRange[
 }
 
 /**
- * Lists the engine's networks of all drivers, because Docker also refuses a subnet that overlaps a macvlan or
- * overlay network.
+ * Lists all of the engine's networks, whatever their driver. Docker refuses a subnet that overlaps any network,
+ * including macvlan and overlay networks.
  */
 async function engineNetworks(): Promise<(UsedRange & { readonly network: string })[]> {
   return (await listNetworks({})).flatMap(({ Name: network, IPAM: { Config } }) =>

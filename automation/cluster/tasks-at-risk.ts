@@ -16,9 +16,9 @@ interface Frameworks {
 }
 
 /**
- * Returns one warning for each framework whose tasks will be lost when their agents restart, even though the
- * containers are kept. A restarted agent recovers only the tasks of frameworks that use checkpointing
- * (apache/mesos docs/agent-recovery.md).
+ * Returns one warning for each framework that will lose its tasks when agents restart. Even if an agent's
+ * container is kept, the agent recovers only the tasks of frameworks that use checkpointing (apache/mesos
+ * docs/agent-recovery.md).
  */
 export async function tasksAtRisk({ plan, applied }: Deployed, after: ClusterPlan): Promise<string[]> {
   // After an unfinished update, an agent may be running either the old plan or the new one.

@@ -9,7 +9,7 @@ export async function wasUnused({ masters }: Endpoints, seconds: number): Promis
   const counts = masters.map(async ({ published }) => {
     if (published === undefined) return 1;
     const route = { port: Number(published.split(":")[1]) };
-    // Check /health first, because Mesos can crash if its metrics are requested before /health responds. See
+    // Check /health first, because Mesos can crash if it gets a metrics request before it is healthy. See
     // readiness/observe.ts.
     if ((await httpGet(route, "/health")).status !== 200) return 1;
     const { body } = await httpGet(route, "/metrics/snapshot");

@@ -60,8 +60,8 @@ export async function bringUp(change: ClusterChange, options: Progress): Promise
     const leader = await update(opened, change, errors, options);
     // Retry removing the apps that were deleted from the config, in case Marathon was down before the update.
     await removeAbandonedApps(change, onProgress);
-    // Finish rolling out the plan after an interrupted update. Pulumi compares against the last fully applied
-    // plan, so it misses the nodes that only the interrupted update changed.
+    // If an earlier update was interrupted, roll out the plan to the nodes that it changed. Pulumi misses those
+    // nodes, because it only compares against the last fully applied plan.
     if (before?.applied !== undefined && before.attempted !== undefined) {
       const stuck = await rollOut(located(plan).readiness, { signal, onProgress });
       if (stuck !== undefined) return { up: notReady(stuck, spec.name), stack };

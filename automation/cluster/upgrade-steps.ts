@@ -10,7 +10,7 @@ import { registryRefusal } from "../../readiness/registry-refusal";
 import { stepsOf as orderOf } from "../../readiness/rollout-steps";
 import { located } from "../inventory/host-addresses";
 
-/** An upgrade's steps in order, and its warnings, one sentence each. */
+/** An upgrade's ordered steps and its warnings. Each entry is one sentence. */
 export interface UpgradeSteps {
   readonly steps: readonly string[];
   readonly warnings: readonly string[];
@@ -40,7 +40,8 @@ export async function upgradeSteps(change: ClusterChange, signal: AbortSignal): 
     next.map((node) => ({ node, from: [], to: [] })),
     { masters, leader },
   );
-  // A cluster that never became ready has no applied plan, and its diff would list every container as new.
+  // List no operations if the cluster never became ready. It has no applied plan to compare against, so every
+  // container would appear to be new.
   const operations = change.before?.applied === undefined ? [] : change.diff.operations;
   // Do not list readiness checks as separate steps, because every step already waits until the cluster is
   // ready.

@@ -15,7 +15,7 @@ interface ClientConfig {
   readonly HttpHeaders?: unknown;
   /** Proxy settings, keyed by the engine's address or `default`. */
   readonly proxies?: Readonly<Record<string, ClientProxies>>;
-  /** The logins for each registry, except for those that a credential helper stores. */
+  /** The login for each registry. Logins that are stored by a credential helper are not included. */
   readonly auths?: Readonly<Record<string, Login>>;
   /** The credential helper for each registry, and the default helper for all other registries. */
   readonly credHelpers?: Readonly<Record<string, string>>;

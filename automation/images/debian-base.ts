@@ -3,11 +3,11 @@ import { PreconditionError } from "../../engine/precondition";
 import { findImage } from "./engine-images";
 import { pull, type PullOptions } from "./registry/pull";
 
-/** The Debian image that this project's installation step builds with debootstrap if no registry is reachable. */
+/** The fallback Debian image. If no registry is reachable during installation, it is built with debootstrap. */
 export const localBase = "mesos-matrix/debian:bookworm";
 const official = "debian:bookworm-slim";
 
-/** Caches the base image's id while a cluster's images are being resolved, because nearly all of them need it. */
+/** Caches the base image's id while a cluster's images are being resolved, because nearly every image needs it. */
 const known = new WeakMap<PullOptions, Promise<string>>();
 
 /**

@@ -17,7 +17,10 @@ const buildFormat = 2;
 
 /** An image in an engine's store. */
 export interface EngineImage {
-  /** The image id (`sha256:...`). It is the digest of the config, or of the manifest in containerd's image store. */
+  /**
+   * The image id (`sha256:...`). This is normally the digest of the image's config. In containerd's image store,
+   * it is the digest of the manifest.
+   */
   readonly id: string;
   /** A fingerprint that, unlike the id, is the same on every engine. */
   readonly content: string;
@@ -38,9 +41,9 @@ export async function findImage(reference: string, engine?: string): Promise<Eng
   if (found === undefined) return undefined;
   const names = { id: found.Id, digests: found.RepoDigests ?? [], tags: found.RepoTags ?? [] };
   if (found.Architecture === "") {
-    // With containerd's image store, a pull skips layers that another image has already unpacked. The engine
-    // can then run the image but reports no metadata for it. Use the engine's platform, which the image was
-    // pulled for.
+    // Use the engine's platform if the image reports none, because the image was pulled for that platform. With
+    // containerd's image store, a pull skips layers that another image has already unpacked, and the engine then
+    // reports no metadata even though it can run the image.
     const { Os, Arch } = await engineVersion({ engine });
     return { ...names, content: found.Id, platform: `${Os}/${Arch}` };
   }

@@ -72,8 +72,8 @@ export async function resolveImages(
   const all = requests(spec).filter(
     ({ owner }) => owner !== "dockerProxy" || resolving.dockerProxy !== false,
   );
-  // Resolve ZooKeeper's image in parallel with the others, because it shares no layers with them and a build uses only
-  // one CPU.
+  // Resolve ZooKeeper's image in parallel with the other images. This saves time, because it shares no layers with
+  // them and each build uses only one CPU.
   const zookeeper = inTurn(all.filter(({ owner }) => owner === "zookeeper"));
   const others = inTurn(all.filter(({ owner }) => owner !== "zookeeper"));
   await Promise.allSettled([zookeeper, others]);
@@ -160,8 +160,8 @@ function requests(spec: ClusterSpec): ImageRequest[] {
 }
 
 /**
- * Converts a failed docker command or an unreadable file to a PreconditionError. These are not bugs in
- * mesos-matrix, and must fail only the cells that need this image.
+ * Converts a failed docker command or an unreadable file to a PreconditionError. Such errors are not bugs in
+ * mesos-matrix, so only the cells that need this image should fail.
  */
 function explained(error: unknown, { owner }: ImageRequest): unknown {
   if (!(error instanceof Error) || error instanceof NoEngineError) return error;

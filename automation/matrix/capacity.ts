@@ -48,7 +48,7 @@ export function containerMemory(spec: ClusterSpec): number {
 
 /**
  * Returns the capacity that is currently available for cells on this machine.
- * @param concurrency how many cells run at once, or `auto` for one per processor; free memory may reduce either
+ * @param concurrency how many cells run at once, or `auto` for one per processor; fewer run if memory is short
  */
 export function machineCapacity(concurrency: number | "auto"): Capacity {
   return {

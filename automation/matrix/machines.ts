@@ -7,7 +7,7 @@ import { ownProcess } from "../system/process-name";
 import { cellName } from "../system/names";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 
-/** The module that creates the machines, unless a test substitutes its own. */
+/** The module that creates the cloud machines. Tests may substitute a different module. */
 export const hostsProgram = path.join(__dirname, "..", "hosts", "gcp", "machines.js");
 
 /** Machines for the cells of a run. */

@@ -11,8 +11,8 @@ export function timingsOf({ cells }: RunReport): Timings {
 }
 
 /**
- * Sorts the longest cells first, so that no slow cell is left running alone at the end. A cell with no known
- * duration counts as the longest, and ties keep the file's order.
+ * Sorts the slowest cells first, so that no slow cell is left running alone at the end. A cell with no known
+ * duration counts as the slowest. Cells with equal durations stay in file order.
  * @param first the display names of cells that go before all others
  */
 export function longestFirst<Item extends { readonly displayName: string }>(

@@ -35,8 +35,8 @@ export interface RunOptions {
   /** Which cells to run. Defaults to all. */
   readonly select?: Selection;
   /**
-   * How many cells run at once. The default, `auto`, runs one per CPU. Free memory may reduce the number in
-   * either case.
+   * How many cells run at once. The default, `auto`, runs one per CPU. Fewer cells run if there is not enough free
+   * memory.
    */
   readonly concurrency?: number | "auto";
   /**
@@ -79,10 +79,10 @@ export interface RunOptions {
 }
 
 /**
- * Runs the cells of a matrix, each in its own process and stack. Reports are written to `<out>/<run>/`
- * however the run ends.
- * @throws ConfigError if no cell is selected; PreconditionError if something is missing, before any cluster
- * is created
+ * Runs the cells of a matrix, each in its own process and stack. Reports are always written to `<out>/<run>/`,
+ * even if the run fails or is interrupted.
+ * @throws ConfigError if no cell is selected
+ * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
  */
 export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
   setPulumiEnvironment();
@@ -175,8 +175,8 @@ async function runChosen(
     const onProgress = (news: Progress): void => {
       if (news.phase === "test") onSuperseded ??= addAbortListener(superseded, () => testStop.abort());
       onEvent({ ...news, kind: "phase", cell: about.displayName });
-      // If the cluster is local, let the next cell start during the cleanup. For remote hosts, we cannot tell
-      // whether there is enough memory for another cluster.
+      // If the cluster is local, let the next cell start during the cleanup. Do not do this on remote hosts,
+      // because we cannot tell whether they have enough memory for another cluster.
       if (news.phase === "destroy" && cell.cluster.target.kind === "local") onCleanup();
     };
     return attemptCell(

@@ -4,9 +4,9 @@ import { ownVariables } from "../system/child-process";
 
 /**
  * Sets the environment variables that Pulumi needs: the paths of its CLI and plugins, a file backend, and our
- * passphrase. The paths are those found at installation, with PATH as the fallback. The user's own settings
- * take precedence, and test commands do not inherit the variables set here. In a git clone, bin/mesos-matrix
- * has already set them.
+ * passphrase. It uses the paths that were found at installation, and falls back to PATH. The user's own settings
+ * take precedence. Test commands do not inherit these variables. In a git clone, bin/mesos-matrix has already set
+ * them.
  */
 export function setPulumiEnvironment(): void {
   if (process.env[ownVariables] !== undefined) return;

@@ -5,8 +5,8 @@ import { isPrecondition } from "../../engine/precondition";
 const refusals = new Map<string, Error>();
 
 /**
- * Wraps an inline program that may throw a PreconditionError. Pulumi's SDK would print the error with a stack
- * trace and return only its text, so the error is saved for `takeRefusal`.
+ * Wraps an inline program, and saves any PreconditionError that it throws so that `takeRefusal` can return it.
+ * Otherwise Pulumi's SDK would print the error with a stack trace and return only its text.
  */
 export function catchRefusal<Outputs>(program: () => Promise<Outputs>): () => Promise<Outputs> {
   return async () => {

@@ -33,8 +33,8 @@ export async function withoutDeadAgent(): Promise<Record<string, string>> {
 }
 
 /**
- * Fails early if the ssh agent is dead. When the user runs `pulumi up` directly, we cannot remove SSH_AUTH_SOCK
- * from the provider's environment.
+ * Fails early if the ssh agent is dead. This is needed when the user runs `pulumi up` directly, because we then
+ * cannot remove the stale SSH_AUTH_SOCK from the provider's environment.
  * @throws PreconditionError
  */
 export async function refuseDeadAgent(): Promise<void> {

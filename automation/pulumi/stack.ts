@@ -1,5 +1,5 @@
-// This module loads Pulumi's SDK, which takes half a second. Code that does not always need Pulumi imports it
-// with `import()`.
+// This module loads Pulumi's SDK, which takes half a second. Code that only sometimes needs Pulumi should
+// therefore load this module lazily, with `import()`.
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import {

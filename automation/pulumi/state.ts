@@ -1,4 +1,4 @@
-/** The parts of a stack's state that we use, in the form of `pulumi stack export`. */
+/** The parts of a stack's state that we use, in the format that `pulumi stack export` prints. */
 export interface StackState {
   readonly resources?: readonly StateResource[];
   readonly pending_operations?: readonly unknown[] | null;

@@ -46,7 +46,7 @@ export interface UpJob {
   readonly keepFailed: boolean;
 }
 
-/** A worker job that creates Google Cloud machines. Clusters use them by naming the job's stack in `hostsFrom`. */
+/** A worker job that creates Google Cloud machines. To use them, a cluster sets `hostsFrom` to the job's stack. */
 export interface HostsJob extends HostsOrder {
   readonly kind: "hosts";
   /** The module that exports `makeHosts`, which declares the machines' resources. */

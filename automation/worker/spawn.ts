@@ -24,7 +24,7 @@ export interface Worker<J extends Job> {
 
 /**
  * Starts a worker for one job.
- * @param log the file for its output and Pulumi's; if undefined, both go to standard error
+ * @param log the file for the output of the worker and of Pulumi; if undefined, the output goes to standard error
  */
 export function startWorker<J extends Job>(
   job: J,

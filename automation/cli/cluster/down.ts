@@ -76,7 +76,7 @@ function unsetCommand(): string {
 
 /**
  * Fails if another process is using the cluster.
- * @throws PreconditionError that names the process, and suggests `kill` if it runs on this machine
+ * @throws PreconditionError naming that process; if the process runs on this machine, the error also suggests `kill`
  */
 function requireNotInUse(name: string): void {
   const worker = workerOf(name);

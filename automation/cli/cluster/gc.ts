@@ -29,10 +29,10 @@ interface Outcome {
 }
 
 /**
- * `mesos-matrix gc`: removes clusters that have expired or whose owning process has died, along with their
- * tasks, stacks and local records. It also removes the temporary folders of dead processes. If a drill was
- * killed and left a fault in a remaining cluster, the fault is undone. Resources that cannot be identified as
- * created by mesos-matrix are never removed.
+ * `mesos-matrix gc`: removes clusters that have expired or whose owning process has died, along with their tasks,
+ * stacks and local records. It also removes the temporary folders of dead processes, and undoes any faults that a
+ * killed drill left in the remaining clusters. It only removes resources that it can identify as created by
+ * mesos-matrix.
  */
 export async function gcCommand(options: GcCommandOptions, interruption: Interruption): Promise<number> {
   const done: Outcome[] = [];

@@ -27,9 +27,9 @@ const taskSeconds = 300;
 const electionSeconds = 60;
 
 /**
- * `mesos-matrix kill NAME leader|NODE`: kills the node as if it had crashed, then restarts it. A leading
- * master is restarted once another master has taken over. Exits with 4 if no master takes over, or if the
- * command was told to wait for a task and no task ran.
+ * `mesos-matrix kill NAME leader|NODE`: kills the node to simulate a crash, then restarts it. If the node is the
+ * leading master, the restart waits until another master has taken over. Exits with 4 if no master takes over, or
+ * if the user asked to wait for a task and no task ran.
  */
 export async function killCommand(
   name: string,

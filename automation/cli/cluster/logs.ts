@@ -22,7 +22,7 @@ export interface LogsCommandOptions {
 
 /** The maximum number of lines per container. The newest lines are kept. */
 const maxLines = 20_000;
-/** How long lines from several containers are buffered so that they can be sorted. */
+/** How long to buffer log lines, so that lines from several containers can be sorted. */
 const sortBufferMilliseconds = 200;
 /** How long to wait before reattaching to the log of a container that has exited. */
 const reattachMilliseconds = 1000;
@@ -111,8 +111,8 @@ async function follow(
   const newest = new Map(logs.map(({ container, lines }) => [container, stamp(lines.at(-1) ?? "")]));
   try {
     await forSelectedContainers(name, [...newest.keys()], async (container, engine) => {
-      // Keep retrying, because an exited container may restart (for example, a leader that a test killed). The
-      // loop only fails if the container has been removed.
+      // Keep reattaching to the log, because an exited container may restart (for example, a leader that a test
+      // killed). The loop only fails if the container has been removed.
       for (;;) {
         const seen = newest.get(container) ?? "";
         const since = seen === "" ? (options.tail === 0 ? began : options.since) : seen;

@@ -42,9 +42,8 @@ export async function lsCommand(options: { json?: boolean }): Promise<number> {
 }
 
 /**
- * Counts each cluster's running containers, querying the hosts of remote clusters. The count is unknown if a
- * host does not respond. Clusters that were removed by hand are omitted, even though their record still
- * exists.
+ * Counts each cluster's running containers. For a remote cluster this queries its hosts, and the count is unknown
+ * if a host does not respond. A cluster that was removed by hand is omitted, even though its record still exists.
  */
 async function withRunningCounts(
   clusters: readonly KnownCluster[],

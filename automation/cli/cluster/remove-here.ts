@@ -6,16 +6,16 @@ import type { Interruption } from "../interruption";
 import { rest, warn, working } from "../messages";
 
 /**
- * Removes a cluster that does not need Pulumi. This runs in the current process, because starting a worker
- * would make the removal 20% slower.
- * @returns descriptions of what could not be removed, or undefined if Ctrl-C killed one of our docker clients
- * and a worker must take over
+ * Removes a cluster directly, if Pulumi is not needed for the removal. This runs in the current process, because
+ * starting a worker would make the removal 20% slower.
+ * @returns descriptions of what could not be removed, or undefined if Ctrl-C killed one of our docker clients and
+ * a worker must take over
  */
 export async function removeHere(
   job: DownJob,
   interruption: Interruption,
 ): Promise<readonly string[] | undefined> {
-  // Exit on a second Ctrl-C, which is the only way to stop a removal that is waiting for a hung engine.
+  // Exit on a second Ctrl-C. If the Docker engine hangs, the user has no other way to stop the removal.
   const onGiveUp = addAbortListener(interruption.giveUp, () => {
     rest();
     warn(`the removal was stopped\nto remove the rest: mesos-matrix down ${job.name}`);

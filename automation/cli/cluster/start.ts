@@ -24,7 +24,8 @@ export async function startCommand(
     throw new PreconditionError(
       `${name} has no node ${wanted}\nwrite one of ${keys.join(", ")}, or none for all`,
     );
-  // An agent shares its Docker proxy's network, so the proxy must start too. The plan lists the proxy first.
+  // Start an agent's Docker proxy too, because the agent shares the proxy's network. The proxy starts first,
+  // because it comes before the agent in the plan.
   const chosen =
     wanted === undefined ? keys : [wanted, containers.find(({ key }) => key === wanted)?.networkOf];
 

@@ -103,7 +103,7 @@ export async function upCommand(
     if (interruption.giveUp.aborted)
       warn(`${spec.name} was not removed\nremove it with: mesos-matrix down ${spec.name}`);
     if (signal.aborted) {
-      // Tell the user that the interrupted cluster was removed. This is checked only for local clusters.
+      // Tell the user that the interrupted cluster was removed, but only for a local cluster with no leftovers.
       const here = spec.target.kind === "local";
       if (here && !keep && (await leftoversOf(spec.name)).length === 0) say(`${spec.name} is removed`);
       return 130;

@@ -6,8 +6,8 @@ export const shells = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof shells)[number];
 
 /**
- * Where an argument's shell completions come from: either a fixed list of words, or an `sh` script that prints
- * the words. The script receives the cluster name as `$1`.
+ * The source of an argument's shell completions: either a fixed list of words, or an `sh` script that prints the
+ * words. The script receives the cluster name as `$1`.
  */
 type Source = { readonly words: string } | { readonly program: string };
 

@@ -79,10 +79,10 @@ function clusterHints(file: string, chosen: boolean): string[] {
 }
 
 /**
- * Builds the text of a new cluster or matrix file from the matching example. Fills in the project's test
- * command, and the path of the JSON Schema for editors.
- * @param test the detected test command; empty if none was detected, so that `run` asks for a command instead
- * of passing without a test
+ * Builds the text of a new cluster or matrix file from the matching example. Fills in the project's test command,
+ * and the path of the JSON Schema for editors.
+ * @param test.command the detected test command, or an empty list if none was detected; `run` then asks for a
+ * command instead of passing without running a test
  */
 export function startingFile(
   kind: Kind,

@@ -132,8 +132,8 @@ const pythonFile =
   /^(?:pyproject\.toml|setup\.(?:py|cfg)|pytest\.ini|requirements.*\.txt)$|^(?:test_.*|.*_test|conftest)\.py$/;
 
 /**
- * The commands that run Python with a project's dependencies. Each is paired with the file that identifies its
- * package manager.
+ * The commands that run Python with a project's dependencies. Each command is paired with a file whose presence
+ * shows that the project uses that package manager.
  */
 const pythons: readonly (readonly [file: string, command: readonly string[]])[] = [
   [".venv/bin/python", [".venv/bin/python"]],

@@ -62,7 +62,7 @@ export async function bisectCommand(
 }
 
 /**
- * Drops runs that are older than the project's latest file change, because the test may have changed since.
+ * Discards runs from before the project's latest file change, because they may have used an older version of the test.
  */
 async function unchangedSince(reports: readonly RunReport[]): Promise<RunReport[]> {
   if (reports.length === 0) return [];

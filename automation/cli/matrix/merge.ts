@@ -32,7 +32,7 @@ function requireEmptyFolder(out: string): void {
   try {
     names = readdirSync(out);
   } catch {
-    // The folder does not exist yet. Any other error is reported when the folder is created.
+    // Assume that the folder does not exist yet. Any other problem is reported later, when the folder is created.
     return;
   }
   if (names.length === 0) return;

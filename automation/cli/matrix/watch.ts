@@ -23,7 +23,7 @@ export interface WatchCommand {
 
 const maxNamed = 3;
 
-/** `mesos-matrix run --watch FILE`: runs the matrix on warm clusters, and again whenever a file changes. */
+/** `mesos-matrix run --watch FILE`: runs the matrix on warm clusters, and reruns it whenever a file changes. */
 export async function watchCommand(command: WatchCommand, interruption: Interruption): Promise<number> {
   const matrixFile = path.resolve(command.file);
   const session = new WatchSession(matrixFile);

@@ -63,8 +63,8 @@ function isLive({ verbose }: ViewOptions): boolean {
 }
 
 /**
- * Chooses how a run is displayed on standard error: live on a terminal, and as plain lines elsewhere and in
- * CI.
+ * Chooses how a run is displayed on standard error. A terminal gets a live display. In CI, or if there is no
+ * terminal, the output is plain lines.
  */
 export function chooseView(options: ViewOptions): View {
   const { quiet, verbose, logFormat } = options;

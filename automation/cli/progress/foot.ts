@@ -22,9 +22,9 @@ export class Footer {
   }
 
   /**
-   * Returns the escape sequences that erase the footer. The cursor first moves to the start of the line,
-   * because Ctrl-C leaves `^C` there. Lines that wrapped when the terminal was narrowed are erased too. Lines
-   * are erased one by one, because tmux copies the screen into its history if it is cleared all at once.
+   * Returns the escape sequences that erase the footer, including any lines that wrapped when the terminal was
+   * narrowed. The cursor first moves to the start of the line, because Ctrl-C prints `^C` and shifts it. Lines are
+   * erased one by one, because tmux copies the screen into its history if the screen is cleared all at once.
    */
   #erase(): string {
     const { columns } = this.terminal;

@@ -5,8 +5,8 @@ import type { RunEvent, View } from "../../matrix/events";
 import { finishedLine, retryLine } from "./lines";
 
 /**
- * The display label of each phase. The `ready` phase has a different label, because the cluster is not ready
- * until that phase ends.
+ * The display label of each phase. The `ready` phase is not labelled "ready", because the cluster only becomes
+ * ready when that phase ends.
  */
 const words: Readonly<Record<Phase, string>> = {
   images: "images",

@@ -1,7 +1,9 @@
 import { joinRemedy, printable } from "../../../config/problems/wording";
 import { Footer, type Terminal } from "./foot";
 
-/** The redraw interval in milliseconds. The clock only shows seconds. */
+/**
+ * How often the status line is redrawn, in milliseconds. Its clock shows only whole seconds, so this is often enough.
+ */
 const pause = 250;
 
 export interface StatusLine {

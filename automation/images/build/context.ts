@@ -7,7 +7,8 @@ import { tempFolder } from "../../system/temp-folders";
 export async function withContextFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
   const parent = tempFolder("build");
   try {
-    // Use a subfolder, so that the context can be world-readable while its parent folder keeps it private.
+    // Build in a subfolder of the private temporary folder, so that world-readable files are not exposed to other
+    // users.
     const folder = path.join(parent, "context");
     await mkdir(folder);
     return await work(folder);
@@ -17,8 +18,8 @@ export async function withContextFolder<T>(work: (folder: string) => Promise<T>)
 }
 
 /**
- * Copies our files into a build context with fixed modes: 755 for scripts and binaries, and 644 for other
- * files. COPY preserves modes, and a clone's modes depend on the umask and the file system.
+ * Copies our files into a build context with fixed modes: 755 for scripts and binaries, and 644 for other files.
+ * Without this, COPY would keep the modes from the git checkout, which depend on the umask and the file system.
  * @param files maps each name in the context to a path on this machine
  */
 export async function copyIntoContext(

@@ -143,9 +143,9 @@ async function engineBuilderName(): Promise<string> {
 }
 
 /**
- * Finds a name for the base image. BuildKit uses a local image only if it is referred to by name and matches the target
- * platform; otherwise BuildKit queries Docker Hub. Names with our own prefix are preferred, because a pull cannot
- * change what they point to.
+ * Finds a name for the base image, because BuildKit cannot use an image id. BuildKit queries Docker Hub unless a
+ * local image matches both the name and the target platform. Names with our own prefix are preferred, because a
+ * pull cannot change what they point to.
  */
 async function namedBase(base: string): Promise<{ name: string; platform: string | undefined }> {
   const [image] = await inspectImages([base]);

@@ -16,8 +16,8 @@ export async function containerProxy(): Promise<ProxySettings> {
 }
 
 /**
- * Runs `work` with a docker client config that has no proxies. The client adds the proxies in its config.json
- * to the environment of each container, and `docker commit` would store them, including their passwords.
+ * Runs `work` with a docker client config that has no proxies. The client would otherwise add its proxy URLs to
+ * each container's environment, and `docker commit` would store them in the image, passwords included.
  * @param work receives the folder for `docker --config`, or undefined if the user's config has no proxies
  */
 export async function withoutClientProxies<T>(work: (config: string | undefined) => Promise<T>): Promise<T> {

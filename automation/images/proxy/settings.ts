@@ -79,7 +79,10 @@ function reachable(address: string | undefined, hostName: string | undefined): s
   return hostName !== undefined && loopbackHost.test(host) ? `${scheme}${login}${hostName}${rest}` : complete;
 }
 
-/** Returns a function that redacts the passwords in these URLs, whether literal, URL-decoded or in an HTTP header. */
+/**
+ * Returns a function that redacts the passwords in these URLs. It finds each password as written, in URL-decoded
+ * form, and as encoded in an HTTP header.
+ */
 export function passwordRedaction(addresses: readonly string[]): (text: string) => string {
   const logins = addresses.flatMap((address) => /^(?:\w+:\/\/)?([^:]*:.+)@/.exec(address)?.[1] ?? []);
   const secrets = logins.flatMap((login) => {

@@ -47,7 +47,7 @@ export async function lookUp(
     const failure = await pullOrConvert(reference, options);
     const present = await findImage(reference);
     if (failure === undefined && present !== undefined) return found(reference, present, "registry");
-    // Keep using an image that may have been built locally, because the registry has no newer version of it.
+    // If the pull failed but the engine has what may be a local build of the image, keep using that build.
     if (
       failure !== undefined &&
       failure.why !== "unreachable" &&
@@ -85,8 +85,8 @@ export function isFailed(answer: Found | readonly PullFailure[]): answer is read
 }
 
 /**
- * Whether the image may have been built locally. In containerd's image store, even a local build has a digest, which
- * equals its id. Source: moby/moby daemon/containerd/image_inspect.go.
+ * Whether the image may have been built locally. Having a digest does not rule that out: in containerd's image
+ * store, a local build has a digest that equals its id. Source: moby/moby daemon/containerd/image_inspect.go.
  */
 function mayBeLocalBuild(image: EngineImage): boolean {
   return !isConverted(image) && image.digests.every((digest) => digest.endsWith(`@${image.id}`));

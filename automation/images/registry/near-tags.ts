@@ -2,7 +2,7 @@ import { editDistance } from "../../../config/problems/nearest";
 
 const maxSuggestions = 5;
 
-/** Finds the repository's tags that are closest to a missing one, longest common prefix first. */
+/** Finds the tags that are most similar to a missing tag. Tags that share the longest prefix with it come first. */
 export function nearTags(wanted: string, tags: readonly string[]): string[] {
   const ranked = tags
     .filter((tag) => tag.length <= 128)

@@ -4,7 +4,7 @@ import { packageRoot } from "../../system/paths";
 import { buildOnNode } from "../node-base";
 import type { Found, ImageOptions } from "../registry/look-up";
 
-/** Returns the relay image on the engine, building it first if it is missing. */
+/** Returns the relay container's image, building it first if the engine does not have it. */
 export async function provideRelayImage(options: Omit<ImageOptions, "refresh">): Promise<string> {
   return (await findRelayImage()) ?? (await relayImage({ ...options, refresh: false })).id;
 }

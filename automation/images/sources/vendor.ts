@@ -59,7 +59,7 @@ export async function vendorsImage(
 }
 
 /**
- * Builds the error for a Mesos version that has no image. Most release candidates have none.
+ * Builds the error for a Mesos version that has no image, as is the case for most release candidates.
  * @param vendor undefined if the user did not choose a vendor
  */
 export function noImage(
@@ -91,8 +91,8 @@ async function canBeBuilt(version: string): Promise<boolean> {
 }
 
 /**
- * Lists the registry's tags for this version, followed by the tags for other versions that point to the same commit.
- * Newer builds come first.
+ * Lists the registry's tags for this version, followed by the tags of other versions with the same commit. Newer
+ * builds come first.
  */
 async function listedTags(
   vendor: ImageVendor,

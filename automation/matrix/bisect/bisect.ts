@@ -28,8 +28,8 @@ export interface BisectOptions {
    */
   readonly earlier: readonly RunReport[];
   /**
-   * Runs a matrix with a single cell. This matrix has a separate name, so that `--rerun` does not mistake the
-   * result for a run of the whole matrix.
+   * Runs a single-cell matrix. That matrix has a different name from the full matrix, so that `--rerun` does not
+   * mistake its result for a full run.
    */
   readonly run: (matrix: MatrixSpec) => Promise<RunReport>;
   readonly onProgress: (text: string) => void;
@@ -96,8 +96,8 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   if (absent.length > 0)
     onProgress(`bisect: these versions have no image and are left out: ${absent.join(", ")}`);
   const tested = new Map<string, Tested>();
-  // Base the budget of test runs on the number of tags, although tags that share a commit need only one run.
-  // The spare runs allow the search to try releases before release candidates.
+  // Compute the budget of test runs from the number of tags rather than commits. Several tags can share a commit,
+  // so this leaves spare runs, which let the search try releases before release candidates.
   const versions = series.slice(1).reduce((sum, { alike }) => sum + 1 + alike.length, 0);
   const budget = maxProbes(versions);
   let cells = 0;
@@ -180,8 +180,8 @@ function leftOut(absent: readonly string[], { before, first }: Found): string[] 
 }
 
 /**
- * Finds a version that must be tested again, because the final answer depends on a verdict from an earlier run.
- * The test's variables and programs may have changed since that run.
+ * Finds a version that must be tested again because the final answer depends on its verdict from an earlier run.
+ * That verdict may be out of date if the test's variables or programs have changed.
  */
 function versionToRetest(
   answer: Answer,
@@ -206,7 +206,10 @@ function otherReason(good: Tested | undefined, bad: Tested | undefined): Answer 
   return { kind: "impossible", why };
 }
 
-/** Whether we know in advance which versions have an image. For a custom registry, we do not. */
+/**
+ * Whether the cluster's images may exist. Returns false only if an image is known to be missing, which we cannot
+ * know for a custom registry.
+ */
 function imagesKnown({ masters, agents, registry }: ClusterSpec): boolean {
   return [masters, ...agents].every(
     ({ image, version }) => registry !== undefined || sourceHas(image.kind, version) !== false,

@@ -81,7 +81,7 @@ export function isConclusive(verdict: CellResult["verdict"]): boolean {
   return ["passed", "failed", "not-ready", "flaky"].includes(verdict);
 }
 
-/** Compares a version's verdict with that of the `good` version, which itself always counts as `same`. */
+/** Compares a version's verdict with the verdict of the `good` version. The `good` version always counts as `same`. */
 export function versionStatusOf({ verdict }: Tested, good: Tested): VersionStatus {
   if (verdict === "flaky") return "flaky";
   if (!isConclusive(verdict)) return "untestable";

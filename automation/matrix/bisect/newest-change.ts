@@ -9,10 +9,9 @@ export interface Change {
 }
 
 /**
- * Finds the most recently changed file. The whole git repository is searched, because the code under test may
- * be outside `folder`. Git-ignored settings files and installed packages are included, unless they changed
- * during a run. If git is unavailable, only `folder` is searched, and hidden files and npm packages are
- * skipped.
+ * Finds the most recently changed file. The whole git repository is searched, because the code under test may be
+ * outside `folder`. Settings files and installed packages count even if git ignores them, unless they changed
+ * during a run. If git is unavailable, only `folder` is searched, skipping hidden files and npm packages.
  * @param inRun whether a run was in progress at a given time
  */
 export async function newestChange(

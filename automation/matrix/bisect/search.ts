@@ -14,7 +14,7 @@ export interface Found {
    */
   readonly uncertain: readonly string[];
   /**
-   * Later versions that behave like the `good` version again, which means that there is more than one change.
+   * Later versions that behave like the `good` version again. If there are any, the behaviour changed more than once.
    */
   readonly back: readonly string[];
 }

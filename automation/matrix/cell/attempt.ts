@@ -73,7 +73,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
   let secrets: readonly string[] = [];
   try {
     secrets = cellSecrets(cell.cluster, test);
-    // Plan the cluster only now, so that its subnet and ports are not reserved for the whole run.
+    // Plan the cluster just before the cell starts, so that its subnet and ports are not reserved for the whole run.
     const say = (text: string): void => {
       options.onProgress({ kind: "progress", phase: "create", text });
     };

@@ -9,7 +9,7 @@ import { readJunit } from "./junit-read";
 /** Limits on the JUnit files that are read, because a test may leave any amount of data in its folder. */
 const maxFiles = 1000;
 const maxBytes = 32 * 1024 * 1024;
-/** The maximum number of test cases in a cell's report. Cases that did not pass are kept first. */
+/** The maximum number of test cases in a cell's report. If there are more, passed cases are dropped first. */
 const maxCases = 1000;
 
 /** The results in a test's JUnit files, and warnings about the files. */

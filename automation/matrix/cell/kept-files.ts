@@ -12,7 +12,7 @@ const window = 64 * 1024;
 const maxFiles = 500;
 
 /**
- * Summarizes a finished cell's folder for its report.
+ * Summarises a finished cell's folder for its report.
  * @param secrets strings to redact from quoted lines, because a test may write its own logs
  */
 export function keptFiles(

@@ -37,7 +37,8 @@ export async function reclaimFiles(
     return [];
   } catch (error) {
     if (!(error instanceof DockerError)) throw error;
-    // Warn only if a file still has the wrong owner. `chown` also fails if another cell's test has just removed a file.
+    // Warn only if a file still has the wrong owner, because `chown` may have failed only on a file that another
+    // cell's test has just removed.
     const left = files.find((file) => (lstatSync(file, { throwIfNoEntry: false })?.uid ?? uid) !== uid);
     return left === undefined ? [] : [`${left} belongs to the user of test.image: ${error.message}`];
   }
@@ -52,8 +53,8 @@ export function foreignFiles(folder: string, uid: number, since: number): string
   try {
     const stats = lstatSync(folder);
     if (!stats.isDirectory() || stats.uid !== uid) return [];
-    // Creating a file updates its folder's ctime, so files in unchanged folders can be skipped without a
-    // system call.
+    // Check whether the folder's ctime has changed. If not, no file was created in it, so its files can be skipped
+    // without a system call.
     const changed = stats.ctimeMs >= since;
     return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
       const file = path.join(folder, entry.name);

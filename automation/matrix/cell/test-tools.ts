@@ -25,8 +25,8 @@ const tools: readonly ((lines: readonly string[]) => readonly FailedTest[])[] = 
 ];
 
 /**
- * Extracts the failed tests from a known tool's output, with their names. A single failure is shown in full,
- * and several get one line each. Returns undefined if no tool is recognized.
+ * Extracts the failed tests and their names from a known tool's output. A single failure is shown in full. If
+ * there are several, each gets one line. Returns undefined if no tool is recognised.
  * @param maxLines the maximum number of lines
  * @param isTrace whether a line is part of a stack trace
  * @param named whether to include the names
@@ -71,8 +71,8 @@ function parsePytest(lines: readonly string[]): FailedTest[] {
     const before = errorPrefix.test(lines[i - 1] ?? "") ? test.lines : [];
     test.lines = [...before, line.replace(errorPrefix, "")];
   }
-  // Drop pytest's "where" and "and" lines, which show where an assertion's values came from. Keep such a line
-  // if the previous line only names a method.
+  // Drop pytest's "where" and "and" lines, which show where an assertion's values came from. Keep them after a
+  // line that names only a method, because that line does not show the values.
   const origin = /^ *\+ {3,}(?:where|and) /;
   return tests.map(({ name, lines: messageLines }) => ({
     name,
@@ -134,8 +134,8 @@ function parseGoPanic(lines: readonly string[]): FailedTest[] {
 }
 
 /**
- * Parses Go test failures. A test's messages follow its name, but `go test -v` prints them earlier, mixed
- * with those of other tests.
+ * Parses Go test failures. A test's messages normally follow its name. With `go test -v`, they come before its
+ * result and are mixed with the messages of other tests.
  */
 function parseGo(lines: readonly string[]): FailedTest[] {
   const messageLines = new Map<string, string>();
@@ -220,8 +220,8 @@ function parseMocha(lines: readonly string[]): FailedTest[] {
 }
 
 /**
- * Parses Jest failures. Console output uses the same kind of heading as a failure, and a long run repeats its
- * failures at the end.
+ * Parses Jest failures. Jest prints console output under the same kind of heading as a failure, and repeats the
+ * failures at the end of a long run.
  */
 function parseJest(lines: readonly string[]): FailedTest[] {
   const summary = Math.max(0, lines.lastIndexOf("Summary of all failing tests"));
@@ -248,8 +248,8 @@ function parseUnittest(lines: readonly string[]): FailedTest[] {
 }
 
 /**
- * Parses minitest failures. `1) Failure:` is followed by the test's name and its message. An error's stack is
- * indented.
+ * Parses minitest failures. Each starts with a line such as `1) Failure:`, followed by the test's name and
+ * message. Stack trace lines are indented.
  */
 function parseMinitest(lines: readonly string[]): FailedTest[] {
   return sections(lines, /^ *(?:\d+\) )?(Failure|Error):$/).flatMap(({ lines: [head = "", ...below] }) => {

@@ -34,7 +34,7 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
     run: distinct(reports.map(({ run }) => run)).join("+"),
     matrix: first.report.matrix,
     out,
-    // ISO times of equal length sort chronologically.
+    // Find the earliest start time. ISO times of equal length can be sorted as strings.
     started: reports.map(({ started }) => started).sort()[0] ?? "",
     ended:
       reports

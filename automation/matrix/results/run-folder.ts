@@ -110,7 +110,7 @@ function readText(file: string, folder: string): string {
   }
 }
 
-/** Suggests which folder to pass instead if the given folder has no report. */
+/** Suggests another folder to use if the given folder contains no report. */
 function runsBelow(folder: string): string {
   let names: string[] = [];
   try {

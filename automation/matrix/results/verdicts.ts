@@ -82,8 +82,8 @@ function judgeDrill(drill: DrillOutcome, ofTest: readonly string[]): Judged {
     `the test ended before the drill ${drill.name} was over`,
     ...(ofTest.length > 0 ? [] : ['keep it running until the file "drilled" appears in MESOS_MATRIX_OUT']),
   ];
-  // Put the likely root cause first. A failed recovery check explains a failed test, whereas a failed test
-  // explains why a drill never began.
+  // Put the likely root cause first. If the drill ran, its failure probably caused the test to fail. If the drill
+  // never began, the test's failure is probably the reason.
   const lines = drill.missed === undefined ? [...ofDrill, ...ofTest] : [...ofTest, ...ofDrill];
   return {
     verdict: "failed",
@@ -144,9 +144,9 @@ export function judgeRetried(results: readonly CellResult[], strict: boolean): C
 }
 
 /**
- * Returns the exit code of a run or shard. The cells' exit codes take precedence in the order 130, 1, 5, 4, 3,
- * 2. A run in which no cell passed never exits with 0, and it counts as a config error if the compatibility
- * rules refused every cell. A shard without any cells succeeds.
+ * Returns the exit code of a run or shard. The cells' exit codes take precedence in the order 130, 1, 5, 4, 3, 2.
+ * A run in which no cell passed never exits with 0. If the compatibility rules refused every cell, the run ends
+ * with a config error. A shard without any cells succeeds.
  * @param total the number of cells across all shards
  */
 export function runExitCode(

@@ -1,6 +1,6 @@
-// A reset recreates a cluster's containers and volumes from Docker's description of the originals, without
-// using Pulumi. Building them from the plan instead would duplicate the Pulumi code, and the two could drift
-// apart.
+// A reset recreates a cluster's containers and volumes from Docker's description of the originals, without using
+// Pulumi. Building them from the plan instead would duplicate the Pulumi code, and the two implementations could
+// drift apart.
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { engineRequest } from "../../../engine/docker-api";
@@ -49,8 +49,8 @@ export function readBlueprint(cluster: string): Blueprint {
 }
 
 /**
- * Rejects an update of a cluster that was created for `--reuse`, even if `--keep` later handed it over to the
- * user. The update would fail, because after a reset Pulumi's state refers to containers that no longer exist.
+ * Refuses to update a cluster that was created for `--reuse`, even if the user later kept it with `--keep`. The
+ * update would fail, because after a reset Pulumi's state refers to containers that no longer exist.
  * @throws PreconditionError
  */
 export function requireNeverWarm(cluster: string): void {
@@ -94,8 +94,8 @@ function creationBody(
   network: string,
   networkOwner: string | undefined,
 ): object {
-  // For a container that shares another's network, Docker reports a host name and exposed ports, but rejects
-  // them in a creation request.
+  // Omit the host name and exposed ports if the container shares another container's network. Docker reports these
+  // settings for such a container, but rejects them in a creation request.
   if (networkOwner !== undefined)
     return {
       ...Config,

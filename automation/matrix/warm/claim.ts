@@ -29,7 +29,7 @@ export async function claimWhenIdle(
  * @returns descriptions of what could not be removed
  */
 export async function removeClaimed(name: string): Promise<string[]> {
-  // Another process may have removed the cluster, or handed it over to the user, before the caller locked it.
+  // Do nothing if another process removed the cluster, or handed it over to the user, before the caller locked it.
   if (readWarm(name) === undefined) return [];
   // Mark the cluster as busy first, so that it counts as dirty if the removal fails halfway.
   changeWarm(name, { state: "resetting" });

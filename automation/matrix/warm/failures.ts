@@ -1,5 +1,5 @@
-// The background process that resets a warm cluster has no terminal, so it saves its errors and the cell's next
-// run reports them. Otherwise, the only symptom of a failing reset would be that runs never get faster.
+// The background process that resets a warm cluster has no terminal, so it saves its errors for the cell's next
+// run to report. Otherwise, the only symptom of a failing reset would be that runs never get faster.
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";

@@ -19,9 +19,9 @@ export function dueMaintenance(
 }
 
 /**
- * Sorts idle clusters into eviction order. Clusters of other matrices come first, least recently used first.
- * The current matrix's clusters follow in the opposite order. Its cells always run in the same sequence, so its
- * least recently used cluster will be needed next.
+ * Sorts idle clusters into eviction order. Clusters of other matrices come first, starting with the least recently
+ * used. The current matrix's clusters follow, starting with the most recently used. This is because a matrix
+ * always runs its cells in the same order, so it needs its least recently used cluster next.
  */
 export function evictionOrder<Idle extends Pick<WarmRecord, "lastUsed">>(
   idle: readonly Idle[],

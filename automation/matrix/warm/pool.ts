@@ -64,7 +64,7 @@ export class WarmPool {
 
   static async open(options: PoolOptions): Promise<WarmPool> {
     const pool = new WarmPool(options, await clientAddress());
-    // Restart any warm cluster's background process that is no longer running, for example after a reboot.
+    // Make sure that every warm cluster has a background process. It may have died, for example in a reboot.
     pool.#all().forEach(ensureCaretaker);
     return pool;
   }
@@ -120,7 +120,7 @@ export class WarmPool {
     const { signal, onProgress } = progress;
     if (warmStatus(name)?.claim?.work === "test") return undefined;
     const change = await matchingChange(name, planAs, cell.cluster.readyTimeout + this.options.test.timeout);
-    // Do not remove an outdated cluster if it belongs to another matrix file in this folder. That file has a
+    // Keep a cluster that does not match if it belongs to another matrix file in this folder. The other file has a
     // cell with the same name, and will need the cluster again.
     if (change === undefined && !this.#isOwn(warm)) return undefined;
     const onWait = (): void => onProgress("ready", `waiting for the reset of ${name}`);
@@ -155,7 +155,7 @@ export class WarmPool {
     while (needed() + memoryOf(this.#idle()) > this.memory) {
       if (!(await this.#evict(() => true, "memory", progress))) break;
     }
-    // The cluster outlives this run, so it gets its own run id and no owning process.
+    // Give the cluster its own run id and no owning process, because it outlives this run.
     const run = newRunId();
     const name = cellName(matrix, displayName, run);
     const now = new Date();
@@ -210,8 +210,8 @@ export class WarmPool {
         const times = { resetAt: after(now, resetDelay), idleUntil: expires < idle ? expires : idle };
         changeWarm(name, { state: "used", lastUsed: now.toISOString(), ...times });
       }
-      // Release the cluster whatever the outcome. If it was not marked as `used` above, it has been removed
-      // or will never be reused.
+      // Release the cluster's lock whatever the outcome. This is safe even if the cluster was not left ready for a
+      // reset, because no later cell will reuse such a cluster.
       this.#running.delete(name);
       claim.release();
     };

@@ -53,8 +53,8 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
         throw new Error("a framework of an earlier test subscribed again\nmake the test stop its scheduler");
       return signed;
     };
-    // Check for a leftover scheduler before deploying the apps. It could hold the offers that the apps need,
-    // and their deployment would then time out.
+    // Check for a scheduler left over from the last test before deploying the apps. Such a scheduler could hold
+    // the offers that the apps need, and make their deployment time out.
     if (plan.apps.length > 0) await sign();
     const problem = await keepApps(plan, () => undefined);
     const { signature, leader } = await sign();

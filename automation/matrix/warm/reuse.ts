@@ -16,8 +16,8 @@ import { hasCurrentContents } from "./uploads";
 export type ClusterPlanner = (name: string, ownership: Ownership) => Promise<ClusterChange>;
 
 /**
- * Checks whether a cell can reuse a warm cluster, by planning the cell under that cluster's name. Returns
- * undefined unless the result equals the cluster's existing plan.
+ * Checks whether a cell can reuse a warm cluster. It plans the cell under that cluster's name, and returns
+ * undefined if the new plan differs from the cluster's existing plan.
  * @param seconds the longest time for which the cell may need the cluster
  */
 export async function matchingChange(
@@ -34,8 +34,8 @@ export async function matchingChange(
     const change = await planAs(name, ownership);
     return same(change.after.plan, localPlan(name)) ? change : undefined;
   } catch (error) {
-    // A precondition error means that the cluster does not match, for example because the configured subnet
-    // changed. If the cause is something else, the error occurs again when the new cluster is planned.
+    // Treat a precondition error as a mismatch, such as a change to the configured subnet. A real problem is not
+    // hidden, because the error occurs again when the new cluster is planned.
     if (isPrecondition(error)) return undefined;
     throw error;
   }

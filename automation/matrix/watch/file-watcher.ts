@@ -26,9 +26,9 @@ export interface WatcherOptions {
 const batchTime = 100;
 
 /**
- * Watches a folder tree, without following symbolic links. Each folder has its own watcher, because on Linux
- * Node's recursive mode watches every file, even in ignored folders. Events only trigger a rescan: changes
- * are detected by comparing each file with its previous state.
+ * Watches a folder tree, without following symbolic links. Each folder has its own watcher, because Node's
+ * recursive mode on Linux watches every file, even in ignored folders. Events only trigger a rescan: changes are
+ * detected by comparing each file with its previous state.
  */
 export class FileWatcher {
   /** Each file's inode, size and modification time. */

@@ -29,7 +29,8 @@ export async function inheritedRules(folder: string): Promise<IgnoreRules> {
     ...rulesIn(path.join(top, ".git", "info", "exclude"), top),
     ...rulesIn(await usersIgnoreFile(), top),
   ];
-  // If the repository ignores the project's folder, the project is not part of it, so use only the built-in rules.
+  // Use only the built-in rules if git ignores the project's folder, because the project is then not really part
+  // of the repository.
   return isIgnored(rules, folder, true) ? own : [...rules, ...own];
 }
 

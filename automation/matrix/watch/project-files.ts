@@ -12,7 +12,7 @@ export interface Project {
   readonly out: string;
 }
 
-/** Matches the files and folders that runs create in the `--out` folder, which may also contain the user's files. */
+/** Matches the files and folders that runs create in the `--out` folder. The user's own files may be there too. */
 const runOutputName = /^(?:[0-9a-f]{8}$|\.lock)/;
 
 /**

@@ -8,7 +8,8 @@ import { placeOf } from "../tags";
 const prefix = "mesos-matrix/converted-";
 
 /**
- * Returns the repository name for images converted from `repository`. Each image's tag there is its original digest.
+ * Returns the name of the local repository for images converted from `repository`. Each converted image is tagged
+ * with its original digest.
  */
 export function convertedRepository(repository: string): string {
   const { host, name } = placeOf(repository);

@@ -51,8 +51,8 @@ export async function certificateFiles(hosts: readonly string[]): Promise<Record
 }
 
 /**
- * Reads the login saved by `docker login`. Like the docker client, this continues without a login if the credential
- * helper has none or fails.
+ * Reads the login saved by `docker login`. If the credential helper fails or has no login, this continues without
+ * one, as the docker client does.
  */
 async function savedLogin(host: string, signal: AbortSignal | undefined): Promise<Login | undefined> {
   const { auths = {}, credHelpers = {}, credsStore = "" } = await clientConfig();

@@ -104,8 +104,8 @@ export async function programsImage(options: ImageOptions): Promise<BuiltImage> 
 }
 
 /**
- * Fetches the library with pip in a container and commits that container, which keeps pip's settings out of
- * the image.
+ * Downloads the Mesos library with pip in a container, and commits that container as an image. Unlike a Dockerfile
+ * build, this keeps pip's settings out of the image.
  * @param programs the id of the image that all releases share
  */
 export async function releaseImage(

@@ -9,8 +9,8 @@ export interface InstallTree {
   /** The tree's path on this machine. */
   readonly folder: string;
   /**
-   * The tree's location in the image. This is `/` if `folder` is a DESTDIR, and `folder` itself if it is the
-   * install prefix.
+   * The tree's location in the image. If `folder` is a DESTDIR, this is `/`. If `folder` is the install prefix,
+   * this is the same path as `folder`.
    */
   readonly place: string;
   /** The files and links to copy into the image, relative to the folder. */

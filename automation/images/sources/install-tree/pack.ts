@@ -72,8 +72,8 @@ async function writeRoot(
     put(name, (at) => writeFile(at, `${lines.join("\n")}\n`));
   const inside = new Set(tree.files.map((file) => inImage(tree, file)));
   for (const { name, file } of packed) {
-    // Preserve the tree's symbolic links. A library from this machine is copied under the name that programs
-    // link against.
+    // Preserve symbolic links that belong to the install tree. For a library from this machine, follow the link
+    // and copy the file under the name that programs link against.
     await put(name, (at) =>
       inside.has(name)
         ? cp(file, at, { verbatimSymlinks: true })
@@ -89,8 +89,8 @@ async function writeRoot(
 }
 
 /**
- * Resolves symbolic links in the target folders, using the base image. BuildKit cannot copy a folder onto a
- * link, and Debian's /lib is a link.
+ * Resolves the target folders to their real paths in the base image. This is needed because BuildKit cannot copy a
+ * folder onto a symbolic link, such as Debian's /lib.
  */
 async function realFolders(
   base: string,
