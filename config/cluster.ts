@@ -27,7 +27,7 @@ import { isMapping, valueAt } from "./problems/document-part";
 import { viewAt, type View } from "./problems/document-part";
 
 const READY_TIMEOUT = 120;
-/** Marathon needs a longer timeout: two real Marathon instances took 113 s to start on a busy machine. */
+/** Clusters with Marathon need a longer readiness timeout. On a busy machine, two instances took 113 s to start. */
 const READY_TIMEOUT_WITH_MARATHON = 300;
 
 /** The result of validating a cluster. */
@@ -73,8 +73,8 @@ function imageOf(
 }
 
 /**
- * Returns a fallback image if the version's commit has a second tag. This applies only to a custom image source that
- * contains the `{version}` placeholder.
+ * Returns a fallback image to try if the same Mesos commit is also tagged with another version. This applies only if
+ * the user's image source contains the `{version}` placeholder.
  */
 function twinImage(
   written: Parameters<typeof buildImage>[0] | undefined,
@@ -113,8 +113,8 @@ export function buildCluster(
   };
   const agents = (input.agents ?? [{}]).map((group, i): AgentGroupSpec => ({
     count: group.count ?? 1,
-    // `containerizers` is a Mesos flag, but has its own config key because it affects how the agent's container is
-    // created. Merge it into the group's flags here.
+    // Merge `containerizers` into the group's flags. It is a Mesos flag, but it has a separate config key because it
+    // also affects how the agent's container is created.
     ...role(
       group.containerizers === undefined
         ? group
@@ -179,7 +179,7 @@ function versionsMissing(view: View): Fault[] {
   if (!isMapping(cluster)) return [];
   const given = (path: Path): boolean => valueAt(cluster, path) !== undefined;
   const path = commonVersionPath(cluster);
-  // Report nothing if a commit is given, because a separate check reports a missing `mesos.base`.
+  // If the config specifies a commit, the version comes from `mesos.base`, which is checked separately.
   if (given(path) || given(["mesos", "commit"])) return [];
   const groups = Array.isArray(cluster.agents) ? cluster.agents : [{}];
   const without = [

@@ -2,7 +2,10 @@ import { z } from "zod";
 import { clusterFileSchema, matrixFileSchema } from "./file-schema";
 import { enumValuesOf } from "./one-meaning";
 
-/** Enums with more values than this, such as the list of versions, stay case-sensitive in editors. */
+/**
+ * Editors accept an enum value in any letter case only if the enum has at most this many values. Larger enums, such as
+ * the list of versions, are case-sensitive.
+ */
 const MAX_ENUM_VALUES = 10;
 
 /**
@@ -19,7 +22,10 @@ export function fileJsonSchema(kind: "cluster" | "matrix"): object {
   return { title: `mesos-matrix ${kind} file`, ...json };
 }
 
-/** Widens a JSON Schema so that editors do not flag values that the loader coerces, such as `"3"` for an integer. */
+/**
+ * Widens a JSON Schema so that editors accept any value that the config loader can convert, such as `"3"` for an
+ * integer.
+ */
 function allowOtherSpellings(schema: z.core.$ZodType, json: Record<string, unknown>): void {
   if (json.type === "integer") Object.assign(json, { type: ["integer", "string"], pattern: "^\\d+$" });
   if (json.type === "boolean") {

@@ -39,7 +39,8 @@ export function parseMatrix(text: string, file: string): MatrixSpec {
   const frame = checkSchema(matrixFrame, source, matrixFileSchema);
   const cluster = viewAt(source, ["cluster"]);
   const written = viewAt(source, ["axes"]);
-  // If `axes` is missing or misspelt, we cannot tell which of the required cluster fields the axes would have set.
+  // Required cluster fields may be set by an axis. If `axes` is missing or misspelt, we therefore cannot tell which
+  // required fields are really missing.
   const hasAxes = written.value !== undefined;
   const { axes, faults: axisFaults, notes } = readAxes(written, cluster.value);
   const { cells, faults: cellFaults } = readCells(axes, axisFaults.length === 0, source);

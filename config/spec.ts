@@ -49,8 +49,8 @@ export type ImageSource =
   | {
       readonly kind: "apache";
       /**
-       * Set if the user specified no image for a release candidate, so that `apache` was used by default. Earlier
-       * mesos-matrix releases defaulted to `mesosphere` in that case.
+       * Set if this source was chosen by default because the user specified no image for a release candidate. Earlier
+       * mesos-matrix releases chose `mesosphere` in that case.
        */
       readonly usual?: true;
     }
@@ -58,8 +58,8 @@ export type ImageSource =
   | {
       readonly kind: ImageVendor;
       /**
-       * Set if the user specified no image, so that this vendor was used by default. A default image may be built
-       * locally if no registry responds.
+       * Set if this vendor was chosen by default because the user specified no image. In that case, the image may be
+       * built locally if no registry responds.
        */
       readonly usual?: true;
     }
@@ -173,7 +173,9 @@ export interface MesosDnsSpec {
 export interface LoadBalancerSpec {
   /** The HAProxy or marathon-lb version. If undefined, any available version is used. */
   readonly version: string | undefined;
-  /** The image source. `haproxy` is plain HAProxy plus our program that generates its config from Marathon's apps. */
+  /**
+   * The image source. `haproxy` selects plain HAProxy, with a program of ours that configures it for Marathon's apps.
+   */
   readonly image: { readonly kind: "haproxy" | "marathon-lb" } | OwnImage;
   /** The load balancer serves the apps whose HAPROXY_GROUP label has one of these values. */
   readonly groups: readonly string[];
@@ -227,8 +229,8 @@ export type TargetSpec = LocalTarget | SshTarget | GcpTargetSpec;
 export interface LocalTarget {
   readonly kind: "local";
   /**
-   * The address range from which the cluster's /20 subnet is allocated. Default: a private range that this machine has
-   * no route to.
+   * The address range from which the cluster's /20 subnet is allocated. Defaults to a private range that does not
+   * overlap any route on this machine.
    */
   readonly subnet?: string;
 }
@@ -351,8 +353,8 @@ export interface GcpTargetSpec {
   readonly project: string | undefined;
   readonly region: string;
   /**
-   * The zones to create machines in, assigned round-robin. The masters run on the first machines, so they end up in
-   * different zones.
+   * The zones across which the machines are distributed round-robin. The masters run on the first few machines, so they
+   * end up in different zones.
    */
   readonly zones: readonly string[];
   /** Number of machines. */

@@ -5,7 +5,7 @@ import type { View } from "./problems/document-part";
 import { show } from "./problems/wording";
 import type { CellSpec, ClusterSpec } from "./spec";
 
-/** Validates the Mesos version that `test.upgrade` upgrades the cluster to. */
+/** Validates the target Mesos version of `test.upgrade`. */
 export function upgradeRule(version: string): Finding | undefined {
   if (apacheLibrary(version) !== undefined) return undefined;
   const message =

@@ -43,8 +43,8 @@ export function featuresOf(agent: AgentFlags): UsedFeature[] {
   if (providers !== "")
     features.push({ ...otherFeatures.imageProviders, setting: `image_providers ${providers}` });
   const cni = otherFeatures.cniNetworks.flags.find((flag) => agent.value(flag) !== undefined);
-  // Clusterd's Docker executor requires the CNI flags even if the agent has no CNI network. For such an agent, the
-  // flags do not imply that CNI is in use.
+  // Clusterd's Docker executor requires the CNI flags even if no CNI network is used. If the flags are set for that
+  // reason, do not count CNI as one of the agent's features.
   const forDocker = docker && wantsCniFolders(agent.version) && agent.value("launcher") !== "linux";
   if (cni !== undefined && !forDocker) features.push({ ...otherFeatures.cniNetworks, setting: cni });
   // Before 0.25 there is no `launcher` flag: the agent uses the Linux launcher if an isolator needs cgroups

@@ -77,8 +77,8 @@ export function dockerCliMinimum(version: string): string {
 }
 
 /**
- * Whether the Docker containerizer starts on a host with only cgroup v2, either by default or with
- * enable_cgroupsv2. Source: m3scluster/clusterd src/docker/docker.cpp, at each tag.
+ * Whether the Docker containerizer can start on a host that has only cgroup v2, and whether it needs the
+ * enable_cgroupsv2 flag to do so. Source: m3scluster/clusterd src/docker/docker.cpp, at each tag.
  */
 export function dockerOnCgroupV2(version: string): "starts" | "with enable_cgroupsv2" | "exits" {
   if (version === "1.11.0-0.2.0" || atLeast(version, "1.11.0-0.5.1")) return "starts";
@@ -102,7 +102,7 @@ export function launcherNeedsCgroupV1(version: string): boolean {
 }
 
 /**
- * Whether an isolator needs cgroup v1. Before Clusterd 0.5.1, every cgroups, namespaces and Linux isolator does.
+ * Whether an isolator needs cgroup v1. Before Clusterd 0.5.1, all cgroups, namespaces and Linux isolators need it.
  * Source: m3scluster/clusterd src/slave/containerizer/mesos/isolators/cgroups2/cgroups2.cpp.
  */
 export function needsCgroupV1(isolator: string, version: string): boolean {

@@ -13,7 +13,7 @@ export interface AgentFeature {
    * feature fail.
    */
   readonly linuxLauncher?: true;
-  /** Maps each isolator that this feature depends on to the first Mesos release with that dependency. */
+  /** Maps each isolator that this feature requires to the first Mesos release in which it is required. */
   readonly isolators?: Readonly<Record<string, string>>;
   /** The flags that this feature requires. The agent exits if any of them is missing. */
   readonly flags?: readonly string[];
@@ -24,7 +24,9 @@ export interface AgentFeature {
    * `tooManyCapabilities`).
    */
   readonly listsCapabilities?: true;
-  /** The requirement that an agent in a container cannot meet. If set, the feature cannot be used. */
+  /**
+   * Describes a requirement of this feature that a containerized agent cannot meet. If set, the feature is unusable.
+   */
   readonly impossible?: string;
   readonly source: string;
 }
@@ -130,7 +132,7 @@ export const isolators: Readonly<Record<string, AgentFeature>> = {
   },
   "linux/seccomp": {
     since: "1.8.0",
-    // The kernel requires CAP_SYS_ADMIN to load a seccomp filter without no_new_privs.
+    // This isolator needs CAP_SYS_ADMIN, which the kernel requires for loading a seccomp filter without no_new_privs.
     rights: ["namespaces"],
     listsCapabilities: true,
     flags: ["seccomp_config_dir"],

@@ -13,7 +13,7 @@ export interface RightRow {
 export const rights = {
   engine: { to: "use the Docker engine's socket and see the host's processes" },
   cgroups: { to: "change the host's cgroups" },
-  // AppArmor must be disabled too, because Docker's profile denies `mount` even with CAP_SYS_ADMIN.
+  // Creating mounts requires disabling AppArmor, because Docker's profile denies `mount` even with CAP_SYS_ADMIN.
   namespaces: {
     to: "mount and create namespaces",
     capability: "CAP_SYS_ADMIN",
@@ -21,7 +21,7 @@ export const rights = {
   },
   inspect: { to: "enter the namespaces of its tasks", capability: "CAP_SYS_PTRACE" },
   "shared-mounts": { to: "share the mounts below its work_dir with the host" },
-  // Docker's seccomp profile denies pivot_root regardless of capabilities.
+  // Disable seccomp, because Docker's profile denies pivot_root whatever capabilities the container has.
   "pivot-root": { to: "change a task's root file system", securityOption: "seccomp=unconfined" },
   network: { to: "create network devices", capability: "CAP_NET_ADMIN" },
   limits: { to: "raise hard resource limits", capability: "CAP_SYS_RESOURCE" },

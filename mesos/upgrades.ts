@@ -9,7 +9,9 @@ export interface UpgradeRule extends Fact {
   readonly to: string;
   /** What the change affects. `order` means that it constrains the order of the upgrade steps. */
   readonly concerns: "masters" | "agents" | "frameworks" | "clients" | "order";
-  /** The release line, such as `1.0`, that all nodes must be upgraded to first. If absent, a direct upgrade works. */
+  /**
+   * The release line, such as `1.0`, that all nodes must run before this upgrade. If absent, a direct upgrade works.
+   */
   readonly first?: string;
 }
 
@@ -153,8 +155,8 @@ const downgrades: readonly DowngradeRule[] = [
 ];
 
 /**
- * A feature of the master's registry that older masters do not support. Masters before 1.7.3 silently drop an
- * unsupported feature, and later masters reject it.
+ * A feature of the master's registry that older masters do not support. Masters before 1.7.3 silently drop a feature
+ * that they do not support, whereas later masters reject it.
  */
 export interface RegistryFeature extends Fact {
   /** The capability's name in the master's registry. */

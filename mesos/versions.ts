@@ -1,4 +1,5 @@
-// Import only the semver functions that we need, because the whole package loads 46 more files in every process.
+// Import only the semver functions that we need, because importing the whole package would load 46 more files in every
+// process.
 import compare from "semver/functions/compare";
 import parse from "semver/functions/parse";
 import flagFile from "./data/flags.json";

@@ -46,7 +46,8 @@ export const nodeKey = {
   zookeeper: (n: number): string => `zookeeper-${n}`,
   master: (n: number): string => `master-${n}`,
   /**
-   * The first group has no group number (agent-1, agent-2, ...), so adding a second group renames nothing.
+   * Agents in the first group have no group number in their keys (agent-1, agent-2, ...), so they keep their names when
+   * a second group is added.
    */
   agent: (group: number, n: number): string => (group === 1 ? `agent-${n}` : `agent-${group}-${n}`),
   /** @param agent the agent's key */
@@ -66,7 +67,7 @@ export function placesOf({ subnet, remote }: Pick<PlanInputs, "subnet" | "remote
 export type WantedPorts = Pick<ContainerPlan, "key" | "host" | "role" | "listen">;
 
 /**
- * Returns the ports of a load balancer image whose ports are hard-coded. Returns undefined for our own HAProxy image,
+ * Returns the load balancer's ports if they are hard-coded in its image. Returns undefined for our own HAProxy image,
  * which can use any ports.
  */
 export function fixedPorts({ image, command }: LoadBalancerSpec): Place["ports"] | undefined {
@@ -75,7 +76,9 @@ export function fixedPorts({ image, command }: LoadBalancerSpec): Place["ports"]
   return command === undefined ? [9090, 80] : [80];
 }
 
-/** The preferred ports of every container. Ports must be chosen before the cluster can be planned. */
+/**
+ * Lists the preferred ports of every container, so that the actual ports can be chosen before the cluster is planned.
+ */
 export function wantedPorts(
   { zookeeper, masters, agents, marathon, mesosDns, loadBalancer }: ClusterSpec,
   remote: Omit<RemoteInputs, "ports">,

@@ -8,8 +8,8 @@ import type { AppPlan, ClusterPlan } from "./types";
 /** What is known about an existing cluster. Only `automation/inventory/deployed.ts` creates values of this type. */
 export interface Deployed {
   /**
-   * The most recent plan, which the next plan is based on. It equals `attempted` if that field is set. Otherwise it is
-   * the plan stored in the stack.
+   * The most recent plan, which is the starting point for the next one. It equals `attempted` if that field is set.
+   * Otherwise it is the plan stored in the stack.
    */
   readonly plan: ClusterPlan | undefined;
   /** The last fully applied plan, minus any containers and volumes that are no longer in Pulumi's state. */

@@ -240,9 +240,9 @@ function services(
 }
 
 /**
- * Derives a fingerprint of an agent's identity, so that a new identity gets a new work_dir. A real agent refuses to
- * reuse its work_dir with a different hostname, port, attributes, resources or domain (src/slave/slave.cpp,
- * "incompatible").
+ * Computes a fingerprint of the agent's hostname, port, attributes, resources and domain. The agent gets a new work_dir
+ * whenever the fingerprint changes, because Mesos refuses to reuse a work_dir with different values
+ * (src/slave/slave.cpp, "incompatible").
  */
 function identity(group: AgentGroupSpec, flags: UserFlags["values"], place: Place): string {
   const { address, ports, tasks } = place;

@@ -60,7 +60,9 @@ export function earlierAgentNotes(
   ];
 }
 
-/** Returns the keys of the agents that use the default cgroup root, which all such agents on a host share. */
+/**
+ * Returns the keys of the agents that use the default cgroup root, and so share it with other such agents on a host.
+ */
 export function onDefaultCgroupRoot(plan: ClusterPlan): string[] {
   return plan.containers
     .filter((container) => {

@@ -1,6 +1,6 @@
 import type { ClusterPlan, ContainerPlan, PortPlan } from "./types";
 
-/** Each additional node of a role is published 100 ports above the previous one, as on remote hosts. */
+/** The gap between the published ports of consecutive nodes that have the same role. Remote hosts use the same gap. */
 const step = 100;
 /**
  * Container ports below this number get a random host port, because local services such as DNS may already use them.

@@ -18,8 +18,9 @@ export function hostsOf(target: TargetSpec): readonly SshHostSpec[] {
 }
 
 /**
- * Picks the host for the nth node of a role (0-based; -1 is the last), going round-robin through the eligible hosts in
- * config order. Appending a host can move a node only if it shared its host with another node of the same role.
+ * Picks the host for the nth node of a role, where 0 is the first and -1 is the last. Nodes are assigned round-robin to
+ * the eligible hosts in config order. If a host is appended, only nodes that shared a host with another node of the
+ * same role can move.
  * @throws if no host is eligible, which config validation prevents
  */
 export function hostFor(hosts: readonly RemoteHost[], role: Placement, n: number): RemoteHost {

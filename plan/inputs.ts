@@ -19,7 +19,7 @@ export interface ResolvedImage {
   readonly env: Readonly<Record<string, string>>;
   /** Set if containers of this image can switch to another Mesos release without being replaced. */
   readonly keeper?: true;
-  /** The Mesos tag that the image was built for, if it is another tag of the requested commit. */
+  /** The Mesos tag that the image was built for. Set only if it differs from the requested tag (on the same commit). */
   readonly sameCommitAs?: string;
 }
 

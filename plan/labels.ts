@@ -10,7 +10,9 @@ export const LABEL = {
   expires: "mesos-matrix.expires",
   /** The process that is responsible for removing the cluster. */
   owner: "mesos-matrix.owner",
-  /** Marks an empty volume whose only purpose is to record that the user kept the cluster or extended its lifetime. */
+  /**
+   * Marks an empty volume that serves only as a record that the user chose to keep the cluster or extend its lifetime.
+   */
   lease: "mesos-matrix.lease",
   /** The remaining labels are set only on containers. */
   role: "mesos-matrix.role",

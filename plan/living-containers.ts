@@ -10,7 +10,7 @@ import type { ClusterPlan, ContainerPlan, MadeWith, VolumePlan } from "./types";
  * @param before the plan that created the containers, if any
  */
 export function withLivingContainers(plan: ClusterPlan, before: ClusterPlan | undefined): ClusterPlan {
-  // If the network changes, every container is replaced.
+  // No container can be reused if the cluster is new or its network changes.
   if (before === undefined || !same(before.network, plan.network)) return plan;
   const previous = new Map(before.containers.map((container) => [container.key, container]));
   return {

@@ -1,8 +1,8 @@
 import type { ClusterPlan, ContainerPlan } from "./types";
 
 /**
- * Marathon's default ZooKeeper session timeout since 0.11. Earlier releases request 30 minutes, but after a restart
- * they do not wait for their old session to expire.
+ * Marathon's default ZooKeeper session timeout since 0.11. Earlier releases request 30 minutes, but that does not delay
+ * a restart, because they do not wait for their old session to expire.
  */
 const defaultMilliseconds = 10_000;
 

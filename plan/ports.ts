@@ -30,8 +30,8 @@ const taskBlocks = [...blocks(31_000, 32_700), ...blocks(21_000, 30_900)];
 
 /**
  * Chooses ports for containers that use host networking. Existing containers keep their ports. New containers get the
- * default ports, or higher ones if another of our clusters uses the defaults. A conflict with an unrelated program is
- * reported rather than silently avoided.
+ * default ports, or higher ones if another of our clusters uses the defaults. If an unrelated program uses a port, the
+ * function reports the conflict instead of choosing another port.
  */
 export function choosePorts(
   containers: readonly WantedPorts[],

@@ -30,13 +30,13 @@ export function taskRemoval(
   const host = hosts.find(({ key }) => key === container.host);
   const volume = volumes.find(({ key }) => mounts.some((mount) => mount.volume === key))?.name;
   if (role !== "agent" || host === undefined || volume === undefined) return undefined;
-  // The current flags alone do not show whether cleanup is needed: a container that was reconfigured in place may have
-  // had a cgroup root earlier.
+  // Check the container's privileges as well as its flags. If the flags were changed in place, an earlier cgroup root
+  // may still need to be cleaned up.
   const cleans =
     (hostProcesses && securityOptions !== undefined) ||
     argv.includes(`--cgroups_root=${cgroupRootOf(volume)}`);
   if (!cleans) return hostProcesses ? { host, volume } : undefined;
-  // On a remote host, refer to the image by name, because it may have a different id there.
+  // Refer to the image by name on a remote host, because the image id may be different on that host.
   const { image: id, labels } = asCreated(container);
   const image = host.kind === "local" ? id : (labels[LABEL.image] ?? id);
   const shared = sharesMounts === true ? { sharedFolder: mounts[0]?.path } : {};

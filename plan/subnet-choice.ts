@@ -7,8 +7,9 @@ export interface UsedRange {
   /** The range's description in messages, such as `the route 10.0.0.0/8`. */
   readonly name: string;
   /**
-   * The kind of range. `route` is a route in the main routing table, so a Docker network's more specific route
-   * overrides it. `policy` is a route in another table, which may take precedence. `fixed` must never be overlapped.
+   * The kind of range. `route` is a route in the main routing table, which a Docker network can override with a more
+   * specific route. `policy` is a route in another table, which may take precedence over Docker's route. `fixed` is a
+   * range that a cluster's subnet must never overlap.
    */
   readonly kind: "route" | "policy" | "fixed";
 }
@@ -19,8 +20,8 @@ export const privateRanges: readonly string[] = ["10.192.0.0/10", "172.16.0.0/12
 const size = 2 ** (32 - subnetBits);
 
 /**
- * A route with a prefix shorter than this counts as a default route, like the 0.0.0.0/1 and 128.0.0.0/1 of a
- * full-tunnel VPN.
+ * A route whose prefix is shorter than this is treated as a default route. Examples are 0.0.0.0/1 and 128.0.0.0/1,
+ * which a full-tunnel VPN adds.
  */
 const broadestRoute = 8;
 
@@ -77,8 +78,9 @@ function relevant(used: readonly UsedRange[]): UsedRange[] {
 }
 
 /**
- * Returns the cost of overlapping a range that is in use. The cost is Infinity (forbidden) for a fixed range, and for a
- * route at least as specific as the cluster's subnet, because that route would capture some of the cluster's traffic.
+ * Returns the cost of overlapping a range that is in use. Infinity means that an overlap is forbidden, as it is for a
+ * fixed range. It is also forbidden for a route that is at least as specific as the cluster's subnet, because that
+ * route would capture some of the cluster's traffic.
  */
 function costOf({ cidr, kind }: UsedRange): number {
   const { bits } = spanOf(cidr);

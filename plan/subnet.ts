@@ -4,8 +4,9 @@
 export const subnetBits = 20;
 
 /**
- * Assigns fixed addresses that never shift when containers are added. Mesos uses an agent's address as its hostname,
- * and treats an agent whose hostname changes as a new agent. Node and group numbers start at 1.
+ * Assigns each container a fixed address that does not change when other containers are added. This matters because
+ * Mesos uses an agent's address as its hostname, and treats an agent whose hostname changes as a new agent. Node and
+ * group numbers start at 1.
  */
 export class Addresses {
   readonly #base: number;

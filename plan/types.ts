@@ -11,7 +11,7 @@ import type { HostNeeds } from "./hosts/preparation";
 export interface ClusterPlan {
   readonly schema: 1;
   readonly cluster: string;
-  /** Labels for the network and the volumes. Containers add `mesos-matrix.role`. */
+  /** The labels for the cluster's network and volumes. Containers also get others, such as `mesos-matrix.role`. */
   readonly labels: Readonly<Record<string, string>>;
   /** The resolved images, keyed by config section. They are saved with the plan so that the next run can reuse them. */
   readonly images: Readonly<Record<string, ResolvedImage>>;
@@ -142,8 +142,8 @@ export interface ContainerPlan {
   /** Docker security options, such as `seccomp=unconfined`. */
   readonly securityOptions?: readonly string[];
   /**
-   * Whether mounts under the container's volume also appear on the host. The volume must have the same path on the host
-   * and in the container.
+   * Whether mounts that are created inside the container's volume are also visible on the host. This requires the
+   * volume to have the same path on the host and in the container.
    */
   readonly sharesMounts?: true;
   /** Whether the container shares the host's PID namespace. */
@@ -259,7 +259,7 @@ export interface ReadinessNode {
 /** The Mesos release and flags to run in a container that supports in-place changes. */
 export interface ProgramPlan {
   /**
-   * The name of an image that contains this Mesos release. The id is not used, because it may differ between engines.
+   * The name of an image that contains this Mesos release. A name is used because image ids may differ between engines.
    */
   readonly image: string;
   /** The program and its flags. */

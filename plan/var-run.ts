@@ -40,7 +40,7 @@ export function retainedContainers(plan: ClusterPlan, deployed: ClusterPlan): st
   const unchanged = deployed.containers.filter((old) =>
     containers.some((next) => next.key === old.key && needsNoReplacement(old, next)),
   );
-  // An agent is replaced together with the Docker proxy whose network it shares.
+  // Leave out an agent if its Docker proxy is replaced. The two share a network, so the agent must be replaced too.
   return unchanged
     .filter(({ networkOf }) => networkOf === undefined || unchanged.some(({ key }) => key === networkOf))
     .map(({ key }) => key);

@@ -147,7 +147,7 @@ function readValues(
         fault(place, "value", range.finding);
         continue;
       }
-      // A version that appears twice is not an error here, because a range may overlap other ranges or listed versions.
+      // A range may overlap other ranges or individually listed versions, so duplicates are not an error here.
       for (const value of rangeValues(range.versions, view.toDocument(place), values))
         values.set(value.text, value);
       if (range.absent.length > 0) notes.push(leftOut(name, range.absent, source));

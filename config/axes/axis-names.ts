@@ -90,7 +90,7 @@ function groupCount(cluster: unknown): number {
 }
 
 /**
- * Reports an axis name whose list index does not exist, such as `agents[2].count` in a cluster with one agent group.
+ * Reports an axis that refers to a missing list item, such as `agents[2].count` in a cluster with one agent group.
  * Index 0 is allowed even if the list is absent, because the list is then created.
  */
 function missingEntry(name: string, path: Path, cluster: unknown): Finding | undefined {

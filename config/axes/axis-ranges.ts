@@ -25,7 +25,7 @@ export interface RangeFault {
   readonly finding: Finding;
 }
 
-/** Whether the axis sets only Mesos versions. Only such axes accept ranges. */
+/** Whether the axis sets nothing but Mesos versions, in which case it accepts version ranges. */
 export function takesVersions(targets: readonly Path[]): boolean {
   const mesos = ["mesos", "masters", "agents"];
   return (

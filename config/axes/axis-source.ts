@@ -7,7 +7,7 @@ import { isMapping, startsWith, valueAt } from "../problems/document-part";
 export interface AxisSource {
   /** The source's name, as it appears at the start of a message. */
   readonly name: string;
-  /** Whether the source has, or may have, an image of this version. */
+  /** Whether the source has an image of this version. Also true if that is unknown. */
   readonly has: (version: string) => boolean;
 }
 
@@ -22,7 +22,8 @@ export const anySource: AxisSource = { name: "the image source", has: () => true
 export function axisSource(cluster: unknown, targets: readonly Path[], varies: boolean): AxisSource {
   if (targets[0]?.[0] === "libmesos")
     return { name: "libmesos", has: (version) => sourceHas("apache", version) === true };
-  // Assume that every version is available if the image source varies between cells or is the user's own registry.
+  // Assume that every version is available if the image source varies between cells, or if the user has configured a
+  // registry.
   if (varies || valueAt(cluster, ["registry"]) !== undefined) return anySource;
   const groups = isMapping(cluster) && Array.isArray(cluster.agents) ? cluster.agents.length : 1;
   const holders: Path[] = [["masters"], ...Array.from({ length: groups }, (_, i) => ["agents", i])];

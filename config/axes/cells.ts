@@ -144,7 +144,7 @@ function tooMany(size: number, document: View): Fault {
   };
 }
 
-/** Whether `cell` matches all the axis values that are set in `wanted`. */
+/** Whether `cell` has the same value as `wanted` on every axis that `wanted` specifies. */
 function matches(cell: Coordinates, wanted: Coordinates): boolean {
   return wanted.every((value, i) => value === undefined || value.text === cell[i]?.text);
 }

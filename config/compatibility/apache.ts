@@ -107,7 +107,7 @@ function onApache(spec: ClusterSpec): Node[] {
 }
 
 interface GivenFlag {
-  /** The flag's name in the node's Mesos version. */
+  /** The name that the flag has in the Mesos version that the node runs. */
   readonly name: string;
   /** The flag's value, or undefined if it is only known at run time. */
   readonly value: string | undefined;

@@ -34,7 +34,8 @@ export const appPlacementRules: readonly ClusterRule[] = [
 ];
 
 function unmetConstraints({ path, id, app, instances }: PlacedApp, spec: ClusterSpec): Hit[] {
-  // Constraints cannot be checked if an agent's attributes are set by a flag, because the spec does not list them.
+  // Skip the constraint check if an agent's attributes are set by a flag, because the spec does not list those
+  // attributes.
   const known = spec.agents.every((group) => agentSetting(spec, group, "attributes") === undefined);
   if (!known || !Array.isArray(app.constraints)) return [];
   return app.constraints.flatMap((constraint: unknown, i): Hit[] => {
@@ -58,7 +59,10 @@ function namesHost(field: string): boolean {
   return field === "hostname" || field === "@hostname";
 }
 
-/** Returns the most tasks that a Marathon constraint allows, or Infinity if that is unknown until the cluster runs. */
+/**
+ * Returns the maximum number of tasks that a Marathon constraint allows. Returns Infinity if that number cannot be
+ * known before the cluster starts.
+ */
 function maxTasksFor(field: string, operator: string, value: string, agents: ClusterSpec["agents"]): number {
   const isHost = namesHost(field);
   if (field.startsWith("@") && !isHost) return Infinity;

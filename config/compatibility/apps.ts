@@ -6,7 +6,7 @@ import { scalar } from "./port-ranges";
 import type { ClusterRule, Hit } from "./rule";
 import { resourcesOf, usesDocker } from "./settings";
 
-/** Maps each port that the load balancers reserve to its purpose (see plan/containers/load-balancer.ts). */
+/** Describes what each of the load balancers' reserved ports is used for (see plan/containers/load-balancer.ts). */
 const BALANCER_PORTS: Readonly<Record<number, string>> = {
   80: "apps with a virtual host",
   443: "apps with a virtual host and TLS",
@@ -23,7 +23,7 @@ const SIZES: Readonly<Record<string, string>> = {
 /** Marathon's default resources for an app. Source: mesosphere/marathon AppDefinition.scala. */
 const DEFAULTS: Readonly<Record<string, number>> = { cpus: 1, mem: 128 };
 
-/** Rules for apps that Marathon would accept, but that would never run or respond on this cluster. */
+/** Rules that detect apps that Marathon would accept, but that could never run or be reached on this cluster. */
 export const appRules: readonly ClusterRule[] = [
   {
     id: "app-without-docker",

@@ -31,8 +31,8 @@ export const hostRules: readonly ClusterRule[] = [
     check: (spec, host) =>
       dockerGroups(spec, (group) => {
         if (host.cgroup !== "v2" || supportsCgroupV2(spec, group)) return undefined;
-        // Most frameworks never read resource usage statistics, so warn only if the agent has a module that depends on
-        // them.
+        // Warn only if the agent has a module that depends on resource usage statistics, because most frameworks never
+        // read these statistics.
         const flag = ["resource_estimator", "qos_controller"].find(
           (name) => agentSetting(spec, group, name) !== undefined,
         );
@@ -78,7 +78,8 @@ export const hostRules: readonly ClusterRule[] = [
     verdict: "warn",
     ...hostNeeds.oldDockerCli,
     check: (spec) =>
-      // Warn only if the user sets `--docker`. Otherwise we install a wrapper that mimics an old docker client.
+      // Warn only if the user sets `--docker`. If that flag is not set, we avoid the problem by installing a wrapper
+      // that mimics an old docker client.
       dockerGroups(spec, (group) =>
         wantsOldDockerCli(group.version) && agentSetting(spec, group, "docker") !== undefined
           ? [

@@ -12,7 +12,7 @@ import { usesDocker } from "./settings";
 const otherSources =
   "your own image (custom, archive, build, installTree), or image: simulator (not a real Mesos)";
 
-/** Compatibility rules for a cluster's images that can be checked without querying a registry. */
+/** Compatibility rules for a cluster's images. None of these rules needs to query a registry. */
 export const imageRules: readonly ClusterRule[] = [
   {
     id: "image-unknown",

@@ -270,7 +270,7 @@ function givenRoot(spec: ClusterSpec, group: AgentGroupSpec): string | undefined
   return usesCgroupRoot(agentFlags(spec, group)) ? agentSetting(spec, group, "cgroups_root") : undefined;
 }
 
-/** Returns the largest number of agents on any one machine that use the same `cgroups_root` as this group. */
+/** Counts the agents on each machine that use the same `cgroups_root` as this group, and returns the highest count. */
 function agentsOnRoot(spec: ClusterSpec, group: AgentGroupSpec): number {
   const roots = spec.agents.map((one) => givenRoot(spec, one));
   const own = spec.agents.indexOf(group);

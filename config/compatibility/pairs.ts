@@ -88,8 +88,8 @@ const rules = {
     "marathon-lb in sse mode follows Marathon's event stream, which was added in Marathon 0.11",
     "mesosphere/marathon-lb README.md",
   ),
-  // This rule is enforced in plan/changes/effects/masters.ts. It is listed here for `explain`, and for config files
-  // that name it under `allow`.
+  // This rule is enforced in plan/changes/effects/masters.ts. It is listed here so that the `explain` command can
+  // describe it and config files can list it under `allow`.
   growth: info(
     "masters-cannot-grow",
     "one master cannot become several while the cluster runs",

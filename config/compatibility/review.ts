@@ -12,7 +12,10 @@ import { ALLOWED, type ClusterRule, type Hit, type HostFacts } from "./rule";
 export interface Review {
   /** The findings that prevent the cluster from starting. */
   readonly refused: readonly RuleNote[];
-  /** The findings that do not prevent a start: warnings, untested combinations, and errors waived under `allow`. */
+  /**
+   * The findings that still let the cluster start: warnings, untested combinations, and errors that the user has waived
+   * under `allow`.
+   */
   readonly warnings: readonly RuleNote[];
 }
 
@@ -79,7 +82,10 @@ function noteOf({ id, verdict }: ClusterRule, hit: Hit, spec: ClusterSpec): Rule
   };
 }
 
-/** Maps a path in the spec to its location in the config file. A version or image may be inherited from `mesos`. */
+/**
+ * Maps a path in the spec to its location in the config file. The two can differ, because a version or image may be
+ * inherited from the `mesos` section.
+ */
 function sourcePathOf(cluster: unknown, path: Path): Path {
   if (valueAt(cluster, path) !== undefined) return path;
   const last = path.at(-1);

@@ -55,11 +55,11 @@ export interface HostFacts {
   /** Whether the engine is rootless and has no cgroups to put containers in. */
   readonly withoutCgroups?: boolean | undefined;
   /**
-   * The route that the cluster's subnet overlaps, such as `the route 10.0.0.0/8`. Set only if existing routes cover
-   * every private range.
+   * A description of the existing route that overlaps the cluster's subnet, such as `the route 10.0.0.0/8`. It is set
+   * only if no private address range was free of routes.
    */
   readonly coveringRoute?: string | undefined;
 }
 
-/** The prefix that marks a finding in a report as waived by `allow`. */
+/** The prefix that a report puts before a finding that the user has waived under `allow`. */
 export const ALLOWED = "allowed: ";

@@ -6,7 +6,7 @@ import type { MesosRole } from "../../mesos/flags/flags";
 import type { Path } from "../problems/fault";
 import type { AgentGroupSpec, ClusterSpec, EnvValue, Flags, ImageSource, MountSpec } from "../spec";
 
-/** The settings of the masters or of one agent group, in the form that the compatibility rules check. */
+/** The settings of the masters or of one agent group, as passed to the compatibility rules. */
 export interface Node {
   readonly role: MesosRole;
   readonly version: string;
@@ -21,7 +21,7 @@ export interface Node {
 export interface Variable {
   readonly node: Node;
   readonly variable: string;
-  /** The flag that the variable would set, in lower case. The flag may not exist. */
+  /** The lower-case name of the flag that the variable would set. Mesos may not have a flag of that name. */
   readonly flag: string;
   /** The variable's value, or undefined for a secret. */
   readonly value: string | undefined;
@@ -93,7 +93,7 @@ export function usesDocker(spec: ClusterSpec, group: AgentGroupSpec): boolean {
   return containerizers.some((name) => name.trim() === "docker");
 }
 
-/** Returns the user's own mount of the cgroup directory, if any. It replaces the default mount. */
+/** Returns the cgroup directory mount that the user configured, if any. Such a mount replaces the default one. */
 export function cgroupMountOf({ mounts = [] }: AgentGroupSpec): MountSpec | undefined {
   return mounts.find(({ target }) => posix.normalize(`${target}/`) === `${cgroupFolder}/`);
 }

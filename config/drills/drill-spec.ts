@@ -1,5 +1,6 @@
 /**
- * The names of the drills, which are faults injected during a test. They appear in users' files, so never rename them.
+ * The names of the drills (faults that are injected during a test). Never change these names, because they appear in
+ * users' config files.
  */
 export const drillNames = [
   "leader-dies",

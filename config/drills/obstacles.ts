@@ -6,7 +6,7 @@ import type { DrillSpec } from "./drill-spec";
 /** The cluster properties that determine which drills (injected faults) are possible. */
 export interface DrillFacts {
   readonly masters: number;
-  /** Whether every agent process can be restarted inside its container. Restarting the container would kill tasks. */
+  /** Whether every agent process can be restarted without restarting its container, which would kill its tasks. */
   readonly agentsRestartInPlace: boolean;
   /** Seconds until the master considers an unresponsive agent lost. */
   readonly agentTimeout: number;

@@ -44,8 +44,9 @@ export const testEnvNameRule: Rule<string> = (name) => {
 };
 
 /**
- * Rejects MESOS_VERSION and MESOS_HELP. Mesos reads MESOS_<FLAG> case-insensitively. `version` and `help` are boolean
- * flags in every version, so any value either fails to parse or makes the process print and exit (stout/flags.hpp).
+ * Rejects MESOS_VERSION and MESOS_HELP in any letter case, because Mesos reads them as its boolean `version` and `help`
+ * flags. In every Mesos version, the value either fails to parse or makes the process print a message and exit
+ * (stout/flags.hpp).
  */
 function fatalForMesos(name: string, who: string): Finding | undefined {
   const flag = /^MESOS_(VERSION|HELP)$/i.exec(name)?.[1]?.toLowerCase();

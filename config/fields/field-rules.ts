@@ -7,11 +7,14 @@ import { oneOf, show } from "../problems/wording";
 
 /** The short names of image sources. */
 export const IMAGES: readonly string[] = ["apache", "clusterd", "simulator", ...vendors];
-/** The limits on agents and groups follow from the subnet, which gives each group 256 addresses (plan/subnet.ts). */
+/**
+ * The numbers of agents and agent groups are limited by the size of the cluster's subnet, in which each group gets 256
+ * addresses (plan/subnet.ts).
+ */
 export const MAX_AGENTS = 250;
 export const MAX_GROUPS = 15;
 
-/** Accepts Mesos and Clusterd tags, and `master`. */
+/** Checks that a version is a Mesos tag, a Clusterd tag or `master`. */
 export const mesosVersionRule: Rule<string> = (version) => {
   if (findVersion(version) !== undefined) return undefined;
   const bare = version.replace(/^v/, "");
@@ -143,7 +146,10 @@ export function dangerIdRule(id: string): Finding | undefined {
   };
 }
 
-/** Checks the value of `--containerizers`, a list that the agent tries in order. Mesos 1.0 removed `external`. */
+/**
+ * Checks the value of `--containerizers`, which lists the containerizers that the agent tries in order. The `external`
+ * containerizer was removed in Mesos 1.0.
+ */
 export const containerizersRule: Rule<string> = (text) =>
   /^(?:mesos|docker|docker,mesos|mesos,docker)$/.test(text)
     ? undefined

@@ -23,8 +23,8 @@ interface MesosKeys {
 }
 
 /**
- * Checks `mesos.commit` and `mesos.base`. A build from an untagged commit cannot use a vendor's image. It also needs
- * `base`, the release whose behaviour it is assumed to have. The returned paths are relative to `mesos:`.
+ * Checks `mesos.commit` and `mesos.base`. A cluster that runs an untagged commit cannot use a vendor's image. It must
+ * also set `base` to the release that the commit is based on. The returned paths are relative to `mesos:`.
  */
 export function commitFaults(mesos: MesosKeys): { finding: Finding; path: string[] }[] {
   const { version, image, commit, base } = mesos;

@@ -48,7 +48,7 @@ export const mountsSchema = field(
   { wanted: "a list of folders on the machine", example: "[{ source: shared, target: /shared }]" },
 );
 
-/** Builds the `mounts` field of a spec, omitting it if there are none. */
+/** Builds the `mounts` field of a spec. The field is omitted if there are no mounts. */
 export function buildMounts(input: z.output<typeof mountsSchema> | undefined): {
   readonly mounts?: readonly MountSpec[];
 } {

@@ -78,7 +78,10 @@ export function offeredResources(text = ""): OfferedResource[] {
     });
 }
 
-/** Returns the role that a resource is reserved for. If there are several (refined) reservations, uses the last. */
+/**
+ * Returns the role that a resource is reserved for. If the resource has several (refined) reservations, the last
+ * reservation determines the role.
+ */
 function roleOf({ role, reservations }: Record<string, unknown>): string | undefined {
   const inner: unknown = Array.isArray(reservations) ? reservations.at(-1) : undefined;
   const reserved = isMapping(inner) ? inner.role : role;

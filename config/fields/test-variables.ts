@@ -9,8 +9,8 @@ const names = [
 ].map((name) => `MESOS_MATRIX_${name}`);
 
 /**
- * Checks a `test.env` value. The value is not expanded by a shell, so an unknown variable would reach the test
- * literally.
+ * Checks the variable references in a `test.env` value. No shell expands the value, so a reference to an unknown
+ * variable would be passed to the test as literal text.
  */
 export function testValueRule(value: string): Finding | undefined {
   const bare = /\$(MESOS_MATRIX_\w+)/.exec(value)?.[1];

@@ -4,7 +4,7 @@ import { isMapping } from "../problems/document-part";
 import type { Finding } from "../problems/fault";
 import { printable } from "../problems/wording";
 
-/** The permissions that a cluster needs to become ready. Each comes with an ACL entry that grants it to everyone. */
+/** The permissions that a cluster needs to become ready, each paired with an ACL entry that grants it to everyone. */
 const NEEDED: readonly {
   readonly acl: string;
   readonly role?: MesosRole;

@@ -15,7 +15,7 @@ import { isMapping, valueAt } from "../problems/document-part";
 import type { View } from "../problems/document-part";
 import { oneOf, show } from "../problems/wording";
 
-/** The maximum number of flags in a config. It exceeds the total of master and agent flags in any Mesos version. */
+/** The maximum number of flags in a config. No Mesos version has this many master and agent flags combined. */
 const MAX_FLAGS = 300;
 
 interface Holder {
@@ -63,7 +63,7 @@ export function checkFlags(view: View): Fault[] {
   return faults.map((fault) => ({ ...fault, path: view.toDocument(fault.path) }));
 }
 
-/** Checks the roles in an agent group's `resources`, which is a Mesos flag but has its own config key. */
+/** Checks the role names in an agent group's `resources` setting, which becomes the agent's `--resources` flag. */
 function resourceFaults({ path: group, version }: Holder, cluster: unknown): Fault[] {
   const path = [...group, "resources"];
   const finding = version === undefined ? undefined : resourceRoleFinding(valueAt(cluster, path), version);
@@ -120,8 +120,8 @@ function flagRecipientsOf(holders: readonly Holder[]): FlagRecipient[] {
 }
 
 /**
- * Whether a renamed flag can be ignored because the user also set it under the name that the nodes accept. This lets
- * one config list both the old and the new name.
+ * Whether the user set a renamed flag under both its old and its new name. If so, the name that the nodes do not accept
+ * can be ignored instead of being reported as an error.
  */
 function hasPartner(name: string, flags: Level["flags"], takers: readonly FlagRecipient[]): boolean {
   const standings = takers.map(({ role, version }) => flagStatus(role, version, name));
@@ -265,7 +265,10 @@ function variableFaults(
   });
 }
 
-/** Reports agents that have no credential although the masters require one. Such agents start but never register. */
+/**
+ * Reports agents that have no credential although the masters require authentication. Such agents would start but never
+ * register.
+ */
 function credentialFaults(
   holders: readonly Holder[],
   common: Level,

@@ -67,7 +67,7 @@ export function recipientName({ role, version }: FlagRecipient): string {
   return `${role}s of ${version}`;
 }
 
-/** Explains which Mesos versions have a flag that this version lacks, for example `it was added in 1.5.0-rc1`. */
+/** Explains when a flag that this Mesos version lacks was added or removed: `it was added in 1.5.0-rc1`. */
 export function absenceOf({ before, after }: Extract<FlagStatus, { kind: "absent" }>): string {
   if (before === undefined) return `it was added in ${after ?? "none"}`;
   if (after === undefined) return `the last version with it is ${before}`;

@@ -54,8 +54,8 @@ function textFinding(name: string, text: string, taker: FlagRecipient): Finding 
   const type = form === "path" ? "path" : (flagType(role, version, name) ?? "string");
   if (name === "whitelist" && text === "*" && flagType(role, version, name) === "string") return undefined;
   const fault = flagValueFault(type, text);
-  // If the value is invalid, check our suggested correction instead. Otherwise we might tell the user to change `yes`
-  // to `true`, and then reject `true` as well.
+  // If the value is invalid, run the next check on the correction that we would suggest. Otherwise we might tell the
+  // user to change `yes` to `true`, and then reject `true` as well.
   const validText = fault === undefined ? text : (fault.meant ?? fault.example);
   if (name === "registry_strict" && /^(?:true|1|)$/.test(validText) && atLeast(version, "1.0.0-rc1")) {
     return { message: `registry_strict: true makes ${recipientName(taker)} exit`, cure: "remove it" };

@@ -3,7 +3,10 @@ import { acceptsFlag, flagNames } from "../../mesos/flags/flags";
 import type { MesosRole } from "../../mesos/flags/flags";
 import { nearest } from "../problems/nearest";
 
-/** Common mistakes in flag names that are too far from the correct name to be found by edit distance. */
+/**
+ * Common incorrect flag names. They are listed here because they differ too much from the correct names to be matched
+ * by edit distance.
+ */
 export const COMMON_MISTAKES: Readonly<Record<string, string>> = {
   isolator: "isolation",
   isolators: "isolation",

@@ -11,8 +11,8 @@ const FLAGS: Readonly<Record<string, (text: string) => string[]>> = {
 };
 
 /**
- * Reports an invalid role in a flag, which makes the master or agent exit. Slashes are allowed in versions that have
- * hierarchical roles. Source: apache/mesos docs/roles.md, src/common/roles.cpp.
+ * Reports an invalid role name in a flag, because the master or agent would exit. Role names may contain slashes if the
+ * Mesos version has hierarchical roles. Source: apache/mesos docs/roles.md, src/common/roles.cpp.
  */
 export function roleFinding(flag: string, text: string, version: string): Finding | undefined {
   const names = Object.hasOwn(FLAGS, flag) ? FLAGS[flag]?.(text) : undefined;
@@ -29,8 +29,8 @@ export function roleFinding(flag: string, text: string, version: string): Findin
 }
 
 /**
- * Reports an invalid role in an agent's resources (text or JSON), which makes the agent exit. Releases before 0.27 do
- * not validate roles. Source: apache/mesos src/common/resources.cpp.
+ * Reports an invalid role name in an agent's resources (text or JSON), because the agent would exit. Releases before
+ * 0.27 do not validate roles. Source: apache/mesos src/common/resources.cpp.
  */
 export function resourceRoleFinding(resources: unknown, version: string): Finding | undefined {
   if (!atLeast(version, "0.27.0-rc1")) return undefined;
@@ -53,7 +53,10 @@ export function resourceRoleFinding(resources: unknown, version: string): Findin
   };
 }
 
-/** Parses resources into a list. For the text form, only the roles are extracted. Other rules report invalid input. */
+/**
+ * Parses an agent's resources into a list. If they are in text form, only their roles are extracted. Invalid input is
+ * ignored here, because it is reported by other checks.
+ */
 function listOf(resources: unknown): Readonly<Record<string, unknown>>[] {
   if (Array.isArray(resources)) return resources.filter(isMapping);
   if (typeof resources !== "string" || resources.startsWith("file://")) return [];

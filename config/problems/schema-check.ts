@@ -47,8 +47,8 @@ function translated(issue: Issue, schema: z.ZodType, view: View, home: z.ZodType
   if (issue.code === "unrecognized_keys") {
     return issue.keys.map((key) => unknownKey([...path, key], schema, view, home));
   }
-  // If one branch of a union accepts this type of value, report that branch's issues, because they are the most
-  // precise.
+  // If one branch of a union accepts this type of value, report only that branch's issues, because they describe the
+  // problem most precisely.
   const branches = issue.code === "invalid_union" ? issue.errors : [];
   const fitting = branches.find((issues) => issues.every((inner) => !isRootTypeError(inner)));
   if (fitting === undefined) return [wrongType(path, schema, view)];

@@ -41,7 +41,7 @@ export function indented(text: string): string {
   return `  ${text.replaceAll("\n", "\n  ")}`;
 }
 
-/** Joins a problem and its remedy, for places that have room for only one line. */
+/** Joins a problem and its remedy into a single line, for output that cannot span several lines. */
 export function joinRemedy(text: string): string {
   return text.replace(/:\n\s*/g, ": ").replace(/\n\s*/g, "; ");
 }

@@ -36,8 +36,8 @@ const WANTED: Readonly<Record<MesosDnsKeyType, string>> = {
 const AT_LEAST_ONE = ["refreshSeconds", "timeout", "stateTimeoutSeconds"];
 
 /**
- * Checks `mesosDns.config` in a raw cluster config against the Mesos-DNS version, because Mesos-DNS silently ignores
- * unknown keys. Error paths are relative to the whole document.
+ * Checks that the chosen Mesos-DNS version supports the settings under `mesosDns.config`. The check is needed because
+ * Mesos-DNS silently ignores unknown keys. Error paths are relative to the whole document.
  */
 export function mesosDnsFaults(view: View): Fault[] {
   const dns = valueAt(view.value, ["mesosDns"]);

@@ -26,7 +26,7 @@ export const marathonVersionRule: Rule<string> = (version) => {
   };
 };
 
-/** Checks the number of Marathon instances. It need not be odd, because ZooKeeper elects the leader. */
+/** Checks the number of Marathon instances. An even number is allowed, because ZooKeeper elects the leader. */
 export const marathonCountRule: Rule<number> = (count) => {
   if (count >= 1 && count <= MAX_MARATHONS) return undefined;
   return count < 1

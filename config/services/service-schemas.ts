@@ -147,8 +147,8 @@ export const loadBalancerSchema = field(
 );
 
 /**
- * Checks a load balancer's `command:` against its other keys. A custom command needs a custom image, and cannot be
- * combined with `groups` or `mode` because it overrides them.
+ * Checks that a load balancer's `command:` is consistent with its other settings. A custom command requires a custom
+ * image. It cannot be combined with `groups` or `mode`, because it would override them.
  */
 function balancerRules<S extends z.ZodObject<Record<"image" | "groups" | "mode" | "command", z.ZodType>>>(
   schema: S,

@@ -19,9 +19,9 @@ export function encryptedPaths(value: unknown, path: Path = []): Path[] {
 }
 
 /**
- * Whether the value at `path` may be encrypted. Flags, the registry password, and the environment variables of masters
- * and agents may be. Marathon's variables may not, because Marathon cannot read them from a file, so `docker inspect`
- * would reveal their values.
+ * Whether the value at `path` may be encrypted. Encryption is allowed for flags, the registry password, and the
+ * environment variables of masters and agents. It is not allowed for Marathon's variables: Marathon cannot read them
+ * from a file, so `docker inspect` would reveal their values.
  */
 export function mayBeEncrypted(path: Path): boolean {
   const [role, second] = path;
@@ -83,8 +83,8 @@ export function withoutEncrypted(value: unknown, sealed: readonly Path[]): unkno
     // Mark the value as a secret even before decryption, so that validation can reject it where secrets are not
     // allowed.
     if (allowed === true) return { secret: { file: STILL_ENCRYPTED } };
-    // Keep a placeholder for an environment variable that must not be encrypted. Otherwise its value would also be
-    // reported as missing.
+    // Use a placeholder for an encrypted environment variable even if encryption is not allowed there. Removing the
+    // value would cause a second error that says it is missing.
     if (allowed === false) return path.at(-2) === "env" ? STILL_ENCRYPTED : undefined;
     if (Array.isArray(at)) return at.map((item, i) => copy(item, [...path, i]) ?? {});
     if (!isMapping(at)) return at;

@@ -50,7 +50,7 @@ const arm = ["t2a", "c4a", "n4a"];
 /** Machine types with too little memory for Docker, a master, ZooKeeper and an agent. */
 const small = ["e2-micro", "e2-small", "f1-micro", "g1-small"];
 
-/** Rejects machine types that are known not to work. Google checks whether the type exists. */
+/** Rejects machine types that are known not to work. Checking that the type exists is left to Google Cloud. */
 export const machineTypeRule: Rule<string> = (type) => {
   const cure = "write e2-standard-2, or leave it out";
   if (!/^[a-z][a-z0-9]*(?:-[a-z0-9]+)+$/.test(type))

@@ -97,8 +97,8 @@ export function buildGcp(input: GcpInput & { firewall?: string | undefined }, ne
     count: input.count ?? needed,
     // The default machine type has 2 vCPUs and 8 GB: enough for Docker, a master, ZooKeeper and an agent with tasks.
     machineType: input.machineType ?? "e2-standard-2",
-    // Debian 12 is the newest release whose Docker (20.10) runs old image formats and whose systemd
-    // can still boot with cgroup v1.
+    // Default to Debian 12, because it is the newest release that can both run old image formats (with Docker 20.10)
+    // and boot with cgroup v1.
     image: input.machineImage ?? "debian-cloud/debian-12",
     disk: { size: input.disk?.size ?? 30, type: input.disk?.type ?? "pd-balanced" },
     spot: input.spot ?? false,

@@ -1,7 +1,7 @@
 import type { Rule } from "../problems/fault";
 import { show } from "../problems/wording";
 
-/** Each cluster needs a /20 subnet (plan/subnet.ts), so the range cannot be smaller than that. */
+/** The prefix length of the smallest allowed address range. Each cluster needs a /20 subnet (plan/subnet.ts). */
 const longestPrefix = 20;
 const shortestPrefix = 8;
 

@@ -88,7 +88,9 @@ interface Target {
   readonly zones?: readonly string[] | undefined;
 }
 
-/** Checks that a target specifies its hosts in exactly one way. */
+/**
+ * Checks that an ssh target sets exactly one of `hosts` and `hostsFrom`. For a gcp target, checks the zones instead.
+ */
 export function missingHosts(target: Target): Finding | undefined {
   if (target.kind === "gcp") return placesFinding(target);
   const { kind, hosts, hostsFrom } = target;

@@ -7,7 +7,7 @@ export interface MovedLine {
   readonly wants: number;
 }
 
-/** The size limit for finding indentation mistakes. Longer files are skipped, because each attempt parses the file. */
+/** Files longer than this are not searched for indentation mistakes, because the search parses the file many times. */
 const MAX_TEXT_LENGTH = 50_000;
 
 /**

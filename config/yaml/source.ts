@@ -102,7 +102,8 @@ export function readSource(text: string, file: string, read?: (text: string) => 
 
 function parsed(text: string, lineCounter?: LineCounter): ReturnType<typeof parseDocument> {
   const { stackTraceLimit } = Error;
-  // Turn off stack traces. The parser creates an Error per problem, and capturing them dominates its run time.
+  // Turn off stack traces while parsing. The parser creates an Error for every problem, and would otherwise spend most
+  // of its time capturing their stack traces.
   Error.stackTraceLimit = 0;
   try {
     return parseDocument(text, lineCounter === undefined ? parseOptions : { ...parseOptions, lineCounter });

@@ -24,7 +24,10 @@ export class NodeFinder {
     private readonly anchors: ReadonlyMap<string, Node>,
   ) {}
 
-  /** Returns the offset of `path` in the source text. If the path is partly missing, uses its last existing key. */
+  /**
+   * Returns the offset of `path` in the source text. If only the first part of the path exists, returns the offset of
+   * the last key that does exist.
+   */
   offset(path: Path, at: Fault["at"]): number {
     const { node, key, missing } = this.#find(path);
     const chosen = (at === "key" || missing > 0) && key !== undefined ? key : node;

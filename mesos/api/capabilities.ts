@@ -13,7 +13,7 @@ const agentRows: readonly Row[] = [
   ["MULTI_ROLE", "1.2.0-rc1"],
   ["HIERARCHICAL_ROLE", "1.4.0-rc1"],
   ["RESERVATION_REFINEMENT", "1.4.0-rc1"],
-  // Mesos 1.5 has this capability only if it is enabled with --agent_features.
+  // Mesos 1.5 also has RESOURCE_PROVIDER, but only if it is enabled with --agent_features.
   ["RESOURCE_PROVIDER", "1.6.0-rc1"],
   ["RESIZE_VOLUME", "1.6.0-rc1"],
   ["AGENT_OPERATION_FEEDBACK", "1.8.0-rc1"],

@@ -5,7 +5,7 @@ import { atLeast } from "../versions";
 export interface WireChange extends Fact {
   /** The first tag with the new behaviour. */
   readonly since: string;
-  /** The tags that first included the change as a backport, one for each older release line. */
+  /** The first tag in each older release line that includes a backport of the change. */
   readonly backports: readonly string[];
 }
 

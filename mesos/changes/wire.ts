@@ -174,8 +174,8 @@ export const hasWireChange = has;
 export type MasterInfoLabel = "info" | "json.info";
 
 /**
- * Returns the label of the znode that a master writes. Up to 0.23.1 it is `info_` and holds binary protobuf; from
- * 0.24.0 it is `json.info_` and holds JSON.
+ * Returns the name prefix of the znode that a master writes. Up to 0.23.1, the prefix is `info_` and the znode holds
+ * binary protobuf. From 0.24.0 on, the prefix is `json.info_` and the znode holds JSON.
  * Source: src/master/contender.cpp, src/master/constants.cpp at 0.23.1 and 0.24.0.
  */
 export function masterInfoLabel(version: string): MasterInfoLabel {

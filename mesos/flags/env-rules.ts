@@ -1,7 +1,7 @@
 import { atLeast, inRange } from "../versions";
 import type { Fact } from "../fact";
 
-/** A rule for how masters and agents read their environment, with the versions it applies to. */
+/** A rule for how masters and agents read their environment, together with the Mesos versions that follow it. */
 export interface EnvRule extends Fact {
   readonly range: readonly [first: string, last: string];
 }
@@ -89,8 +89,8 @@ export function everyEnvRule(): readonly EnvRule[] {
 }
 
 /**
- * Whether setting a flag both in the environment and on the command line is fatal. Otherwise the command line
- * wins.
+ * Whether Mesos exits if a flag is set both in the environment and on the command line. Versions that do not exit use
+ * the value from the command line.
  */
 export function duplicateFlagIsFatal(version: string): boolean {
   return inRange(version, rules.duplicateFatal.range);

@@ -29,9 +29,9 @@ export function flagFileForm(role: MesosRole, version: string, name: string): "p
 }
 
 /**
- * Whether a flag's environment variable may be set to a `file://` URL. A URL is harmless if only other Mesos versions
- * have the flag, because this version then ignores the variable. A URL is not allowed for libprocess variables, because
- * those that expect a path (such as LIBPROCESS_SSL_KEY_FILE) would use the file's content as the path.
+ * Whether a flag's environment variable may be set to a `file://` URL. If this Mesos version lacks the flag but other
+ * versions have it, the URL is allowed, because the variable is ignored. libprocess variables may never be set to a
+ * URL. Some of them, such as LIBPROCESS_SSL_KEY_FILE, expect a path and would use the file's content as that path.
  * Source: stout flags/fetch.hpp, libprocess ssl/flags.hpp, src/{master,slave}/main.cpp.
  */
 export function variableMayNameFile(role: MesosRole, version: string, name: string): boolean {

@@ -20,7 +20,7 @@ const WITHOUT_ALIAS: Readonly<Record<string, string>> = {
   authenticate_http: "authenticate_http_readwrite",
 };
 
-/** The configure option that defines each macro. Source: configure.ac. */
+/** Maps each preprocessor macro to the configure option that defines it. Source: configure.ac. */
 const BUILD_OPTIONS: Readonly<Record<string, string>> = {
   USE_SSL_SOCKET: "--enable-ssl",
   WITH_NETWORK_ISOLATOR: "--with-network-isolator",
@@ -50,8 +50,8 @@ export function flagBuildOption(role: MesosRole, version: string, name: string):
 }
 
 /**
- * Merges sets of flags, with later sets taking precedence, and drops unknown flags and deprecated aliases. If a renamed
- * flag is given under both names, only the name that this Mesos version uses is kept.
+ * Merges sets of flags, with later sets taking precedence. Unknown flags and deprecated aliases are dropped. If a
+ * renamed flag is given under both names, only the name that this Mesos version uses is kept.
  */
 export function flagsAt<T>(
   role: MesosRole,

@@ -25,8 +25,8 @@ interface Row {
   readonly kind: FlagConflict["kind"];
   readonly other: readonly string[];
   /**
-   * The flags that select the authenticator, and their default value. The constraint applies only with the default,
-   * because a custom authenticator may not need the `other` flag.
+   * The flags that select the authenticator, and their default value. The constraint applies only if the default
+   * authenticator is used, because a custom one may not need the flag named in `other`.
    */
   readonly default?: { readonly names: readonly string[]; readonly value: string };
   readonly why: string;

@@ -120,7 +120,7 @@ function suggestDuration(text: string): string | undefined {
 
 function suggestBytes(text: string): string | undefined {
   const [, amount, letter = ""] = /^(\d{1,9}(?:\.\d{1,3})?)\s*([KMGT]?)i?B?$/i.exec(text.trim()) ?? [];
-  // Make no guess for a bare number. It is ambiguous, because Mesos measures memory in MB and most tools use bytes.
+  // Do not guess the unit of a bare number, because Mesos measures memory in MB whereas most tools use bytes.
   if (amount === undefined || /^[\d.]+$/.test(text.trim())) return undefined;
   const unit = `${letter.toUpperCase()}B`;
   if (!amount.includes(".")) return `${amount}${unit}`;

@@ -34,7 +34,7 @@ export const apacheLimits: readonly ApacheLimit[] = [
   { role: "agent", flag: "csi_plugin_config_dir", allowed: [] },
 ];
 
-/** Maps each configure option of Apache's published libmesos to the first release that was built with it. */
+/** Maps each configure option to the first release in which Apache's published libmesos was built with that option. */
 const buildOptions: Readonly<Record<string, string>> = {
   "--enable-nvidia-gpu-support": "1.4.3",
   "--enable-seccomp-isolator": "1.8.1",

@@ -3,7 +3,7 @@ import { twinOf } from "../versions";
 
 /** A Mesos release for which Apache publishes the complete libmesos inside a Python package. */
 export interface ApacheLibrary extends Fact {
-  /** The version of the final release, even if the user asked for the identical last release candidate. */
+  /** The version of the final release. It is also used for the last release candidate, which has identical code. */
   readonly version: string;
   /** The checksum of the package file. */
   readonly sha256: string;

@@ -5,8 +5,8 @@ import { isVendor, vendorImage, vendors } from "./images";
 
 /**
  * Picks the default image source for a version. Clusterd releases use Clusterd's packages. Other versions use a known
- * Mesosphere image or, failing that, Apache's published library. If neither exists, Mesosphere's repository is tried
- * anyway.
+ * Mesosphere image or, failing that, Apache's published library. If neither is known to exist, the source is still
+ * Mesosphere's repository.
  */
 export function defaultSource(version: string): "mesosphere" | "apache" | "clusterd" {
   if (clusterdPackages(version) !== undefined) return "clusterd";

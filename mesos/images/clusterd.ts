@@ -12,7 +12,7 @@ export interface ClusterdPackages extends Fact {
 /** The publisher's signing key. Source: DataBiosphere/toil docker/Dockerfile.py. */
 export const clusterdKey = "https://www.aventer.biz/assets/support_aventer.asc";
 
-/** The CPU architectures that Clusterd publishes packages for, under the names that Docker reports. */
+/** The CPU architectures for which Clusterd publishes packages, spelt as Docker reports them. */
 export const clusterdProcessors: readonly string[] = ["x86_64", "aarch64"];
 
 /** The first release with packages for Ubuntu 24.04 and for arm64. */

@@ -18,8 +18,8 @@ export interface ImageTraits extends Fact {
 const mesosphere = "mesosphere/docker-containers mesos/Makefile, mesos/dockerfile-templates";
 
 /**
- * The first release whose images were pushed with Docker 1.10 or newer. Inferred from release dates, not from
- * the images.
+ * The first release whose images were pushed with Docker 1.10 or newer. This was inferred from release dates, without
+ * inspecting the images.
  */
 const afterSchema1 = "0.27.0-rc1";
 

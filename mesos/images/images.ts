@@ -103,7 +103,7 @@ export function vendorTags(
   version: string,
 ): { readonly repository: string; readonly tags: readonly string[] } {
   const known = knownTag(vendor, version);
-  // The known tags of mesos/mesos-centos are branch names, so try the exact version first.
+  // Try the exact version first for mesos/mesos-centos, because its known tags identify only a branch.
   const exact = vendor === "mesos" || known === undefined ? version : undefined;
   const tags = [exact, known, twinsTag(vendor, version)].filter((tag) => tag !== undefined);
   return { repository: repositories[vendor][role], tags: [...new Set(tags)] };

@@ -16,7 +16,8 @@ export const libmesosLimits: readonly Fact[] = [
 ];
 
 /**
- * The environment variables for agents that use `image: apache` with `java: true`. They also force an agent's container
- * to be replaced when Java is added or removed. If only the image changed, the agent would be upgraded in place.
+ * The environment variables for agents that use `image: apache` with `java: true`. Adding or removing Java changes
+ * these variables, which forces the agent's container to be replaced. A change to the image alone would only upgrade
+ * the agent in place.
  */
 export const javaEnvironment: Readonly<Record<string, string>> = { JAVA_HOME: "/usr/lib/jvm/default-java" };

@@ -75,8 +75,8 @@ export function marathonExit(code: number): MarathonExit | undefined {
 }
 
 /**
- * The warning about master failovers that is shown in previews and upgrade plans. We observed this behaviour with
- * Marathon 1.7.216 on Mesos 1.7.3 to 1.11.0, where Marathon took 20 to 55 s to recover.
+ * The warning that previews and upgrade plans show about the effect of a master failover on Marathon. We observed this
+ * effect with Marathon 1.7.216 on Mesos 1.7.3 to 1.11.0, where Marathon took 20 to 55 s to recover.
  */
 export const marathonFailover =
   "Marathon exits when the leading master changes, and is back within about a minute; its apps keep running";

@@ -77,8 +77,8 @@ export function compareMarathon(a: string, b: string): number {
 }
 
 /**
- * Finds the range of Marathon releases that supports a flag and contains `version`. A version that is newer than any in
- * our table is treated as the newest known version.
+ * Returns the range of Marathon releases that have this flag, provided that the range contains `version`. A version
+ * that is newer than any in our table is treated as the newest known version.
  */
 function rangeOf(version: string, name: string): Range | undefined {
   if (!Object.hasOwn(table, name)) return undefined;

@@ -11,7 +11,7 @@ export interface MarathonLine {
    * version that Marathon was built for.
    */
   readonly recommended: string;
-  /** How Marathon fails with a master older than `minimum`. */
+  /** How Marathon fails if the Mesos master is older than `minimum`. */
   readonly failsBy: string | undefined;
   readonly source: string;
 }

@@ -24,8 +24,8 @@ export type MesosDnsKeyType = "text" | "number" | "flag" | "list" | "mapping";
 type Keys = Readonly<Record<string, MesosDnsKeyType>>;
 
 /**
- * The Mesos-DNS config keys, grouped by the first release that reads them. Keys that were later renamed also have a
- * last release. Mesos-DNS silently ignores any other key.
+ * The Mesos-DNS config keys, grouped by the first release that reads them. For keys that were later renamed, `until`
+ * gives the last such release. Mesos-DNS silently ignores any other key.
  * Source: mesosphere/mesos-dns records/config.go at each tag.
  */
 const keys: readonly { since: string; until?: string; types: Keys }[] = [

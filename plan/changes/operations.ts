@@ -94,8 +94,8 @@ function networkOperation(before: ClusterPlan, after: ClusterPlan): Operation | 
 }
 
 /**
- * Predicts the Pulumi operations for the commands that stop containers that are no longer needed. Each host has one
- * such command. It runs again whenever the set of containers planned for the host changes.
+ * Predicts the Pulumi operations for the commands that stop obsolete containers. Each host has one such command, which
+ * runs again whenever the host's list of planned containers changes.
  */
 function retirements(
   before: ClusterPlan,
@@ -111,14 +111,14 @@ function retirements(
         }));
   return keyed(plans(before), plans(after), (old, now) => {
     if (!same(old.containers, now.containers)) return "replace";
-    // A replaced machine has a new SSH address, so its command must be updated too.
+    // Also update the command if its machine is replaced, because the new machine has a different SSH address.
     return same(old, now) && !renewed.has(now.host.key) ? undefined : "update";
   }).map(([key, operation]) => ({ kind: "retirement", key, operation }));
 }
 
 /**
- * Predicts the operations on the resources that remove agents' tasks. A new volume gives an agent a new identity, so
- * the old agent's tasks are removed.
+ * Predicts the Pulumi operations for the resources that remove agents' tasks. An agent's tasks are removed if it gets a
+ * new volume, because it then registers as a different agent.
  */
 function taskRemovals(
   before: ClusterPlan,

@@ -89,8 +89,8 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
       return [{ what: `label ${name} ${change(from, to)}`, key: labelKeys[name] ?? own }];
     case "setting":
       if (name === "publish") return [{ what: `${name} ${change(from, to)}`, key: "--fixed-ports" }];
-      // Do not attribute a change of mounts to the user's `mounts` key if the capabilities changed too. In that case,
-      // the cause is that Docker tasks were turned on or off.
+      // If both the mounts and the capabilities changed, the cause is that Docker tasks were turned on or off. In that
+      // case, do not attribute the change to the user's `mounts` setting.
       return name === "hostMounts" && !all.some((other) => other.name === "capabilities")
         ? [{ what: `mounts ${change(from, to)}`, key: `${owner.name}.mounts` }]
         : [{ what: `${name} ${change(from, to)}`, key: own }];

@@ -83,8 +83,8 @@ export function volumePlan(key: string, name: string, role: Role, { host }: Plac
 }
 
 /**
- * Lists the ports to publish. With host networking, nothing is published: the container already listens on the host,
- * and its port must stay closed to outside traffic.
+ * Lists the ports to publish. A container that uses host networking publishes none, because it already listens on the
+ * host and its port must stay closed to outside traffic.
  */
 export function published({ network, ports }: Place): PortPlan[] {
   return network === "cluster" ? [{ port: ports[0], protocol: "tcp" }] : [];

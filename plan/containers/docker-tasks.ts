@@ -80,7 +80,7 @@ export function dockerTasks(
   const proxied = inputs.images.dockerProxy !== undefined && wantsDockerProxy(spec, group);
   const old = wantsOldDockerCli(group.version);
   const engine = engineSocketMount(place.key, inputs);
-  // Pass the socket's path explicitly, because /var/run is not a link to /run in every image.
+  // Pass the socket's path explicitly, because some images do not link /var/run to /run.
   const socket = proxied ? proxySocket : engine.path === engineSocket ? undefined : engine.path;
   const wrapped = old || (socket !== undefined && !passesDockerSocket(group.version));
   return {

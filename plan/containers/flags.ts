@@ -65,8 +65,8 @@ export function masterArgv(
 }
 
 /**
- * The default flags for agents in containers. They select isolation that needs no host privileges, and run tasks as the
- * agent's user, because the framework's user does not exist in the image.
+ * The default flags for agents in containers. The chosen isolation needs no host privileges. Tasks run as the agent's
+ * user, because the framework's user does not exist in the image.
  */
 export const agentDefaults: readonly (readonly [flag: string, value: string])[] = [
   ["isolation", "posix/cpu,posix/mem"],
@@ -78,8 +78,8 @@ export const agentDefaults: readonly (readonly [flag: string, value: string])[] 
 interface AgentOptions {
   readonly docker: Pick<DockerTasks, "workDir" | "flags"> | undefined;
   /**
-   * Flags that give host-wide objects, such as the cgroup root, names unique to this agent. This prevents collisions
-   * with other agents on the same host.
+   * Flags that set this agent's own names for host-wide objects, such as the cgroup root. Unique names prevent
+   * collisions with other agents on the same host.
    */
   readonly ownNames: readonly Flag[];
   /** Whether the agent is upgraded in place, without replacing its container. */

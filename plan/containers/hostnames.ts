@@ -2,9 +2,10 @@ import type { PlanInputs } from "../inputs";
 import type { ContainerPlan } from "../types";
 
 /**
- * Adds a container's hostname to its /etc/hosts, which Docker does not do with host networking. Without the entry,
- * Marathon up to 0.10 aborts and Java's getLocalHost fails. The host's own entries are added too, because Docker stops
- * copying them once a container has an extra entry. Source: moby/moby libnetwork/sandbox_dns_unix.go.
+ * Adds a container's hostname to its /etc/hosts, because Docker omits that entry if the container uses host networking.
+ * Without the entry, Marathon up to 0.10 aborts and Java's getLocalHost fails. The host's own entries are added too,
+ * because Docker stops copying them once a container has an extra entry.
+ * Source: moby/moby libnetwork/sandbox_dns_unix.go.
  */
 export function withOwnHostname(container: ContainerPlan, { remote }: PlanInputs): ContainerPlan {
   const { network, networkOf, host, key, hostname = key, address } = container;

@@ -68,10 +68,10 @@ function marathonArgv(
   const ours: readonly (readonly [string, string])[] = [
     ["master", zk.mesos],
     ["zk", zk.marathon],
-    // Use the IP address as the hostname, so that it works for any client that can reach the cluster.
+    // Use the IP address as the hostname, so that clients can reach Marathon without having to resolve a name.
     ["hostname", address],
     ["http_port", String(ports[0])],
-    // With host networking, listen on this address only instead of on all of the host's addresses.
+    // If the container uses host networking, listen on one address rather than on all of the host's addresses.
     ...(network === "host" ? ([["http_address", address]] as const) : []),
     // Always run tasks as root. The default is Marathon's own user, which is `root` in images before 1.7 and `nobody`
     // in later images.
@@ -85,7 +85,10 @@ function marathonArgv(
   );
 }
 
-/** Sets the address that Marathon's libmesos binds and advertises. With host networking, the port is fixed too. */
+/**
+ * Sets the IP address that Marathon's libmesos binds to and advertises. Also sets the port if the container uses host
+ * networking.
+ */
 function marathonEnvironment({ address, network, ports }: Place): Record<string, string> {
   return {
     LIBPROCESS_IP: address,

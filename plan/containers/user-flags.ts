@@ -74,8 +74,8 @@ export function flagFiles(spec: ClusterSpec): FlagFile[] {
 }
 
 /**
- * Returns a note for each cluster-wide flag that is omitted because a node's Mesos version does not support it. There
- * is no note if the flag does not exist for the node's role in any version.
+ * Returns a note for each cluster-wide flag that is omitted because a node's Mesos version does not support it. A flag
+ * that no version supports for the node's role (master or agent) is omitted without a note.
  */
 export function flagNotes(spec: ClusterSpec): string[] {
   const notes = flagOwners(spec).flatMap(({ role, version }) =>

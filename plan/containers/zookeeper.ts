@@ -8,9 +8,9 @@ import { firstMembers, membersProgram, membersScript } from "./zookeeper-members
 const tick = { default: 2000, fast: 500 };
 
 /**
- * ZooKeeper's JVM flags. All servers start at the same time from one static member list. The election timeouts are
- * short, so that the first server does not keep waiting after the others have started (zookeeperAdmin: cnxTimeout,
- * maxNotificationInterval).
+ * ZooKeeper's JVM flags. All servers start at the same time with the same static member list. The election timeouts are
+ * therefore short, so that the first server stops waiting soon after the others have started (zookeeperAdmin:
+ * cnxTimeout, maxNotificationInterval).
  */
 export const zookeeperJvmFlags =
   "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 " +
@@ -51,7 +51,7 @@ export function zookeeperFiles(
     "admin.enableServer=false",
     "4lw.commands.whitelist=srvr,ruok,mntr",
   ];
-  // With host networking, listen on this address only instead of on all of the host's addresses.
+  // If the container uses host networking, listen on one address rather than on all of the host's addresses.
   const bound = self.network === "host" ? [`clientPortAddress=${self.address}`] : [];
   const client = [`clientPort=${self.ports[0]}`, ...bound];
   if (all.length === 1 && !dynamicMembers) return [file("/conf/zoo.cfg", [...common, ...client])];

@@ -6,7 +6,7 @@ import type { ClusterPlan } from "../types";
 /** The default of `--zk_session_timeout` in all Mesos releases, in seconds. */
 const defaultSessionSeconds = 10;
 
-/** Reads from a cluster's plan the properties that determine which drills (injected faults) are possible. */
+/** Inspects a cluster's plan for the properties that determine which drills (injected faults) are possible. */
 export function factsOfPlan(plan: ClusterPlan): DrillFacts {
   const { nodes } = plan.readiness;
   return {

@@ -11,9 +11,11 @@ export type NodeFault = { readonly node: ReadinessNode } & (
   | { readonly kind: "stop-process" }
   /** Suspends the Mesos process, but not its tasks. */
   | { readonly kind: "suspend-process" }
-  /** Kills an agent and its tasks, and erases the agent's id from its work_dir, which is in `volume`. */
+  /**
+   * Kills an agent and its tasks, then erases the agent's id. `volume` holds the work_dir in which the id is stored.
+   */
   | { readonly kind: "erase"; readonly volume: string }
-  /** Drops packets with rules in the container's own network namespace. */
+  /** Drops packets by adding firewall rules to the container's own network namespace. */
   | { readonly kind: "drop-packets"; readonly flows: readonly Flow[] }
   /** Makes the node's sockets drop packets from these peers. This fault is used when the node has host networking. */
   | { readonly kind: "deafen-sockets"; readonly flows: readonly Connection[] }
@@ -39,8 +41,8 @@ export interface DrillTargets {
 }
 
 /**
- * Decides which faults to inject into which nodes for a drill. With host networking, network faults are applied to the
- * Mesos process, because the containers share the host's firewall and a drill must not change that firewall.
+ * Decides which faults a drill injects into which nodes. If the containers use host networking, they share the host's
+ * firewall, which a drill must not change. Network faults are then applied to the Mesos process instead.
  */
 export function faultsOf(
   name: DrillName,

@@ -137,7 +137,7 @@ export function planGcp(
   };
 }
 
-/** The prefix for Google Cloud resource names. They must start with a letter, and a cluster's name might not. */
+/** The prefix for Google Cloud resource names. It ensures that they start with a letter, as Google requires. */
 const namePrefix = "mesos-";
 
 /**
@@ -179,8 +179,8 @@ function zoneOf({ zones }: GcpTargetSpec, n: number): string {
 
 /** The variables for the scripts that prepare a machine at boot (components/hosts/scripts). */
 export function startupVariables(plan: GcpPlan, machine: GcpMachinePlan): Record<string, string> {
-  // Require no particular Docker version, because Debian 12's Docker 20.10 runs both old and new image formats. If
-  // another machine image is used, each cluster checks the Docker version itself.
+  // Do not require a particular Docker version, because Debian 12's Docker 20.10 runs both old and new image formats.
+  // If another machine image is used, each cluster checks the Docker version itself.
   const needs = { cgroupV1: plan.cgroupV1 ?? true, engineBelow: undefined };
   return prepareVariables({ name: machine.name, user: gcpUser, needs }, plan.tag);
 }

@@ -11,8 +11,8 @@ export interface HostNeeds {
 }
 
 /**
- * The sshd limit on both sessions per connection and concurrent connections, raised from the default of 10
- * (sshd_config(5)). All clusters must use the same limit, because sshd uses the first value it finds.
+ * The limit that we set in sshd for both sessions per connection and concurrent connections. The default is 10
+ * (sshd_config(5)). All clusters must set the same limit, because sshd uses the first value it finds.
  */
 export const sshSessions = 100;
 

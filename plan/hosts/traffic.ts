@@ -7,7 +7,7 @@ const callers: Readonly<Partial<Record<Role, readonly (readonly Role[])[]>>> = {
   zookeeper: [["master", "agent", "marathon", "mesos-dns"], ["zookeeper"], ["zookeeper"]],
   master: [["master", "agent", "marathon", "mesos-dns"]],
   agent: [["master"]],
-  // Marathon's HTTP API, and its libprocess port, which the leading master connects to.
+  // Marathon has two ports: its HTTP API, and a libprocess port that receives connections from the leading master.
   marathon: [["marathon", "load-balancer"], ["master"]],
 };
 

@@ -77,8 +77,8 @@ function registry({ before, after, emptied, deleted, replaced, keptRunning }: Ow
   if (kept > 0 && before.length === 1 && after.length > 1) {
     return danger(`${fromOneMaster.fact} (${fromOneMaster.source})`);
   }
-  // The registry is safe only if the remaining masters form a quorum by themselves and overlap with every possible
-  // majority of the old masters.
+  // The registry is safe only if the remaining masters form a quorum by themselves. In addition, every possible
+  // majority of the old masters must include at least one remaining master.
   if (!safe || kept < is) {
     return danger(`only ${count(kept, "master")} of ${before.length} keep their replica of the registry`);
   }

@@ -66,8 +66,9 @@ function joinAndLeave({ before, after, created, deleted }: Owner): Consequence[]
 }
 
 /**
- * Reports whether ZooKeeper's data survives the change. It survives if the new, empty servers cannot form a quorum on
- * their own, and the remaining servers overlap with every possible majority of the old servers.
+ * Reports whether ZooKeeper's data survives the change, which requires two things. The new, empty servers must be too
+ * few to form a quorum on their own. Also, every possible majority of the old servers must include at least one server
+ * that is kept.
  */
 function finish(
   { before, after }: Owner,
