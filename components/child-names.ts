@@ -24,9 +24,9 @@ export class ChildNames {
 }
 
 /**
- * Builds the aliases for a child resource whose name is derived from its parent's. Pulumi infers these aliases only
- * during the update that renames the parent. If that update fails before it reaches the child, explicit aliases stop
- * the next update from replacing the child.
+ * Builds the aliases for a child resource whose name is derived from its parent's name. Pulumi infers these aliases
+ * only during the update that renames the parent. If that update failed before reaching the child, the next update
+ * would replace the child unless the aliases are explicit.
  */
 export function aliasesFromParent(
   parent: pulumi.ResourceOptions | undefined,

@@ -90,7 +90,8 @@ export function planContainer(
       })),
       restart: plan.restart,
       destroyGraceSeconds: plan.stopGraceSeconds,
-      // The readiness resource later checks that the process stays up, and reports the cause if it exits.
+      // This checks only that the container starts. The readiness resource later checks that the process stays up,
+      // and reports the cause if it exits.
       mustRun: true,
     },
     host.names.options(host.key(plan.key), {
@@ -104,7 +105,10 @@ export function planContainer(
   return container;
 }
 
-/** Creates an `rshared` bind mount. Docker supports mount propagation for bind mounts, but not for volumes. */
+/**
+ * Creates an `rshared` bind mount. A volume cannot be used, because Docker supports mount propagation only for bind
+ * mounts.
+ */
 function sharedMount(path: string): docker.types.input.ContainerMount {
   return { type: "bind", source: path, target: path, bindOptions: { propagation: "rshared" } };
 }

@@ -23,8 +23,8 @@ export interface ClusterInfrastructureArgs {
   readonly delivery?: Delivery | undefined;
   /**
    * Whether the cluster is being created for the first time. Default: false. The Docker provider takes two extra
-   * seconds to report a new network. To save that time, a new cluster's containers depend on the command that
-   * `retired()` returns, which polls the engine for the network.
+   * seconds to report a new network. To save that time, a new cluster's containers do not wait for the provider.
+   * They wait for the command returned by `retired()`, which polls the engine until the network exists.
    */
   readonly isNew?: boolean;
   /**
@@ -34,7 +34,10 @@ export interface ClusterInfrastructureArgs {
   readonly adoptUnprefixed?: boolean;
 }
 
-/** The argument that passes the cluster's infrastructure to a node. `ground` is the former name of `infrastructure`. */
+/**
+ * The argument that passes the cluster's infrastructure to a node. It is named `infrastructure`, but its former
+ * name, `ground`, is also accepted.
+ */
 export type OnInfrastructure =
   | { readonly infrastructure: ClusterInfrastructure }
   | { readonly ground: ClusterInfrastructure };

@@ -6,8 +6,9 @@ import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
 
 /**
- * Stops a host's containers that are no longer in the plan, before any other container on the host is created or
- * replaced. Reruns whenever the set of planned containers changes, and does nothing if the cluster only grows.
+ * Stops a host's containers that are no longer in the plan. This happens before any other container on the host is
+ * created or replaced. The command reruns whenever the set of planned containers changes, but does nothing if
+ * containers were only added.
  */
 export function retirement(
   name: string,

@@ -129,7 +129,8 @@ async function query<T>(
       });
     }
   } catch {
-    // Fall back to the docker client, which will hit the same problem and report it more clearly.
+    // Ignore the error and fall back to the docker client. The client will hit the same problem, but reports it
+    // more clearly.
   }
   return byClient();
 }
@@ -165,7 +166,7 @@ async function inspectByClient<Kind extends keyof Kinds>(
   names: readonly string[],
   options: QueryOptions,
 ): Promise<Kinds[Kind][]> {
-  // `docker inspect` fails if an object is missing, but still prints the other objects.
+  // Ignore "not found" errors, because `docker inspect` still prints the objects that do exist.
   const ignoreError = /no such (?:container|image|volume|network)|network \S+ not found/i;
   return JSON.parse(await docker([kind, "inspect", ...names], { ...options, ignoreError })) as Kinds[Kind][];
 }

@@ -1,13 +1,13 @@
 import { runProgram, type ProgramEnd } from "./program";
 
-/** A docker command failed. The message includes the client's error output. */
+/** Thrown if a docker command fails. The message includes the client's error output. */
 export class DockerError extends Error {
   override readonly name = "DockerError";
 }
 
 export class DockerTimeoutError extends DockerError {}
 
-/** The docker client is not installed, or cannot reach an engine. */
+/** Thrown if the docker client is not installed or cannot reach an engine. */
 export class NoEngineError extends DockerError {
   constructor(detail: string, options?: ErrorOptions) {
     const remedy = /permission denied/i.test(detail)
@@ -24,13 +24,16 @@ const unreachable =
   /cannot connect to the docker daemon|failed to connect to the docker API|error during connect|permission denied while trying to connect|unable to resolve docker endpoint/i;
 
 /**
- * Matches the error for an engine whose API is too old for the docker client. Clients 29.0 to 29.2 do not negotiate an
- * API version below 1.44, and Debian 12's engine supports only 1.41.
+ * Matches the error for an engine whose API is too old for the docker client. For example, clients 29.0 to 29.2
+ * require API version 1.44 or later, but Debian 12's engine supports only 1.41.
  */
 const tooNew =
   /client version [\d.]+ is too new\. Maximum supported API version is (1\.\d+)|API version (1\.\d+) is not supported by this client/;
 
-/** The DOCKER_API_VERSION to use for each engine that rejected the client's default, keyed by engine address. */
+/**
+ * The DOCKER_API_VERSION to use for each engine that rejected the client's default API version, keyed by engine
+ * address.
+ */
 const pinnedApis = new Map<string | undefined, string>();
 const checkedEngines = new Map<string | undefined, Promise<unknown>>();
 

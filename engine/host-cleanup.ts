@@ -87,8 +87,8 @@ export async function cleanAfterAgents(
 
 function mayLeaveHostState({ Mounts, HostConfig }: DockerContainer): boolean {
   if (!Mounts.some(({ Destination }) => Destination === cgroupFolder)) return false;
-  // Exclude agents that mount the host's cgroups but have no cgroup root of their own. This applies to simulated
-  // agents that run Docker tasks, and to agents created by earlier mesos-matrix releases.
+  // Exclude agents that mount the host's cgroups but do not have their own cgroup root. These are either simulated
+  // agents that run Docker tasks or agents created by earlier mesos-matrix releases.
   return (
     HostConfig.PidMode !== "host" ||
     HostConfig.SecurityOpt?.includes(rights.namespaces.securityOption) === true

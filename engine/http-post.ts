@@ -1,7 +1,10 @@
 import { type IncomingMessage, request } from "node:http";
 import type { Route } from "./http-get";
 
-/** POSTs JSON, and resolves as soon as the headers arrive: the body may be a stream that never ends. */
+/**
+ * Sends a POST request with a JSON body. Resolves as soon as the response headers arrive, because the response may
+ * be an endless stream.
+ */
 export function httpPost(
   route: Route,
   path: string,

@@ -9,10 +9,10 @@ import { waitFor } from "./wait";
 const waitOptions = { timeoutSeconds: 60, pauseMilliseconds: 200 };
 
 /**
- * Moves leadership to a master that will remain, before other masters are removed. Only the leader is guaranteed to
- * have the complete registry, because it catches up when elected and takes part in every write (apache/mesos
- * src/log/coordinator.cpp). The departing masters are restarted, the leader last, which moves them to the back of the
- * election queue.
+ * Moves leadership to a master that will remain, before other masters are removed. This is needed because only the
+ * leader is guaranteed to have the complete registry: it catches up when elected and takes part in every write
+ * (apache/mesos src/log/coordinator.cpp). Each departing master is restarted, which moves it to the back of the
+ * election queue. The current leader is restarted last.
  * @param plan the plan of the running cluster
  * @param going keys of the departing masters
  * @returns whether a remaining master is now the leader

@@ -9,7 +9,7 @@ export interface Judgement {
   readonly missing: readonly Missing[];
   /** Nodes that run a different version or commit than requested. This is fatal, so there is no point in waiting. */
   readonly wrongVersions: readonly { readonly node: ReadinessNode; readonly reports: string }[];
-  /** Nodes that report no commit, although one was requested. */
+  /** Nodes that were asked to run a specific commit but do not report any commit. */
   readonly nodesWithoutCommit: readonly ReadinessNode[];
   /** Containers that have exited permanently or keep crashing. */
   readonly dead: readonly NodeObservation[];
@@ -105,7 +105,7 @@ export function judge(seen: readonly NodeObservation[]): Judgement {
       ...seen
         .filter((o) => services.includes(o.node.role))
         .map((o) => `${o.node.key} ${o.healthy ? "ready" : "not ready"}`),
-      // If all nodes are up, the node counts do not show why we are still waiting, so name the first unmet condition.
+      // Once all nodes are up, the node counts no longer explain the wait, so also show the first unmet condition.
       ...(complete && missing[0] !== undefined
         ? [`waiting until ${missing[0].goal ?? missing[0].condition}`]
         : []),

@@ -11,7 +11,10 @@ import { waitFor } from "./wait";
 /** The tasks that must survive a restart of their agent, as a map from task key to framework name. */
 export type KeptTasks = ReadonlyMap<string, string>;
 
-/** An agent notices an executor's exit within a second (apache/mesos 3rdparty/libprocess/src/reap.cpp). */
+/**
+ * How long to watch for lost tasks. An agent notices an executor's exit within a second (apache/mesos
+ * 3rdparty/libprocess/src/reap.cpp).
+ */
 const noticeSeconds = 1.5;
 
 /**

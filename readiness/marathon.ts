@@ -41,8 +41,9 @@ export function unmetMarathonConditions(
   const leader = leadingMarathon(marathons);
   const known = marathons.some(({ marathon }) => marathon?.frameworkId !== undefined);
   const active = leadingMaster?.metrics["master/frameworks_active"] ?? 0;
-  // Check which master Marathon is connected to. After a master failover, Marathon keeps responding for a few seconds
-  // before it exits, and the framework that is active on the new leader may not be this Marathon.
+  // Check that Marathon is connected to the current leading master. An active framework on the leader is not
+  // enough, because it may be a different framework. Marathon also keeps responding for a few seconds after a
+  // master failover, before it exits.
   const followed = masters.find(({ node }) =>
     marathons.some(
       ({ marathon }) => marathon?.master?.replace(/^\w+:\/\/|\/$/g, "") === `${node.address}:${node.port}`,

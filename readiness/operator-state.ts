@@ -58,8 +58,8 @@ interface Time {
 export function isLost({ state, statuses }: OperatorTask): boolean {
   if (/^TASK_(?:LOST|GONE|DROPPED|UNREACHABLE|UNKNOWN)$/.test(state)) return true;
   const { source, reason = "" } = statuses?.at(-1) ?? {};
-  // An agent reports a failure if the executor has died or if the task exceeded its resource limits. Only the first
-  // case counts as a lost task.
+  // An agent reports a task as failed if its executor died or if it exceeded its resource limits. The task counts
+  // as lost only if its executor died.
   return (
     state === "TASK_FAILED" && source === "SOURCE_AGENT" && !reason.startsWith("REASON_CONTAINER_LIMITATION")
   );

@@ -33,7 +33,7 @@ export type Proof =
 const pauseMilliseconds = 200;
 const culpritLogLines = 12;
 
-/** Waits until the cluster is ready, can no longer become ready, or the plan's deadline passes. */
+/** Waits until the cluster is ready. Gives up if it can no longer become ready or if the timeout expires. */
 export function proveReady(
   plan: ReadinessPlan,
   options: { onProgress: (line: string) => void; signal?: AbortSignal },
@@ -75,7 +75,8 @@ async function failedTasks(
   seen: readonly NodeObservation[],
   options: Parameters<typeof proveReady>[1],
 ): Promise<NotReady | undefined> {
-  // Imported lazily: every `up` loads this module, but few clusters use this check.
+  // Import this module lazily, because the current file is loaded on every `up` but few clusters use the task
+  // check.
   const { failureLines, proveByTasks } = await import("./ready-task/prove.js");
   const failures = await proveByTasks(seen, links, { ...options, timeoutSeconds });
   if (failures.length === 0) return undefined;

@@ -26,8 +26,8 @@ async function main(): Promise<void> {
 }
 
 /**
- * How long to wait for the cluster's network. Another resource creates the network concurrently, and reports any
- * failure itself.
+ * How long to wait for the cluster's network to appear. Another resource creates the network in parallel, and that
+ * resource reports the error if the creation fails.
  */
 const waitOptions = { timeoutSeconds: 20, pauseMilliseconds: 30 };
 

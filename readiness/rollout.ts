@@ -176,7 +176,7 @@ async function apply(step: RolloutStep<Change>, rollout: Rollout): Promise<NotRe
   );
   if (outcome.ended === "ready") return undefined;
   const logs = await Promise.all(changes.map(({ node }) => lastLines(node, links)));
-  // Roll back in reverse order, so that new masters stop before the master that supplied their registry is restored.
+  // Roll back in reverse order. New masters must stop before the master whose registry they copied is restored.
   for (const change of changes.toReversed()) await use(change, change.from);
   const names = changes.map(({ node }) => node.key).join(" and ");
   const what = outcome.ended === "hopeless" ? "could not become ready" : "did not become ready";
@@ -189,8 +189,8 @@ async function apply(step: RolloutStep<Change>, rollout: Rollout): Promise<NotRe
 }
 
 /**
- * Returns the time limit for one rollout step. It is longer with Marathon, which exits when the leading master changes
- * and may need minutes to come back.
+ * Returns the time limit for one rollout step. The limit is longer if the cluster has Marathon, because Marathon
+ * exits when the leading master changes and may take minutes to come back.
  */
 function stepSeconds({ nodes, timeoutSeconds }: ReadinessPlan): number {
   return nodes.some(({ role }) => role === "marathon")
@@ -239,8 +239,8 @@ async function copyLibrary({ node, to: [folder = ""] }: Change, links: HostLinks
   const { engine } = linkOf(links, host);
   const [inspected] = await inspectContainers([container], { engine });
   const cluster = inspected?.Config.Labels?.[LABEL.cluster] ?? "";
-  // An interrupted docker client may leave the helper container behind, created but never started. The next attempt
-  // removes it by name, and `down` removes it by its label.
+  // Give the helper container a fixed name and a label, because an interrupted docker client may leave it behind
+  // without starting it. The next attempt can then remove it by name, and `down` can remove it by label.
   const name = `${container}-release`;
   await docker(["container", "rm", "--force", name], { engine, ignoreError: /no such container/i });
   const own = ["--rm", "--name", name, "--label", `${LABEL.cluster}=${cluster}`];

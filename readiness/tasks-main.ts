@@ -24,7 +24,8 @@ async function main(verb: string): Promise<void> {
       process.stderr.write(`${name}, the container of a task, is removed\n`);
     if (cleanup === undefined) return;
     await cleanHost(volume, cleanup, engine).catch((error: unknown) => {
-      // Only warn about Docker errors, so that a leftover cgroup or a missing image cannot block destroying the stack.
+      // Report Docker errors as warnings, so that a leftover cgroup or a missing image cannot prevent the stack
+      // from being destroyed.
       if (!(error instanceof DockerError)) throw error;
       process.stderr.write(`warning: cgroups or mounts of ${volume} may be left: ${error.message}\n`);
     });

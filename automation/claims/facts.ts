@@ -9,7 +9,7 @@ import type { FrameworkHistory, History, TaskHistory } from "./history";
 /** The state of the cluster at the end of a drill (a fault injection), when recovery is checked. */
 export interface Aftermath {
   readonly at: number;
-  /** The node key of the leading master. Undefined unless exactly one master leads. */
+  /** The node key of the leading master. Undefined unless there is exactly one leader. */
   readonly leader: string | undefined;
   /** The readiness conditions that are not met. */
   readonly missing: readonly string[];
@@ -39,7 +39,10 @@ export const passed = (message: string): Finding => ({ outcome: "passed", messag
 export const failed = (message: string): Finding => ({ outcome: "failed", message });
 export const skipped = (message: string): Finding => ({ outcome: "skipped", message });
 
-/** Returns the first failure message with a count of the others, or `otherwise` if there are no failures. */
+/**
+ * Returns the first failure message, followed by the number of further failures. Returns `otherwise` if there are
+ * no failures.
+ */
 export function firstFailure(messages: readonly string[], otherwise: Finding): Finding {
   const [first, ...others] = messages;
   if (first === undefined) return otherwise;

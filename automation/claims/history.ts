@@ -81,8 +81,8 @@ export function withObservation(history: History, sighting: MasterObservation): 
   const { at, master, term, state } = sighting;
   const last = history.leaders.at(-1);
   if (last?.term !== term && history.leaders.some((earlier) => earlier.term === term)) return history;
-  // After a failover, backdate the end of each framework's subscription to when the old leader stopped
-  // responding. The end could not be recorded at the time, because only the new leader can confirm it.
+  // After a failover, record each framework's subscription as having ended when the old leader stopped responding.
+  // This could not be recorded earlier, because the failover is not certain until a new leader responds.
   const since = last !== undefined && last.term !== term && last.master === undefined ? last.at : at;
   const agents = (state.get_agents?.agents ?? []).map(
     ({ agent_info, pid = "" }) => [agent_info.id?.value ?? "", pid.replace(/^.*@/, "")] as const,
@@ -108,8 +108,8 @@ export function withNoResponse(history: History, master: string, at: number): Hi
 }
 
 /**
- * Builds a unique key for a task. Its id is not enough: a framework may reuse the id on another agent while
- * the first task still exists.
+ * Builds a unique key for a task. The task id alone is not unique, because a framework may reuse it on another
+ * agent while the first task still exists.
  */
 export function taskKey({ framework_id, task_id, agent_id }: OperatorTask): string {
   return JSON.stringify([framework_id.value, task_id.value, agent_id?.value]);
@@ -153,8 +153,8 @@ function frameworksAfter(
     const settings = settingsOf(framework);
     const changes = next.get(settings.id)?.changes;
     if (changes === undefined) continue;
-    // Record any subscription that polling missed, because a framework may subscribe and tear itself down
-    // between two polls.
+    // Record the framework's last subscription if polling missed it. This happens if a framework subscribes and
+    // then tears itself down between two polls.
     const final = subscribed(framework);
     const missed = !changes.some(({ subscription }) => subscription === final.subscription);
     if (missed && (framework.registered_time?.nanoseconds ?? 0) > 0) record(settings, final);

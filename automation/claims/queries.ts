@@ -8,7 +8,7 @@ import type { OperatorState, OperatorTask } from "../../readiness/operator-state
 import type { Aftermath } from "./facts";
 import { isActive } from "./history";
 
-/** Looks up how to reach a master. A restarted container may have a new port. */
+/** Looks up how to reach a master. The lookup is needed because a container's port may change when it restarts. */
 export async function reachMaster(
   node: ReadinessNode,
   plan: ReadinessPlan,
@@ -20,7 +20,7 @@ export async function reachMaster(
   return seen?.container?.status === "running" ? queryTarget(seen, links) : undefined;
 }
 
-/** Returns the master's id if it is the leader. Standby masters respond to this call with a redirect. */
+/** Returns the master's id if it is the leader. A standby master responds with a redirect instead of its id. */
 export async function termOf(master: Asked, signal: AbortSignal): Promise<string | undefined> {
   return (await call<{ master_info?: { id: string } }>(master, "get_master", signal))?.master_info?.id;
 }
@@ -69,9 +69,8 @@ export async function observeAftermath(plan: ReadinessPlan, links: HostLinks): P
 }
 
 /**
- * Lists an agent's tasks, omitting those that still appear to be running although their framework was removed.
- * An agent ignores status updates once a framework shuts down, so it keeps listing that framework's dead tasks
- * as running.
+ * Lists an agent's tasks, except for running tasks whose framework has been removed. Those tasks are in fact dead,
+ * but the agent still lists them as running because it ignores status updates after a framework shuts down.
  */
 export function tasksOfAgent({ get_tasks, get_frameworks }: OperatorState): OperatorTask[] {
   const { launched_tasks = [], terminated_tasks = [], completed_tasks = [] } = get_tasks ?? {};

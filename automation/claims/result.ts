@@ -15,7 +15,8 @@ export function drillResult(facts: Facts): DrillResult {
   );
   const tasks = [...history.tasks.values()]
     .filter(({ changes }) => changes.some(({ state }) => isActive(state)))
-    // If there are too many tasks, prefer the lost ones, then those with the most state changes.
+    // If there are too many tasks for the report, keep the lost tasks first, then the tasks with the most state
+    // changes.
     .map((task, index) => ({
       task,
       index,

@@ -128,8 +128,8 @@ async function settle(
   const { value } = await waitFor(
     async () => {
       const facts = await collectFacts();
-      // Find a failed check that may still pass. The check for lost tasks is excluded, because waiting cannot
-      // bring a lost task back.
+      // Keep waiting only if a failed recovery check could still pass later. The check for lost tasks is excluded,
+      // because waiting cannot bring a lost task back.
       const open = judgeClaims(facts).find(
         (claim) =>
           claim.outcome === "failed" &&

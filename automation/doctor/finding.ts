@@ -1,6 +1,6 @@
 /**
- * The severity of a finding. `block` means that no cluster can start, `warn` that some clusters will fail or
- * work poorly, and `ok` that the check passed.
+ * The severity of a finding. `block` means that no cluster can start. `warn` means that some clusters will fail or
+ * work poorly. `ok` means that the check passed.
  */
 export type Level = "ok" | "warn" | "block";
 

@@ -103,8 +103,8 @@ async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Pr
   const addresses = new Addresses(subnet);
   const address = addresses.master(1);
   const routed = await isRouted(address, addresses.gateway());
-  // If the container is not directly reachable, build the relay image now. `up` needs the relay when a firewall
-  // blocks the cluster's network, but it cannot detect such a firewall in advance.
+  // If the container is not directly reachable, build the relay image now. `up` uses the relay to get past a
+  // firewall that blocks the cluster's network, but `up` cannot detect such a firewall in advance.
   if (!routed) await relayImage({ ...work, registry: undefined, refresh: false });
   const link = new LocalLink();
   const query = async (): Promise<string> => {

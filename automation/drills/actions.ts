@@ -44,8 +44,8 @@ export async function undo(fault: NodeFault, site: FaultSite): Promise<unknown> 
     return status === "exited" ? docker(["start", node.container], { engine }) : undefined;
   if (fault.kind === "freeze")
     return status === "paused" ? docker(["unpause", node.container], { engine }) : undefined;
-  // If the container has stopped, there is nothing to undo. The remaining fault types affect only the
-  // container's processes and network, and those no longer exist.
+  // If the container has stopped, there is nothing to undo, because the remaining fault types only affect a running
+  // container's processes and network.
   if (status !== "running") return undefined;
   switch (fault.kind) {
     case "stop-process":

@@ -7,7 +7,8 @@ import { leaderNow } from "../cluster/leader";
 import { type LeaderView, leaderView } from "./leader-view";
 
 /**
- * The expected effect of a fault. A fault without a configured duration lasts until its effect is observed.
+ * The expected effect of an injected fault. If the user did not configure a duration, the fault stays active until
+ * this effect is observed.
  */
 export interface Effect {
   /** A description of the effect, used to complete the progress message "waiting until ...". */
@@ -16,8 +17,8 @@ export interface Effect {
   readonly look: () => Promise<string | undefined>;
   readonly seconds: number;
   /**
-   * Set if the effect depends on the framework's behaviour. If such an effect never occurs, the drill
-   * continues, and its recovery checks report the problem.
+   * Set if the effect depends on the framework's behaviour. If such an effect never occurs, the drill continues
+   * anyway and leaves the recovery checks to report the problem.
    */
   readonly optional?: true;
 }
@@ -35,9 +36,9 @@ interface Scene {
 const marginSeconds = 50;
 
 /**
- * How many seconds to wait for a framework to notice that its connection has gone silent. A framework may
- * miss five heartbeats, 15 seconds apart, before it reconnects (apache/mesos docs/scheduler-http-api.md).
- * With host networking, one more heartbeat may get through.
+ * How many seconds to wait for a framework to notice that its connection has gone silent. A framework may miss five
+ * heartbeats, 15 seconds apart, before it reconnects (apache/mesos docs/scheduler-http-api.md). The wait also
+ * allows for one extra heartbeat, which may still get through with host networking.
  */
 const silenceSeconds = 100;
 

@@ -19,8 +19,8 @@ export interface JournalEntry extends Pick<FaultSite, "cluster" | "tools"> {
 }
 
 /**
- * The folder for a cluster's journal, which lists the faults that still have to be undone. It is removed with
- * the cluster, so its entries never apply to a later cluster of the same name.
+ * The folder for a cluster's journal, which lists the faults that still have to be undone. The folder is removed
+ * with the cluster, so that old entries cannot affect a new cluster with the same name.
  */
 export function journalFolder(cluster: string): string {
   return path.join(stackFolder(cluster), "drills");

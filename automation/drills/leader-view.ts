@@ -35,7 +35,7 @@ export async function leaderView(plan: ReadinessPlan, links: HostLinks): Promise
       path,
       links,
     ).catch(() => undefined);
-  // Before 0.25, there is only /state.json.
+  // Fall back to /state.json, because Mesos versions before 0.25 do not have /state.
   const state = ((await ask("/state")) ?? (await ask("/state.json"))) as MasterState | undefined;
   if (leader === undefined || state === undefined) return undefined;
   const { slaves = [], frameworks = [] } = state;

@@ -29,8 +29,8 @@ export function isMomentReached(when: DrillMoment, view: LeaderView, earlier: Ea
 }
 
 /**
- * Picks the agent that runs the largest number of the test's tasks, falling back to the agent with the most
- * tasks overall. Ties go to the first agent in the plan.
+ * Picks the agent that runs the most tasks started by the test. If the test has no running tasks, all tasks are
+ * counted instead. Ties go to the first agent in the plan.
  */
 export function busiestAgent(
   { agents, tasks }: LeaderView,

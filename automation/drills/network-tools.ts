@@ -61,8 +61,8 @@ export async function findConnections(
 }
 
 /**
- * Runs a short-lived container on a node's host. It has the cluster's label, so that `down` removes it if
- * this process is killed.
+ * Runs a short-lived helper container on a node's host. The container has the cluster's label, so that `down` can
+ * remove it if this process is killed.
  */
 export function runHelperContainer(
   node: ReadinessNode,

@@ -28,7 +28,10 @@ export interface PerformOptions {
   readonly onWaiting: (text: string) => void;
 }
 
-/** How many seconds to wait for a leader, since an election may be under way when the fault is due. */
+/**
+ * How many seconds to wait for a leading master. An election may be in progress when it is time to inject the
+ * fault.
+ */
 const leaderSeconds = 30;
 
 /**
@@ -113,7 +116,7 @@ async function awaitMoment(
 
 /**
  * Keeps the fault active for the required time.
- * @returns a description of the fault's expected effect if that effect did not occur in time
+ * @returns a description of the fault's expected effect, but only if the effect did not occur in time
  */
 async function hold(
   drill: DrillSpec,

@@ -12,8 +12,9 @@ import { writeEntry } from "./journal";
 import type { FaultSite } from "./network-tools";
 
 /**
- * Injects faults, keeps them in place during `hold`, and always undoes them afterwards. If this process is
- * killed, a watchdog undoes them. If the watchdog is killed too, `gc` undoes them from the journal.
+ * Injects faults, keeps them active while `hold` runs, and always undoes them afterwards. If this process is
+ * killed, a watchdog process undoes them. If the watchdog is killed too, `gc` finds them in the journal and undoes
+ * them.
  * @throws PreconditionError if the faults cannot be undone
  */
 export async function withFaults<T>(

@@ -43,8 +43,8 @@ export function listenToEngine(label: string, folder: string, subfolder?: string
     "--format",
     "{{json .}}",
   ];
-  // If the docker client or the engine is unavailable, no events are recorded. There is no need to report that
-  // here, because each cell reports it.
+  // If the docker client or the engine is unavailable, no events are recorded. That error is not reported here,
+  // because every cell runs into the same problem and reports it.
   const { child } = startProgram("docker", args, { env: apiVariable() });
   const { stdout } = child as ChildProcessWithoutNullStreams;
   const written = new Map<string, number>();

@@ -116,11 +116,12 @@ async function inspectNode(
     answers.set(`${folder}/${key}.json`, body);
     return parsed(body);
   };
-  // `/state` was added in Mesos 0.25, and `/state.json` was removed after 1.7.
+  // Try both paths, because `/state` was added in Mesos 0.25 and `/state.json` was removed after 1.7.
   const [log, state, metrics] = await Promise.all([
     described === undefined ? [] : logOf(name, link, warnings),
     ask("state", ["/state", "/state.json"]),
-    // Mesos can crash if its metrics are requested before /health responds: see readiness/observe.ts.
+    // Query /health first, because Mesos can crash if its metrics are requested before /health responds. See
+    // readiness/observe.ts.
     answerOf(["/health"]).then((health) =>
       health === undefined ? undefined : ask("metrics", ["/metrics/snapshot"]),
     ),

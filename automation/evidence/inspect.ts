@@ -13,8 +13,8 @@ export function containerStatusOf({ State: state, RestartCount: restarts }: Dock
 }
 
 /**
- * Computes how long a container ran before it exited. For a running container, FinishedAt refers to the
- * previous run, and a container that never started has neither timestamp.
+ * Computes how long a container ran before it exited. Returns undefined for a running container, whose FinishedAt
+ * refers to the previous run, and for a container that never started.
  */
 function livedSeconds({ StartedAt, FinishedAt }: DockerContainer["State"]): number | undefined {
   if (StartedAt.startsWith("0001-")) return undefined;

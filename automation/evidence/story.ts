@@ -110,7 +110,7 @@ export function mergeByTime(one: readonly CellEvent[], other: readonly CellEvent
   return [...one, ...other].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
 }
 
-/** Truncates the list to `limit` events by replacing the middle with a marker. */
+/** Shortens the list to `limit` events by replacing the events in the middle with a placeholder. */
 export function shortened(events: readonly CellEvent[], limit: number): CellEvent[] {
   if (events.length <= limit) return [...events];
   const head = events.slice(0, Math.floor(limit / 2));

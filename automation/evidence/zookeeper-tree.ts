@@ -25,7 +25,10 @@ export async function zookeeperTree(servers: string, seconds: number): Promise<s
   }
 }
 
-/** A client that never connected keeps retrying even after `close`, so stop its timer and socket. */
+/**
+ * Closes the client and also stops its timer and socket. Otherwise, a client that never connected would keep
+ * retrying.
+ */
 function disconnect(client: Client): void {
   const { connectionManager: manager } = client;
   client.close();

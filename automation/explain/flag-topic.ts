@@ -179,8 +179,8 @@ export function flagChanges(
 ): { added: string[]; gone: string[] } {
   const has = (tag: string, name: string): boolean =>
     [...(flagRow(role, name)?.ranges ?? [])].some((range) => inRange(tag, range));
-  // If a removed flag reappears in a later version, appends that version to its name. A flag that was
-  // backported to an old release line may be missing from the first releases of the next line.
+  // Adds a note such as "(back in 1.5.0)" if a removed flag reappears in a later version. This happens when a flag
+  // was backported to an old release line but is missing from the first releases of the next line.
   const withReturn = (name: string): string => {
     const [back] = flagRow(role, name)?.ranges.find(([first]) => !atLeast(version, first)) ?? [];
     return back === undefined ? name : `${name} (back in ${back})`;

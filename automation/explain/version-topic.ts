@@ -25,8 +25,8 @@ import type { Fact, Subject, Topic } from "./topic";
 const tags = allVersions().map(({ tag }) => tag);
 
 /**
- * `explain` topics for Mesos versions: `1.8.0`, `v1.8.0-rc3`, `1.8` (the newest of that line), `master`, or a
- * tagged commit. `1.5.3..1.6.1` lists the changes between two versions.
+ * `explain` topics for Mesos versions. A version can be given as `1.8.0`, `v1.8.0-rc3`, `1.8` (the newest 1.8.x),
+ * `master`, or a tagged commit. A range such as `1.5.3..1.6.1` lists the changes between two versions.
  */
 export const versionSubject: Subject = {
   kind: "version",
@@ -122,7 +122,7 @@ function titleOf({ tag, kind, reports }: MesosVersion): string {
   }
 }
 
-/** Returns the previous release: the preceding patch release, or else the newest older release. */
+/** Returns the previous patch release. If there is none, returns the newest release of an earlier line. */
 function predecessor(tag: string): string | undefined {
   const release = tag.replace(/-rc\d+$/, "");
   return tags.findLast((one) => one !== tag && !one.includes("-rc") && one !== release && atLeast(tag, one));

@@ -64,8 +64,8 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
       ]);
       for (const { check } of seen) for (const plan of check.plans) say(plan);
       const inputs = reservePorts(spec, seen);
-      // Do not test traffic to hosts that already run the cluster, because their firewall rules do not admit
-      // new hosts yet.
+      // Do not test connections to hosts that are already part of the cluster, because their firewalls do not yet
+      // accept traffic from newly added hosts.
       const alreadyRunning = seen.filter(({ containers }) =>
         containers.some(({ cluster }) => cluster === spec.name),
       );
@@ -145,8 +145,8 @@ async function inspectHost(
     survey(link),
     checkHost(link, spec),
     mountProblems(link, spec, { roles }),
-    // Check that Pulumi can log in too. Pulumi has its own SSH client, which may not support all the features
-    // that the ssh command used.
+    // Check that Pulumi can log in too. Pulumi has its own SSH client, which supports fewer features than the ssh
+    // command.
     remoteShell(link.host),
   ]);
   const check = { ...lacks, problems: [...lacks.problems, ...unmounted] };
@@ -157,8 +157,8 @@ async function inspectHost(
     return [];
   });
   const ip = privateAddress ?? (await addressOf(link));
-  // If the cluster needs cgroup v1, assume that the host will have it. A cgroup v2 host is either rebooted into
-  // cgroup v1 or rejected.
+  // If the cluster needs cgroup v1, treat the host as a cgroup v1 host. This is safe, because a cgroup v2 host will
+  // either be rebooted with cgroup v1 or be rejected.
   const cgroupV2 = found.cgroupV2 && !hostNeeds(spec).cgroupV1;
   const host = { name, roles, ip, login: link.host.login, cgroupV2, hostsFile: found.hostsFile };
   return { link, host, survey: found, check, containers };

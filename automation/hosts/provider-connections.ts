@@ -38,7 +38,7 @@ export async function connections(plan: ClusterPlan): Promise<Record<string, Hos
  */
 export function sshConnection(login: SshLogin, cluster: string): HostConnection {
   const { user, address, port } = login;
-  // ssh does not create the folder for its socket.
+  // Create the folder for the control socket, because ssh does not create it.
   mkdirSync(path.dirname(controlPath(login, cluster)), { recursive: true, mode: 0o700 });
   return { engine: `ssh://${user}@${address}:${port}`, sshOptions: providerOptions(login, cluster), login };
 }

@@ -51,8 +51,8 @@ function defaultKeyFiles(): string[] {
 }
 
 /**
- * Looks up the host's key in known_hosts, even if the host names there are hashed. An ssh-rsa key is used only
- * as a last resort. It makes the provider request the ssh-rsa algorithm, which OpenSSH 8.8 and later reject
+ * Looks up the host's key in known_hosts, even if the host names there are hashed. An ssh-rsa key is used only as a
+ * last resort, because it makes the provider request an algorithm that OpenSSH 8.8 and later reject
  * (pulumi/pulumi-command provider/pkg/provider/remote/connection.go).
  */
 async function knownKey(host: Reachable): Promise<string> {

@@ -76,7 +76,7 @@ export function listeningPorts(tables: string): ReadonlySet<number> {
   const ports = new Set<number>();
   let udp = false;
   for (const line of tables.split("\n")) {
-    // The TCP tables come before the UDP tables, and only the UDP header has a `drops` column.
+    // Detect the start of the UDP tables by their `drops` column, which the TCP tables before them do not have.
     if (line.includes("local_address")) udp = line.includes("drops");
     const [, local = "", remote = "", state = ""] = line.trim().split(/\s+/);
     const port = Number.parseInt(local.split(":")[1] ?? "", 16);

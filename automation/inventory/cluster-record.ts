@@ -29,8 +29,8 @@ export interface ClusterRecord {
   /** The new expiry as an ISO time, if the user has extended the cluster's lifetime. */
   readonly extended: string | undefined;
   /**
-   * The name of the stack that owns this cluster's machines. Undefined if the cluster runs on the user's
-   * machines or creates its own.
+   * The name of the separate stack that owns this cluster's machines. Undefined if the cluster runs on the user's
+   * machines or creates the machines itself.
    */
   readonly hostsFrom: string | undefined;
   /** The arguments of the `up` command that created the cluster. Absent if it was created in another way. */

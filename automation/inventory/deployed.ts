@@ -91,7 +91,8 @@ export function reconcile(state: StackState | undefined, record: RecordedPlan | 
   const found = planIn(state?.resources ?? []);
   const checked = checkState(state ?? {}, found);
   const inState = typeof found === "object" ? found : undefined;
-  // Fall back to comparing the plans, because earlier releases did not record whether an update finished.
+  // Records from earlier releases do not say whether the update finished. In that case, assume that it finished if
+  // the record and the stack's state contain the same plan.
   const reachedState = record !== undefined && (record.applied ?? same(record.plan, inState));
   const attempted = reachedState ? undefined : record?.plan;
   const isAhead = attempted !== undefined && inState !== undefined && checked.doubts.length === 0;
@@ -113,7 +114,8 @@ async function readStores(name: string, source: Source): Promise<Stored> {
   try {
     return reconcile(await stateOfCli(name), recordedPlan(name));
   } catch {
-    // Do not throw here. The update or preview that follows fails too, and reports Pulumi's own error.
+    // Do not throw here, because the subsequent update or preview will also fail and will report Pulumi's own
+    // error.
     return { ...reconcile(undefined, recordedPlan(name)), doubts: ["the stack's state cannot be read"] };
   }
 }

@@ -108,8 +108,8 @@ export async function removeLeftovers(
 }
 
 /**
- * Removes one Docker object. If a removal is already in progress, waits for it to finish. This can happen
- * because the engine completes a request even after the client has exited.
+ * Removes one Docker object, or waits if the engine is already removing it. An earlier removal may still be in
+ * progress, because the engine completes a request even after the client has exited.
  */
 async function removeOne(kind: Leftover["kind"], name: string, engine: string | undefined): Promise<void> {
   const started = performance.now();
@@ -164,7 +164,10 @@ export interface LabelledCluster {
   readonly name: string;
   readonly run: string;
   readonly cell: string;
-  /** The process that created the cluster and will remove it. Undefined if the user has to remove it. */
+  /**
+   * The process that created the cluster and will remove it. Undefined if the user must remove the cluster
+   * manually.
+   */
   readonly owner: string | undefined;
   /** The latest expiry among the cluster's objects, as an ISO time. */
   readonly expires: string | undefined;

@@ -19,7 +19,7 @@ export interface KnownCluster {
   readonly mesos: string;
   /** Whether the cluster runs real Mesos or the simulator. Undefined if unknown. */
   readonly kind?: MesosKind | undefined;
-  /** The process that will remove the cluster. Undefined if the user has to remove it. */
+  /** The process that will remove the cluster. Undefined if the user must remove the cluster manually. */
   readonly owner: string | undefined;
   readonly kept: boolean;
   /** Whether a user has extended the cluster's lifetime, so that it outlives the process that created it. */

@@ -55,8 +55,8 @@ export async function extendCluster(name: string, wished: string): Promise<strin
       `Google deletes the machines of ${name} at ${end}, and this cannot be changed\nchoose an earlier time, or create a cluster with a longer target.ttl`,
     );
   }
-  // Also extend the lifetime of the cloud machines that host the cluster. Otherwise the machines, and therefore
-  // the cluster, would be deleted after the run that created them ends.
+  // Also extend the lifetime of the cloud machines that host the cluster. Otherwise, the machines would be deleted
+  // when their run ends, and the cluster would be lost with them.
   const machines = readRecord(name)?.hostsFrom;
   if (machines !== undefined && readRecord(machines) !== undefined) await extendCluster(machines, wished);
   const expires = extendedExpiry(cluster.expires, wished);
@@ -74,7 +74,8 @@ function machinesExpiry(name: string): string | undefined {
   const stack = readRecord(name)?.hostsFrom ?? name;
   const record = readRecord(stack);
   if (isPool(record)) return record?.ownership.expires;
-  // Use the hosts in the plan, because the record also lists hosts that the cluster no longer uses.
+  // Consider only the hosts in the current plan, because the local record also lists hosts that the cluster no
+  // longer uses.
   const hosts = new Set(localPlan(stack)?.hosts.map(({ key }) => key));
   return recordedHosts(stack)
     .filter(({ key }) => hosts.has(key))

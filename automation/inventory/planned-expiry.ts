@@ -5,8 +5,8 @@ import { ownState } from "../pulumi/program-state";
 import { clusterExpiry } from "./expiry";
 
 /**
- * Returns when a stack's cluster expires. An existing cluster keeps its original expiry, because the program
- * runs on every `up` and a new timestamp would replace the containers.
+ * Returns the expiry time of a stack's cluster. An existing cluster keeps its original expiry. Otherwise, every
+ * `up` would compute a new timestamp and cause Pulumi to replace the containers.
  */
 export async function plannedExpiry(
   spec: Pick<ClusterSpec, "name" | "ttl" | "target">,
@@ -24,8 +24,8 @@ async function onThisEngine(name: string): Promise<Existing> {
 }
 
 /**
- * Reads a remote cluster's expiry from Pulumi's state, because the cluster's hosts may be unknown or
- * unreachable. The state contains the volume labels even if the cluster's first update failed.
+ * Reads a remote cluster's expiry from Pulumi's state, because the cluster's hosts may be unknown or unreachable.
+ * The expiry is taken from the volume labels, which are in the state even if the cluster's first update failed.
  */
 async function onHosts(name: string): Promise<Existing> {
   const labels = (await ownState())

@@ -11,8 +11,8 @@ export async function resourceHistory(
 }
 
 /**
- * Release 0.1 created resources without a name prefix. Returns whether this cluster may adopt those resources.
- * Only one cluster can adopt them, and it must have existed before this update.
+ * Whether this cluster may adopt the resources that release 0.1 created without a name prefix. Only one cluster can
+ * adopt them, and that cluster must have existed before this update.
  */
 export function adoptsUnprefixed(state: readonly OwnResource[], cluster: string): boolean {
   const owners = state
@@ -22,8 +22,8 @@ export function adoptsUnprefixed(state: readonly OwnResource[], cluster: string)
 }
 
 /**
- * Whether the cluster already exists with a Docker provider that it created itself. That matters because
- * Pulumi replaces every resource whose provider changes.
+ * Whether the cluster already exists and uses a Docker provider that it created itself. Such a cluster must keep
+ * that provider, because Pulumi replaces every resource whose provider changes.
  */
 export function hasOwnProvider(state: readonly OwnResource[], cluster: string): boolean {
   return state.some(({ urn, type }) => {

@@ -96,8 +96,8 @@ export function isBusy(state: WarmState): boolean {
 }
 
 /**
- * The reason why a process has locked a warm cluster. A test may take hours, while a reset or removal
- * finishes quickly.
+ * The reason why a process has locked a warm cluster. It indicates how long the lock will be held: a test may take
+ * hours, while a reset or removal finishes quickly.
  */
 export type ClaimWork = "test" | "reset" | "removal";
 

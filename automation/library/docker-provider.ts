@@ -38,9 +38,9 @@ export function withDockerProvider(args: MesosClusterArgs, cluster: pulumi.Resou
 }
 
 /**
- * Checks that the provider uses the same engine as the docker client, which builds the images and probes
- * readiness. Comparing addresses is unreliable, so this compares the random id of each engine's built-in
- * `none` network.
+ * Checks that the provider uses the same engine as the docker client, because the client builds the images and
+ * checks readiness. Engine addresses cannot be compared reliably, so this function compares the random id of each
+ * engine's built-in `none` network.
  */
 async function requireSameEngine(provider: docker.Provider): Promise<void> {
   const [[ours], theirs] = await Promise.all([

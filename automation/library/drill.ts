@@ -36,7 +36,8 @@ export class DrillError extends Error {
 }
 
 /**
- * Runs a drill for the library API. It rejects if a recovery check fails, so that a test cannot overlook the failure.
+ * Runs a drill for the library API. The promise rejects if a recovery check fails, so that a test cannot overlook
+ * the failure.
  */
 export async function drillInProgram(
   { spec, plan }: PreparedCluster,

@@ -16,9 +16,9 @@ import { specOf } from "./settings-spec";
 type ArgumentKey = keyof MesosClusterArgs | keyof MesosClusterSettings;
 
 /**
- * The type of a cluster's property: the plain `Prepared` type if the cluster was created from a plan, and an
- * output if it was created from settings. The simpler condition `"plan" extends Keys` would make clusters
- * with different argument keys unassignable to each other.
+ * The type of a cluster's property. It is the plain `Prepared` type if the cluster was created from a plan, and a
+ * Pulumi output if it was created from settings. We avoid the simpler condition `"plan" extends Keys`, because
+ * clusters with different argument keys could then not be assigned to each other.
  */
 type Known<Keys extends ArgumentKey, Prepared, Value = Prepared> =
   Required<Record<Keys, unknown>> extends { plan: unknown } ? Prepared : pulumi.Output<Value>;
@@ -94,8 +94,8 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
       return;
     }
 
-    // Planning needs resolved settings and reachable hosts, so wait for the URN, which resolves once
-    // everything in `dependsOn` exists.
+    // The cluster cannot be planned until its settings are resolved and its hosts are reachable. Wait for the URN
+    // too, because it resolves only after everything in `dependsOn` exists.
     const settings = withPoolHosts(given, pool);
     let result: Declared | undefined;
     const known = pulumi.unsecret(pulumi.output<unknown>([settings, idsOf(options?.dependsOn), this.urn]));
@@ -112,8 +112,8 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
   }
 
   /**
-   * Pulumi awaits this method before listing the component's children, which it does when another resource
-   * depends on the component.
+   * When another resource depends on this component, Pulumi awaits this method before it lists the component's
+   * children.
    */
   protected override async initialize(): Promise<void> {
     // Yield first, because the base class calls this method before our constructor has run.

@@ -8,9 +8,9 @@ import { keyFile } from "../hosts/hosts-of-stack";
 import { resolveInputs } from "./inputs";
 
 /**
- * Builds the default name of a cluster or host pool, such as `ci-3f9a2c1`. As with Pulumi's auto-naming, the
- * suffix lets two stacks of one program share a Docker engine. The suffix is a hash, because the name is needed
- * before any resource exists that could store a random value.
+ * Builds the default name of a cluster or host pool, such as `ci-3f9a2c1`. As with Pulumi's auto-naming, the suffix
+ * lets two stacks of one program share a Docker engine. The suffix is a hash rather than a random value, because no
+ * resource exists yet in which a random value could be stored.
  */
 export function physicalName(resource: string): string {
   const hash = createHash("sha256").update(

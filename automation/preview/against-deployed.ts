@@ -46,7 +46,7 @@ interface Asked {
  * Compares a config with the plan stored in the cluster's stack, and checks the result against Pulumi's own
  * preview.
  * @throws PreconditionError if Docker, Pulumi or an image is missing
- * @throws Error if Pulumi's preview disagrees with ours
+ * @throws Error if Pulumi's preview disagrees with our comparison
  */
 export async function againstDeployed(spec: ClusterSpec, asked: Asked): Promise<ClusterComparison> {
   const own = stackOf(asked.file) === undefined;
@@ -89,8 +89,9 @@ async function ownershipInProject(
 }
 
 /**
- * Adds the changes that only Pulumi's preview can see.
- * @throws Error if the two previews disagree, because one of them would then mislead the user
+ * Returns the additional changes that only Pulumi's preview can detect.
+ * @throws Error if Pulumi's preview contradicts the operations that mesos-matrix predicted, because the user would
+ * otherwise be misled
  */
 async function explainRest(
   operations: readonly ResourceOperation[],
@@ -99,7 +100,7 @@ async function explainRest(
   plan: ClusterPlan,
 ): Promise<readonly Change[]> {
   const after = plan.containers.map((container) => ({ ...container, key: logicalName(plan, container) }));
-  // Skip machines that the stack has yet to create, because they have no address.
+  // Skip machines that have not been created yet, because they have no address.
   const hosts = located(plan).hosts.filter((host) => host.kind === "local" || host.login.address !== "");
   const running = await statesOf(hosts, after);
   const { more, disagreements } = compare(operations, pulumi, { after, unknown, running });

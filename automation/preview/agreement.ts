@@ -3,11 +3,11 @@ import type { ContainerPlan } from "../../plan/types";
 import type { PulumiOperation } from "./pulumi";
 import { idOf } from "../inventory/resource-ids";
 
-/** The result of comparing our preview with Pulumi's. */
+/** The result of comparing mesos-matrix's preview with Pulumi's preview. */
 export interface Agreement {
   /** Changes that only Pulumi can see: file contents, and manual changes to containers. */
   readonly more: readonly Change[];
-  /** The operations on which the two previews disagree. This should always be empty. */
+  /** The operations on which mesos-matrix's preview and Pulumi's preview disagree. This should always be empty. */
   readonly disagreements: readonly string[];
 }
 
@@ -20,7 +20,7 @@ export interface Circumstances {
   readonly running: ReadonlyMap<string, string>;
 }
 
-/** Compares our predicted operations with Pulumi's. */
+/** Compares the operations that mesos-matrix predicted with the operations in Pulumi's preview. */
 export function compare(
   explained: readonly ResourceOperation[],
   pulumi: readonly PulumiOperation[],

@@ -35,10 +35,10 @@ export interface PreviewRequest {
 const deployed = "deployed";
 
 /**
- * Reports what a config would change, compared with the deployed cluster, a git revision or another file.
- * Nothing is modified. Problems in the config are included in the report.
+ * Reports what a config would change, compared with the deployed cluster, a git revision or another file. Nothing
+ * is modified. Problems in the config are included in the report.
  * @throws PreconditionError if a prerequisite is missing
- * @throws Error if Pulumi's own preview disagrees
+ * @throws Error if Pulumi's own preview contradicts the report
  */
 export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;
@@ -111,7 +111,8 @@ interface Earlier {
 }
 
 /**
- * Loads the baseline config: the file named by `against` if it exists, or else `file` at that git revision.
+ * Loads the config to compare with. If `against` is an existing file, that file is loaded. Otherwise, `against` is
+ * treated as a git revision, and `file` is read from that revision.
  */
 async function earlierFile(against: string, file: string): Promise<Earlier> {
   const isFile = existsSync(against);

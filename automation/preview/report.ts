@@ -13,7 +13,7 @@ export interface PreviewReport {
   readonly subject: string;
   /** The baseline: `what is deployed`, `main (1a2b3c4)`, or a file. */
   readonly against: string;
-  /** Reasons why the baseline is only partly known. */
+  /** Reasons why the previous state of the cluster could not be fully determined. */
   readonly doubts: readonly string[];
   /** The formatted config problems. If there are any, the report lists no changes. */
   readonly problems: readonly string[];
@@ -31,7 +31,7 @@ export interface ClusterPreview {
   readonly steps: readonly string[];
   /** The risks that the changes carry, such as losing tasks or data. They are ordered as in mesos/dangers.ts. */
   readonly dangers: readonly (Danger & { readonly confirmed: boolean })[];
-  /** The findings of the compatibility rules for the cluster after the change. */
+  /** The results of checking the changed cluster against the compatibility rules. */
   readonly notes: readonly RuleNote[];
   /** Other notes, such as flags that some nodes do not receive. */
   readonly remarks: readonly string[];
@@ -47,8 +47,8 @@ export interface MatrixPreview {
 }
 
 /**
- * A matrix cell that was added, removed or changed. A different result from the compatibility rules also counts
- * as a change.
+ * A matrix cell that was added, removed or changed. A cell also counts as changed if the compatibility rules now
+ * give a different result for it.
  */
 export interface CellChange {
   readonly cell: string;

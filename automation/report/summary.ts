@@ -99,8 +99,8 @@ export const noFramework = "no framework registered with Mesos while the test ra
 export const allSkipped = "every test was skipped";
 
 /**
- * Builds the warnings for cells in which no framework registered. A test that cannot find its cluster may
- * still pass, for example by skipping its cases.
+ * Builds a warning about cells in which no framework registered. The warning is needed because a test that cannot
+ * find its cluster may still pass, for example by skipping all of its cases.
  */
 function unused(cells: readonly CellResult[]): string[] {
   const idle = cells.filter(

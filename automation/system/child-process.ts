@@ -6,8 +6,8 @@ import { OutputFile } from "./output-file";
 import { Redactor } from "../../engine/redact";
 
 /**
- * The name of an environment variable. Its value lists the variables that mesos-matrix sets for Pulumi, so that
- * they can be removed from a test's environment.
+ * The name of the environment variable that lists the variables that mesos-matrix sets for Pulumi. The list is used
+ * to remove those variables from a test's environment.
  */
 export const ownVariables = "MESOS_MATRIX_OWN_ENV";
 
@@ -48,8 +48,8 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
   const { child } = startProgram(program, args, {
     env: { ...withoutOwnVariables(), ...options.env },
     stdio: captured ? ["ignore", "pipe", "pipe"] : "inherit",
-    // Use a separate process group, so that the command's children can be killed too. A command that inherits
-    // the terminal stays in the terminal's group.
+    // Use a separate process group, so that the command's children can be killed too. The exception is a command
+    // that inherits the terminal, which stays in the terminal's process group.
     detached: captured,
   });
   let timedOut = false;
@@ -142,7 +142,7 @@ function signalGroup(pid: number | undefined, signal: NodeJS.Signals, group: boo
   try {
     process.kill(group ? -pid : pid, signal);
   } catch {
-    // The process group has already exited.
+    // Ignore the error, because it means that the process group has already exited.
   }
 }
 

@@ -13,9 +13,9 @@ export interface LeftoverProcess {
 }
 
 /**
- * Finds a cluster's surviving worker and its descendants, such as plugins of a killed Pulumi or daemons
- * started by a test. Processes are matched by their environment, which also finds those that left their
- * process group. Works only on Linux.
+ * Finds a cluster's worker process and its descendants, if they are still running. Examples are plugins left by a
+ * killed Pulumi process and daemons started by a test. Processes are matched by their environment, so they are
+ * found even if they have left their process group. Works only on Linux.
  */
 export function leftoverProcessesOf(cluster: string): LeftoverProcess[] {
   const marker = `${workerVariable}=${cluster}`;
@@ -35,7 +35,7 @@ export function endLeftoverProcesses(cluster: string): void {
     try {
       process.kill(pid, "SIGKILL");
     } catch {
-      // The process has already exited.
+      // Ignore the error, because it means that the process has already exited.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** A bounded buffer of the most recent items, since a test may print millions of lines. */
+/** A buffer that keeps only the most recent items. Its size is limited because a test may print millions of lines. */
 export class Newest<T> {
   #items: T[] = [];
   #count = 0;

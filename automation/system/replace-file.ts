@@ -1,6 +1,6 @@
 import { renameSync, writeFileSync } from "node:fs";
 
-/** Writes a file atomically, so that neither a concurrent reader nor a crash sees it half written. */
+/** Writes a file atomically, so that it is never half written, even during a concurrent read or after a crash. */
 export function replaceFile(file: string, text: string): void {
   const draft = `${file}.${process.pid}`;
   writeFileSync(draft, text);

@@ -4,8 +4,8 @@ import { isIPv4 } from "node:net";
 import type { UsedRange } from "../../plan/subnet-choice";
 
 /**
- * Lists this machine's IPv4 routes from all routing tables, and its name servers. A cluster's subnet must not
- * shadow any of them.
+ * Lists this machine's IPv4 routes (from all routing tables) and the addresses of its name servers. A cluster's
+ * subnet must not overlap any of them.
  */
 export function machineRanges(): UsedRange[] {
   const servers = getServers().filter((address) => isIPv4(address));
@@ -16,14 +16,15 @@ export function machineRanges(): UsedRange[] {
 }
 
 /**
- * Reads all routing tables from /proc/net/fib_trie. /proc/net/route has only the main table, and `ip` may not
- * be installed.
+ * Reads all routing tables from /proc/net/fib_trie. The alternatives are unsuitable: /proc/net/route has only the
+ * main table, and `ip` may not be installed.
  */
 function routingTables(): string {
   try {
     return readFileSync("/proc/net/fib_trie", "utf8");
   } catch {
-    // The file is missing on systems other than Linux, where Docker runs in a virtual machine with its own routes.
+    // The file exists only on Linux. On other systems the routes do not matter, because Docker runs in a virtual
+    // machine that has its own routes.
     return "";
   }
 }

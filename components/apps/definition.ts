@@ -25,8 +25,8 @@ export function groupIds(definition: JsonObject, parent = "/"): string[] {
 }
 
 /**
- * Builds the PUT body for an app or a group. The plan itself keeps the definition as the user wrote it, so that
- * existing stacks see no change.
+ * Builds the PUT body for an app or a group. The definition is adjusted here rather than in the plan, so that
+ * existing stacks do not show a change.
  */
 export function requestBody(definition: JsonObject): JsonObject {
   return isGroup(definition) ? groupBody(definition) : withTextValues(definition);

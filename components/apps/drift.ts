@@ -70,9 +70,9 @@ function isEmpty(value: Value): boolean {
 }
 
 /**
- * Whether a deployed app has the same dependencies as its definition. Depending on the release and the endpoint,
- * Marathon leaves a relative id as it is, or resolves it against the app or the app's group, so any of these forms
- * counts as a match.
+ * Whether a deployed app has the same dependencies as its definition. Marathon may return a relative id unchanged,
+ * resolved against the app, or resolved against the app's group, depending on the release and the endpoint. All
+ * three forms count as a match.
  */
 function hasSameDependencies(shown: JsonObject, given: JsonObject): boolean {
   const ids = ({ dependencies }: JsonObject): string[] =>

@@ -33,8 +33,8 @@ export interface AppState {
 }
 
 /**
- * How long tasks without health checks must stay up, in milliseconds. Even a program that fails immediately is briefly
- * reported as running.
+ * How long tasks without health checks must stay up, in milliseconds. The wait is needed because even a program
+ * that fails immediately is briefly reported as running.
  */
 const steadyFor = 1500;
 
@@ -70,7 +70,8 @@ export function stateOf(id: string, app: ShownApp, queued?: QueueEntry): AppStat
   const good = isChecked ? tasksHealthy : tasksRunning;
   const healthy = good === instances && tasksRunning === instances && deployments.length === 0;
   const verb = isChecked ? "are healthy" : "run";
-  // Marathon's task counts include old tasks that a deployment is about to replace.
+  // Count only the tasks of the current definition. Marathon's own counts include old tasks that a deployment is
+  // about to replace.
   const changed = app.versionInfo?.lastConfigChangeAt ?? "";
   const current = tasks.filter(({ version = changed }) => version >= changed);
   const old = tasks.length - current.length;

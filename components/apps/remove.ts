@@ -22,8 +22,8 @@ export async function deleteApp(client: AppClient, app: AppPlan, say: (line: str
 }
 
 /**
- * Removes a group's apps and subgroups that are no longer in the config file. A PUT request does not remove them if the
- * group's definition omits the `apps` or `groups` list.
+ * Removes a group's apps and subgroups that are no longer in the config file. They must be removed explicitly,
+ * because a PUT request leaves them in place if the group's definition omits the `apps` or `groups` list.
  */
 export async function removeStrays(
   client: AppClient,
@@ -84,8 +84,8 @@ async function remove(
 }
 
 /**
- * Removes empty parent groups. Marathon keeps a group after its last app is deleted, and would then refuse a new app
- * with the group's id.
+ * Removes empty parent groups. Marathon keeps a group after its last app is deleted, and the leftover group would
+ * prevent a new app from using the same id.
  */
 async function removeEmptyGroups(client: AppClient, id: string): Promise<void> {
   if (id === "/") return;

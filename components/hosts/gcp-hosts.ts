@@ -106,8 +106,8 @@ export class GcpHosts extends pulumi.ComponentResource {
       this,
     );
     const address = made.networkInterfaces.apply((all) => all[0]?.accessConfigs?.[0]?.natIp ?? "");
-    // Check first that the SSH port is reachable. The login below cannot tell a firewall that drops packets from a
-    // machine that is still installing, and would keep trying for 45 minutes.
+    // Check that the SSH port is reachable before logging in. If a firewall dropped the packets, the login would
+    // assume that the machine was still being set up and would keep retrying for 45 minutes.
     const reachable = new command.local.Command(
       names.name(COMMAND.reachable(machine.key)),
       {
@@ -167,7 +167,10 @@ interface MachineBase {
   readonly account: Account;
 }
 
-/** The number of login attempts. At 5 s apart, they give a machine 15 minutes to boot, install packages and reboot. */
+/**
+ * The number of login attempts. With 5 s between attempts, a machine has 15 minutes to boot, install packages and
+ * reboot.
+ */
 const prepareAttempts = 180;
 
 function sshKey(key: string, names: ChildNames, parent: pulumi.Resource): PrivateKey {

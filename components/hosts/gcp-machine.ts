@@ -61,11 +61,12 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
       parent,
       deleteBeforeReplace: true,
       additionalSecretOutputs: ["metadata"],
-      // Ignore changes to the disk's labels, because they cannot be updated. Only the machine gets the new labels.
+      // Ignore changes to the disk's labels, because they cannot be updated. New labels are therefore applied to
+      // the machine but not to its disk.
       ignoreChanges: ["bootDisk.initializeParams.labels"],
-      // Replace the machine instead of updating it in place. Changing the machine type would stop the machine and give
-      // it a new address. A disk cannot shrink, and after it grows, its file system is not extended until the next
-      // boot.
+      // Replace the machine if its type or disk size changes, because an in-place update does not work well.
+      // Changing the type would stop the machine and give it a new address. A disk cannot shrink, and the file
+      // system on an enlarged disk is not extended until the next boot.
       replaceOnChanges: ["machineType", "bootDisk.initializeParams.size"],
     }),
   );

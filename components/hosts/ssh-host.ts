@@ -68,7 +68,7 @@ export class SshHost extends pulumi.ComponentResource {
         create,
         stdin: script([name], variables),
         ...(undo === undefined ? {} : { delete: undo }),
-        // Do not pass the script's previous output to it as environment variables when it reruns.
+        // When the script reruns, do not pass its previous output in environment variables.
         addPreviousOutputInEnv: false,
       },
       {

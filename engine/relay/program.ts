@@ -1,6 +1,6 @@
-// The relay program, which runs in a container on a cluster's network. It speaks HTTP/2 on stdin and stdout to
-// multiplex many flow-controlled connections over the single stream that `docker run` provides. It listens on no port.
-// Its compiled text is passed to `node --eval`, so it may import only Node's own modules.
+// The relay program, which runs in a container on a cluster's network. It does not listen on any port. Instead, it
+// speaks HTTP/2 on stdin and stdout, so that many connections can share that one stream with flow control. It may
+// import only Node's built-in modules, because its compiled text is passed to `node --eval`.
 import { createSocket } from "node:dgram";
 import { constants, performServerHandshake, type ServerHttp2Stream } from "node:http2";
 import { connect } from "node:net";

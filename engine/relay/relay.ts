@@ -24,7 +24,10 @@ export interface ClusterNetwork {
 const connectionWindow = 2 ** 24;
 const startSeconds = 60;
 const stopSeconds = 20;
-/** How many IP addresses to try, because another process's relay may have picked the same address. */
+/**
+ * How many IP addresses to try for the relay container. Retries are needed because another process may pick the
+ * same address for its relay.
+ */
 const addressTries = 5;
 
 /** The id of a relay image, if the engine has one. */

@@ -3,9 +3,9 @@ import type { SshLink } from "./link";
 const answerSeconds = 2;
 
 /**
- * A script that exchanges one datagram through bash's /dev/udp, because sshd does not forward UDP. Each write is one
- * datagram, so `dd` buffers the output of printf, which would otherwise flush at every newline. The arguments are the
- * address, the port, the datagram as a printf format, and the datagram's length.
+ * A script that exchanges one datagram through bash's /dev/udp, because sshd does not forward UDP. The output of
+ * printf is buffered with `dd`, because each write becomes a separate datagram and printf flushes at every newline.
+ * The arguments are the address, the port, the datagram as a printf format, and the datagram's length.
  */
 const program = [
   'exec 3<>"/dev/udp/$1/$2"',

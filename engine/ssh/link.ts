@@ -36,8 +36,8 @@ export class SshLink {
       ...["-oStreamLocalBindUnlink=yes", "-L", `${path.join(folder, "docker")}:${engineSocket}`],
       ...sshOptions(host.login),
       ...sshDestination(host.login),
-      // Run `cat` on the host. When it echoes our input, we know that the login succeeded. It exits when this process
-      // exits.
+      // Run `cat` on the host to confirm the login: it has succeeded once `cat` echoes our input. `cat` then keeps
+      // running until this process exits.
       "cat",
     ];
     const { child } = startProgram("ssh", args, { stdio: "pipe", detached: true });
@@ -48,7 +48,7 @@ export class SshLink {
       await link.close();
       throw error;
     }
-    // An idle connection must not keep the process alive.
+    // Unreference the ssh process, so that an idle connection does not keep this process alive.
     child.unref();
     for (const stream of [child.stdin, child.stdout, child.stderr])
       (stream as unknown as { unref(): void }).unref();

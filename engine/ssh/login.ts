@@ -27,8 +27,8 @@ export function sshOptions(login: SshLogin): string[] {
 }
 
 /**
- * Formats an ssh option whose value is a path. Spaces and `%` are escaped, because ssh treats them specially. Other
- * paths are left unquoted, so that they match the values stored in existing stacks.
+ * Formats an ssh option whose value is a path. Spaces and `%` are escaped, because ssh treats them specially. Paths
+ * without these characters are left unquoted, so that they still match the values stored in existing stacks.
  */
 export function pathOption(name: string, file: string): string {
   const escaped = file.replaceAll("%", "%%");
@@ -36,8 +36,8 @@ export function pathOption(name: string, file: string): string {
 }
 
 /**
- * Returns the ssh arguments for a private key. `-i` cannot take a path that contains `%`, because it checks that the
- * file exists before it expands `%`.
+ * Returns the ssh arguments for a private key. `-i` cannot be used if the path contains `%`, because ssh checks
+ * that the file exists before it expands the `%` escapes.
  */
 function identityOption(file: string): string[] {
   return file.includes("%") ? [pathOption("IdentityFile", file)] : ["-i", file];

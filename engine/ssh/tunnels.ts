@@ -3,8 +3,8 @@ import type { TunnelOpener } from "../tunnel-opener";
 import { HostError, type SshLink } from "./link";
 
 /**
- * How many local ports to try. We have to choose the port, because ssh does not report a port that it chooses itself.
- * Another process may take our port before ssh binds it.
+ * How many local ports to try. Retries are needed because another process may take the chosen port before ssh binds
+ * it. We cannot let ssh choose the port, because it would not report its choice.
  */
 const tries = 5;
 

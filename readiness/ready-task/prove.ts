@@ -42,7 +42,10 @@ type AgentFramework = { readonly name: string } & Readonly<
 
 const stderrLines = 8;
 
-/** Runs the command `true` as a task on every agent, once per containerizer. All other checks must have passed. */
+/**
+ * Runs the command `true` as a task on every agent, once per containerizer. Call this only after all other
+ * readiness checks have passed.
+ */
 export async function proveByTasks(
   seen: readonly NodeObservation[],
   links: HostLinks,

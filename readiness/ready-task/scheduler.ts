@@ -42,8 +42,9 @@ const path = "/api/v1/scheduler";
 const callMilliseconds = 10_000;
 
 /**
- * Subscribes a framework. It has no failover timeout, so Mesos also removes it if this process dies.
- * @throws Error if the master refuses it
+ * Subscribes a framework to the master. The framework has no failover timeout, so Mesos removes it automatically if
+ * this process dies.
+ * @throws Error if the master rejects the subscription
  */
 export async function subscribe(
   master: Asked,

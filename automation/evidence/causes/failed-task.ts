@@ -8,20 +8,20 @@ const executorLine =
   /^\[mesos-[\w-]+\] |^[IWEF]\d{4} \d\d:\d\d:\d\d|^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) /;
 
 /**
- * Matches test output that reports an unexpected task failure. If the test prints nothing like this, the task
- * may have failed on purpose.
+ * Matches test output that reports an unexpected task failure. Such output is required as evidence, because a test
+ * may also make a task fail on purpose.
  */
 const unexpectedFailure = /\bTASK_(?:FAILED|LOST|GONE|ERROR)\b|\btask\b.*\b(?:failed|lost)\b/i;
 
 /**
- * Matches the task state that a test expected but did not get. In "expected A to be B", A is the actual
- * state.
+ * Matches the task state that a test expected but did not get. It does not match "expected A to be B", because in
+ * that phrase A is the actual state.
  */
 const wanted = /\b(?:expected|want|wanted)\W+TASK_[A-Z_]+\b(?!.* to )/gi;
 
 /**
- * Detects a test that failed because one of its tasks failed, which is the most common case. The task's
- * sandbox shows why.
+ * Detects the most common cause of a test failure: one of the test's tasks failed. The explanation comes from the
+ * output in the task's sandbox.
  */
 export const failedTask: Cause = {
   id: "failed-task",
@@ -29,7 +29,8 @@ export const failedTask: Cause = {
   source: "apache/mesos docs/task-state-reasons.md, docs/sandbox.md",
   find: ({ tasks, test }) => {
     const failed = tasks.filter(({ state }) => bad.includes(state));
-    // Prefer the failure message, since other output may mention the expected state.
+    // Search the test's failure message if there is one, because the rest of its output may mention task states
+    // that the test expected.
     const lines = failureMessageOf(test)?.split("\n") ?? (test?.lines ?? []).map(({ text }) => text);
     const isNamed = (task: TaskOutput): boolean =>
       [task.id, endOf(task)].some(

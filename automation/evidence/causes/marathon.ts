@@ -25,7 +25,10 @@ export const marathonRestarted: Cause = {
   },
 };
 
-/** Wraps a failure detector so that it ignores Marathon's restarts after a failover, which are normal. */
+/**
+ * Wraps a failure detector so that it ignores Marathon restarts that follow a failover, because such restarts are
+ * normal.
+ */
 export function despiteFailovers(cause: Cause): Cause {
   return { ...cause, find: (evidence) => cause.find(withoutFailovers(evidence)) };
 }

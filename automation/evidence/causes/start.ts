@@ -207,8 +207,8 @@ export const endCauses: readonly Cause[] = [
 const killers = "the test, the kernel (out of memory), or another user of Docker";
 
 /**
- * Whether the node was killed during the test but has since restarted. In that case, the test may have failed
- * for an unrelated reason.
+ * Whether the node was killed during the test but has since restarted. If so, the kill may be unrelated to the
+ * test's failure.
  */
 function isRunningAgain({ test, engine }: Evidence, { plan, fate }: NodeEvidence): boolean {
   const killed = engine.findLast(({ node, action }) => node === plan.key && action === "die");

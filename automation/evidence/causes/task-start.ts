@@ -11,8 +11,8 @@ interface Refusal {
 }
 
 /**
- * Patterns for the errors that an agent reports when it cannot start a task. The errors appear in the agent's
- * log and in the task's final status, which tests print.
+ * Patterns for the errors that an agent reports when it cannot start a task. The errors appear in the agent's log,
+ * and also in the test's output if the test prints the task's final status.
  */
 const refusals: readonly Refusal[] = [
   {

@@ -170,9 +170,9 @@ function missingEndpoint(evidence: Evidence): string | undefined {
 }
 
 /**
- * Finds the requests that received a 404. If the error message has no path, as with curl, the last URL that
- * appears before the error is used instead. That URL may come from the test's command line or from source code
- * in pytest's output.
+ * Finds the requests that received a 404. Some error messages, such as curl's, do not include the path, so the last
+ * URL before the error is used instead. That URL may come from the test's command line or from source code in
+ * pytest's output.
  */
 function notFoundRequests({ lines, command = [] }: Partial<TestEvidence> = {}): string[] {
   const texts = [command.join(" "), ...(lines ?? []).map(({ text }) => text)];
@@ -255,8 +255,8 @@ function otherRole(evidence: Evidence, framework: FrameworkState): string | unde
 }
 
 /**
- * Matches the output of a test that gave up waiting for a task. Declined offers alone prove nothing, because
- * an idle framework declines offers too.
+ * Matches the output of a test that gave up waiting for a task. This output is needed as evidence, because declined
+ * offers alone do not indicate a problem: an idle framework declines offers too.
  */
 const gaveUpWaiting = /time[d -]?out|deadline|\bwait(?:ed|ing)\b|\bin \d+ ?m?s\b|\boffers?\b|\bresources?\b/i;
 
@@ -317,8 +317,8 @@ const resourceSpellings = {
 };
 
 /**
- * Detects a misspelled resource name. Agents may offer resources of any name, so Mesos reports the typo only
- * as insufficient resources.
+ * Detects a misspelled resource name. Mesos allows resources to have any name, so it reports such a typo as
+ * insufficient resources rather than as an unknown name.
  */
 function misspeltResource(asked: string, offered: string): string | undefined {
   const namesIn = (text: string): string[] => text.split(";").flatMap((part) => /\w+/.exec(part)?.[0] ?? []);

@@ -4,8 +4,8 @@ import { firstLine, nodesWithRole, type Cause } from "./cause";
 const remedy = "send ACKNOWLEDGE for each update that has a uuid";
 
 /**
- * Detects missing acknowledgements. An agent sends a task's next status only after the framework has
- * acknowledged the previous one.
+ * Detects a framework that does not acknowledge status updates. Its tasks appear stuck, because an agent sends a
+ * task's next update only after the previous one has been acknowledged.
  */
 export const unacknowledged: Cause = {
   id: "unacknowledged",
@@ -30,8 +30,8 @@ export const unacknowledged: Cause = {
 const enoughSeconds = 3;
 
 /**
- * Detects a status update that was not acknowledged and has not been resent yet. Agents wait ten seconds before
- * resending, and many tests give up sooner.
+ * Detects a status update that was not acknowledged and has not been resent yet. This case is common, because many
+ * tests give up within the ten seconds that an agent waits before resending.
  */
 function neverAcknowledged(agents: readonly NodeEvidence[], evidence: Evidence): string | undefined {
   const { test } = evidence;

@@ -29,7 +29,7 @@ export const unknownField: Cause = {
       );
       if (found !== undefined)
         return `the test names ${found.name}, which Mesos ${version} does not have: it was added in ${found.ranges.at(-1)?.[0] ?? ""}`;
-      // Also check for enum values that this release defines but does not send yet.
+      // Also check for enum values that this Mesos release defines, but that only later releases actually send.
       const later = wireChanges().find(
         ({ since, fact }) => words.has(/ send (\w+)$/.exec(fact)?.[1] ?? "") && !atLeast(version, since),
       );

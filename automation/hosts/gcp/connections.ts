@@ -10,8 +10,8 @@ import { recordMadeHost } from "../../inventory/host-record";
 import { usableLogin } from "../logins";
 
 /**
- * Builds the connections to the machines that this stack creates. Resources that run on a machine are created
- * after it and deleted along with it.
+ * Builds the connections to the machines that this stack creates. Resources that use such a connection are created
+ * after the machine and are deleted along with it.
  */
 export function gcpConnections(cluster: string, made: GcpHosts): Record<string, HostConnection> {
   return Object.fromEntries(
@@ -43,8 +43,8 @@ export function gcpConnections(cluster: string, made: GcpHosts): Record<string, 
 }
 
 /**
- * Builds the ssh login for a machine. ssh needs the key in a private file, so the login contains only that
- * file's path.
+ * Builds the ssh login for a machine. The login contains the path of a key file rather than the key itself, because
+ * ssh reads keys only from private files.
  */
 function loginOf(
   cluster: string,

@@ -36,8 +36,8 @@ export async function declareMachines(
   const { GcpHosts: Hosts } = await import("../../../components/hosts/gcp-hosts.js");
   const plan = planGcp(name, target, await sshRanges(target), ownership, cgroupV1);
   await checkProject(plan, target, parent);
-  // Add an alias for the parentless URN that `prepareCluster` gives the machines. Without the alias, Pulumi
-  // would replace the machines if a program switched from `prepareCluster` to passing settings directly.
+  // `prepareCluster` declares the machines without a parent, so add an alias for that URN. Otherwise, Pulumi would
+  // replace the machines when a program switches from `prepareCluster` to passing settings directly.
   const options = parent === undefined ? {} : { parent, aliases: [{ parent: rootStackResource }] };
   return new Hosts(resource, { plan, adoptUnprefixed }, options);
 }

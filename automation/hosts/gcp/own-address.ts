@@ -3,7 +3,10 @@ import { isIPv4 } from "node:net";
 import { errorMessage } from "../../../engine/error-message";
 import { PreconditionError } from "../../../engine/precondition";
 
-/** Google's name server (ns1.google.com), and a DNS name whose TXT record returns the caller's public address. */
+/**
+ * Google's name server (ns1.google.com), and a special DNS name. Querying the name's TXT record returns the
+ * caller's public address.
+ */
 const server = "216.239.32.10";
 const question = "o-o.myaddr.l.google.com";
 

@@ -5,8 +5,8 @@ import { portsOnEmptyHosts } from "../../../plan/ports";
 import { callerRange } from "./own-address";
 
 /**
- * Chooses ports for machines that do not exist yet. No inspection is needed, because every port on a new
- * machine is free and mesos-matrix assigns the addresses.
+ * Chooses ports for machines that do not exist yet. There is no need to inspect the machines, because all of their
+ * ports will be free and mesos-matrix chooses their addresses.
  */
 export function gcpPorts(spec: ClusterSpec): RemoteInputs {
   const hosts = hostsOf(spec.target).map(({ name, roles, login, privateAddress = "" }) => ({
@@ -19,9 +19,7 @@ export function gcpPorts(spec: ClusterSpec): RemoteInputs {
   return { ...machines, ports: portsOnEmptyHosts(spec, machines) };
 }
 
-/**
- * Returns the address ranges that may connect over SSH: the configured ones, or else this machine's address.
- */
+/** Returns the address ranges that may connect over SSH. If none are configured, returns this machine's address. */
 export async function sshRanges({ sshFrom }: GcpTargetSpec): Promise<readonly string[]> {
   return sshFrom ?? [await callerRange()];
 }

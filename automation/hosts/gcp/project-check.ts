@@ -38,8 +38,8 @@ export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?
   const answers = await Promise.allSettled([
     quotaRefusals(google, target, { machines, network }),
     google.iam("/serviceAccounts?pageSize=1").then(() => []),
-    // Ignore errors from the next two checks. They use the Resource Manager API, which may be disabled because
-    // nothing else requires it.
+    // Ignore errors from the next two checks, because they use the Resource Manager API. A project may have that
+    // API disabled, since creating the machines does not require it.
     roleRefusals(google).catch(() => []),
     policyRefusals(google, network).catch(() => []),
   ]);
@@ -68,7 +68,8 @@ async function quotaRefusals(
     exceededQuotas(target, { ...addition, cpus }, quotas).map((quota) =>
       overQuota(project, { ...quota, region }, quota.usage + quota.needed),
     );
-  // Ignore the project-level IN_USE_ADDRESSES quota. It counts global addresses, which machines do not use.
+  // Ignore the project-level IN_USE_ADDRESSES quota, because it counts only global addresses and our machines do
+  // not use any.
   const ofProject = (global.quotas ?? []).filter(({ metric }) => metric !== "IN_USE_ADDRESSES");
   return [...over(regional.quotas ?? [], target.region), ...over(ofProject, undefined)];
 }

@@ -1,6 +1,6 @@
 import type { CellResult } from "../run-report";
 
-/** Cells on two axes: the first axis gives the rows, and the second the columns. */
+/** A two-dimensional grid of cells. The first axis defines the rows, and the second axis defines the columns. */
 export interface Grid {
   readonly rowAxis: string;
   readonly columnAxis: string;

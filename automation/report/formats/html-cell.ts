@@ -35,8 +35,8 @@ function card(cell: CellResult, report: RunReport, open: boolean): Markup {
     cell.reason === ""
       ? markup``
       : markup`\n<span class="short">${oneLine(joinRemedy(cell.reason), longestName)}</span>`;
-  // Put the anchor inside the details element, because browsers expand a collapsed element that contains a
-  // link's target.
+  // Put the anchor inside the details element, so that the browser expands the element when the user follows a link
+  // to it.
   return markup`<details class="cell v-${cell.verdict}"${open ? markup` open` : markup``}>
 <summary><h3><span class="word"><span aria-hidden="true">${marks[cell.verdict]}</span> ${cell.verdict}</span> ${oneLine(cell.displayName, longestName)}${time}</h3>${why}</summary>
 <div id="${anchor(cell)}" class="body">
@@ -141,8 +141,8 @@ function joined(lines: readonly string[]): string {
 }
 
 function block(text: string, title: string): Markup {
-  // Add a newline after <pre>. HTML parsers drop the first newline there, so one at the start of the text
-  // would otherwise be lost.
+  // Add a newline after <pre>, because HTML parsers drop the first newline there. This preserves any newline at the
+  // start of the text.
   return markup`<pre tabindex="0" role="group" aria-label="${title}">\n${text}</pre>\n`;
 }
 
@@ -189,8 +189,8 @@ function files(cell: CellResult): Markup {
 }
 
 /**
- * Builds a file's URL relative to the run's folder. The URL starts with the cell's name, which cannot be
- * mistaken for a URL scheme.
+ * Builds a file's URL relative to the run's folder. The URL always starts with the cell's name, so a browser cannot
+ * mistake a file name for a URL scheme.
  */
 function address(file: string): string {
   return file

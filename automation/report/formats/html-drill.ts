@@ -10,7 +10,7 @@ const longestName = 120;
 const longestMessage = 500;
 /** If a run has more than this many drills, the charts of successful drills are collapsed by default. */
 const maxExpanded = 7;
-/** How much time the chart shows before the fault, as a fraction of the time after it. */
+/** How much time the chart shows before the fault, as a fraction of the time that it shows after the fault. */
 const leadIn = 0.12;
 
 /** Renders a drill's recovery checks in the same style as the cell's test cases. */
@@ -28,8 +28,8 @@ export function claimList(cell: CellResult): Markup {
 }
 
 /**
- * Renders a chart for each drill. Each chart has its own time scale, because a fault is too short to see on
- * the run's scale.
+ * Renders a chart for each drill. Each chart has its own time scale, because a fault would be too brief to see on
+ * the time scale of the whole run.
  */
 export function drillCharts(cells: readonly CellResult[]): Markup[] {
   const drilled = cells.flatMap((cell) => (cell.drill === undefined ? [] : [{ cell, drill: cell.drill }]));

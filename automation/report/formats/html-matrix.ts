@@ -34,7 +34,7 @@ function square(cell: CellResult | undefined): Markup {
     : markup`<td class="v-${cell.verdict}"><a href="#${anchor(cell)}">${verdict(cell)}</a></td>`;
 }
 
-/** Lays out the cells of a matrix with at most one axis as tiles that fill the available width. */
+/** Renders the cells as tiles that fill the available width. Used if the matrix has at most one axis. */
 function tiles(cells: readonly CellResult[]): Markup {
   return markup`<ul class="tiles">
 ${cells.map((cell) => markup`<li class="v-${cell.verdict}"><a href="#${anchor(cell)}"><strong>${name(cell.displayName)}</strong> ${verdict(cell)}</a></li>\n`)}</ul>

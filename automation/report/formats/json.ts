@@ -7,7 +7,8 @@ export function jsonReport(report: RunReport): string {
 
 /** Escapes terminal control characters in JSON. */
 export function escapedJson(text: string): string {
-  // Do not escape newlines. They are the only control characters that appear outside strings in this JSON.
+  // Leave newlines unescaped. They are the only control characters outside the JSON's strings, where an escape
+  // would be invalid.
   return text.replace(/(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, escaped);
 }
 

@@ -1,7 +1,7 @@
 /**
- * Formats a line as a code span, so that CommonMark and GitHub do not interpret its content. Pipes are
- * replaced with a broken bar (`¦`). A pipe would still end a table cell, and escaping it does not work if it
- * follows a backslash.
+ * Formats a line as a code span, so that CommonMark and GitHub do not interpret its content. Pipes are replaced
+ * with a broken bar (`¦`), because a pipe ends a table cell even inside a code span. Escaping the pipe is not
+ * reliable, because that fails if it follows a backslash.
  */
 export function code(line: string): string {
   if (line === "") return "";
