@@ -87,7 +87,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   };
   const hasImage = ({ version }: Member): boolean => {
     const matrix = cellAt(version);
-    return typeof matrix === "string" || matrix.cells.every(({ cluster }) => imagesKnown(cluster));
+    return typeof matrix === "string" || matrix.cells.every(({ cluster }) => mayHaveImages(cluster));
   };
   // Keep the `good` and `bad` versions even if they have no image, so that the result can explain why they
   // cannot be tested.
@@ -210,7 +210,7 @@ function otherReason(good: Tested | undefined, bad: Tested | undefined): Answer 
  * Whether the cluster's images may exist. Returns false only if an image is known to be missing, which we cannot
  * know for a custom registry.
  */
-function imagesKnown({ masters, agents, registry }: ClusterSpec): boolean {
+function mayHaveImages({ masters, agents, registry }: ClusterSpec): boolean {
   return [masters, ...agents].every(
     ({ image, version }) => registry !== undefined || sourceHas(image.kind, version) !== false,
   );
