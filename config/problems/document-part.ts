@@ -5,7 +5,7 @@ export interface View {
   readonly value: unknown;
   /** Converts a path relative to `value` into a document path. */
   toDocument(path: Path): Path;
-  /** The source text of the scalar at a path relative to `value`, e.g. `1.10`, which YAML reads as 1.1. */
+  /** Returns a scalar as the user typed it (`1.10`, not 1.1). The path is relative to `value`. */
   textAt(path: Path): string | undefined;
 }
 

@@ -8,7 +8,7 @@ export interface ApacheLimit {
   /** The role that rejects the flag. Undefined means both masters and agents. */
   readonly role: MesosRole | undefined;
   readonly flag: string;
-  /** The values of the flag that `image: apache` does accept. */
+  /** The flag's values that work with `image: apache`. */
   readonly allowed: readonly string[];
   /** The versions that reject the flag. Undefined means all versions. */
   readonly versions?: readonly string[];

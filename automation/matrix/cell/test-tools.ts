@@ -25,7 +25,7 @@ const tools: readonly ((lines: readonly string[]) => readonly FailedTest[])[] = 
 ];
 
 /**
- * Extracts the failed tests and their names from a known tool's output. A single failure is shown in full. If
+ * Summarises the test failures in a known tool's output. A single failure is quoted in full. If
  * there are several, each gets one line. Returns undefined if no tool is recognised.
  * @param maxLines the maximum number of lines
  * @param isTrace whether a line is part of a stack trace

@@ -240,7 +240,7 @@ describe("lock file", () => {
     rmSync(file);
   });
 
-  it('causes "down" to print the lock file\'s path if another machine holds the lock', async () => {
+  it('is named in the error from "down" if another machine holds the lock', async () => {
     const { XDG_STATE_HOME: before } = process.env;
     process.env.XDG_STATE_HOME = folder;
     const interruption = new Interruption();
