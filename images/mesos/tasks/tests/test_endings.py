@@ -17,8 +17,8 @@ from mesos_tasks.reports import Stop, ending
 DUMPED = 0x80
 
 
-class EndingsTest(unittest.TestCase):
-    def test_speaks_as_mesos_does(self) -> None:
+class FinalStatusTest(unittest.TestCase):
+    def test_uses_the_same_exit_messages_as_mesos(self) -> None:
         for status, words in (
             (0, "Command exited with status 0"),
             (3 << 8, "Command exited with status 3"),
@@ -28,14 +28,14 @@ class EndingsTest(unittest.TestCase):
             with self.subTest(status=status):
                 self.assertEqual(ending(status, None)["message"], words)
 
-    def test_takes_what_the_agent_knows_of_a_task_of_a_group_for_better(self) -> None:
+    def test_uses_the_reason_reported_by_the_agent_for_a_task_in_a_group(self) -> None:
         memory = {"state": "TASK_FAILED", "reason": "REASON_CONTAINER_LIMITATION_MEMORY", "message": "Too much"}
         self.assertEqual(
             group_task_ending({"exit_status": 9, **memory}, None),
             {**memory, "message": "Command terminated with signal Killed: Too much"},
         )
 
-    def test_says_so_where_the_agent_does_not_know_how_a_task_ended(self) -> None:
+    def test_reports_a_final_state_even_if_the_exit_status_is_unknown(self) -> None:
         self.assertEqual(group_task_ending(None, Stop.KILLED), {"state": "TASK_KILLED"})
         self.assertEqual(group_task_ending(None, None)["state"], "TASK_FAILED")
         self.assertEqual(group_task_ending({}, Stop.KILLED)["state"], "TASK_FAILED")
@@ -47,19 +47,19 @@ class NetworkDetailsTest(unittest.TestCase):
         {"ip_address": "fd00::2", "protocol": "IPv6"},
     )
 
-    def test_keeps_what_the_task_asked_for_beside_the_addresses(self) -> None:
+    def test_adds_the_addresses_to_the_network_info_that_the_task_requested(self) -> None:
         asked = {"name": "web", "ip_addresses": [{"ip_address": "10.0.0.1"}]}
         details = network_details([*self.ADDRESSES], {"network_infos": [asked]}, Release("1.11.0"))
         infos = [{"name": "web", "ip_addresses": [*self.ADDRESSES]}]
         self.assertEqual(details, {"container_status": {"network_infos": infos}})
 
-    def test_tells_the_address_as_a_label_before_1_5(self) -> None:
+    def test_reports_the_address_in_a_label_before_mesos_1_5(self) -> None:
         details = network_details([*self.ADDRESSES], {}, Release("1.4.3"))
         label = {"key": "Docker.NetworkSettings.IPAddress", "value": "172.17.0.2"}
         self.assertEqual(details["labels"], {"labels": [label]})
         self.assertEqual(details["container_status"]["network_infos"], [{"ip_addresses": [self.ADDRESSES[0]]}])
 
-    def test_has_nothing_to_say_of_a_container_in_the_network_of_the_host(self) -> None:
+    def test_reports_no_address_for_a_container_on_the_host_network(self) -> None:
         self.assertEqual(network_details([], {}, Release("1.11.0")), {})
 
 

@@ -16,10 +16,10 @@ IDS = {"MESOS_FRAMEWORK_ID": "f", "MESOS_EXECUTOR_ID": "e", "MESOS_SLAVE_ID": "a
 
 
 class SubscriptionTest(unittest.TestCase):
-    def test_is_back_well_before_the_agent_gives_it_up(self) -> None:
+    def test_reconnects_well_within_the_reregistration_timeout(self) -> None:
         identity = Identity.from_environment({**IDS, "MESOS_SUBSCRIPTION_BACKOFF_MAX": "4secs"})
         loop = mock.Mock()
-        subscription = mock.Mock(identity=identity, _loop=loop, _patience=mock.Mock())
+        subscription = mock.Mock(identity=identity, _loop=loop, _recovery_timer=mock.Mock())
         for _ in range(500):
             Subscription._lost(subscription, "a test")
         waits = [call.args[0] for call in loop.later.call_args_list]
@@ -27,7 +27,7 @@ class SubscriptionTest(unittest.TestCase):
         self.assertLessEqual(max(waits), 2)
         self.assertGreater(max(waits), 1)
 
-    def test_never_registers_a_second_time_at_an_agent_that_comes_back(self) -> None:
+    def test_does_not_register_again_after_the_agent_restarts(self) -> None:
         identity = Identity.from_environment(IDS)
         with mock.patch("mesos_tasks.driver._listen", return_value="127.0.0.1:1"):
             subscription = DriverSubscription(mock.Mock(), identity, mock.Mock(), mock.Mock())
