@@ -1,6 +1,7 @@
 // @ts-check
 "use strict";
 const fs = require("node:fs");
+const path = require("node:path");
 const debian = require("./debian");
 const { checkersPresent, provideCheckers } = require("./task-programs");
 
@@ -33,7 +34,7 @@ async function installTestTools(say) {
   const missing = missingPackages();
   if (missing.length > 0) {
     say(`installing ${missing.join(", ")}`);
-    if (missing.includes("openssh-server")) disableSshService(say);
+    if (debian.isRoot() && debian.debianVersion() !== undefined) disableServices(missing, say);
     await debian.install(missing, `the tests need ${missing.join(", ")}`);
   }
   say("ruff and mypy, which check our Python");
@@ -41,15 +42,24 @@ async function installTestTools(say) {
 }
 
 /**
- * Keeps Debian from starting an ssh server on every interface. The command plugin's tests start their own, on loopback.
+ * Keeps the packages that are about to be installed from starting servers on every interface. The tests start their own.
+ * @param {readonly string[]} packages
  * @param {(line: string) => void} say
  */
-function disableSshService(say) {
-  if (!debian.isRoot() || debian.debianVersion() === undefined) return;
-  const marker = "/etc/ssh/sshd_not_to_be_run";
-  fs.mkdirSync("/etc/ssh", { recursive: true });
-  fs.writeFileSync(marker, "");
-  say(`the ssh service stays off until you remove ${marker}`);
+function disableServices(packages, say) {
+  if (packages.includes("openssh-server")) {
+    const marker = "/etc/ssh/sshd_not_to_be_run";
+    fs.mkdirSync(path.dirname(marker), { recursive: true });
+    fs.writeFileSync(marker, "");
+    say(`the ssh service stays off until you remove ${marker}`);
+  }
+  const unit = "/etc/systemd/system/docker-registry.service";
+  if (packages.includes("docker-registry") && fs.lstatSync(unit, { throwIfNoEntry: false }) === undefined) {
+    // This is what `systemctl mask` does, but it also works while systemd is not running.
+    fs.mkdirSync(path.dirname(unit), { recursive: true });
+    fs.symlinkSync("/dev/null", unit);
+    say("the registry service stays off until you run: systemctl unmask docker-registry");
+  }
 }
 
 module.exports = { testToolsPresent, installTestTools };
