@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
+import { networkName } from "../plan/network-name";
 import type { ClusterPlan } from "../plan/types";
 import { copyUploads, untilReady } from "./docker-baseline";
 import type { Samples } from "./samples";
@@ -71,7 +72,7 @@ function composeFile({ cluster, containers, network, volumes, labels }: ClusterP
       ),
     ),
     networks: {
-      cluster: { name: `${cluster}-net`, labels, ipam: { config: [{ subnet: network?.subnet }] } },
+      cluster: { name: networkName(cluster), labels, ipam: { config: [{ subnet: network?.subnet }] } },
     },
     volumes: Object.fromEntries(volumes.map(({ key, name }) => entry(key, { name, labels }))),
   };

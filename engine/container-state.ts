@@ -1,4 +1,5 @@
 import { LABEL } from "../plan/labels";
+import { networkName } from "../plan/network-name";
 import { inspectContainers, type QueryOptions } from "./docker-queries";
 import type { DockerContainer } from "./docker-types";
 
@@ -43,7 +44,7 @@ export function stateOf(container: DockerContainer): ContainerState {
     if (host !== undefined) ports[Number.parseInt(port, 10)] = Number(host);
   }
   const cluster = container.Config.Labels?.[LABEL.cluster] ?? "";
-  const name = `${cluster}-net`;
+  const name = networkName(cluster);
   const gateway = container.NetworkSettings.Networks?.[name]?.Gateway ?? "";
   return {
     ...(gateway === "" ? {} : { network: { cluster, name, gateway } }),

@@ -1,6 +1,7 @@
 import { LABEL } from "./labels";
 import { createHash } from "node:crypto";
 import type { AgentGroupSpec, ClusterSpec } from "../config/spec";
+import { networkName } from "./network-name";
 import { Addresses } from "./subnet";
 import { agentAccess } from "./containers/agent-rights";
 import { appPlans, appTokens } from "./containers/apps";
@@ -89,7 +90,7 @@ export function serviceAddress({ address, listen }: Pick<ContainerPlan, "address
 
 function networkPlan(spec: ClusterSpec, { subnet }: PlanInputs): NetworkPlan | undefined {
   if (subnet === undefined) return undefined;
-  return { name: `${spec.name}-net`, subnet, gateway: new Addresses(subnet).gateway() };
+  return { name: networkName(spec.name), subnet, gateway: new Addresses(subnet).gateway() };
 }
 
 function hostPlans({ target }: ClusterSpec, { remote }: PlanInputs): HostPlan[] {

@@ -55,7 +55,8 @@ const electionSeconds = 20;
 const pauseMilliseconds = 200;
 /** A Mesos process that has been started this many times without ever responding is considered to have failed. */
 const maxStarts = 5;
-const maxListedLines = 8;
+const maxListedTasks = 8;
+const maxLogLines = 8;
 
 /**
  * Updates masters and agents step by step to match the plan, without replacing their containers. Each step waits
@@ -110,10 +111,10 @@ export function rollOut(plan: ReadinessPlan, options: RolloutOptions): Promise<N
  * more tasks.
  */
 function tasksLost(agent: string, lost: readonly string[]): NotReady {
-  const more = lost.length - maxListedLines;
+  const more = lost.length - maxListedTasks;
   const message = [
     `upgrade incomplete: ${lost.length === 1 ? "a task" : `${lost.length} tasks`} that should have kept running ended when ${agent} restarted:`,
-    ...lost.slice(0, maxListedLines).map((line) => `  - ${line}`),
+    ...lost.slice(0, maxListedTasks).map((line) => `  - ${line}`),
     ...(more > 0 ? [`  - and ${more} more`] : []),
     "no further agent was changed\nrun the command again to continue",
   ].join("\n");
@@ -223,7 +224,7 @@ function otherVersions(changed: readonly NodeObservation[]): string[] {
 }
 
 async function lastLines(node: KeptNode, links: HostLinks): Promise<string[]> {
-  const lines = await logExcerpt(node, maxListedLines, linkOf(links, node.host).engine);
+  const lines = await logExcerpt(node, maxLogLines, linkOf(links, node.host).engine);
   return [`the last lines of ${node.container}:`, ...lines.map((line) => `  | ${line}`)];
 }
 

@@ -1,4 +1,5 @@
 import type { ClusterSpec } from "../../config/spec";
+import { networkName } from "../../plan/network-name";
 import { subnetBits } from "../../plan/subnet";
 import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../../plan/subnet-choice";
 import { listNetworks } from "../../engine/docker-queries";
@@ -20,7 +21,7 @@ export class NoSubnetError extends PreconditionError {}
 export async function chooseSubnet({ name, target }: Pick<ClusterSpec, "name" | "target">): Promise<string> {
   const wanted = target.kind === "local" ? target.subnet : undefined;
   const networks = await engineNetworks();
-  const own = networks.find(({ network }) => network === `${name}-net`)?.cidr;
+  const own = networks.find(({ network }) => network === networkName(name))?.cidr;
   if (own !== undefined) {
     if (wanted === undefined || overlaps(own, wanted)) return own;
     throw new PreconditionError(

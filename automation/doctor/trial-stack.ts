@@ -3,6 +3,7 @@ import * as docker from "@pulumi/docker";
 import { labelList } from "../../components/hosts/docker-host";
 import { engineAddress } from "../../engine/docker-address";
 import { PreconditionError } from "../../engine/precondition";
+import { networkName } from "../../plan/network-name";
 import { Addresses } from "../../plan/subnet";
 import { errorText, openStack } from "../pulumi/stack";
 
@@ -34,7 +35,7 @@ export async function startTrial(
     const common = { labels: labelList(labels) };
     const network = new docker.Network(
       "network",
-      { ...common, name: `${name}-net`, ipamConfigs },
+      { ...common, name: networkName(name), ipamConfigs },
       { provider },
     );
     const networksAdvanced = [{ name: network.name, ipv4Address: addresses.master(1) }];

@@ -1,6 +1,7 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { inspectNetworks } from "../../engine/docker-queries";
+import { errorMessage } from "../../engine/error-message";
 import { PreconditionError } from "../../engine/precondition";
 import { localHost } from "../../plan/host-choice";
 import type { MesosClusterArgs } from "./prepare-cluster";
@@ -46,7 +47,7 @@ async function requireSameEngine(provider: docker.Provider): Promise<void> {
   const [[ours], theirs] = await Promise.all([
     inspectNetworks(["none"]),
     docker.getNetwork({ name: "none" }, { provider }).catch((error: unknown) => {
-      const why = String(error instanceof Error ? error.message : error).trim();
+      const why = errorMessage(error).trim();
       throw new PreconditionError(`the Docker provider in the cluster's options reaches no engine: ${why}`, {
         cause: error,
       });

@@ -23,7 +23,7 @@ export const targetRule: Rule<string> = (kind) => {
 };
 
 /** Checks the short form of `target`, which is just the kind: `target: local`. */
-export const bareTargetRule: Rule<string> = (kind) => targetRule(kind) ?? missingHosts({ kind });
+export const bareTargetRule: Rule<string> = (kind) => targetRule(kind) ?? locationFinding({ kind });
 
 /** Checks the `firewall` setting, which says whether mesos-matrix or the user manages the hosts' firewall. */
 export const firewallRule: Rule<string> = (word) =>
@@ -91,7 +91,7 @@ interface Target {
 /**
  * Checks that an ssh target sets exactly one of `hosts` and `hostsFrom`. For a gcp target, checks the zones instead.
  */
-export function missingHosts(target: Target): Finding | undefined {
+export function locationFinding(target: Target): Finding | undefined {
   if (target.kind === "gcp") return placesFinding(target);
   const { kind, hosts, hostsFrom } = target;
   if (kind !== "ssh") return undefined;

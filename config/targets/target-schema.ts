@@ -12,7 +12,7 @@ import {
   hostKeyRule,
   ipRule,
   loginUserRule,
-  missingHosts,
+  locationFinding,
   placementRule,
   portRule,
   targetKeys,
@@ -111,8 +111,8 @@ export const targetSchema = field(
           const message = `target ${target.kind} takes no ${key}`;
           context.addIssue(customIssue({ message, cure: "remove this key" }, [key]));
         }
-        const missing = missingHosts(target);
-        if (missing !== undefined) context.addIssue(customIssue(missing));
+        const finding = locationFinding(target);
+        if (finding !== undefined) context.addIssue(customIssue(finding));
       }),
   ]),
   { wanted: "where the containers run", example: "local" },

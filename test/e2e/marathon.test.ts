@@ -162,7 +162,7 @@ describe("a cluster with two Marathon instances and apps", function () {
     });
   });
 
-  it("is torn down without sending any request to Marathon", async () => {
+  it("leaves nothing behind when it is torn down", async () => {
     const { code, stderr } = await cli(["down", name]);
     assert.equal(code, 0, stderr);
     assert.doesNotMatch(stderr, /is removed\n.*removed\n/);

@@ -1,4 +1,5 @@
 import { isHosted } from "../../../config/images/docker-names";
+import { errorMessage } from "../../../engine/error-message";
 import { download, type Download } from "../proxy/download";
 import { basic, hub, registryHost, type Registry } from "./login";
 
@@ -105,6 +106,5 @@ function isLoopback(host: string): boolean {
 }
 
 function reason(error: unknown): string {
-  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  return cause instanceof Error ? cause.message : String(cause);
+  return errorMessage(error instanceof Error && error.cause instanceof Error ? error.cause : error);
 }

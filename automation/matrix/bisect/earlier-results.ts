@@ -1,4 +1,5 @@
 import { printable } from "../../../config/problems/wording";
+import { errorMessage } from "../../../engine/error-message";
 import type { CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
 import { readReport } from "../results/run-folder";
@@ -26,7 +27,7 @@ export function earlierReports(out: string, say: (text: string) => void): RunRep
     try {
       return [readReport(folder)];
     } catch (error) {
-      const reason = error instanceof Error ? (error.message.split("\n")[0] ?? "") : String(error);
+      const [reason = ""] = errorMessage(error).split("\n");
       say(`the results in ${folder} are not used: ${printable(reason)}`);
       return [];
     }
