@@ -27,7 +27,7 @@ export async function floorPlan(spec: ClusterSpec): Promise<ClusterPlan> {
  */
 export async function bringUpByDocker(plan: ClusterPlan): Promise<void> {
   const { network } = plan;
-  if (network === undefined) throw new Error("the floor is measured on this machine's engine");
+  if (network === undefined) throw new Error("the baseline can be measured only on the local Docker engine");
   await Promise.all([
     docker([
       "network",

@@ -64,7 +64,7 @@ async function leading(masters: readonly ContainerPlan[]): Promise<ContainerPlan
     if (found !== undefined) return found;
     await pause(20);
   }
-  throw new Error("no master leads with all agents after a minute");
+  throw new Error("timed out after 60 s waiting for a leading master with all agents");
 }
 
 async function metricsOf({ address }: ContainerPlan): Promise<Readonly<Record<string, number>> | undefined> {

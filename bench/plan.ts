@@ -38,7 +38,7 @@ function planAll(): number {
 
 function main(): void {
   const flags = readFileSync(path.join(packageRoot, "mesos", "data", "flags.json"), "utf8");
-  if (planAll() !== cells) throw new Error(`the matrix has not ${cells} cells`);
+  if (planAll() !== cells) throw new Error(`the matrix does not have ${cells} cells`);
   const ours = Array.from({ length: runs }, () => seconds(planAll));
   const floor = Array.from({ length: runs }, () => seconds(() => JSON.parse(flags)));
   process.stdout.write(

@@ -12,7 +12,7 @@ const deadline = 30_000;
 /** @param {string} name */
 const variable = (name) => {
   const { [name]: value = "" } = process.env;
-  if (value === "") throw new Error(`${name} is not set: this is for a job of a merge request in GitLab CI`);
+  if (value === "") throw new Error(`${name} is not set: run this in a GitLab CI merge request job`);
   return value;
 };
 
@@ -24,7 +24,7 @@ async function gitlab(method, path, body) {
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     signal: AbortSignal.timeout(deadline),
   });
-  if (!response.ok) throw new Error(`GitLab answers ${response.status} to ${method} ${path}`);
+  if (!response.ok) throw new Error(`GitLab returned ${response.status} for ${method} ${path}`);
   return response;
 }
 
@@ -42,7 +42,7 @@ async function ownNote(notes) {
 
 /** @param {string | undefined} file */
 async function main(file) {
-  if (file === undefined) throw new Error("which file? node gitlab-note.js FILE");
+  if (file === undefined) throw new Error("usage: node gitlab-note.js FILE");
   const notes = `/projects/${variable("CI_PROJECT_ID")}/merge_requests/${variable("CI_MERGE_REQUEST_IID")}/notes`;
   const body = { body: `${mark}\n${fs.readFileSync(file, "utf8")}` };
   const own = await ownNote(notes);

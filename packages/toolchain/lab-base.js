@@ -103,7 +103,7 @@ async function aptIn(system, commands) {
   const settings = "/tmp/apt.conf";
   fs.writeFileSync(path.join(system, settings), await mirrorSettings(), { mode: 0o600 });
   const env = { DEBIAN_FRONTEND: "noninteractive", APT_CONFIG: settings };
-  for (const words of commands) await must(["chroot", system, "apt-get", ...words], { env, timeout: 900 });
+  for (const args of commands) await must(["chroot", system, "apt-get", ...args], { env, timeout: 900 });
   fs.rmSync(path.join(system, settings));
 }
 

@@ -64,9 +64,9 @@ async function providePlugin(name, cli, say) {
     fs.writeFileSync(path.join(folder, "origin"), "official\n");
     return;
   }
-  const stand = name === "docker" ? "the same provider, bridged by us" : "a stand-in of our own";
+  const replacement = name === "docker" ? "the same provider, bridged by us" : "a stand-in of our own";
   const time = name === "docker" ? "about 2 minutes" : "under a minute";
-  say(`${obstacle}; building ${stand} from Go modules, ${time} the first time`);
+  say(`${obstacle}; building ${replacement} from Go modules, ${time} the first time`);
   const file = await buildGoBinary(binaries[name]);
   placeBinary(file, folder);
   fs.writeFileSync(path.join(folder, "origin"), `${file}\n`);

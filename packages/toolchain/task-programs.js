@@ -18,7 +18,7 @@ const requirements = path.join(folder, "requirements-dev.txt");
 const checkersPresent = () => pythonPresent(pythonPath("checkers", requirements));
 const provideCheckers = () => makePython(pythonPath("checkers", requirements), requirements, "mypy");
 
-/** @returns {Promise<{passed: number, failed: number, reasons: string[], said: string}>} */
+/** @returns {Promise<{passed: number, failed: number, reasons: string[], output: string}>} */
 async function checkTaskPrograms() {
   const python = path.join(pythonPath("checkers", requirements), "bin", "python3");
   const checks = [
@@ -27,9 +27,9 @@ async function checkTaskPrograms() {
     ["-m", "mypy", "mesos_tasks", "tests"],
   ];
   const reasons = [];
-  for (const words of checks) {
-    const { code, stdout, stderr } = await run([python, ...words], { cwd: folder, env, timeout: 300 });
-    if (code !== 0) reasons.push(`${words.slice(1).join(" ")}\n${stdout}${stderr}`);
+  for (const argv of checks) {
+    const { code, stdout, stderr } = await run([python, ...argv], { cwd: folder, env, timeout: 300 });
+    if (code !== 0) reasons.push(`${argv.slice(1).join(" ")}\n${stdout}${stderr}`);
   }
   // Run the unit tests with the system Python and no extra packages, as in the image.
   const tests = ["python3", "-m", "unittest", "discover", "tests"];
@@ -38,9 +38,9 @@ async function checkTaskPrograms() {
   const failed = [...stderr.matchAll(/^(?:FAIL|ERROR): .*(?:\n(?!=====).*)*/gm)].map(([text]) => text);
   if (code !== 0 && failed.length === 0)
     failed.push(`the tests ended with exit code ${code}\n${stdout}${stderr}`);
-  const said = [...reasons, ...failed].map((reason) => `✗ ${reason}`).join("\n");
+  const output = [...reasons, ...failed].map((reason) => `✗ ${reason}`).join("\n");
   const passed = checks.length - reasons.length + Math.max(0, ran - failed.length);
-  return { passed, failed: reasons.length + failed.length, reasons: [...reasons, ...failed], said };
+  return { passed, failed: reasons.length + failed.length, reasons: [...reasons, ...failed], output };
 }
 
 module.exports = { checkersPresent, provideCheckers, checkTaskPrograms };

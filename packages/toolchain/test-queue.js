@@ -11,7 +11,7 @@ const { countsLine } = require("./test-counts");
  * @property {string} phase
  * @property {string} name
  * @property {number} cores how many cores it keeps busy; less than one if it often waits
- * @property {() => Promise<Counts & {said?: string}>} work `said` is its output
+ * @property {() => Promise<Counts & {output?: string}>} work
  * @property {boolean} [compiled] whether it needs the compiled sources
  * @property {string[]} [uses] the exclusive resources that it needs
  * @property {boolean} [alone] whether it runs after all others have finished
@@ -53,10 +53,10 @@ async function runJobs(jobs, { cores, most = Infinity, compile, ended, print = c
   };
   const begin = async (/** @type {Job} */ job) => {
     const started = Date.now();
-    const { said = "", ...counts } = await job.work();
+    const { output = "", ...counts } = await job.work();
     const seconds = Math.round((Date.now() - started) / 1000);
     print(`\n== ${job.name}: ${countsLine(counts)}, ${seconds} s`);
-    if (said.trim() !== "") print(said.trimEnd());
+    if (output.trim() !== "") print(output.trimEnd());
     ended(job, counts);
     if (job.setUp && counts.failed > 0) for (const one of waiting) if (one.needsSetUp) waiting.delete(one);
     running.delete(job);

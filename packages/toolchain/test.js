@@ -25,11 +25,11 @@ const node = nodeBinary();
 /** Cap the parallelism, because too many clusters at once would exhaust a small machine's networks and ports. */
 const cores = Math.min(os.availableParallelism(), 4);
 
-/** @param {string[]} argv @returns {Promise<Counts & {said: string}>} */
+/** @param {string[]} argv @returns {Promise<Counts & {output: string}>} */
 async function one(argv) {
   const { code, stdout, stderr } = await run(argv, { cwd: root, timeout: 900 });
-  const said = `${stdout}${stderr}`.trim();
-  return code === 0 ? { passed: 1, failed: 0, said } : { passed: 0, failed: 1, reasons: [said], said };
+  const output = `${stdout}${stderr}`.trim();
+  return code === 0 ? { passed: 1, failed: 0, output } : { passed: 0, failed: 1, reasons: [output], output };
 }
 
 /** @param {string} phase @param {string} name @param {string[]} argv @returns {Job} */
@@ -60,7 +60,7 @@ const hasLong = (file) => fs.readFileSync(path.join(root, file), "utf8").include
 /** @param {string} file */
 const needsLabImages = (file) => fs.readFileSync(path.join(root, file), "utf8").includes('/lab/images"');
 
-/** @param {string[]} files @param {Request} request @returns {Promise<Counts & {said: string}>} */
+/** @param {string[]} files @param {Request} request @returns {Promise<Counts & {output: string}>} */
 async function mocha(files, { grep, show, long }) {
   const withoutLong = !long && grep === undefined && files.some(hasLong);
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-counts-"));
@@ -79,19 +79,19 @@ async function mocha(files, { grep, show, long }) {
     const ended = await run([node, bin("mocha/bin/mocha.js"), ...words], {
       ...{ cwd: root, show, timeout: 3600, env },
     });
-    const said = `${ended.stdout}\n${ended.stderr}`;
+    const output = `${ended.stdout}\n${ended.stderr}`;
     const code = `mocha ended with exit code ${ended.code}`;
     if (!fs.existsSync(counts))
-      return { passed: 0, failed: 1, reasons: [`${code} before its last test`], said };
+      return { passed: 0, failed: 1, reasons: [`${code} before its last test`], output };
     /** @type {Counts} */
     const counted = JSON.parse(fs.readFileSync(counts, "utf8"));
     // A test file that runs no tests counts as a failure, unless a filter excluded its tests.
     const filtered = withoutLong || grep !== undefined;
     if (counted.passed + counted.failed + (counted.skipped?.length ?? 0) === 0 && !filtered)
-      return { ...counted, failed: 1, reasons: ["nothing ran"], said };
+      return { ...counted, failed: 1, reasons: ["nothing ran"], output };
     return ended.code !== 0 && counted.failed === 0
-      ? { ...counted, failed: 1, reasons: [code], said }
-      : { ...counted, said };
+      ? { ...counted, failed: 1, reasons: [code], output }
+      : { ...counted, output };
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
@@ -153,7 +153,7 @@ function fileByFile(phase, files, request) {
   }));
 }
 
-/** Runs the Go tests of our replacement for Pulumi's command plugin. @returns {Promise<Counts & {said: string}>} */
+/** Runs the Go tests of our replacement for Pulumi's command plugin. @returns {Promise<Counts & {output: string}>} */
 async function plugin() {
   const cwd = path.join(root, "packages", "toolchain", "resource-command");
   const command = ["go", "test", ...goSettings.words, "-json", "-count=1", "-timeout=10m", "./..."];
@@ -161,12 +161,12 @@ async function plugin() {
   const events = stdout.split("\n").flatMap((line) => (line.startsWith("{") ? [JSON.parse(line)] : []));
   const ended = (/** @type {string} */ action) => events.filter((e) => e.Test && e.Action === action);
   const failed = ended("fail");
-  const output = (/** @type {string | undefined} */ test) =>
+  const outputOf = (/** @type {string | undefined} */ test) =>
     events.flatMap((e) => ((test === undefined || e.Test === test) && e.Output ? [e.Output] : [])).join("");
-  const reasons = failed.map(({ Test, Package }) => `${Package} ${Test}\n${output(Test)}`);
-  if (code !== 0 && failed.length === 0) reasons.push(`${stderr}\n${output(undefined)}`);
-  const said = reasons.map((reason) => `✗ ${reason}`).join("\n");
-  return { passed: ended("pass").length, failed: reasons.length, reasons, said };
+  const reasons = failed.map(({ Test, Package }) => `${Package} ${Test}\n${outputOf(Test)}`);
+  if (code !== 0 && failed.length === 0) reasons.push(`${stderr}\n${outputOf(undefined)}`);
+  const output = reasons.map((reason) => `✗ ${reason}`).join("\n");
+  return { passed: ended("pass").length, failed: reasons.length, reasons, output };
 }
 
 /**
@@ -277,9 +277,14 @@ function inOrder(jobs) {
   const busy = jobs.filter((job) => job.cores === 1);
   const rank = (/** @type {Job} */ { name }) =>
     longest.includes(name) ? longest.indexOf(name) : longest.length;
-  const patient = jobs.filter((job) => job.cores < 1).toSorted((a, b) => rank(a) - rank(b));
-  const beside = Math.floor((cores - 1) / withDocker);
-  return [...busy.slice(0, 1), ...patient.slice(0, beside), ...busy.slice(1), ...patient.slice(beside)];
+  const lightJobs = jobs.filter((job) => job.cores < 1).toSorted((a, b) => rank(a) - rank(b));
+  const alongside = Math.floor((cores - 1) / withDocker);
+  return [
+    ...busy.slice(0, 1),
+    ...lightJobs.slice(0, alongside),
+    ...busy.slice(1),
+    ...lightJobs.slice(alongside),
+  ];
 }
 
 /**
@@ -381,7 +386,7 @@ async function main(args) {
 async function compiles(jobs, asked, ended) {
   if (!asked && !jobs.some((job) => job.compiled)) return true;
   const counts = await one([node, path.join(root, "packages", "toolchain", "compile.js")]);
-  if (counts.failed > 0) console.error(counts.said);
+  if (counts.failed > 0) console.error(counts.output);
   if (asked || counts.failed > 0) ended({ phase: "types" }, counts);
   return counts.failed === 0;
 }

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { behaviours } from "./all";
 import { fileServer, observe } from "./behaviour";
 
-const sideBySide = 6;
+const concurrency = 6;
 
 /**
  * Runs the test cases whose titles match $BEHAVIOURS (all by default) on the cluster given in the
@@ -30,7 +30,7 @@ async function main(env: NodeJS.ProcessEnv): Promise<number> {
       }
     }
   };
-  await Promise.all(Array.from({ length: sideBySide }, work));
+  await Promise.all(Array.from({ length: concurrency }, work));
   process.stdout.write(`${passed} of ${total} behaviours passed on Mesos ${version}\n`);
   return total > 0 && passed === total ? 0 : 1;
 }

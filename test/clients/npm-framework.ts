@@ -39,7 +39,7 @@ const [name, fifo, masters = ""] = process.argv.slice(2);
 const addresses = masters.split(",");
 const [host, port] = (addresses[0] ?? "").split(":");
 const finished = new Set<string>();
-let asking = false;
+let reconciling = false;
 let subscribedAt = "";
 
 const client = new Scheduler({
@@ -68,7 +68,7 @@ client.on("subscribed", ({ frameworkId }: { readonly frameworkId: string }) => {
 client.on("update", ({ status }: Update) => {
   const task = status.task_id.value;
   if (status.reason === "REASON_RECONCILIATION") {
-    if (asking) say("reconciled", task);
+    if (reconciling) say("reconciled", task);
   } else if (status.state === "TASK_RUNNING") say("running", `${task} ${status.agent_id?.value ?? ""}`);
   else if (status.state === "TASK_LOST") say("lost", task);
   else if (status.state === "TASK_STARTING") say("starting", task);
@@ -86,7 +86,7 @@ client.on("update", ({ status }: Update) => {
 });
 client.on("error", ({ message = "" }: { readonly message?: string }) => say("trouble", message));
 process.stdin.on("data", () => {
-  asking = true;
+  reconciling = true;
   client.reconcile();
 });
 void followLeader();

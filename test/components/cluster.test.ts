@@ -212,8 +212,8 @@ describe("MesosCluster with Marathon", () => {
         ["marathon-1", "marathon-2"],
       );
       const custom = options as { deletedWith?: { __name?: string } };
-      assert.ok(custom.deletedWith !== undefined, "it is not taken from a Marathon that is gone");
-      assert.ok(options.dependsOn !== undefined, "it waits for readiness");
+      assert.ok(custom.deletedWith !== undefined, "the app is deleted with its Marathon");
+      assert.ok(options.dependsOn !== undefined, "the app waits for readiness");
     }
     const ready = commands.find(({ name }) => name === "ready");
     assert.equal((ready!.inputs.triggers as unknown[]).length, planned.containers.length);

@@ -145,7 +145,7 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
           up: async ({ program, target = [] } = {}) => {
             targets.push(...target);
             await program?.();
-            return Promise.reject(new Error("the stand-in has no result"));
+            return Promise.reject(new Error("the fake stack returns no result"));
           },
         },
         () => machinesOf({ spec: moved, ownership: planInputs().ownership, plan }),

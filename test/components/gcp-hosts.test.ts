@@ -193,7 +193,7 @@ describe("GcpHosts", () => {
 
   it("never stores a private key in clear text in the state", () => {
     const holders = graph.filter((r) => JSON.stringify(r.inputs).includes(plantedKey));
-    assert.equal(holders.length, 8, "four machines and four logins hold a key, as secrets");
+    assert.equal(holders.length, 8, "four machines and four logins hold the key as a secret");
     for (const { inputs } of graph)
       assert.equal(JSON.stringify(clearText(inputs) ?? null).includes(plantedKey), false);
     for (const key of of(keyType)) {

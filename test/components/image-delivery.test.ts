@@ -34,7 +34,7 @@ describe("ImageDelivery", () => {
   });
 
   it("outputs the id that the image has on the target host", async () => {
-    let [there, created] = ["", ""];
+    let [existing, created] = ["", ""];
     await graphOf(async () => {
       const registry = undefined;
       const made = new ImageDelivery("image-1", {
@@ -43,7 +43,7 @@ describe("ImageDelivery", () => {
         connection: { engine: "ssh://h1" },
         registry,
       });
-      there = await promiseOf(made.id);
+      existing = await promiseOf(made.id);
       const usual = new ImageDelivery("usual", {
         ...image,
         host,
@@ -52,7 +52,7 @@ describe("ImageDelivery", () => {
       });
       created = await promiseOf(usual.id);
     });
-    assert.deepEqual([there, created], [foreignImage, image.id]);
+    assert.deepEqual([existing, created], [foreignImage, image.id]);
   });
 
   it("has no secret inputs if the registry needs no login", async () => {

@@ -66,7 +66,7 @@ describe("SshHost", () => {
     assert.deepEqual(names(all), ["h1-prepare", "h1-reboot", "h1-rebooted", "h1-check", "h1-firewall"]);
     assert.match(String(all[0]?.inputs.stdin), /\nMM_CGROUP=v1\nMM_ENGINE_BELOW=26\n/);
     const connection = (all[2]!.inputs.connection as { value: { dialErrorLimit: number } }).value;
-    assert.ok(connection.dialErrorLimit >= 100, "a boot takes its time");
+    assert.ok(connection.dialErrorLimit >= 100, "the retry limit allows for a slow boot");
   });
 
   it("adds no firewall rules if firewall management is turned off", async () => {

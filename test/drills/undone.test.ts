@@ -44,7 +44,7 @@ describe("an interrupted drill", function () {
       assert.equal((await interrupted.ended).code, 130);
       await recovers();
       (await inEffect(drill, mark)).child.kill("SIGKILL");
-      await until("the watchdog undoes it", async () =>
+      await until("the watchdog undoes the fault", async () =>
         (await marksOn(name)).length === 0 ? true : undefined,
       );
       await recovers();

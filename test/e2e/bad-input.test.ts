@@ -26,7 +26,7 @@ async function refused(
   const file = text === undefined ? path.join(scratch.path, "nowhere.yaml") : scratch.file("m.yaml", text);
   const env = { MESOS_MATRIX_TEST_PATH: scratch.path, PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
   const ended = await cli(["run", file], { env });
-  assert.equal(existsSync(called), false, "Docker was asked");
+  assert.equal(existsSync(called), false, "Docker was called");
   return ended;
 }
 

@@ -135,9 +135,9 @@ describe("mesos-matrix without a cluster", function () {
       0o755,
     );
     const env = { PATH: `${scratch.path}:${process.env.PATH ?? ""}` };
-    const unfit = await cli(["doctor", "--json"], { env });
-    assert.equal(unfit.code, 3);
-    const findings = JSON.parse(unfit.stdout) as {
+    const failing = await cli(["doctor", "--json"], { env });
+    assert.equal(failing.code, 3);
+    const findings = JSON.parse(failing.stdout) as {
       check: string;
       level: string;
       what: string;

@@ -56,19 +56,23 @@ describe("the example CI configuration for previews", function () {
     const files = readdirSync(folder).filter((name) => /^gitlab-.*\.yml$/.test(name));
     assert.deepEqual(files, ["gitlab-docker.yml", "gitlab-matrix.yml", "gitlab-preview.yml"]);
     const cli = path.join(root, "node_modules", "gitlab-ci-local", "dist", "index.js");
-    const validate = (text: string): { status: number | null; said: string } => {
+    const validate = (text: string): { status: number | null; output: string } => {
       using place = new UserRepository(".gitlab-ci.yml", text, text);
       place.git("remote", "add", "origin", "git@gitlab.example:group/project.git");
       const options = { cwd: place.folder, encoding: "utf8", timeout: 60_000 } as const;
       const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "--list"], options);
-      return { status, said: stdout + stderr };
+      return { status, output: stdout + stderr };
     };
     for (const name of files) {
       const text = readFileSync(example(name), "utf8");
-      const { status, said } = validate(text);
-      assert.equal(status, 0, said);
-      assert.match(said, /json schema validated/);
-      assert.notEqual(validate(text.replace("paths:", "path:")).status, 0, "a key that GitLab does not know");
+      const { status, output } = validate(text);
+      assert.equal(status, 0, output);
+      assert.match(output, /json schema validated/);
+      assert.notEqual(
+        validate(text.replace("paths:", "path:")).status,
+        0,
+        "the schema rejects an unknown key",
+      );
     }
   });
 
@@ -82,8 +86,8 @@ describe("the example CI configuration for previews", function () {
     for (const { run, code, stderr } of ran) assert.equal(code, 0, `${run}\n${stderr}`);
     assert.match(place.read("preview/preview.md"), /registry-loss/);
     assert.equal(readFileSync(place.summary, "utf8"), place.read("preview/preview.md"));
-    const said = ran.map(({ stdout }) => stdout).join("");
-    assert.match(said, /^::warning file=cluster\.yaml,line=6::masters\.count: count 1 -> 3/m);
+    const output = ran.map(({ stdout }) => stdout).join("");
+    assert.match(output, /^::warning file=cluster\.yaml,line=6::masters\.count: count 1 -> 3/m);
   });
 
   it("fails the job with error annotations if the config is invalid", () => {

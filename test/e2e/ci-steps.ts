@@ -53,7 +53,8 @@ function evaluated(text: string, context: object): string {
   return text.replace(/\$\{\{\s*([\w.]+)\s*\}\}/g, (_, expression: string) => {
     let value: unknown = context;
     for (const key of expression.split(".")) value = (value as Record<string, unknown> | undefined)?.[key];
-    if (typeof value !== "string" && typeof value !== "number") throw new Error(`${expression} is nothing`);
+    if (typeof value !== "string" && typeof value !== "number")
+      throw new Error(`${expression} is not a string or a number`);
     return String(value);
   });
 }

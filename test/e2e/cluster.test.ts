@@ -19,7 +19,7 @@ describe("mesos-matrix with a local cluster", function () {
     );
     assert.match(stdout, /http:\/\/127\.0\.0\.1:\d+/);
     assert.match(stderr, /^3\/3 containers$/m);
-    assert.doesNotMatch(stderr, /\n\n/, "no empty lines of progress");
+    assert.doesNotMatch(stderr, /\n\n/, "the progress output has no blank lines");
     assert.match(stdout, new RegExp(`mesos-matrix down ${name}`));
   });
 
@@ -41,7 +41,7 @@ describe("mesos-matrix with a local cluster", function () {
     ]);
     assert.equal(code, 0, stderr);
     assert.equal((JSON.parse(stdout) as { cluster: string }).cluster, name);
-    assert.doesNotMatch(stderr, /containers/, "no container was made");
+    assert.doesNotMatch(stderr, /containers/, "no container was created");
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), before);
     assert.equal(written(), state);
   });
@@ -91,9 +91,9 @@ describe("mesos-matrix with a local cluster", function () {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
     const quiet = await cli(["--quiet", "down", name]);
     assert.deepEqual([quiet.code, quiet.stdout, quiet.stderr], [0, "", ""]);
-    const loud = await cli(["logs", name, "--quiet"]);
-    assert.equal(loud.code, 3);
-    assert.match(loud.stderr, /there is no cluster/, "what went wrong is never quiet");
+    const missingCluster = await cli(["logs", name, "--quiet"]);
+    assert.equal(missingCluster.code, 3);
+    assert.match(missingCluster.stderr, /there is no cluster/, "--quiet does not hide errors");
     const again = await cli(["down", name, "--json", "--log-format", "json"]);
     const { at, ...news } = JSON.parse(again.stderr) as { at: string };
     assert.deepEqual(news, { event: "note", text: `there is no cluster ${name}; nothing to remove` });

@@ -102,7 +102,7 @@ describe("a Docker task on Mesos 1.7.3", () => {
   it("is reachable at the agent address that Mesos-DNS returns", async () => {
     const agents = endpoints.agents.map(({ address }) => address.split(":")[0]);
     for (const id of Object.keys(apps)) {
-      const [record = ""] = await eventually(`the place of ${id}`, 60, async () => {
+      const [record = ""] = await eventually(`the address of ${id}`, 60, async () => {
         const found = await dig(`_${id}._tcp.marathon.mesos`, "SRV");
         return found.length > 0 ? found : undefined;
       });

@@ -84,7 +84,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
 
       const again = await cli(["up", file, "--name", name]);
       assert.equal(again.code, 0, again.stderr);
-      assert.doesNotMatch(again.stderr, /containers/, "no container was made");
+      assert.doesNotMatch(again.stderr, /containers/, "no container was created");
     } finally {
       const down = await cli(["down", name]);
       assert.equal(down.code, 0, down.stderr);

@@ -40,14 +40,14 @@ describe("a failed matrix cell", function () {
     assert.equal(cell("1.11.0").cause?.id, "unknown");
     assert.equal(cell("1.4.3").cause?.id, "killed");
     assert.equal(cell("1.8.1").cause, null);
-    const says = "agent-1 was killed from outside (exit code 137, SIGKILL) while the test ran";
+    const expected = "agent-1 was killed from outside (exit code 137, SIGKILL) while the test ran";
     for (const file of ["report.md", "report.html", "junit.xml"]) {
       const text = readFileSync(path.join(report.out, file), "utf8");
-      assert.ok(text.includes(says), file);
+      assert.ok(text.includes(expected), file);
       assert.match(text, /more details on mesos=\S+ are in its logs: see test\.log/, file);
     }
     assert.match(table, /^more details on mesos=\S+ .* story\.txt$/m);
-    assert.ok(table.includes(`likely cause: ${says}`), table);
+    assert.ok(table.includes(`likely cause: ${expected}`), table);
   });
 
   it("has a single timeline of Docker, node and test events", () => {

@@ -93,7 +93,7 @@ export function start(
       watchers.add(look);
       look();
       void ended.then(() => {
-        reject(new Error(`ended without ${String(pattern)}:\n${stderr}`));
+        reject(new Error(`the command exited without printing ${String(pattern)}:\n${stderr}`));
       });
     });
   return { child, ended, sees };
@@ -165,6 +165,7 @@ export async function clustersIn(out: string): Promise<string[]> {
 /** Counts the processes on this machine, including those in containers, whose argv[0] is `marker`. */
 export async function processesNamed(marker: string): Promise<number> {
   const { stdout } = await start(["test/e2e/count-processes.sh", marker]).ended;
-  if (!/^\d+\n$/.test(stdout)) throw new Error(`count-processes.sh says ${JSON.stringify(stdout)}`);
+  if (!/^\d+\n$/.test(stdout))
+    throw new Error(`unexpected output from count-processes.sh: ${JSON.stringify(stdout)}`);
   return Number(stdout);
 }

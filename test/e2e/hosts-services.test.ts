@@ -88,9 +88,9 @@ needsLab.describe("a cluster with Marathon, Mesos-DNS and a load balancer on SSH
     // sshd does not forward UDP, so query from one of the cluster's hosts.
     dig: async (...question) => {
       const [address, port] = split(endpoints.dns?.address ?? "");
-      const asker = lab.network.hostNamespace(2);
+      const clientNamespace = lab.network.hostNamespace(2);
       const args = [`@${address}`, "-p", port, "+short", "+time=3", "+tries=3", ...question];
-      const { stdout } = await finish(["ip", "netns", "exec", asker, "dig", ...args]);
+      const { stdout } = await finish(["ip", "netns", "exec", clientNamespace, "dig", ...args]);
       return stdout.split("\n").filter(Boolean).sort();
     },
     docker: (verb, keys) =>

@@ -35,7 +35,7 @@ needsLab.describe("upgrading real Mesos on an SSH host @long", () => {
     const up = await cli(["up", file], { seconds: 600 });
     assert.equal(up.code, 0, up.stderr);
     await using steady = new SteadyFramework([`${address}:5050`], 5, 5);
-    await eventually("5 tasks that run", 60, () =>
+    await eventually("5 running tasks", 60, () =>
       Promise.resolve(steady.now("TASK_RUNNING").length === 5 || undefined),
     );
     using colleague = new Scratch();

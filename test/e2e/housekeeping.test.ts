@@ -76,7 +76,7 @@ describe("mesos-matrix housekeeping", function () {
     string,
   ];
   const task = "mesos-0123abcd-4567-89ab-cdef-0123456789ab";
-  const strange = "mesos-ffffffff-4567-89ab-cdef-0123456789ab";
+  const lookalike = "mesos-ffffffff-4567-89ab-cdef-0123456789ab";
 
   before(async () => {
     const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast", ttl: "2h" };
@@ -121,11 +121,11 @@ describe("mesos-matrix housekeeping", function () {
       image,
       "true",
     ]);
-    await docker(["container", "create", "--name", strange, image, "true"]);
+    await docker(["container", "create", "--name", lookalike, image, "true"]);
   });
   after(async () => {
     await cli(["down", live], { env });
-    await docker(["container", "rm", "--force", task, strange]).catch(() => "");
+    await docker(["container", "rm", "--force", task, lookalike]).catch(() => "");
     for (const name of [expired, ownerless, foreign, other]) {
       await docker(["container", "rm", "--force", `${name}-agent-1`]).catch(() => "");
       await docker(["network", "rm", `${name}-net`]).catch(() => "");
@@ -224,8 +224,8 @@ describe("mesos-matrix housekeeping", function () {
     for (const name of [foreign, other])
       assert.equal((await labelled(`mesos-matrix.cluster=${name}`)).length, 3);
     const containers = (await docker(["ps", "--all", "--format", "{{.Names}}"])).split("\n");
-    assert.ok(!containers.includes(task), "a task of the ownerless cluster's agent is gone");
-    assert.ok(containers.includes(strange), "a container that only has such a name stays");
+    assert.ok(!containers.includes(task), "the orphaned cluster's task container is removed");
+    assert.ok(containers.includes(lookalike), "an unrelated container with a similar name is kept");
     assert.ok(containers.includes(`${live}-master-1`));
   });
 

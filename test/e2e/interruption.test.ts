@@ -127,7 +127,7 @@ describe("an interrupted mesos-matrix run", function () {
         assert.match(report.cells[1]?.warnings.join("\n") ?? "", /test\.log is incomplete: ENOSPC/);
         assert.match(report.warnings.join("\n"), /the reports in .* are not complete: ENOSPC/);
         const kept = JSON.parse(readFileSync(path.join(report.out, "report.json"), "utf8")) as RunReport;
-        assert.equal(kept.cells[0]?.verdict, "passed", "what was written before is whole");
+        assert.equal(kept.cells[0]?.verdict, "passed", "the results written earlier are intact");
         assert.deepEqual(await objectsOfRun(report.run), []);
       } finally {
         execFileSync("umount", [out]);

@@ -32,7 +32,7 @@ cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, fla
       await using framework = new SteadyFramework(masters, 1, 1);
       const killed = await killing;
       assert.equal(killed.code, 0, killed.stderr);
-      assert.equal(framework.now("TASK_RUNNING").length, 1, "not killed before");
+      assert.equal(framework.now("TASK_RUNNING").length, 1, "the leader was not killed before the task ran");
       const result = JSON.parse(killed.stdout) as { killed: string; leader: string };
       assert.equal(result.killed, before);
       assert.match(result.leader, /^master-[123]$/);
@@ -57,7 +57,7 @@ cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, fla
       await freezing.sees(/is frozen/);
       assert.equal(await status(), "paused");
       freezing.child.kill("SIGKILL");
-      await until("the watchdog thaws the master", async () => (await status()) !== "paused" || undefined);
+      await until("the watchdog resumes the master", async () => (await status()) !== "paused" || undefined);
     } finally {
       await cli(["down", name]);
     }

@@ -79,7 +79,11 @@ describe("a cluster with two Marathon instances and apps", function () {
     assert.equal(new Set(tasks.map(({ host }) => host)).size, 3);
     for (const { host, ports } of tasks) {
       const answer = await fetch(`http://${host}:${ports[0] ?? 0}`);
-      assert.equal(await answer.text(), endpoints.zookeeper, "the token stands for the cluster's ZooKeeper");
+      assert.equal(
+        await answer.text(),
+        endpoints.zookeeper,
+        "the token expands to the cluster's ZooKeeper URL",
+      );
     }
   });
 
@@ -88,7 +92,7 @@ describe("a cluster with two Marathon instances and apps", function () {
     const file = scratch.file("c.yaml", clusterFile(name, [{ ...web, instances: 1 }, other]));
     const changed = await cli(["up", file]);
     assert.equal(changed.code, 0, changed.stderr);
-    assert.doesNotMatch(changed.stderr, /containers/, "no container was made");
+    assert.doesNotMatch(changed.stderr, /containers/, "no container was created");
     assert.equal((await tasksOf(marathon, "/web")).length, 1);
     assert.equal((await tasksOf(marathon, "/shop/db")).length, 1);
     const removed = await cli(["up", scratch.file("c.yaml", clusterFile(name, [other]))]);
@@ -120,10 +124,10 @@ describe("a cluster with two Marathon instances and apps", function () {
       container,
     ]);
     const [ended = 0, started = 0] = times.trim().split(" ").map(Date.parse);
-    assert.ok(started - ended >= 2000, `it was down for at least the 2 s of its session: ${times}`);
+    assert.ok(started - ended >= 2000, `Marathon was down for at least its 2 s session timeout: ${times}`);
     const waitResult = await cli(["wait", name]);
     assert.equal(waitResult.code, 0, waitResult.stderr);
-    assert.ok((await restartsOf(container)) <= before, "it did not exit with 104");
+    assert.ok((await restartsOf(container)) <= before, "Marathon did not exit with code 104");
   });
 
   it("keeps its tasks when the master is killed and the Marathon leader restarts", async () => {
@@ -150,7 +154,7 @@ describe("a cluster with two Marathon instances and apps", function () {
     assert.ok(leader !== undefined && other !== undefined);
     const [before] = await tasksOf(marathon, "/shop/db");
     await docker(["kill", `${name}-${leader.key}`]);
-    await eventually("leader with the same task", 60, async () => {
+    await eventually("a leader with the same task", 60, async () => {
       const at = `http://${other.address}`;
       const answer = await fetch(`${at}/v2/leader`, { signal: AbortSignal.timeout(3_000) }).catch(
         () => undefined,

@@ -41,7 +41,7 @@ describe("the npm package installed in an empty project", function () {
     const { code, stderr } = await outside(project, install);
     assert.equal(code, 0, stderr);
     const note = path.join(project, "node_modules", "mesos-matrix", "examples", "ci", "gitlab-note.js");
-    assert.ok(existsSync(note), "the example for GitLab runs it from there");
+    assert.ok(existsSync(note), "the package has the script that the GitLab example runs");
   });
 
   after(() => scratch[Symbol.dispose]());
@@ -71,7 +71,11 @@ describe("the npm package installed in an empty project", function () {
     );
     const [first] = whole.cells;
     const log = readFileSync(path.join(project, "whole", first?.name ?? "", "test.log"), "utf8");
-    assert.doesNotMatch(log, /^PULUMI_BACKEND_URL=|^NODE_COMPILE_CACHE=/m, "ours does not reach the test");
+    assert.doesNotMatch(
+      log,
+      /^PULUMI_BACKEND_URL=|^NODE_COMPILE_CACHE=/m,
+      "our own variables do not leak into the test",
+    );
     assert.match(readFileSync(summary, "utf8"), /2 of 2 cells passed/);
   });
 

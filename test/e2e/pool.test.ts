@@ -121,7 +121,7 @@ test: { command: [node, ${test}], timeout: 5m }
       const all = readFileSync(log, "utf8").trim().split("\n");
       return all.map((line) => line.replace(/ hosts-[0-9a-f]{8} /, " ")).sort();
     };
-    const whole = ["deleted h1", "deleted h2", "made h1", "made h2"];
+    const allEvents = ["deleted h1", "deleted h2", "made h1", "made h2"];
     const onHosts = (): Promise<string[]> =>
       Promise.all(lab.hosts.map((host) => host.must("sh", "-c", "docker ps -aq; docker volume ls -q")));
     /** Returns the `mesos-matrix ls` entries for the latest run that created its own machines. */
@@ -151,35 +151,35 @@ test: { command: [node, ${test}], timeout: 5m }
           `${file} is not in ${kept.join(" ")}`,
         );
       assert.match(stderr, /creating 2 machines for the cells of this run: hosts-[0-9a-f]{8}\n/);
-      assert.deepEqual(lines(), whole);
+      assert.deepEqual(lines(), allEvents);
       assert.deepEqual(await onHosts(), ["", ""]);
       assert.deepEqual(await ofRun(), []);
     });
 
     it("deletes the machines on Ctrl-C @long", async () => {
-      const going = run(matrix("interrupted", "sleep 300", versions.slice(0, 1)));
-      await going.sees(/mesos=1\.4\.3: test\n/);
-      going.child.kill("SIGINT");
-      const { code, stderr } = await going.ended;
+      const pending = run(matrix("interrupted", "sleep 300", versions.slice(0, 1)));
+      await pending.sees(/mesos=1\.4\.3: test\n/);
+      pending.child.kill("SIGINT");
+      const { code, stderr } = await pending.ended;
       assert.equal(code, 130, stderr);
-      assert.deepEqual(lines(), whole);
+      assert.deepEqual(lines(), allEvents);
       assert.deepEqual(await onHosts(), ["", ""]);
       assert.deepEqual(await ofRun(), []);
     });
 
     it('leaves nothing behind once "gc" has run, even if the run was killed @long', async () => {
-      const going = run(matrix("killed", "sleep 300", versions.slice(0, 1)));
-      await going.sees(/mesos=1\.4\.3: test\n/);
-      going.child.kill("SIGKILL");
-      await going.ended;
+      const pending = run(matrix("killed", "sleep 300", versions.slice(0, 1)));
+      await pending.sees(/mesos=1\.4\.3: test\n/);
+      pending.child.kill("SIGKILL");
+      await pending.ended;
       assert.deepEqual(lines(), ["made h1", "made h2"]);
       assert.equal((await ofRun()).length, 2, "the machines, and the cell on them");
-      await eventually("garbage that nobody works on", 60, async () => {
+      await eventually("gc to delete the abandoned machines", 60, async () => {
         // Ignore gc's output, because it may also report leftovers from other tests.
         await cli(["gc"], { seconds: 300 });
         return lines().length === 4 ? true : undefined;
       });
-      assert.deepEqual(lines(), whole);
+      assert.deepEqual(lines(), allEvents);
       assert.deepEqual(await ofRun(), []);
     });
   });

@@ -71,7 +71,7 @@ describe("mesos-matrix reporting", function () {
       stderr,
       /reports cannot be written to .*\nmake it writable, or name another folder with --out/,
     );
-    assert.equal(existsSync(called), false, "Docker was asked");
+    assert.equal(existsSync(called), false, "Docker was called");
   });
 });
 

@@ -64,7 +64,7 @@ describe("run --reuse", () => {
     project.write({ cluster: fullCluster, command: [...messyTest, "look"] });
     const [second] = await project.run("--idle-timeout", "1s");
     assert.deepEqual([second.reused, second.cluster], [true, first.cluster]);
-    assert.ok(!second.events.some(({ text }) => text.startsWith("resetting")), "the run found it ready");
+    assert.ok(!second.events.some(({ text }) => text.startsWith("resetting")), "the cluster needed no reset");
 
     await vanishes(first.cluster);
     await until("the caretaker's exit", () => !processExists(caretaker) || undefined);
@@ -285,7 +285,7 @@ describe("cluster reuse between runs @long", () => {
         onNote: (text) => assert.fail(text),
       });
       const progress = { signal: new AbortController().signal, onProgress: () => undefined };
-      const planAs = (): Promise<never> => Promise.reject(new Error("there is room"));
+      const planAs = (): Promise<never> => Promise.reject(new Error("unexpected call to planAs"));
       await assert.rejects(pool.lease(cell, planAs, progress), /there is room/);
     };
     await makeRoom(cellMemory(cell.cluster));

@@ -97,8 +97,8 @@ describe("mesos-matrix run", function () {
     using scratch = new Scratch();
     const command = ["sh", "-c", `env && exec ${framework.join(" ")}`];
     const file = scratch.file("m.yaml", matrixFile({ command, versions: ["1.8.1"] }));
-    const stranger = uniqueName("stranger");
-    await docker(["network", "create", "--label", `mesos-matrix.cluster=${stranger}`, `${stranger}-net`]);
+    const unrelated = uniqueName("stranger");
+    await docker(["network", "create", "--label", `mesos-matrix.cluster=${unrelated}`, `${unrelated}-net`]);
     try {
       const both = await Promise.all(
         ["one", "two"].map((out) => cli(["run", file, "--out", path.join(scratch.path, out), "--json"])),
@@ -108,9 +108,9 @@ describe("mesos-matrix run", function () {
         assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
         assertEnvironment(reportOf(stdout));
       }
-      assert.deepEqual(await labelled(`mesos-matrix.cluster=${stranger}`), [`${stranger}-net`]);
+      assert.deepEqual(await labelled(`mesos-matrix.cluster=${unrelated}`), [`${unrelated}-net`]);
     } finally {
-      await docker(["network", "rm", `${stranger}-net`]);
+      await docker(["network", "rm", `${unrelated}-net`]);
     }
   });
 

@@ -51,8 +51,8 @@ describe("mesos-matrix run with cell selection options", function () {
   it("suggests valid values if the selection is invalid", async () => {
     using scratch = new Scratch();
     const { file, env, called } = withoutDocker(scratch);
-    const spoilt = path.join(scratch.path, "0badbad0");
-    beginReports(runReport([cellResult()], { matrix: "m" }), spoilt);
+    const corrupt = path.join(scratch.path, "0badbad0");
+    beginReports(runReport([cellResult()], { matrix: "m" }), corrupt);
     scratch.file("0badbad0/report.json", "{");
     const nowhere = path.join(scratch.path, "nowhere");
     for (const [flags, answer] of [

@@ -89,11 +89,11 @@ describe("a secret in the config", function () {
     assert.equal((JSON.parse(stdout) as RunReport).cells[0]?.verdict, "passed");
     assert.ok(
       seen.some((text) => text.includes("pulumi-resource-docker")),
-      "processes were looked at",
+      "processes were inspected",
     );
     assert.ok(
       inspected.some((text) => text.includes("mesos-matrix.cluster")),
-      "containers were looked at",
+      "containers were inspected",
     );
     assert.equal(
       seen.some((text) => text.includes(secret)),
@@ -151,7 +151,7 @@ describe("a secret in the config", function () {
       assert.equal(contents, acls);
       assert.deepEqual(holders(stateDir(), secret), []);
       const states = holders(backend, name).filter((found) => found.endsWith(".json"));
-      assert.ok(states.length > 0, "the state was looked at");
+      assert.ok(states.length > 0, "the state files were inspected");
     } finally {
       await cli(["down", name]);
     }

@@ -77,14 +77,14 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
     }
     return bodies;
   };
-  const answerers = (count: number): Promise<Set<string>> =>
+  const waitForBackends = (count: number): Promise<Set<string>> =>
     eventually(`traffic to ${count} tasks`, 90, async () => {
       const bodies = await answering();
       return bodies.size === count ? bodies : undefined;
     });
   /** Sends an app definition to each Marathon instance in turn, until one accepts it. */
   const put = (id: string, body: object): Promise<true> =>
-    eventually(`a Marathon that takes ${id}`, 90, async () => {
+    eventually(`a Marathon instance that accepts ${id}`, 90, async () => {
       for (const url of scene().marathons) {
         const answer = await fetch(`${url}/v2/apps${id}?force=true`, {
           method: "PUT",
@@ -114,7 +114,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
   });
 
   it("balances requests across all of an app's tasks through real HAProxy", async () => {
-    assert.equal((await answerers(3)).size, 3);
+    assert.equal((await waitForBackends(3)).size, 3);
   });
 
   it("drops no requests while the app is scaled down and up", async () => {
@@ -123,9 +123,9 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
       // Repeat until enough requests have been sent, which takes more rounds on a busy machine.
       do {
         await put("/web", { instances: 1 });
-        await answerers(1);
+        await waitForBackends(1);
         await put("/web", { instances: 3 });
-        await answerers(3);
+        await waitForBackends(3);
       } while (load.count <= 50);
     } finally {
       await load.end();
@@ -138,8 +138,8 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
     const labels = { ...web.labels, HAPROXY_0_VHOST: "no host }" };
     await put("/bad", { ...web, id: "/bad", instances: 1, labels });
     await put("/web", { instances: 2 });
-    await answerers(2);
-    const refused = await eventually("an app that is refused", 60, async () => {
+    await waitForBackends(2);
+    const refused = await eventually("a rejected app", 60, async () => {
       const status = (await (await page("/status")).json()) as { refused: { app: string; why: string }[] };
       return status.refused[0];
     });
@@ -151,7 +151,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
     const { endpoints, docker } = scene();
     await docker(["kill"], [endpoints.marathon?.leader?.key ?? ""]);
     await put("/web", { instances: 3 });
-    await answerers(3);
+    await waitForBackends(3);
   });
 
   if (outage === undefined) return;
@@ -159,7 +159,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
     const { endpoints, docker } = scene();
     const keys = (endpoints.marathon?.all ?? []).map(({ key }) => key);
     await docker(["stop", "--time", "1"], keys);
-    await eventually("a page that says stale", 60, async () =>
+    await eventually("a status page that reports stale routes", 60, async () =>
       (await page("/health")).status === 503 ? true : undefined,
     );
     const end = performance.now() + outage;
@@ -168,7 +168,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
       await pause(500);
     }
     // Poll until all three tasks respond, because HAProxy may briefly drop a task on a busy machine.
-    assert.equal((await answerers(3)).size, 3);
+    assert.equal((await waitForBackends(3)).size, 3);
     assert.match(await (await page("/")).text(), /stale: last synced with Marathon/);
   });
 }

@@ -108,7 +108,11 @@ describe("the test command in a matrix", function () {
     const file = scratch.file("m.yaml", matrixFile({ command: [program], versions, test }));
     const first = await cli(["run", file, "--out", path.join(scratch.path, "out"), "--json"]);
     assert.equal(first.code, 0, first.stderr);
-    assert.doesNotMatch(first.stdout, /no framework registered/, "the file says that it is none");
+    assert.doesNotMatch(
+      first.stdout,
+      /no framework registered/,
+      "the file declares that the test is not a framework",
+    );
     assert.equal(readOutput(reportOf(first.stdout), path.join("..", "build.log")), "compiling\n");
     const { code, stderr } = await cli(["run", file, "--out", path.join(scratch.path, "out")]);
     assert.equal(code, 3, stderr);

@@ -84,7 +84,7 @@ describe("a real Mesos cluster with running tasks", () => {
   /** Checks that an upgrade warns about a framework that does not use checkpointing. */
   const warnsOfMissingCheckpoints = async (masters: readonly string[]): Promise<void> => {
     await using hasty = new SteadyFramework(masters, 1, 1, false);
-    await eventually("a task that runs", 60, () =>
+    await eventually("a running task", 60, () =>
       Promise.resolve(hasty.now("TASK_RUNNING").length === 1 ? true : undefined),
     );
     const { code, stdout, stderr } = await cli(["upgrade", name, "--to", "1.11.0", "--plan"]);
@@ -108,7 +108,7 @@ describe("a real Mesos cluster with running tasks", () => {
     process.kill(pid, "SIGKILL");
     await upgrade.ended;
     // Retry, because agent-1 may be restarting.
-    const half = await eventually("answer of every node", 60, () => versions().catch(() => undefined));
+    const half = await eventually("a response from every node", 60, () => versions().catch(() => undefined));
     assert.deepEqual(new Set(half.slice(0, 3)), new Set([version]));
     assert.equal(half[4], "1.4.3");
     // Create the helper container that would be left behind if an upgrade were killed while copying a
@@ -142,7 +142,7 @@ describe("a real Mesos cluster with running tasks", () => {
     const masters = (await deployedPlan(name)).containers.filter(({ role }) => role === "master");
     await warnsOfMissingCheckpoints(masters.map(serviceAddress));
     const steady = (framework = new SteadyFramework(masters.map(serviceAddress), 20, 10, true, localBase));
-    await eventually("20 tasks that run", 60, () =>
+    await eventually("20 running tasks", 60, () =>
       Promise.resolve(steady.now("TASK_RUNNING").length === 20 ? true : undefined),
     );
     for (const version of ["1.11.0", "1.4.3"]) {

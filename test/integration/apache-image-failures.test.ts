@@ -24,7 +24,7 @@ describe("a failed build of the apache image", () => {
       return true;
     });
   afterEach(async () => {
-    assert.equal(await findImage(reference), undefined, "nothing is left that a later run would take");
+    assert.equal(await findImage(reference), undefined, "no image is left for a later run to pick up");
   });
 
   it("reports an unreachable package index", async () => {

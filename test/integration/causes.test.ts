@@ -96,7 +96,7 @@ describe("likelyCause with faults injected into real containers", function () {
     await cluster[Symbol.asyncDispose]();
   });
 
-  const planted: readonly (readonly [agent: string, id: string, says: RegExp])[] = [
+  const planted: readonly (readonly [agent: string, id: string, expected: RegExp])[] = [
     ["agent-2", "unknown-flag", /agent-2 exits because the agent of Mesos 1\.11\.0 has no flag --nonsense/],
     ["agent-3", "env-version", /agent-3 exits because MESOS_VERSION is in its environment/],
     ["agent-4", "port-taken", /agent-4 cannot listen because another process is using its port 5051/],
@@ -116,11 +116,11 @@ describe("likelyCause with faults injected into real containers", function () {
     ["agent-10", "disk-full", /the disk of agent-10 is full/],
     ["agent-2-1", "old-agent", /agent-2-1 of Mesos 0\.28\.3 is ignored by masters of 1\.11\.0/],
   ];
-  for (const [agent, id, says] of planted) {
+  for (const [agent, id, expected] of planted) {
     it(`diagnoses the fault on ${agent} as "${id}"`, () => {
       const cause = likelyCause(only(evidence, "zookeeper-1", master, agent));
       assert.equal(cause.id, id, cause.text);
-      assert.match(cause.text, says);
+      assert.match(cause.text, expected);
     });
   }
 
@@ -201,7 +201,7 @@ describe("likelyCause with faults injected into real containers", function () {
     const story = text("story.txt");
     const at = (pattern: RegExp): number => {
       const found = story.search(pattern);
-      assert.ok(found >= 0, `${String(pattern)} is in\n${story}`);
+      assert.ok(found >= 0, `${String(pattern)} is missing from:\n${story}`);
       return found;
     };
     assert.ok(at(/zookeeper-1 +container: starts/) < at(/master-1 +election: Elected as the leading master/));
@@ -257,7 +257,7 @@ describe("likelyCause with faults injected into real containers", function () {
     await other.start("agent-1");
     const look = async (up: UpOutcome, test?: TestEvidence): Promise<Evidence> =>
       (await gather({ plan: other.plan, out: path.join(cluster.folder, spec.name) }, up, test)).evidence;
-    await eventually("master that looks for a quorum", 60, async () => {
+    await eventually("a master that is waiting for a quorum", 60, async () => {
       const { nodes } = await look(notReady);
       return nodes.find(({ plan }) => plan.role === "master")?.metrics["master/elected"];
     });
@@ -285,7 +285,7 @@ describe("likelyCause with faults injected into real containers", function () {
       remembered.some(
         ({ node, action, exitCode }) => node === "zookeeper-1" && action === "die" && exitCode === 143,
       ),
-      "an engine that nobody listened to remembers as well",
+      "the engine reports past events even without a listener",
     );
     const third = await look({ kind: "ready" }, test);
     const cause = likelyCause(third);

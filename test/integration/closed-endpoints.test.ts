@@ -32,6 +32,6 @@ describe("a cluster that requires HTTP authentication", function () {
     const master = await addressOf(`${name}-master-1`, 5050);
     assert.equal((await fetch(`http://${master}/metrics/snapshot`)).status, 401);
     const inspected = await docker(["container", "inspect", `${name}-master-1`, `${name}-agent-1`]);
-    assert.ok(![stdout, stderr, inspected].some((text) => text.includes(SECRET)), "a secret is shown");
+    assert.ok(![stdout, stderr, inspected].some((text) => text.includes(SECRET)), "a secret was leaked");
   });
 });

@@ -122,16 +122,18 @@ export class ForeignClient implements AsyncDisposable {
    * Waits for a condition. Fails on timeout, or as soon as the client exits or reports an error. The failure
    * message includes the client's output.
    */
-  async until(what: string, ask: () => boolean, seconds = 150): Promise<void> {
-    const trouble = (): boolean => this.said("error").length > 0 || this.child.exitCode !== null;
+  async until(what: string, condition: () => boolean, seconds = 150): Promise<void> {
+    const hasFailed = (): boolean => this.said("error").length > 0 || this.child.exitCode !== null;
     try {
-      await until(what, () => (ask() || trouble() ? true : undefined), seconds);
-      if (ask() && this.said("error").length === 0) return;
+      await until(what, () => (condition() || hasFailed() ? true : undefined), seconds);
+      if (condition() && this.said("error").length === 0) return;
     } catch {
       // Ignore the timeout here, so that the code below reports it like any other failure.
     }
-    const said = [...this.lines.slice(-60), ...this.errors.split("\n").slice(-40)].join("\n");
-    throw new Error(`${this.kind.name}: no ${what} (exit code ${this.child.exitCode}), it said:\n${said}`);
+    const output = [...this.lines.slice(-60), ...this.errors.split("\n").slice(-40)].join("\n");
+    throw new Error(
+      `${this.kind.name}: gave up waiting for ${what} (exit code ${this.child.exitCode}):\n${output}`,
+    );
   }
 
   /** Returns the end of the client's stderr. */

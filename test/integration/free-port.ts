@@ -13,7 +13,7 @@ export async function freePort(): Promise<number> {
     const port = first + (tried++ % count);
     if (await isFree(port)) return port;
   }
-  throw new Error(`somebody listens at each port from ${first} to ${first + count - 1}`);
+  throw new Error(`all ports from ${first} to ${first + count - 1} are in use`);
 }
 
 function isFree(port: number): Promise<boolean> {

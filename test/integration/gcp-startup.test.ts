@@ -74,7 +74,7 @@ needsLab.describe("the Google Cloud startup script", () => {
       );
 
   it("sets up a bare Debian system to use the pinned SSH host key", async () => {
-    assert.equal((await login()).code, 255, "before, another key answers");
+    assert.equal((await login()).code, 255, "the host has a different key before the script runs");
     // Simulate a Google guest agent that starts late. The startup script must wait for it to create the user,
     // and must not create the user itself.
     lab.host(1).write("/usr/bin/google_guest_agent", "#!/bin/sh\n", 0o755);
@@ -106,10 +106,14 @@ needsLab.describe("the Google Cloud startup script", () => {
     await host.must("rm", "-f", "/run/mesos-matrix-startup");
     await boot(1);
     await host.must("ls", "/boot-options", "/rebooted");
-    assert.equal((await host.exec(["ls", "/run/mesos-matrix-startup"])).code, 2, "it is not through yet");
+    assert.equal(
+      (await host.exec(["ls", "/run/mesos-matrix-startup"])).code,
+      2,
+      "the startup script has not finished yet",
+    );
     await host.must("rm", "/rebooted");
     assert.equal((await boot(1)).code, 0);
-    assert.equal((await host.exec(["ls", "/rebooted"])).code, 2, "it reboots no second time");
+    assert.equal((await host.exec(["ls", "/rebooted"])).code, 2, "the machine does not reboot again");
     assert.equal(await host.must("cat", "/run/mesos-matrix-startup"), "0\n");
   });
 

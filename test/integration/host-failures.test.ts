@@ -52,7 +52,7 @@ needsLab.describe("the SSH host check", () => {
    */
   const errorFor = async (n: number, change?: Change, prepare = false): Promise<string> => {
     const error: unknown = await siteOn([host(n, change)], prepare).then(
-      () => assert.fail("the host can be used"),
+      () => assert.fail("expected the host to be rejected"),
       (reason: unknown) => reason,
     );
     assert.ok(error instanceof HostError, String(error));
@@ -90,7 +90,7 @@ needsLab.describe("the SSH host check", () => {
     const before = process.env.SSH_AUTH_SOCK;
     process.env.SSH_AUTH_SOCK = socket;
     try {
-      await eventually("agent that listens", 30, () =>
+      await eventually("a listening ssh-agent", 30, () =>
         Promise.resolve(existsSync(socket) ? true : undefined),
       );
       assert.match(await errorFor(1, { identity: undefined }), /accepts none of the keys in the ssh agent/);

@@ -201,20 +201,20 @@ needsLab.describe("host preparation", () => {
     await host.must("touch", "/run/before");
     const left = await runScript(user, asRoot(sshPort), "reboot", { MM_HOST: "h2" });
     assert.equal(left.code, 0, left.stderr);
-    const seen = await eventually("a machine that lets somebody in", 180, async () => {
+    const seen = await eventually("a successful login", 180, async () => {
       const tried = await runScript(user, asUser(), "rebooted", { MM_HOST: "h2" });
       return tried.code === 255 ? undefined : tried;
     });
-    assert.deepEqual(seen, { code: 0, stdout: "", stderr: "" }, "whoever gets in has the rebooted machine");
+    assert.deepEqual(seen, { code: 0, stdout: "", stderr: "" }, "a login succeeds only after the reboot");
     assert.equal(await since("before"), false);
     await host.must("touch", "/run/after");
     const again = await runScript(user, asRoot(sshPort), "reboot", { MM_HOST: "h2" });
     assert.equal(again.code, 0);
-    const looked = await eventually("an engine that answers", 60, async () => {
+    const inspected = await eventually("a response from the engine", 60, async () => {
       const found = await check(user, { needs: wants });
       return found.stderr.includes("engine does not answer") ? undefined : found;
     });
-    assert.equal(looked.code, 0, looked.stderr);
+    assert.equal(inspected.code, 0, inspected.stderr);
     assert.equal(await since("after"), true, "one reboot is enough");
   });
 
@@ -270,16 +270,16 @@ needsLab.describe("host preparation", () => {
 
       assert.match(await lab.host(user).must("ip6tables-save"), /^:mesos-test-bar /m);
       const link = await linkLocal(user);
-      const knock = async (port: number): Promise<number[]> => {
+      const probe = async (port: number): Promise<number[]> => {
         const connect = ["timeout", "5", "bash", "-c", `exec 3<>/dev/tcp/${link}/${port}`];
         return (await finish(["ip", "netns", "exec", peer, ...connect])).code === 0 ? [port] : [];
       };
-      const open = await Promise.all([22, control, ...cluster].map(knock));
-      assert.deepEqual(open.flat(), [22, control], "no host of a cluster uses IPv6");
+      const open = await Promise.all([22, control, ...cluster].map(probe));
+      assert.deepEqual(open.flat(), [22, control], "the cluster's ports are closed over IPv6");
 
       const once = await rules(user);
       assert.equal((await apply()).code, 0);
-      assert.equal(await rules(user), once, "a second time changes nothing");
+      assert.equal(await rules(user), once, "a second run changes nothing");
       const removed = await remove();
       assert.equal(removed.code, 0, removed.stderr);
       assert.equal(await rules(user), before);

@@ -38,7 +38,7 @@ describe("a stack with images from a registry @long", function () {
       .sort();
   }
 
-  async function asking<T>(work: () => Promise<T>): Promise<T> {
+  async function withRefresh<T>(work: () => Promise<T>): Promise<T> {
     process.env[refreshVariable] = "true";
     try {
       return await work();
@@ -85,8 +85,8 @@ describe("a stack with images from a registry @long", function () {
     await registry.stop();
     assert.deepEqual(await touched(), []);
     await registry.start();
-    assert.deepEqual(await asking(touched), ["agent-1", "master-1"]);
-    await asking(() => stack.must("up", "--yes", "--skip-preview"));
+    assert.deepEqual(await withRefresh(touched), ["agent-1", "master-1"]);
+    await withRefresh(() => stack.must("up", "--yes", "--skip-preview"));
     assert.deepEqual(await touched(), []);
   });
 });

@@ -23,7 +23,7 @@ function spec(version: string, image: ImageSource, registry?: RegistrySpec): Clu
 
 async function refusal(resolved: Promise<unknown>): Promise<string> {
   return resolved.then(
-    () => assert.fail("an image was found"),
+    () => assert.fail("expected no image to be found"),
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
   );
 }
@@ -91,8 +91,8 @@ describe("resolveImages with a registry", function () {
       await refusal(resolveImages(spec("1.7.1", custom, mirror), quiet)),
       /tags near 1\.7\.2 are 1\.7\.1/,
     );
-    const nobody = { kind: "custom", repository: "nobody/nothing", tag: "1" } as const;
-    assert.match(await refusal(resolveImages(spec("1.7.1", nobody, mirror), quiet)), /no tags at all/);
+    const missingImage = { kind: "custom", repository: "nobody/nothing", tag: "1" } as const;
+    assert.match(await refusal(resolveImages(spec("1.7.1", missingImage, mirror), quiet)), /no tags at all/);
   });
 
   it("uses the same image for a release and its last release candidate", async () => {
@@ -265,13 +265,13 @@ describe("resolveImages with a registry that requires a login", function () {
       0o755,
     );
     const before = process.env.PATH;
-    const spoken: string[] = [];
+    const progress: string[] = [];
     let images: PlanInputs["images"];
     try {
       process.env.PATH = `${scratch.path}:${before ?? ""}`;
       const registrySpec = login(robot.password);
       images = await resolveImages(spec("1.7.1", custom, registrySpec), {
-        say: (line) => spoken.push(line),
+        say: (line) => progress.push(line),
         signal: undefined,
       });
     } finally {
@@ -279,13 +279,13 @@ describe("resolveImages with a registry that requires a login", function () {
     }
     assert.equal(images.masters?.id, image);
     const secret = [robot.password, Buffer.from(`${robot.username}:${robot.password}`).toString("base64")];
-    const words = readFileSync(log, "utf8").replaceAll(`${variable}=${robot.password}`, "");
-    assert.match(words, /--config \S+ pull/);
+    const loggedArgs = readFileSync(log, "utf8").replaceAll(`${variable}=${robot.password}`, "");
+    assert.match(loggedArgs, /--config \S+ pull/);
     const inspected = await docker(["image", "inspect", image]);
-    for (const text of [words, spoken.join("\n"), JSON.stringify(images), inspected])
+    for (const text of [loggedArgs, progress.join("\n"), JSON.stringify(images), inspected])
       for (const part of secret) assert.equal(text.includes(part), false, text.slice(0, 200));
     // The temporary folder with the credentials has been removed.
-    const [, folder = ""] = /--config (\S+) pull/.exec(words) ?? [];
+    const [, folder = ""] = /--config (\S+) pull/.exec(loggedArgs) ?? [];
     assert.throws(() => readFileSync(path.join(folder, "config.json")));
   });
 

@@ -55,9 +55,9 @@ int main(void) { printf("${this.marker} says %d\\n", own() + borrowed()); return
     execFileSync("gcc", ["-shared", "-fPIC", `-Wl,-soname,${name}`, "-o", path.join(folder, name), source]);
   }
 
-  private compile(words: readonly string[], lib: string, own: string): void {
+  private compile(args: readonly string[], lib: string, own: string): void {
     const borrowed = path.join(this.borrowed, "libborrowed.so.1");
-    execFileSync("gcc", [...words, path.join(lib, `lib${own}.so`), borrowed]);
+    execFileSync("gcc", [...args, path.join(lib, `lib${own}.so`), borrowed]);
   }
 }
 
@@ -104,7 +104,7 @@ describe("an image built from a `make install` tree", function () {
       ids.unshift(
         (await tree.image("master", { ...quietOptions, say: (line) => void progress.push(line) })).id,
       );
-      assert.notEqual(ids[0], id, "a running cluster keeps it");
+      assert.notEqual(ids[0], id, "the rebuilt image has a new id");
       assert.match(progress.join(), /only root can use .*--refresh-images/);
       ids.unshift((await tree.image("master", { ...quietOptions, refresh: true })).id);
       assert.match(await asNobody(), /says 42/);

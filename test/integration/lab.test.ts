@@ -52,10 +52,10 @@ needsLab.describe("the lab of emulated SSH hosts", () => {
 
   it("accepts connections from an outside machine only on listening ports", async () => {
     const out = lab.network.outsider();
-    const knock = (port: number): Promise<Finished> =>
+    const probe = (port: number): Promise<Finished> =>
       finish(["ip", "netns", "exec", out, "bash", "-c", `exec 3<>/dev/tcp/${lab.host(1).address}/${port}`]);
-    assert.equal((await knock(22)).code, 0);
-    assert.equal((await knock(23)).code, 1);
+    assert.equal((await probe(22)).code, 0);
+    assert.equal((await probe(23)).code, 1);
   });
 
   it("leaves no mounts, namespaces, links, firewall rules or folders behind", async () => {

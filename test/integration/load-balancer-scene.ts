@@ -212,7 +212,7 @@ export class Balancer implements AsyncDisposable {
     );
     if (result.ended === "ready" && isStatus(result.value)) return result.value;
     const logTail = await docker(["logs", "--tail", "20", this.container], { both: true });
-    throw new Error(`not in time: ${what}; ${JSON.stringify(result.value)}\n${logTail}`);
+    throw new Error(`timed out waiting for: ${what}; ${JSON.stringify(result.value)}\n${logTail}`);
   }
 
   /** Sends one request to a virtual host on a new connection. */

@@ -128,7 +128,7 @@ describe("the load balancer", () => {
     const other = gone === first ? second : first;
     await gone.stop();
     try {
-      await eventually("follower of the other Marathon", 30, () =>
+      await eventually("a subscription to the other Marathon", 30, () =>
         Promise.resolve(other.followers > 0 ? true : undefined),
       );
       const [task] = scene.tasks;

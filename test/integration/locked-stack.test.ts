@@ -20,8 +20,8 @@ describe("a stack that another machine has locked", () => {
     writeFileSync(lock, JSON.stringify(holder));
     try {
       const left = await takeDown(name, () => undefined, stack);
-      const who = `all of ${name}, which jane on ci-7 (process ${process.pid}, since ${since}) is using\n`;
-      assert.ok(left[0]?.startsWith(who), left.join());
+      const lockDescription = `all of ${name}, which jane on ci-7 (process ${process.pid}, since ${since}) is using\n`;
+      assert.ok(left[0]?.startsWith(lockDescription), left.join());
       assert.ok(existsSync(lock));
     } finally {
       await stack.cancel();

@@ -20,7 +20,9 @@ describe("SSH key selection for Pulumi", () => {
     mkdirSync(keys, { mode: 0o700 });
     agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: "ignore" });
     Object.assign(process.env, { HOME: scratch.path, SSH_AUTH_SOCK: socket });
-    await eventually("agent that listens", 30, () => Promise.resolve(existsSync(socket) ? true : undefined));
+    await eventually("a listening ssh-agent", 30, () =>
+      Promise.resolve(existsSync(socket) ? true : undefined),
+    );
   });
   afterEach(() => {
     agent.kill();

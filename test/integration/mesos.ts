@@ -40,13 +40,13 @@ export async function leadingState(
 export async function eventually<T>(
   what: string,
   seconds: number,
-  look: () => Promise<T | undefined>,
+  probe: () => Promise<T | undefined>,
 ): Promise<T> {
   const deadline = Date.now() + seconds * 1000;
   for (;;) {
-    const found = await look();
+    const found = await probe();
     if (found !== undefined) return found;
-    if (Date.now() > deadline) throw new Error(`no ${what} within ${seconds} s`);
+    if (Date.now() > deadline) throw new Error(`timed out after ${seconds} s waiting for: ${what}`);
     await pause(200);
   }
 }

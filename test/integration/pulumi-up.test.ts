@@ -110,7 +110,7 @@ describe("pulumi up", function () {
     );
     assert.ok(
       preview.steps.some((s) => s.urn.endsWith("/ready") && s.op !== "same"),
-      "readiness is proven again",
+      "readiness is checked again",
     );
     await stack.must("up", "--yes", "--skip-preview");
     const { "agent-3": added, ...others } = await ids();

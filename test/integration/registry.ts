@@ -48,7 +48,7 @@ export class LocalRegistry implements AsyncDisposable {
       }),
     );
     this.#process = spawn("docker-registry", ["serve", config], { stdio: "ignore" });
-    await eventually("answer of the registry", 60, async () => {
+    await eventually("a response from the registry", 60, async () => {
       const answer = await fetch(`http://${this.address}/v2/`).catch(() => undefined);
       return answer?.status === (this.login ? 401 : 200) ? true : undefined;
     });
@@ -63,7 +63,7 @@ export class LocalRegistry implements AsyncDisposable {
       { stdio: "ignore" },
     );
     const ended = once(server, "exit");
-    await eventually("answer of the registry", 60, async () => {
+    await eventually("a response from the registry", 60, async () => {
       const { stdout } = await finish(["ip", ...inside, "ss", "--listening", "--tcp", "--numeric"]);
       return stdout.includes(this.address) || undefined;
     });

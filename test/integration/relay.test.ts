@@ -118,7 +118,7 @@ describe("the cluster network relay", function () {
     assert.equal((await labelled(label)).length, before.length + 1);
     owner.kill("SIGKILL");
     await until(
-      "its container is gone",
+      "the relay's container is removed",
       async () => (await labelled(label)).length === before.length || undefined,
     );
   });

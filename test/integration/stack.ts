@@ -28,7 +28,7 @@ export class TestStack {
   async must(...args: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await this.pulumi(...args);
     if (code !== 0)
-      throw new Error(`pulumi ${args.join(" ")} ended with ${code ?? "a signal"}:\n${stdout}${stderr}`);
+      throw new Error(`pulumi ${args.join(" ")} exited with ${code ?? "a signal"}:\n${stdout}${stderr}`);
     return stdout;
   }
 

@@ -210,7 +210,7 @@ export class LabHost {
   /** Runs a command as root on the host and returns its standard output. Throws unless it exits with 0. */
   async must(...argv: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await this.exec(argv);
-    if (code !== 0) throw new Error(`h${this.n}: ${argv.join(" ")} ended with ${code}: ${stderr}`);
+    if (code !== 0) throw new Error(`h${this.n}: ${argv.join(" ")} exited with ${code}: ${stderr}`);
     return stdout;
   }
 

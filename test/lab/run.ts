@@ -33,7 +33,7 @@ export function finish(argv: readonly string[], { input = "", seconds = 120 } = 
     const child = execFile(program, args, settings, (error, stdout, stderr) => {
       const code = error === null ? 0 : error.code;
       if (typeof code === "number") resolve({ code, stdout, stderr });
-      else reject(new Error(`${argv.join(" ")} did not end by itself`, { cause: error }));
+      else reject(new Error(`${argv.join(" ")} did not exit normally`, { cause: error }));
     });
     // Ignore write errors: the program may exit before reading its input, and its exit code explains why.
     child.stdin?.on("error", () => undefined).end(input);

@@ -30,12 +30,12 @@ public class DriverCheck {
     id = callbacks.take("registered").get(1);
 
     launch();
-    talk();
+    exchangeMessages();
     badArguments();
     restart();
     newerCalls(version.minor);
-    end();
-    refused(master);
+    shutDown();
+    checkAborts(master);
   }
 
   static void launch() throws Exception {
@@ -53,7 +53,7 @@ public class DriverCheck {
     Callbacks.expect(true, "password, offers, tasks of an executor and commands");
   }
 
-  static void talk() throws Exception {
+  static void exchangeMessages() throws Exception {
     Callbacks.expect(new String(callbacks.take("frameworkMessage").<byte[]>get(3)).equals("registered for check"),
         "executor registered");
     byte[] noise = new byte[300_000];
@@ -66,7 +66,7 @@ public class DriverCheck {
       driver.sendFrameworkMessage(EXECUTOR, agent, new byte[1]);
       callbacks.take("frameworkMessage");
     }
-    Callbacks.expect(true, "5000 messages there and back");
+    Callbacks.expect(true, "5000 messages to the executor and back");
     driver.requestResources(List.of(Request.newBuilder().setSlaveId(agent).build(), Request.getDefaultInstance()));
     driver.reconcileTasks(List.of(status("a"), status("b")));
     for (String task : List.of("a", "b")) await(task, TaskState.TASK_RUNNING);
@@ -103,16 +103,16 @@ public class DriverCheck {
     if (minor >= 9) Cluster.awaitText("/frameworks", "\"renamed\"", 1);
   }
 
-  static void end() throws Exception {
+  static void shutDown() throws Exception {
     // Make the executor send TASK_STAGING, which is illegal. Its driver aborts, and it exits with code 7.
     driver.sendFrameworkMessage(EXECUTOR, agent, "staging".getBytes());
     int ended = callbacks.take("executorLost", lost -> lost.get(1).equals(EXECUTOR)).get(3);
-    Callbacks.expect(ended == 7 << 8 || ended == -1, "the executor's end is reported");
+    Callbacks.expect(ended == 7 << 8 || ended == -1, "the executor's exit is reported");
     driver.stop();
     Callbacks.expect(driver.join() == Status.DRIVER_STOPPED, "stop");
   }
 
-  static void refused(String master) throws Exception {
+  static void checkAborts(String master) throws Exception {
     driver = new MesosSchedulerDriver(callbacks.as(Scheduler.class), FRAMEWORK, master, password("wrong"));
     Callbacks.expect(driver.run() == Status.DRIVER_ABORTED, "wrong password: " + callbacks.take("error").get(1));
     Scheduler throwing =

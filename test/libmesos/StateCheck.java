@@ -26,13 +26,13 @@ public class StateCheck {
     Variable guarded = owner.store(owner.fetch("guarded").get()).get();
     try {
       state.store(guarded).get();
-      throw new AssertionError("stored without the login");
+      throw new AssertionError("a variable was stored without credentials");
     } catch (ExecutionException refused) {
       Callbacks.expect(true, refused.getMessage());
     }
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       new ZooKeeperState("127.0.0.1:" + silent.getLocalPort(), 10, SECONDS, "/nowhere").fetch("colour").get(1, SECONDS);
-      throw new AssertionError("an answer without a server");
+      throw new AssertionError("fetch succeeded without a server");
     } catch (TimeoutException late) {
       Callbacks.expect(true, late.getMessage());
     }

@@ -52,7 +52,7 @@ export class Framework {
 
   /** Subscribes to the current leading master, reusing the framework's id if it already has one. */
   async subscribe(): Promise<void> {
-    await eventually("a leading master to subscribe at", async () => {
+    await eventually("a leading master to subscribe to", async () => {
       this.#subscription?.destroy();
       this.#offers.length = 0;
       this.#leader = await leaderOf(this.masters);
@@ -198,7 +198,7 @@ export async function eventually<T>(
     }
     await pause(100);
   }
-  throw new Error(`no ${what} within ${seconds} s${last}`);
+  throw new Error(`timed out after ${seconds} s waiting for: ${what}${last}`);
 }
 
 /** Returns the `host:port` of the leading master, according to the masters' redirects. */
@@ -215,5 +215,5 @@ export async function leaderOf(masters: readonly string[]): Promise<string> {
     );
     if (state?.status === 200) return leader;
   }
-  throw new Error("no master leads");
+  throw new Error("there is no leading master");
 }

@@ -50,7 +50,7 @@ export const scenes: Readonly<Record<string, (place: Place) => Promise<void>>> =
     };
     await framework.launch((offer) => launch({ ...task("sick", offer, "sleep 600"), health_check: check }));
     await framework.reached("sick", "TASK_RUNNING", ({ healthy }) => healthy === false);
-    await eventually("end of the sick task", () =>
+    await eventually("the end of the unhealthy task", () =>
       Promise.resolve(
         framework.updates.find((one) => one.task_id.value === "sick" && /FAILED|KILLED/.test(one.state)),
       ),
@@ -67,18 +67,18 @@ export const scenes: Readonly<Record<string, (place: Place) => Promise<void>>> =
     const agents = docker("ps", "--filter", `name=${cluster}-agent-`, "--format", "{{.Names}}").split("\n");
     docker("restart", "--time", "2", ...agents);
     const before = framework.updates.length;
-    await eventually("answer about the task", async () => {
+    await eventually("a status update for the task", async () => {
       await framework.call({ type: "RECONCILE", reconcile: { tasks: [{ task_id: { value: "bridge" } }] } });
-      const news = framework.updates.slice(before).find((one) => one.task_id.value === "bridge");
-      if (news !== undefined) assert.equal(news.state, "TASK_RUNNING", news.message);
-      return news;
+      const update = framework.updates.slice(before).find((one) => one.task_id.value === "bridge");
+      if (update !== undefined) assert.equal(update.state, "TASK_RUNNING", update.message);
+      return update;
     });
   },
   "leader killed": async ({ framework, masters, cluster }) => {
     const leader = await leaderOf(masters);
     const names = docker("ps", "--filter", `name=${cluster}-master-`, "--format", "{{.Names}}").split("\n");
     const killed = names.find((name) => docker("inspect", name).includes(`"${leader.split(":")[0] ?? ""}"`));
-    assert.ok(killed !== undefined, `the container of ${leader} is among ${names.join()}`);
+    assert.ok(killed !== undefined, `no container for ${leader} among ${names.join()}`);
     docker("kill", killed);
     const others = masters.filter((one) => one !== leader);
     await eventually("another leader", async () => (await leaderOf(others)) !== leader);
@@ -112,7 +112,7 @@ async function serves(
   );
   await framework.reached(name, "TASK_RUNNING");
   await eventually(
-    `answer at ${offer.hostname}:${port}`,
+    `a response from ${offer.hostname}:${port}`,
     async () =>
       (await fetch(`http://${offer.hostname}:${port}/`, { signal: AbortSignal.timeout(2000) })).status ===
       200,

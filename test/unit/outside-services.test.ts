@@ -11,7 +11,7 @@ describe("docs/outside-services.md", () => {
     for (const row of rows) {
       const [, fact = "", source = "", code = ""] = row.split("|").map((cell) => cell.trim());
       assert.ok(fact !== "" && source !== "", row);
-      assert.ok(existsSync(path.join(packageRoot, code.replaceAll("`", ""))), `${code} is not there`);
+      assert.ok(existsSync(path.join(packageRoot, code.replaceAll("`", ""))), `${code} does not exist`);
     }
   });
 });

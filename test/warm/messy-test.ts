@@ -109,7 +109,7 @@ async function main(): Promise<void> {
     const seen = await found();
     missing = Object.keys(leftovers).filter((kind) => !seen.includes(kind));
     return missing.length === 0 ? true : undefined;
-  }).catch(() => assert.fail(`the test did not manage to leave: ${missing.join(", ")}`));
+  }).catch(() => assert.fail(`the test failed to leave behind: ${missing.join(", ")}`));
 }
 
 void main();

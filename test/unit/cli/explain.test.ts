@@ -15,7 +15,7 @@ import { assertSource } from "../mesos/sources";
 
 const one = (word: string, kind: string): Topic => {
   const found = topicsOf(word).filter((topic) => topic.kind === kind);
-  assert.equal(found.length, 1, `${word} is one ${kind}`);
+  assert.equal(found.length, 1, `${word} matches exactly one ${kind}`);
   return found[0]!;
 };
 
@@ -36,7 +36,7 @@ describe("mesos-matrix explain", () => {
   });
 
   it("cites a source for every flag, version, endpoint and metric that it explains", () => {
-    const words: [string, string][] = [
+    const terms: [string, string][] = [
       ...[...everyFlagName("master"), ...everyFlagName("agent")].map((name): [string, string] => [
         name,
         "flag",
@@ -45,7 +45,7 @@ describe("mesos-matrix explain", () => {
       ...everyEndpoint().map(({ path }): [string, string] => [path, "endpoint"]),
       ...metrics().map(({ key }): [string, string] => [key, "metric"]),
     ];
-    for (const [word, kind] of words) {
+    for (const [word, kind] of terms) {
       const { name, facts } = one(word, kind);
       assert.equal(name, word);
       const cited = facts.flatMap(({ source }) => source ?? []);
@@ -147,7 +147,7 @@ describe("mesos-matrix explain", () => {
     );
     assert.ok(
       topicsOf("hostname").every(({ kind }) => kind !== "field"),
-      "the flag is meant",
+      "the flag takes precedence over the field",
     );
     assert.match(textOf("field:hostname", "field"), /FrameworkInfo +since/);
   });

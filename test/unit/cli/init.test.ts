@@ -96,7 +96,7 @@ describe("mesos-matrix init", () => {
         { "a.cpp": 'std::getenv("MESOS_MASTER")' },
       ])
         assert.equal(found(files), '{ MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }');
-      assert.equal(found({ "f.py": python, "pkg/main.go": go }), "", "nobody knows which of two");
+      assert.equal(found({ "f.py": python, "pkg/main.go": go }), "", "two candidates are ambiguous");
       assert.equal(
         found({
           "node_modules/x/f.js": "process.env.MY_MASTER",

@@ -73,7 +73,7 @@ describe("terminal text wrapping", () => {
       "",
       "short",
     ]);
-    assert.equal(wrapped(text, widthOf({ columns: 42 })), text, "no terminal");
+    assert.equal(wrapped(text, widthOf({ columns: 42 })), text, "text is not wrapped without a terminal");
   });
 
   it("never breaks commands, addresses or paths", () => {
@@ -130,8 +130,8 @@ describe("shell completion", () => {
     assert.equal(completed("run", "--keep", "="), "never on-failure always");
     assert.equal(completed("run", "--keep", "=", "always", "--ret"), "--retry");
     assert.equal(completed("schema", "m"), "matrix");
-    assert.equal(completed("run", ""), "", "the shell offers files");
-    assert.equal(completed("up", "--", "--"), "", "the user's own command");
+    assert.equal(completed("run", ""), "", "file names are left to the shell");
+    assert.equal(completed("up", "--", "--"), "", "the user's own command is not completed");
   });
 
   it("completes cluster and node names if Docker is reachable", () => {

@@ -10,12 +10,12 @@ describe("destroyStack", () => {
       destroy: () =>
         known ? Promise.reject(new Error("error: Error deleting instance: 404")) : Promise.resolve(done),
       refresh: (options?: { readonly target?: readonly string[] }) => {
-        assert.deepEqual(options?.target, ["**:Instance::*"], "what was on them cannot be asked");
+        assert.deepEqual(options?.target, ["**:Instance::*"], "only the instances are refreshed");
         known = false;
         return Promise.resolve(done);
       },
       cancel: () => Promise.resolve(),
     };
-    assert.deepEqual(await destroyStack(stack, () => assert.fail("it was not clean"), true), {});
+    assert.deepEqual(await destroyStack(stack, () => assert.fail("expected a clean teardown"), true), {});
   });
 });

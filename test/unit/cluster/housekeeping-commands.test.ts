@@ -65,7 +65,7 @@ case "$*" in
   ${inspected()}
 esac`;
 
-  for (const [asked, words] of [
+  for (const [asked, args] of [
     [false, "network disconnect --force c-net mine"],
     [true, "container rm --force mine"],
   ] as const)
@@ -75,7 +75,7 @@ esac`;
       await docker.here(() => detachOthers("c", asked, (text) => messages.push(text)));
       assert.match(messages.join("\n"), /^the container mine is not part of c.*(?:\nto remove it: .*)?$/);
       const done = readFileSync(path.join(docker.folder, "docker.words"), "utf8");
-      assert.deepEqual(done.match(/^.*(?:disconnect|rm) .*$/gm), [words]);
+      assert.deepEqual(done.match(/^.*(?:disconnect|rm) .*$/gm), [args]);
     });
 });
 

@@ -180,7 +180,7 @@ describe("process liveness check", () => {
     const own = ownProcess();
     assert.equal(pidOf(own), process.pid);
     assert.equal(livenessOf(own), "lives");
-    assert.equal(livenessOf(own.replace(/\.\d+@/, ".1@")), "dead", "another process had this id before");
+    assert.equal(livenessOf(own.replace(/\.\d+@/, ".1@")), "dead", "the process id has been reused");
     assert.equal(livenessOf(deadProcess()), "dead");
     assert.equal(livenessOf(own.replace(/@.*/, "@another-boot")), "elsewhere");
     assert.equal(livenessOf("no name"), "elsewhere");

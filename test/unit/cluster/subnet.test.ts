@@ -42,7 +42,7 @@ const used = (kind: UsedRange["kind"], ...cidrs: string[]): UsedRange[] =>
   cidrs.map((cidr) => ({ cidr, name: cidr, kind }));
 
 const best = (ranges: readonly UsedRange[]): ReturnType<typeof candidates>[number] =>
-  candidates(privateRanges, ranges, "a")[0] ?? assert.fail("there is no subnet");
+  candidates(privateRanges, ranges, "a")[0] ?? assert.fail("no subnet is available");
 
 describe("routesOf", () => {
   it("reads the routes from all routing tables, except for throw and broadcast entries", () => {

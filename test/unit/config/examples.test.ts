@@ -78,7 +78,7 @@ describe("the example configuration", () => {
     assert.deepEqual(reviewCluster(spec).refused, []);
     const [app] = spec.apps;
     assert.ok(app !== undefined && "definition" in app && app.definition.id === "/web");
-    for (const token of APP_TOKENS) assert.ok(page.includes(`\${${token}}`), `it tells of ${token}`);
+    for (const token of APP_TOKENS) assert.ok(page.includes(`\${${token}}`), `the page documents ${token}`);
   });
 
   it("in docs/services.md is valid, as are the other snippets on that page", () => {

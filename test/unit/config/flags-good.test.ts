@@ -139,8 +139,8 @@ describe("Mesos flag parsing in a config file", () => {
     for (const role of ["master", "agent"] as const) {
       for (const name of flagNames(role, "1.11.0")) {
         const variable = `MESOS_${name.toUpperCase()}`;
-        const cure = flagNameFault(variable, [{ role, version: "1.11.0" }], [role])?.cure;
-        assert.equal(cure, `did you mean ${name}?`, variable);
+        const remedy = flagNameFault(variable, [{ role, version: "1.11.0" }], [role])?.cure;
+        assert.equal(remedy, `did you mean ${name}?`, variable);
       }
     }
   });

@@ -97,8 +97,8 @@ describe("host mount config", () => {
     const links = { host: { key: "h1", login: { address: "192.0.2.1" } } };
     const link = {
       ...links,
-      run: (program: string, ...words: string[]) =>
-        Promise.resolve(execFileSync(program, words, { encoding: "utf8" })),
+      run: (program: string, ...args: string[]) =>
+        Promise.resolve(execFileSync(program, args, { encoding: "utf8" })),
     } as unknown as SshLink;
     const mounts = ["shared", "gone", "everything", "some.sock"].map((name) => ({
       source: join(folder, name),
@@ -129,9 +129,9 @@ describe("host mount config", () => {
       ...{ plan: planCluster(clusterSpec(), planInputs()), image: "sha256:1", command: ["x"], env: {} },
       ...{ secret: [], folders: { source: "/a", out: "/b" }, mounts },
     };
-    const words = createArgs("test", container, allMounts(container));
+    const args = createArgs("test", container, allMounts(container));
     assert.deepEqual(
-      words.filter((word) => word.startsWith("type=bind")),
+      args.filter((word) => word.startsWith("type=bind")),
       [
         "type=bind,source=/a,target=/a",
         "type=bind,source=/b,target=/b",

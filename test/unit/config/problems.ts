@@ -32,7 +32,7 @@ export function refusals(read: () => unknown): readonly Problem[] {
     if (error instanceof ConfigError) return error.problems;
     throw error;
   }
-  return assert.fail("nothing was refused");
+  return assert.fail("expected a ConfigError");
 }
 
 /** A config error that a test expects. Its expected position is marked with `«` in the test's YAML text. */
@@ -46,7 +46,7 @@ export interface Expected {
 export function assertRefused(read: (text: string) => unknown, marked: string, expected: Expected): void {
   const before = marked.slice(0, marked.indexOf(MARK)).split("\n");
   const problems = refusals(() => read(marked.replace(MARK, "")));
-  assert.equal(problems.length, 1, `one problem is expected:\n${new ConfigError(problems).message}`);
+  assert.equal(problems.length, 1, `expected exactly one problem:\n${new ConfigError(problems).message}`);
   const [problem] = problems;
   assert.ok(problem !== undefined);
   assert.match(problem.message, expected.message);
@@ -56,7 +56,7 @@ export function assertRefused(read: (text: string) => unknown, marked: string, e
   assert.equal(
     `${problem.place.line}:${problem.place.column}`,
     `${before.length}:${(before.at(-1)?.length ?? 0) + 1}`,
-    `the place of: ${problem.message}`,
+    `wrong position for: ${problem.message}`,
   );
 }
 

@@ -14,9 +14,9 @@ function assertPasses<T>(rule: Rule<T>, values: readonly T[]): void {
   for (const value of values) assert.equal(rule(value), undefined, JSON.stringify(value));
 }
 
-function assertRemedies<T>(rule: Rule<T>, cures: readonly (readonly [value: T, cure: RegExp])[]): void {
-  for (const [value, cure] of cures)
-    assert.match(rule(value)?.cure ?? "accepted", cure, JSON.stringify(value));
+function assertRemedies<T>(rule: Rule<T>, remedies: readonly (readonly [value: T, remedy: RegExp])[]): void {
+  for (const [value, remedy] of remedies)
+    assert.match(rule(value)?.cure ?? "accepted", remedy, JSON.stringify(value));
 }
 
 describe("duration parsing", () => {
@@ -88,7 +88,7 @@ describe("the search for spelling suggestions", () => {
   it("suggests only close matches, ignoring case and hyphens", () => {
     assert.equal(nearest("READY-TIMEOUT", ["timings", "readyTimeout"]), "readyTimeout");
     assert.equal(nearest("marathon", ["masters", "agents"]), undefined);
-    assert.equal(nearest(`${"x".repeat(70)}y`, ["x".repeat(70)]), undefined, "too long to be a slip");
+    assert.equal(nearest(`${"x".repeat(70)}y`, ["x".repeat(70)]), undefined, "too long to be a typo");
     assert.equal(nearest("mesos", []), undefined);
   });
 });

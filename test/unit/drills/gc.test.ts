@@ -30,10 +30,10 @@ function journal(docker: FakeDocker, process: string): string {
 const dead = ownProcess().replace(/\.\d+@/, ".1@");
 
 describe("mesos-matrix gc after a drill", () => {
-  const noting = 'echo "$*" >"$0.words"';
+  const recordArgs = 'echo "$*" >"$0.words"';
 
   it("undoes the injected fault if the drill's process was killed", async () => {
-    using docker = new FakeDocker(client(noting));
+    using docker = new FakeDocker(client(recordArgs));
     const entry = journal(docker, dead);
     assert.match((await docker.run("gc")).stdout, /^c: stays: .*\nc: undone: .*master-1 is thawed$/m);
     assert.equal(readFileSync(path.join(docker.folder, "docker.words"), "utf8"), "unpause c-master-1\n");
@@ -41,7 +41,7 @@ describe("mesos-matrix gc after a drill", () => {
   });
 
   it("does not touch a drill that is still running", async () => {
-    using docker = new FakeDocker(client(noting));
+    using docker = new FakeDocker(client(recordArgs));
     const entry = journal(docker, ownProcess());
     assert.doesNotMatch((await docker.run("gc")).stdout, /undone/);
     assert.ok(existsSync(entry));

@@ -14,7 +14,7 @@ describe("forwardMarkerFiles", () => {
     await docker.here(async () => {
       const stop = forwardMarkerFiles("c-test", docker.folder, new AbortController().signal);
       writeFileSync(sign, "agent-lost\n");
-      await until("it is copied", () => existsSync(got) || undefined);
+      await until("the file is copied", () => existsSync(got) || undefined);
       assert.deepEqual(stop(), []);
     });
     assert.equal(readFileSync(got, "utf8"), `cp - c-test:/\n${sign.slice(1)}\n`);

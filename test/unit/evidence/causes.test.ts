@@ -35,7 +35,7 @@ const failedWith = (version: string, message: string): Evidence =>
 const failedOnPurpose = { id: "bad", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" };
 
 /** Output recorded from real programs. Each entry includes the id of the cause that `likelyCause` should report. */
-const recorded: readonly (readonly [id: string, what: string, Evidence, says: RegExp])[] = [
+const recorded: readonly (readonly [id: string, what: string, Evidence, expected: RegExp])[] = [
   [
     "loopback",
     "a libmesos driver's loopback warning",
@@ -822,11 +822,11 @@ const lookalikes: readonly (readonly [what: string, Evidence])[] = [
 ];
 
 describe("likelyCause", () => {
-  for (const [id, what, scene, says] of recorded) {
+  for (const [id, what, scene, expected] of recorded) {
     it(`diagnoses "${id}" for ${what}`, () => {
       const cause = likelyCause(scene);
       assert.equal(cause.id, id, cause.text);
-      assert.match(cause.text, says);
+      assert.match(cause.text, expected);
     });
   }
 

@@ -61,8 +61,8 @@ describe("likelyCause for JVM frameworks", () => {
       /set LIBPROCESS_IP/,
     ],
   ];
-  for (const [what, scene, says] of scenes) {
-    it(`suggests a fix for ${what}`, () => assert.match(likelyCause(scene).text, says));
+  for (const [what, scene, expected] of scenes) {
+    it(`suggests a fix for ${what}`, () => assert.match(likelyCause(scene).text, expected));
   }
 
   const lookalikes: readonly (readonly [string, Evidence])[] = [

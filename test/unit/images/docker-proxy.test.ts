@@ -233,7 +233,11 @@ describe("Docker proxy request handling", () => {
       atLeastApi(oldest, `GET ${path} HTTP/1.1\r\n\r\n`).split(" ")[1] ?? "";
     assert.equal(raised("1.44", "/v1.41/info"), "/v1.44/info");
     assert.equal(raised("1.40", "/v1.41/info"), "/v1.41/info");
-    assert.equal(raised("1.44", "/v1.29/info"), "/v1.29/info", "its requests may mean something else by now");
+    assert.equal(
+      raised("1.44", "/v1.29/info"),
+      "/v1.29/info",
+      "requests for such an old API version are unchanged",
+    );
     assert.equal(raised("1.44", "/_ping"), "/_ping");
     assert.equal(raised(undefined, "/v1.41/info"), "/v1.41/info");
   });

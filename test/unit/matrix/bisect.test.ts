@@ -165,7 +165,7 @@ describe("bisect", () => {
     const kinds = versions
       .slice(2)
       .map((version) => (version.includes("-rc") ? 2 : version.endsWith(".0") ? 0 : 1));
-    assert.deepEqual(kinds.slice(0, 3), [0, 0, 0], "minors first, then what the bound leaves room for");
+    assert.deepEqual(kinds.slice(0, 3), [0, 0, 0], "minor releases are tested first");
     assert.ok(kinds.slice(3).every((kind) => kind > 0));
     assert.equal(result.exitCode, 0);
     const printed = bisectionText(result);
@@ -252,7 +252,7 @@ describe("bisect", () => {
     assert.equal(result.answer.first, "1.5.0");
     assert.deepEqual(result.answer.back, ["1.6.0"]);
     const reused = result.tested.filter((one) => one.reused).map(({ version }) => version);
-    assert.deepEqual(reused, ["1.4.1", "1.6.0", "1.9.0"], "the answer rests on others");
+    assert.deepEqual(reused, ["1.4.1", "1.6.0", "1.9.0"], "these versions reuse earlier verdicts");
     assert.ok(result.cells < whole.cells, versions.join(", "));
     assert.match(
       bisectionText(result),
@@ -260,7 +260,11 @@ describe("bisect", () => {
     );
     assert.match(bisectionText(result), /^✓ {2}1\.6\.0 +passed earlier$/m);
     const { result: other } = await search(from("1.8.0-rc1"), { earlier: cells, only: ["timings=default"] });
-    assert.equal(other.tested.filter(({ reused }) => reused).length, 0, "another cell's verdicts");
+    assert.equal(
+      other.tested.filter(({ reused }) => reused).length,
+      0,
+      "another cell's verdicts are not reused",
+    );
   });
 
   it("never relies on earlier verdicts alone, since the test's dependencies may have changed", async () => {

@@ -75,7 +75,7 @@ test result: FAILED. 1 passed; 1 failed; 0 ignored; 0 measured; 0 filtered out; 
 
 error: test failed, to rerun pass \`--test hello\``;
 
-const mavenFarewell = `[INFO] ------------------------------------------------------------------------
+const mavenFooter = `[INFO] ------------------------------------------------------------------------
 [INFO] BUILD FAILURE
 [INFO] ------------------------------------------------------------------------
 [INFO] Total time:  4.512 s
@@ -100,7 +100,7 @@ const maven = `[INFO] Running ShellSchedulerTest
 [INFO]
 [ERROR] Tests run: 1, Failures: 1, Errors: 0, Skipped: 0
 [INFO]
-${mavenFarewell}`;
+${mavenFooter}`;
 
 const mavenCompiler = `[ERROR] COMPILATION ERROR :
 [INFO] -------------------------------------------------------------
@@ -108,7 +108,7 @@ const mavenCompiler = `[ERROR] COMPILATION ERROR :
   symbol:   variable offer
   location: class ShellScheduler
 [INFO] 1 error
-${mavenFarewell}`;
+${mavenFooter}`;
 
 const gradle = `> Task :test FAILED
 
@@ -345,10 +345,7 @@ error: could not compile \`hello\` (test "hello") due to 1 previous error`;
       messageOf(mavenCompiler),
       "/home/ann/shell/src/main/java/ShellScheduler.java:[67,20] cannot find symbol\nsymbol:   variable offer\nlocation: class ShellScheduler",
     );
-    assert.match(
-      messageOf(mavenFarewell),
-      /^\[ERROR\] Failed to execute goal .*: There are test failures\.$/,
-    );
+    assert.match(messageOf(mavenFooter), /^\[ERROR\] Failed to execute goal .*: There are test failures\.$/);
     assert.equal(
       messageOf(gradle),
       "org.opentest4j.AssertionFailedError: expected: <TASK_FINISHED> but was: <TASK_FAILED>",
@@ -479,7 +476,7 @@ Tests in error:
   fails(demo.OnceTest): test timed out
 
 Tests run: 2, Failures: 1, Errors: 1, Skipped: 0
-${mavenFarewell}`;
+${mavenFooter}`;
     assert.equal(
       messageOf(results),
       "ends(demo.OnceTest): expected:<TASK_FINISHED>\nfails(demo.OnceTest): test timed out",

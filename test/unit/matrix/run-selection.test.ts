@@ -94,8 +94,8 @@ describe("the --shard option", () => {
         const shards = Array.from({ length: count }, (_, i) =>
           chooseCells({ cells }, { only, shard: { index: i + 1, count } }),
         );
-        const dealt = shards.flatMap((shard) => shard.cells).sort((a, b) => a.index - b.index);
-        assert.deepEqual(dealt, whole.cells);
+        const assigned = shards.flatMap((shard) => shard.cells).sort((a, b) => a.index - b.index);
+        assert.deepEqual(assigned, whole.cells);
         assert.ok(shards.every(({ total }) => total === whole.total));
         const sizes = shards.map((shard) => shard.cells.length);
         assert.ok(Math.max(...sizes) - Math.min(...sizes) <= 1);

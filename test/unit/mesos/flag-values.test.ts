@@ -30,7 +30,7 @@ describe("Mesos flag value validation", () => {
   }
 
   it('suggests the correct Mesos syntax for a value such as "2s"', () => {
-    const meant = (type: string, text: string): unknown => flagValueFault(type, text)?.meant;
+    const suggestion = (type: string, text: string): unknown => flagValueFault(type, text)?.meant;
     const durations = {
       "2": "2secs",
       "2s": "2secs",
@@ -39,11 +39,12 @@ describe("Mesos flag value validation", () => {
       "1h": "1hrs",
       "5 d": "5days",
     };
-    for (const [text, right] of Object.entries(durations)) assert.equal(meant("duration", text), right, text);
+    for (const [text, right] of Object.entries(durations))
+      assert.equal(suggestion("duration", text), right, text);
     const sizes = { "2gb": "2GB", "2G": "2GB", "2GiB": "2GB", "1.5 GB": "1536MB", "512b": "512B" };
-    for (const [text, right] of Object.entries(sizes)) assert.equal(meant("bytes", text), right, text);
-    const truths = { yes: "true", Off: "false", TRUE: "true", N: "false" };
-    for (const [text, right] of Object.entries(truths)) assert.equal(meant("bool", text), right, text);
+    for (const [text, right] of Object.entries(sizes)) assert.equal(suggestion("bytes", text), right, text);
+    const booleans = { yes: "true", Off: "false", TRUE: "true", N: "false" };
+    for (const [text, right] of Object.entries(booleans)) assert.equal(suggestion("bool", text), right, text);
     for (const [type, text] of [
       ["duration", "2 constructor"],
       ["duration", "soon"],
@@ -52,7 +53,7 @@ describe("Mesos flag value validation", () => {
       ["bytes", "1.3KB"],
       ["bool", "maybe"],
     ] as const) {
-      assert.equal(meant(type, text), undefined, text);
+      assert.equal(suggestion(type, text), undefined, text);
     }
   });
 

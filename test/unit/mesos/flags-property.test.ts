@@ -49,10 +49,10 @@ describe("Mesos flag lookup", () => {
         assert.equal(flagNames(role, tag).includes(name), real || alias, "listed");
         assert.equal(canonicalFlag(role, tag, name), alias ? row?.aliasOf : name, "canonical");
         assert.equal(flagType(role, tag, name) === undefined, !(real || alias), "typed");
-        const standing = flagStatus(role, tag, name);
-        if (row === undefined) assert.deepEqual(standing, { kind: "unknown" });
-        else if (alias) assert.deepEqual(standing, { kind: "renamed", to: row.aliasOf, isOld: true });
-        else assert.equal(standing.kind === "known", real);
+        const status = flagStatus(role, tag, name);
+        if (row === undefined) assert.deepEqual(status, { kind: "unknown" });
+        else if (alias) assert.deepEqual(status, { kind: "renamed", to: row.aliasOf, isOld: true });
+        else assert.equal(status.kind === "known", real);
       }),
       { numRuns: 5000 },
     );
@@ -61,16 +61,16 @@ describe("Mesos flag lookup", () => {
   it("suggests only replacement flags and Mesos versions that exist in flags.json", () => {
     fc.assert(
       fc.property(versions, roles, names, (tag, role, name) => {
-        const standing = flagStatus(role, tag, name);
-        if (standing.kind === "renamed") {
-          assert.ok(within(tag, rowOf(role, standing.to)?.ranges), `${role} ${tag} has ${standing.to}`);
+        const status = flagStatus(role, tag, name);
+        if (status.kind === "renamed") {
+          assert.ok(within(tag, rowOf(role, status.to)?.ranges), `${role} ${tag} has ${status.to}`);
         }
-        if (standing.kind !== "absent") return;
+        if (status.kind !== "absent") return;
         const row = rowOf(role, name);
         const at = tags.indexOf(tag);
-        const having = tags.flatMap((one, i) => (within(one, row?.ranges) ? [i] : []));
-        assert.equal(standing.before, tags[having.findLast((i) => i < at) ?? -1]);
-        assert.equal(standing.after, tags[having.find((i) => i > at) ?? -1]);
+        const indexesWithFlag = tags.flatMap((one, i) => (within(one, row?.ranges) ? [i] : []));
+        assert.equal(status.before, tags[indexesWithFlag.findLast((i) => i < at) ?? -1]);
+        assert.equal(status.after, tags[indexesWithFlag.find((i) => i > at) ?? -1]);
       }),
       { numRuns: 3000 },
     );
@@ -107,8 +107,8 @@ describe("Mesos flag lookup", () => {
 describe("Mesos flag history", () => {
   it("tracks renames in both directions, including backports", () => {
     const to = (role: MesosRole, tag: string, name: string): unknown => {
-      const standing = flagStatus(role, tag, name);
-      return standing.kind === "renamed" ? [standing.to, standing.isOld] : standing.kind;
+      const status = flagStatus(role, tag, name);
+      return status.kind === "renamed" ? [status.to, status.isOld] : status.kind;
     };
     assert.deepEqual(to("master", "1.11.0", "slave_ping_timeout"), ["agent_ping_timeout", true]);
     assert.deepEqual(to("master", "0.28.3", "agent_ping_timeout"), ["slave_ping_timeout", false]);

@@ -77,7 +77,7 @@ describe("Marathon flag table", () => {
           assert.equal(flags.get("hostname"), address);
           assert.match(flags.get("master") ?? "", /^zk:\/\/.*\/mesos$/);
           assert.match(flags.get("zk") ?? "", /^zk:\/\/.*\/marathon$/);
-          assert.equal(flags.get("mesos_user"), "nobody", "the user's goes before ours");
+          assert.equal(flags.get("mesos_user"), "nobody", "the user's value overrides ours");
           assert.equal(
             flags.has("zk_session_timeout"),
             timings === "fast" && compareMarathon(version, "0.9.0-RC1") >= 0,

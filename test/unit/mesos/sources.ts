@@ -12,8 +12,8 @@ export function assertSource(source: string): void {
   }
   const [, repository = "", paths = ""] = /^([\w.-]+\/[\w.-]+|mesos-matrix) (.+)$/.exec(source) ?? [];
   const known = citedPaths[repository];
-  assert.ok(known !== undefined, `no repository that is known in: ${source}`);
+  assert.ok(known !== undefined, `no known repository in: ${source}`);
   for (const path of paths.split(", ")) {
-    assert.ok(known.includes(path), `${repository} ${path} was looked up by nobody (cited-paths.ts)`);
+    assert.ok(known.includes(path), `${repository} ${path} is not listed in cited-paths.ts`);
   }
 }

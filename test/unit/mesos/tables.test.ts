@@ -69,11 +69,11 @@ describe("Mesos version table", () => {
     assert.equal(findVersion("1.11.0-0.9.0")?.reports, "1.11.0");
     assert.deepEqual(nearestVersions("v1.11.0-0.10.1", 2), ["1.11.0-0.9.0", "1.11.0-0.8.0"]);
     assert.deepEqual(nearestVersions("1.11.1", 2), ["1.11.0", "1.11.0-rc1"]);
-    const having = (role: MesosRole, flag: string): string[] =>
+    const versionsWith = (role: MesosRole, flag: string): string[] =>
       tags.filter((tag) => tag.startsWith("1.11.0") && acceptsFlag(role, tag, flag));
-    assert.deepEqual(having("agent", "enable_cgroupsv2"), ["1.11.0-0.4.0", "1.11.0-0.5.0"]);
-    assert.equal(having("master", "cleanup_log_files")[0], "1.11.0-0.4.0");
-    assert.equal(having("agent", "xfs_quota_headroom")[0], "1.11.0-0.5.1");
+    assert.deepEqual(versionsWith("agent", "enable_cgroupsv2"), ["1.11.0-0.4.0", "1.11.0-0.5.0"]);
+    assert.equal(versionsWith("master", "cleanup_log_files")[0], "1.11.0-0.4.0");
+    assert.equal(versionsWith("agent", "xfs_quota_headroom")[0], "1.11.0-0.5.1");
   });
 });
 

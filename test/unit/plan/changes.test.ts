@@ -38,7 +38,7 @@ function check(base: Config, { change, says, dangers, containers }: ChangeScene)
   for (const pattern of says) {
     assert.ok(
       lines.some((line) => pattern.test(line)),
-      `nothing says ${String(pattern)}:\n${lines.join("\n")}`,
+      `no line matches ${String(pattern)}:\n${lines.join("\n")}`,
     );
   }
   assert.deepEqual(

@@ -91,16 +91,21 @@ describe("Mesos flag planning", () => {
           const given = argv.map((word) => split(word)[0]);
           for (const name of given)
             assert.ok(acceptsFlag(role, version, name), `${role} ${version}: --${name}`);
-          const meant = given.map((name) => canonicalFlag(role, version, name));
-          assert.equal(new Set(meant).size, meant.length, `${role} ${version}: twice in ${given.join(" ")}`);
+          const canonical = given.map((name) => canonicalFlag(role, version, name));
+          assert.equal(
+            new Set(canonical).size,
+            canonical.length,
+            `${role} ${version}: duplicate flag in ${given.join(" ")}`,
+          );
           const theirs = new Set(
             Object.keys(role === "master" ? masters.flags : agents.flags).concat(Object.keys(common)),
           );
           for (const variable of Object.keys(variables).filter((name) => name.startsWith("MESOS_"))) {
             const name = canonicalFlag(role, version, variable.slice("MESOS_".length).toLowerCase());
             const ours: boolean =
-              meant.includes(name) && ![...theirs].some((one) => canonicalFlag(role, version, one) === name);
-            assert.equal(ours, false, `${role} ${version}: ours beside ${variable}`);
+              canonical.includes(name) &&
+              ![...theirs].some((one) => canonicalFlag(role, version, one) === name);
+            assert.equal(ours, false, `${role} ${version}: our flag conflicts with ${variable}`);
           }
         }
       }),

@@ -31,8 +31,8 @@ describe("firewallRules", () => {
       `-A mesos-x-bar -p udp -m multiport --dports 5050:5051,31000:32000 ${local} -j DROP`,
     ]);
     const passes = lines.filter((line) => line.startsWith("-A mesos-x-bar") && line.endsWith("-j RETURN"));
-    const who = passes.map((line) => line.replace(/^-A mesos-x-bar (.*) -j RETURN$/, "$1"));
-    assert.deepEqual(who, [
+    const sources = passes.map((line) => line.replace(/^-A mesos-x-bar (.*) -j RETURN$/, "$1"));
+    assert.deepEqual(sources, [
       "-m conntrack --ctstate RELATED,ESTABLISHED",
       ...["-i lo", "-i docker0", "-i br-+"],
       ...["-s 10.0.0.1", "-s 10.0.0.2"],
@@ -95,7 +95,7 @@ describe("hostNeeds", () => {
     const isolated = agentGroup({ flags: { isolation: "cgroups/cpu,cgroups/mem" } });
     assert.equal(hostNeeds(clusterSpec({ agents: [isolated] })).cgroupV1, true);
     const allowed = clusterSpec({ agents: [isolated], allow: ["isolation-cgroup-v2"] });
-    assert.equal(hostNeeds(allowed).cgroupV1, false, "who allows it, knows better");
+    assert.equal(hostNeeds(allowed).cgroupV1, false, "allowing the rule lifts the cgroup v1 requirement");
   });
 
   it("does not require an old Docker engine for schema 1 images, which are converted automatically", () => {

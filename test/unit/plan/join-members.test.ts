@@ -27,8 +27,8 @@ describe("joinMembers", () => {
     const members = readiness.nodes.flatMap(({ member }) => member ?? []);
     using docker = new FakeDocker(ensemble);
     const file = (name: string): string => path.join(docker.folder, name);
-    const join = (most: number): Promise<void> => {
-      writeFileSync(file("most"), String(most));
+    const join = (limit: number): Promise<void> => {
+      writeFileSync(file("most"), String(limit));
       return withHosts(readiness.hosts, (links) => joinMembers(readiness, links, () => undefined));
     };
     await docker.here(async () => {

@@ -218,11 +218,11 @@ describe("rollout order of an in-place change", () => {
         const names = (count: number): string[] => Array.from({ length: count }, (_, i) => `master-${i + 1}`);
         const check = (): void => {
           const wanted = [...votes.values()].sort((a, b) => a - b);
-          const [least = 0, next = least] = wanted;
-          assert.ok(least <= votes.size, `nobody of ${votes.size} can lead with ${least} votes`);
+          const [minQuorum = 0, next = minQuorum] = wanted;
+          assert.ok(minQuorum <= votes.size, `${votes.size} masters cannot reach a quorum of ${minQuorum}`);
           assert.ok(
-            votes.size === 1 || least + next > votes.size,
-            `${least} and ${next} votes of ${votes.size}`,
+            votes.size === 1 || minQuorum + next > votes.size,
+            `${minQuorum} and ${next} votes of ${votes.size}`,
           );
         };
         names(sequence[0] ?? 1).forEach((name, _, all) => votes.set(name, majorityOf(all.length)));
@@ -264,9 +264,9 @@ describe("rollout order of an in-place change", () => {
       const to = ["", "mesos", String(majorityOf(this.#planned.length))];
       return this.#planned.flatMap((key) => {
         const shown = this.shown.get(key) ?? [];
-        const rested = commandBeforeIdle(shown);
-        const change = { node: { key, role: "master" as const }, from: rested ?? shown, to };
-        return rested === undefined && shown.join() === to.join() ? [] : [change];
+        const beforeIdle = commandBeforeIdle(shown);
+        const change = { node: { key, role: "master" as const }, from: beforeIdle ?? shown, to };
+        return beforeIdle === undefined && shown.join() === to.join() ? [] : [change];
       });
     }
 
@@ -280,7 +280,7 @@ describe("rollout order of an in-place change", () => {
           else {
             assert.ok(
               commandBeforeIdle(this.shown.get(act.source.node.key) ?? []),
-              "the source stands still",
+              "the source master is idle",
             );
             this.registries.add(act.change.node.key);
           }
@@ -297,10 +297,10 @@ describe("rollout order of an in-place change", () => {
     #assertQuorumAndReplicate(): void {
       const running = [...this.shown].filter(([, [, program]]) => program === "mesos");
       const holding = running.filter(([key]) => this.registries.has(key));
-      const least = Math.min(...running.map(([, [, , votes]]) => Number(votes)));
+      const minQuorum = Math.min(...running.map(([, [, , votes]]) => Number(votes)));
       assert.ok(
-        holding.length >= least,
-        `${holding.length} hold the registry, and ${least} votes are wanted`,
+        holding.length >= minQuorum,
+        `${holding.length} masters hold the registry, but the quorum is ${minQuorum}`,
       );
       running.forEach(([key]) => this.registries.add(key));
     }

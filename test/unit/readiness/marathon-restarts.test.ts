@@ -152,7 +152,7 @@ describe("likelyCause when Marathon restarted during a failed test", () => {
   });
   const cause = (line: string, exitCode: number, status = "running", version = "1.7.216"): string => {
     const base: Evidence = evidence({ engine: [event(1, "start"), event(15, "die", exitCode)] });
-    const fate = {
+    const containerState = {
       status,
       exitCode: status === "running" ? 0 : exitCode,
       restarts: 2,
@@ -162,7 +162,7 @@ describe("likelyCause when Marathon restarted during a failed test", () => {
     const own = {
       ...base.nodes[0]!,
       plan: plan.containers.find(({ role }) => role === "marathon")!,
-      fate: { ...fate, lived: status === "running" ? undefined : 3 },
+      fate: { ...containerState, lived: status === "running" ? undefined : 3 },
       version,
     };
     return likelyCause({

@@ -151,8 +151,8 @@ describe("readiness check", () => {
     const container = { ...running, restarts: 5 };
     const starting = seen((node) => (node.key === "agent-1" ? { container, healthy: false } : {}));
     assert.deepEqual(judge(starting).dead, []);
-    const [fate] = describeCulprit({ ...container, container: "a", lastLines: [], cause: undefined });
-    assert.equal(fate, "container a runs, 5 restarts; its last lines:");
+    const [description] = describeCulprit({ ...container, container: "a", lastLines: [], cause: undefined });
+    assert.equal(description, "container a runs, 5 restarts; its last lines:");
   });
 
   it("quotes a log line only once if a container prints it at every restart", () => {
@@ -177,10 +177,10 @@ describe("waitFor", () => {
   const options = { timeoutSeconds: 60, pauseMilliseconds: 1 };
 
   it("polls until the condition is met, and returns the last value", async () => {
-    let looks = 0;
+    let polls = 0;
     const ended = await waitFor(
       () =>
-        Promise.resolve({ state: ++looks === 3 ? ("ready" as const) : ("waiting" as const), value: looks }),
+        Promise.resolve({ state: ++polls === 3 ? ("ready" as const) : ("waiting" as const), value: polls }),
       options,
     );
     assert.equal(ended.ended, "ready");

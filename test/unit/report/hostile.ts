@@ -38,19 +38,19 @@ const verdict = fc.constantFrom<Verdict>(
 );
 
 /** Generates the user-supplied strings of one cell. */
-const words = fc.record({
+const cellStrings = fc.record({
   values: fc.array(hostileText, { minLength: 3, maxLength: 3 }),
   reason: hostileText,
   lines: fc.array(hostileText, { maxLength: 3 }),
   verdict,
 });
 
-type Words = typeof words extends fc.Arbitrary<infer Value> ? Value : never;
+type Words = typeof cellStrings extends fc.Arbitrary<infer Value> ? Value : never;
 
 /** Generates two reports with the same structure: one full of `hostileText`, and one with harmless text. */
 export const hostileReports: fc.Arbitrary<{ readonly hostile: RunReport; readonly plain: RunReport }> = fc
   .record({
-    cells: fc.array(words, { minLength: 1, maxLength: 5 }),
+    cells: fc.array(cellStrings, { minLength: 1, maxLength: 5 }),
     axes: fc.uniqueArray(hostileText, { minLength: 1, maxLength: 3, selector: (text) => text.trim() }),
     matrix: hostileText.map((text) => `m${text}`),
   })

@@ -129,17 +129,21 @@ describe("HTML report", () => {
           colour,
         ]),
       ) as Record<string, string>;
-      const least = (ratio: number, grounds: readonly string[], names: readonly string[]): void => {
-        for (const ground of grounds) {
+      const assertContrast = (
+        ratio: number,
+        backgrounds: readonly string[],
+        names: readonly string[],
+      ): void => {
+        for (const background of backgrounds) {
           for (const name of names) {
-            const found = contrast(colours[name] ?? "", colours[ground] ?? "");
-            assert.ok(found >= ratio, `${name} on ${ground}: ${found.toFixed(2)}`);
+            const found = contrast(colours[name] ?? "", colours[background] ?? "");
+            assert.ok(found >= ratio, `${name} on ${background}: ${found.toFixed(2)}`);
           }
         }
       };
-      least(4.5, ["ground", "soft"], ["text", "quiet", "link", "good", "bad", "warn"]);
-      for (const name of ["good", "bad", "warn"]) least(4.5, [`${name}-soft`], [name, "quiet"]);
-      least(3, ["ground", "soft"], ["create", "ready", "test", "destroy"]);
+      assertContrast(4.5, ["ground", "soft"], ["text", "quiet", "link", "good", "bad", "warn"]);
+      for (const name of ["good", "bad", "warn"]) assertContrast(4.5, [`${name}-soft`], [name, "quiet"]);
+      assertContrast(3, ["ground", "soft"], ["create", "ready", "test", "destroy"]);
     }
   });
 

@@ -179,7 +179,7 @@ const rules: Readonly<Record<string, Rule>> = {
 
 function assertJunit(element: Element): void {
   const rule = rules[element.name];
-  assert.ok(rule, `${element.name} is no element of JUnit XML`);
+  assert.ok(rule, `${element.name} is not a JUnit XML element`);
   const names = Object.keys(element.attributes);
   for (const name of rule.required) assert.ok(names.includes(name), `${element.name} needs ${name}`);
   for (const name of names)

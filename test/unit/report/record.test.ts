@@ -12,14 +12,14 @@ import { cellResult } from "./fixtures";
 const noon = Date.UTC(2026, 0, 31, 12);
 
 /** A fake clock that the test advances by setting `now`, in seconds. */
-function handClock(): { now: number; read: () => number } {
+function manualClock(): { now: number; read: () => number } {
   const clock = { now: 0, read: () => noon + clock.now * 1000 };
   return clock;
 }
 
 describe("CellRecord", () => {
   it("ends each phase at the first event of the next phase", () => {
-    const clock = handClock();
+    const clock = manualClock();
     const record = new CellRecord(clock.read);
     for (const [at, phase, text] of [
       [1, "create", ""],
@@ -50,7 +50,7 @@ describe("CellRecord", () => {
   });
 
   it("keeps only the first 100 and the last 100 events", () => {
-    const record = new CellRecord(handClock().read);
+    const record = new CellRecord(manualClock().read);
     for (let i = 0; i < 1000; i++) record.progress("ready", `news ${i}`);
     const texts = record.end().events.map(({ text }) => text);
     assert.equal(texts.length, 200);
@@ -69,7 +69,7 @@ describe("RunRecord", () => {
   });
   const cells = [0, 1].map((index) => cellResult({ index, name: `cell-${index}`, images: [] }));
   const begin = (out = folder): RunRecord =>
-    new RunRecord({ run: "r", matrix: "m", out, cells, total: cells.length }, handClock().read);
+    new RunRecord({ run: "r", matrix: "m", out, cells, total: cells.length }, manualClock().read);
 
   it("keeps a valid report on disk throughout the run, marking unfinished cells as skipped", () => {
     const record = begin();
@@ -165,7 +165,7 @@ describe("keptFiles", () => {
     for (let more = -secret.length; more <= secret.length; more++) {
       const line = `${"x".repeat(100)}${secret}${"x".repeat((64 << 10) + more)}`;
       writeFileSync(path.join(folder, "own.log"), line);
-      assert.doesNotMatch(quoted().join("\n"), /[0-9]/, `${more} bytes more than are read`);
+      assert.doesNotMatch(quoted().join("\n"), /[0-9]/, `a log that exceeds the read limit by ${more} bytes`);
     }
   });
 

@@ -47,12 +47,12 @@ describe("cell verdict calculation", () => {
       failed({ code: 1, message: "npm said this", tests }),
       "the test ended with exit code 1: offers: are accepted: 2 !== 3 (and 1 more)",
     );
-    const mute = { ...tests, cases: [{ ...cases[0]!, name: "A.b", classname: "A.b", detail: "" }] };
+    const withoutDetail = { ...tests, cases: [{ ...cases[0]!, name: "A.b", classname: "A.b", detail: "" }] };
     assert.match(
-      failed({ code: 8, message: "A.b: a.cpp:3: no offer", tests: mute }),
+      failed({ code: 8, message: "A.b: a.cpp:3: no offer", tests: withoutDetail }),
       /8: A\.b: a\.cpp:3: no offer$/,
     );
-    assert.match(failed({ code: 8, message: "bye", tests: mute }), /8: A\.b: bye$/);
+    assert.match(failed({ code: 8, message: "bye", tests: withoutDetail }), /8: A\.b: bye$/);
     assert.equal(failed({ code: 0, timedOut: true }), "the test timed out after 60 s");
     assert.equal(failed({ code: undefined, signal: "SIGSEGV" }), "the test was ended by SIGSEGV");
   });
@@ -140,7 +140,7 @@ describe("verdictTable", () => {
     const table = verdictTable(runReport([failed, { ...failed, displayName: "other" }]));
     assert.doesNotMatch(table, /likely cause/);
     assert.equal(table.match(/more details on the 2 cells/g)?.length, 1);
-    assert.doesNotMatch(table, /--keep/, "run itself ends with the whole command");
+    assert.doesNotMatch(table, /--keep/, "the run command prints the full command itself");
   });
 
   it("adds a note if every test was skipped or JUnit files are missing", () => {

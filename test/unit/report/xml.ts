@@ -34,7 +34,7 @@ export function parseXml(text: string): Element {
   }
   assert.deepEqual(open, [root], "an element is not closed");
   const [first, ...more] = root.children.filter((child) => typeof child !== "string" || child.trim() !== "");
-  assert.ok(typeof first === "object" && more.length === 0, "there is not one root");
+  assert.ok(typeof first === "object" && more.length === 0, "expected exactly one root element");
   return first;
 }
 
@@ -60,7 +60,7 @@ const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">",
 function decoded(text: string): string {
   return text.replace(/&([^;]*;)?/g, (whole) => {
     const character = entities[whole.slice(1, -1)];
-    assert.ok(character, `${whole} is no reference`);
+    assert.ok(character, `${whole} is not a known entity`);
     return character;
   });
 }

@@ -4,9 +4,9 @@ import { userInfo } from "node:os";
 import * as path from "node:path";
 import { load, Machine, root, run } from "./machine";
 
-const { needsPulumi } = load("launch/start.js") as { needsPulumi: (words: readonly string[]) => boolean };
+const { needsPulumi } = load("launch/start.js") as { needsPulumi: (args: readonly string[]) => boolean };
 const { nodeProblem } = load("launch/node-version.js") as {
-  nodeProblem: (version: string, cure: string) => string | undefined;
+  nodeProblem: (version: string, remedy: string) => string | undefined;
 };
 
 describe("the Pulumi environment for a repository clone", () => {
@@ -223,9 +223,9 @@ describe("the Pulumi environment for a repository clone", () => {
       assert.equal(help.code, 0);
       assert.match(help.stdout, /^Usage: mesos-matrix [^]* Run: node '.*setup\.js'$/m);
       assert.match((await run([bare, "--version"], env)).stdout, /^\d+\.\d+\.\d+\n$/);
-      for (const words of ["", "--help", "help up", "up -h", "-V"])
-        assert.ok(!needsPulumi(words.split(" ").filter(Boolean)), words);
-      for (const words of ["up", "up -- npm test --help"]) assert.ok(needsPulumi(words.split(" ")), words);
+      for (const args of ["", "--help", "help up", "up -h", "-V"])
+        assert.ok(!needsPulumi(args.split(" ").filter(Boolean)), args);
+      for (const args of ["up", "up -- npm test --help"]) assert.ok(needsPulumi(args.split(" ")), args);
     });
   });
 });

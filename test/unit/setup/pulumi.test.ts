@@ -204,7 +204,7 @@ describe("Pulumi setup", () => {
     const { code, stderr } = await provide();
     assert.equal(code, 1);
     assert.match(stderr, /pulumi cannot be downloaded and there is no Go .*https:\/\/go\.dev\/dl/s);
-    assert.ok(!existsSync(path.join(machine.cache, "toolchain.json")), "nothing was decided");
+    assert.ok(!existsSync(path.join(machine.cache, "toolchain.json")), "no decision was recorded");
   });
 
   it("looks for a CLI again if the chosen one has been removed", async () => {

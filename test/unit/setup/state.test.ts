@@ -41,7 +41,11 @@ describe("Pulumi passphrase setup", () => {
       ["", "", "", ""],
     );
     assert.deepEqual(new Set(ends.map((end) => end.stdout)), new Set([passphrase()]));
-    assert.deepEqual(readdirSync(path.dirname(machine.passphrase)), ["passphrase"], "no draft is left");
+    assert.deepEqual(
+      readdirSync(path.dirname(machine.passphrase)),
+      ["passphrase"],
+      "no temporary file is left",
+    );
   });
 
   it("does not overwrite the passphrase if a concurrent setup creates it first", async () => {

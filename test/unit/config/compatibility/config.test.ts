@@ -240,13 +240,16 @@ describe("validation of random clusters", () => {
         });
         if (ofFile === 0) {
           read += 1;
-          assert.equal(cells, 1, "what is no problem in a file is no refused cell");
+          assert.equal(cells, 1, "a valid file yields no refused cell");
         } else {
           refused += 1;
         }
       }),
       { numRuns: runs },
     );
-    assert.ok(read > runs / 100 && refused > runs / 100, `both happen: ${read} read, ${refused} refused`);
+    assert.ok(
+      read > runs / 100 && refused > runs / 100,
+      `both outcomes occur: ${read} read, ${refused} refused`,
+    );
   }).timeout(600_000);
 });

@@ -545,9 +545,9 @@ describe("the compatibility rule set", () => {
   for (const { id, verdict } of clusterRules) {
     it(`triggers "${id}" for an affected cluster but not for similar ones`, () => {
       const scene = scenes[id];
-      assert.ok(scene !== undefined, "every rule has scenes");
+      assert.ok(scene !== undefined, "every rule has test cases");
       const note = notesFor(scene.speaks).find(({ rule }) => rule === id);
-      assert.ok(note !== undefined, "it speaks");
+      assert.ok(note !== undefined, "the rule is triggered");
       assert.equal(note.path, scene.at);
       assert.match(note.cure, scene.cure);
       assert.deepEqual(longSentences(noteLine(note)), []);
@@ -556,7 +556,7 @@ describe("the compatibility rule set", () => {
       for (const [i, silent] of scene.silent.entries()) {
         assert.ok(
           !notesFor(silent).some(({ rule }) => rule === id),
-          `silent scene ${i} of ${id} stays silent`,
+          `unaffected case ${i} does not trigger ${id}`,
         );
       }
       const { refused } = reviewCluster(scene.speaks.spec, scene.speaks.host);
@@ -589,19 +589,19 @@ describe("the compatibility rule set", () => {
   });
 
   it("suggests a fix that depends on why a MESOS_* variable matches no flag", () => {
-    const cureOf = (scene: Scene): string =>
+    const remedyOf = (scene: Scene): string =>
       notesFor(scene).find(({ rule }) => rule === "env-no-flag")?.cure ?? "";
     assert.match(
-      cureOf(oneGroup({ version: "0.24.0", env: { MESOS_LAUNCHER: "posix" } })),
+      remedyOf(oneGroup({ version: "0.24.0", env: { MESOS_LAUNCHER: "posix" } })),
       /was added in 0\.25/,
     );
-    assert.match(cureOf(oneGroup({ env: { MESOS_CONTAINERIZER_PATH: "/x" } })), /last version .* 1\.0\.4/);
-    assert.match(cureOf(oneGroup({ env: { MESOS_QUORUM: "1" } })), /write it under masters/);
+    assert.match(remedyOf(oneGroup({ env: { MESOS_CONTAINERIZER_PATH: "/x" } })), /last version .* 1\.0\.4/);
+    assert.match(remedyOf(oneGroup({ env: { MESOS_QUORUM: "1" } })), /write it under masters/);
     assert.match(
-      cureOf(mastersEnv("0.28.3", { MESOS_AGENT_PING_TIMEOUT: "1secs" })),
+      remedyOf(mastersEnv("0.28.3", { MESOS_AGENT_PING_TIMEOUT: "1secs" })),
       /write MESOS_SLAVE_PING_TIMEOUT/,
     );
-    assert.match(cureOf(oneGroup({ env: { MESOS_XYZZY_FOO: "1" } })), /^remove it, or allow/);
+    assert.match(remedyOf(oneGroup({ env: { MESOS_XYZZY_FOO: "1" } })), /^remove it, or allow/);
   });
 
   it('only warns about a violated rule if that rule is listed under "allow"', () => {

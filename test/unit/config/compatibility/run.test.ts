@@ -46,7 +46,7 @@ describe("a matrix run in which every cell fails the compatibility check", () =>
     for (const { reason } of report.cells)
       assert.match(reason, /agents\[0\]\.version: .*\n.*allow: \[agent-ignored\]/);
     assert.ok(events.every(({ kind }) => kind === "started" || kind === "finished"));
-    assert.equal(report.exitCode, 2, "a run in which no cell passed never ends with 0");
+    assert.equal(report.exitCode, 2, "a run in which no cell passed never exits with 0");
     const folder = readdirSync(report.out, { withFileTypes: true });
     assert.ok(folder.every((entry) => !entry.isDirectory()));
     assert.match(readFileSync(path.join(report.out, "report.md"), "utf8"), /refused/);
