@@ -85,7 +85,7 @@ static pid_t start(string choice) {
 }
 
 // Waits for the program to exit, and reaps orphaned processes in the meantime.
-static int waited() {
+static int waitForProgram() {
   for (;;) {
     int status;
     pid_t ended = wait(&status);
@@ -104,9 +104,9 @@ static int keep(char** words) {
     string now = chosen();
     program = start(now);
     write(PROCESS, std::to_string(program));
-    // Check again, because --use may have selected another program before the pid was recorded.
-    if (chosen() != now) kill(program, SIGKILL);
-    int code = waited();
+    // A request to stop, or a switch to another program, may have arrived before the pid was recorded.
+    if (program > 0 && (ending || chosen() != now)) kill(program, SIGKILL);
+    int code = waitForProgram();
     program = 0;
     if (ending) return code;
     if (chosen() != now) continue;

@@ -9,6 +9,7 @@ import { fileServer, observe } from "../behaviours/behaviour";
 import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
 import { addressOf } from "./mesos";
 import { runTasks, type TaskUpdate } from "./run-tasks";
+import { until } from "./until";
 
 const of = (updates: readonly TaskUpdate[], id: string): TaskUpdate[] =>
   updates.filter(({ task }) => task === id);
@@ -110,5 +111,25 @@ describe("a real Mesos cluster with executor authentication and domain sockets",
     const page = await fetch(`http://${master}/`);
     assert.equal(page.headers.get("content-type"), "text/html");
     assert.match(await page.text(), /Running tasks/);
+  });
+
+  it("has a keeper process that exits if it is stopped just before it restarts a failed program", async () => {
+    const image = (await docker(["inspect", "--format", "{{.Image}}", `${name}-agent-1`])).trim();
+    const container = `${name}-keeper`;
+    const isolated = ["--name", container, "--network", "none", "--entrypoint", "mesos-keeper"];
+    await docker(["run", "--detach", ...isolated, image, "sleep", "600"]);
+    try {
+      // The first run fails, and leaves a child that signals the keeper as soon as it has been reaped.
+      const signalOnceReaped = "(while kill -0 $$; do sleep 0.05; done; kill -TERM 1) &";
+      const failsOnce = `mkdir /tmp/failed || exec sleep 600; ${signalOnceReaped} exit 3`;
+      await docker(["exec", "--detach", container, "mesos-keeper", "--use", "", "sh", "-c", failsOnce]);
+      await until("the container's exit", async () =>
+        (await docker(["inspect", "--format", "{{.State.Running}}", container])).trim() === "false"
+          ? true
+          : undefined,
+      );
+    } finally {
+      await docker(["rm", "--force", container]);
+    }
   });
 });
