@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { apiServer, type Changes } from "./api-server";
@@ -30,13 +30,17 @@ export class DockerProxy implements Changes {
   async run(): Promise<never> {
     const socket = path.join(this.settings.folder, "docker.sock");
     rmSync(socket, { force: true });
-    await this.#askApis();
+    await this.#readApiVersions();
     apiServer(this.settings.engine, this).listen(socket);
     for (;;) {
       await this.#engine
         .follow(
-          () => this.#next(() => this.#lookAround()),
-          (event) => this.#next(() => this.#happened(event)),
+          () => this.#next(() => this.#catchUp()),
+          (event) => {
+            // Free a finished task's ports at once, because its successor cannot wait for the queue to drain.
+            if (event.Action === "die") this.#ports.close(event.Actor?.ID ?? "");
+            this.#next(() => this.#handle(event));
+          },
         )
         .catch(say);
       // The engine is restarting, and its containers may still be running. Wait, then reconnect.
@@ -73,7 +77,7 @@ export class DockerProxy implements Changes {
     return JSON.stringify(wholeImage(JSON.parse(body) as Image));
   }
 
-  async #askApis(): Promise<void> {
+  async #readApiVersions(): Promise<void> {
     const version = await this.#engine.ask("GET", "/version").catch(() => undefined);
     const { MinAPIVersion, ApiVersion } = (version ?? {}) as { MinAPIVersion?: string; ApiVersion?: string };
     this.oldestApi = MinAPIVersion;
@@ -88,13 +92,13 @@ export class DockerProxy implements Changes {
    * After the proxy restarts, restarts the agent and kills the tasks that shared the proxy's network. This is needed
    * because a network namespace is lost when the container that owns it stops.
    */
-  async #takeBack(): Promise<void> {
+  async #recoverFromRestart(): Promise<void> {
     const self = await this.#inspect(this.settings.proxy);
     const started = self?.State.StartedAt ?? "";
     const isOlder = (one: Container | undefined): one is Container =>
       one !== undefined && one.State.Status !== "created" && one.State.StartedAt < started;
     for (const task of await this.#tasks()) {
-      if (isOnHost(task) && isOlder(task)) await this.#engine.ask("POST", `/containers/${task.Id}/kill`);
+      if (isOnHost(task) && isOlder(task)) await this.#kill(task);
     }
     const agent = await this.#inspect(this.agent);
     if (isOlder(agent) && agent.HostConfig.NetworkMode === `container:${self?.Id ?? ""}`)
@@ -102,25 +106,26 @@ export class DockerProxy implements Changes {
   }
 
   /** Catches up on events that were missed while disconnected. */
-  async #lookAround(): Promise<void> {
-    await this.#askApis();
-    await this.#takeBack();
-    for (const task of await this.#tasks()) await this.#taskRuns(task);
+  async #catchUp(): Promise<void> {
+    await this.#readApiVersions();
+    await this.#recoverFromRestart();
+    for (const task of await this.#tasks()) await this.#forwardPorts(task);
   }
 
-  async #happened({ Action, Actor }: ContainerEvent): Promise<void> {
+  async #handle({ Action, Actor }: ContainerEvent): Promise<void> {
     const { ID: id = "", Attributes: about = {} } = Actor ?? {};
     if (about[agentLabel] === this.agent) {
+      // Close the ports again, because an earlier event in the queue may have reopened them.
       if (Action === "die") this.#ports.close(id);
       const task = Action === "start" ? await this.#inspect(id) : undefined;
-      if (task?.State.Running === true) await this.#taskRuns(task);
+      if (task?.State.Running === true) await this.#forwardPorts(task);
     } else if (about.name === this.agent) {
-      if (Action === "create") await this.#removeUnseen(id);
+      if (Action === "create") await this.#removeUnlabelled(id);
       if (Action === "die") await this.#endOrphans();
     }
   }
 
-  async #taskRuns(task: Container): Promise<void> {
+  async #forwardPorts(task: Container): Promise<void> {
     await this.#ports.open(task);
     this.#ports.aim(task);
   }
@@ -130,9 +135,12 @@ export class DockerProxy implements Changes {
    * but leaves their containers running, so their ports stay in use.
    */
   async #endOrphans(): Promise<void> {
-    for (const task of orphansOf(await this.#tasks())) {
-      await this.#engine.ask("POST", `/containers/${task.Id}/kill`).catch(say);
-    }
+    for (const task of orphansOf(await this.#tasks())) await this.#kill(task);
+  }
+
+  /** A failure is only logged, because the task may have ended since it was listed. */
+  async #kill({ Id }: Container): Promise<void> {
+    await this.#engine.ask("POST", `/containers/${Id}/kill`).catch(say);
   }
 
   /** Lists the agent's running tasks. */
@@ -147,7 +155,7 @@ export class DockerProxy implements Changes {
    * Removes tasks that the agent started before it had a proxy. The proxy hides these tasks from the agent, and they
    * would keep listening on all of the machine's addresses.
    */
-  async #removeUnseen(agent: string): Promise<void> {
+  async #removeUnlabelled(agent: string): Promise<void> {
     const { Mounts = [] } = (await this.#inspect(agent)) ?? {};
     const volumes = Mounts.flatMap(({ Source = "" }) =>
       /-work-[0-9a-f]{8}\/_data$/.test(Source) ? [Source] : [],
@@ -178,7 +186,9 @@ export class DockerProxy implements Changes {
 
   #bind({ path: inside, content }: TaskFile): string {
     const name = createHash("sha256").update(content).digest("hex").slice(0, 16);
-    writeFileSync(path.join(this.settings.folder, name), content);
+    const file = path.join(this.settings.folder, name);
+    // Tasks with the same settings share the file, and rewriting it would briefly empty it for those that are running.
+    if (!existsSync(file)) writeFileSync(file, content);
     return `${this.settings.folderOnHost}/${name}:${inside}:ro`;
   }
 }
