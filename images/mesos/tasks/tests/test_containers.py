@@ -27,5 +27,13 @@ class SignalTest(unittest.TestCase):
         self.assertTrue(is_settled(Answer(404, "Container 'c' cannot be found (or is already killed)")))
 
 
+class LaunchTest(unittest.TestCase):
+    def test_sets_no_timeout_because_the_agent_may_be_pulling_an_image(self) -> None:
+        call = Mock(return_value=Answer(200, ""))
+        Containers(Mock(call=call)).launch({"value": "c"}, {})
+        _api, _request, timeout = call.call_args.args
+        self.assertIsNone(timeout)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -7,6 +7,7 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest.mock import patch
 
 sys.path.insert(0, str(Path(__file__).parent.parent))
 
@@ -16,15 +17,14 @@ from mesos_tasks.programs import wait_for
 RUN_FAILED = 125
 
 
-class WaitUntilStartedTest(unittest.TestCase):
-    """The executor calls wait_until_started and wait_for on two threads, so either may see `docker run` exit first."""
-
+class DockerClientTest(unittest.TestCase):
     def setUp(self) -> None:
         program = Path(self.enterContext(tempfile.TemporaryDirectory())) / "docker"
-        program.write_text(f"#!/bin/sh\nexit {RUN_FAILED}\n")
+        program.write_text(f"#!/bin/sh\nshift 2\n[ $1 = stop ] && echo $@ >&2\nexit {RUN_FAILED}\n")
         program.chmod(0o755)
         self.docker = DockerClient(str(program), "unused.sock", "task")
 
+    # The executor calls wait_until_started and wait_for on two threads, so either may see `docker run` exit first.
     def test_leaves_the_exit_status_for_the_other_thread(self) -> None:
         run = self.docker.run([])
         self.assertIsNone(self.docker.wait_until_started(run))
@@ -34,6 +34,11 @@ class WaitUntilStartedTest(unittest.TestCase):
         run = self.docker.run([])
         wait_for(run)
         self.assertIsNone(self.docker.wait_until_started(run))
+
+    def test_runs_docker_stop_even_if_the_grace_period_is_a_year(self) -> None:
+        with patch("mesos_tasks.docker_client.log") as log:
+            self.docker.stop(365 * 86400)
+        log.assert_called_once_with("docker stop failed: stop -t 31536000 task")
 
 
 if __name__ == "__main__":
