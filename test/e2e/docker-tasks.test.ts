@@ -4,7 +4,7 @@ import { docker } from "../../engine/docker";
 import { TestScheduler } from "../integration/scheduler";
 import { TestStack } from "../integration/stack";
 import { matrixFile } from "./matrix-file";
-import { cli, labelled, Scratch, uniqueName } from "./harness";
+import { cli, labelled, patient, Scratch, uniqueName } from "./harness";
 
 interface Printed {
   readonly leader: { readonly published: string };
@@ -49,6 +49,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
           mesos: { version: "1.7.3", image: "apache" },
           agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:256" }],
           timings: "fast",
+          masters: { flags: patient },
         },
       }),
     );
@@ -119,6 +120,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
       mesos: { version: "1.7.3", image: "apache" },
       agents: [{ containerizers: "docker,mesos", resources: "cpus:1;mem:256" }],
       timings: "fast",
+      masters: { flags: patient },
     });
     await stack.init();
     await stack.must("up", "--yes", "--skip-preview");

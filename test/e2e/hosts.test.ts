@@ -7,7 +7,7 @@ import { Lab } from "../lab/lab";
 import type { LabHost } from "../lab/host";
 import { finish } from "../lab/run";
 import { needsLab } from "../needs-root";
-import { cli, Scratch, start, uniqueName } from "./harness";
+import { cli, patient, Scratch, start, uniqueName } from "./harness";
 
 needsLab.describe("mesos-matrix on SSH hosts", function () {
   // Use the same timeout as the commands in these tests.
@@ -38,7 +38,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
       `${name}.yaml`,
       `apiVersion: mesos-matrix/v1\nkind: Cluster\nname: ${name}\ncluster:\n  ${target(hosts)}\n  mesos: { version: "1.11.0", image: apache }\n  timings: fast\n  ${text}\n`,
     );
-  const three = "zookeeper: { count: 3 }\n  masters: { count: 3 }";
+  const three = `zookeeper: { count: 3 }\n  masters: { count: 3, flags: ${JSON.stringify(patient)} }`;
   const agents = (rack: string): string =>
     `agents: [{ count: 4, resources: "cpus:1;mem:512" }, { count: 1, resources: "cpus:1;mem:512", attributes: { rack: ${rack} } }]`;
   const ids = async (): Promise<Map<string, string>> => {

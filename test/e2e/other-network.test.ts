@@ -6,7 +6,7 @@ import type { RunReport } from "../../automation/report/run-report";
 import { OwnEngine } from "../lab/own-engine";
 import { finish, run } from "../lab/run";
 import { needsRoot } from "../needs-root";
-import { objectsOfRun, root, Scratch } from "./harness";
+import { objectsOfRun, patient, root, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 const mesosMatrix = path.join(root, "bin", "mesos-matrix");
@@ -23,7 +23,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
       dig +short +notcp +tries=1 -p "\${MESOS_MATRIX_DNS#*:}" "@\${MESOS_MATRIX_DNS%:*}" leader.mesos
       curl -sS --noproxy "" --proxy "$MESOS_MATRIX_PROXY" http://master-1:5050/version
       exit 7`;
-    const cluster = { mesosDns: { version: "0.6.0", image: "go" } };
+    const cluster = { masters: { flags: patient }, mesosDns: { version: "0.6.0", image: "go" } };
     const file = scratch.file(
       "m.yaml",
       matrixFile({ versions: ["1.7.3"], command: ["sh", "-c", script], cluster }),

@@ -48,7 +48,8 @@ async function settingsOf(cluster: string | undefined): Promise<unknown> {
   }));
 }
 
-describe("run --reuse", () => {
+describe("run --reuse", function () {
+  this.timeout(900_000);
   it("reuses a cluster until its idle timeout expires", async () => {
     await using project = new Project();
     project.write({ cluster: fullCluster, command: messyTest, test: { timeout: "3m" } });

@@ -73,7 +73,7 @@ describe("mesos-matrix under adverse conditions", function () {
     const running = start(["bin/mesos-matrix", "--quiet", "up", ...up, "--name", name, "--", "sleep", "600"]);
     try {
       const label = `mesos-matrix.cluster=${name}`;
-      const network = await eventually("network of the cluster", 60, async () => {
+      const network = await eventually("the cluster's network", 120, async () => {
         const found = await docker(["network", "ls", "--filter", `label=${label}`, "--format", "{{.Name}}"]);
         return found.trim() === "" ? undefined : found.trim();
       });

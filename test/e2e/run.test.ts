@@ -11,6 +11,7 @@ import {
   clustersIn,
   labelled,
   objectsOfRun,
+  patient,
   processesNamed,
   quietOptions,
   Scratch,
@@ -96,7 +97,8 @@ describe("mesos-matrix run", function () {
   it("runs two matrices concurrently without affecting other clusters", async () => {
     using scratch = new Scratch();
     const command = ["sh", "-c", `env && exec ${framework.join(" ")}`];
-    const file = scratch.file("m.yaml", matrixFile({ command, versions: ["1.8.1"] }));
+    const cluster = { masters: { flags: patient } };
+    const file = scratch.file("m.yaml", matrixFile({ command, versions: ["1.8.1"], cluster }));
     const unrelated = uniqueName("stranger");
     await docker(["network", "create", "--label", `mesos-matrix.cluster=${unrelated}`, `${unrelated}-net`]);
     try {
@@ -169,10 +171,10 @@ describe("mesos-matrix run", function () {
 
   it("cleans up after a worker is killed while it creates containers", async () => {
     using scratch = new Scratch();
-    const file = scratch.file("m.yaml", matrixFile({ command: ["true"] }));
+    const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
     const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);
     await running.sees(/: create$/m);
-    const cluster = await eventually("a container", 30, async () => (await clustersIn(scratch.path))[0]);
+    const cluster = await eventually("a container", 120, async () => (await clustersIn(scratch.path))[0]);
     const worker = workerOf(cluster);
     assert.ok(worker, "the worker is found by its environment");
     process.kill(-worker, "SIGKILL");

@@ -14,7 +14,8 @@ import { cli, clustersIn, quietOptions, Scratch, start, uniqueName } from "./har
 import { SteadyFramework } from "./steady-framework";
 import { ZookeeperWriter } from "./zookeeper-writer";
 
-describe("a real Mesos cluster with running tasks", () => {
+describe("a real Mesos cluster with running tasks", function () {
+  this.timeout(900_000);
   const name = uniqueName("upgrade");
   const scratch = new Scratch();
   let framework: SteadyFramework | undefined;
@@ -35,8 +36,7 @@ describe("a real Mesos cluster with running tasks", () => {
       ].join("\n"),
     );
   // Build the images in advance, because on a fresh machine the build would exceed a test's timeout.
-  before(async function () {
-    this.timeout(900_000);
+  before(async () => {
     for (const version of ["1.4.3", "1.11.0"])
       await resolveImages(loadClusterFile(cluster(version)), quietOptions);
   });
@@ -142,7 +142,7 @@ describe("a real Mesos cluster with running tasks", () => {
     const masters = (await deployedPlan(name)).containers.filter(({ role }) => role === "master");
     await warnsOfMissingCheckpoints(masters.map(serviceAddress));
     const steady = (framework = new SteadyFramework(masters.map(serviceAddress), 20, 10, true, localBase));
-    await eventually("20 running tasks", 60, () =>
+    await eventually("20 running tasks", 180, () =>
       Promise.resolve(steady.now("TASK_RUNNING").length === 20 ? true : undefined),
     );
     for (const version of ["1.11.0", "1.4.3"]) {

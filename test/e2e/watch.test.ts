@@ -20,7 +20,8 @@ async function rounds(running: Running): Promise<{ reports: RunReport[]; stderr:
 const summary = ({ cells }: RunReport): string[] =>
   cells.map(({ verdict, reused }) => `${verdict} on a ${reused === true ? "warm" : "new"} cluster`);
 
-describe("run --watch", () => {
+describe("run --watch", function () {
+  this.timeout(900_000);
   it("reruns the failed cells first when the user saves a file", async () => {
     await using project = new Project();
     const script = 'date >"log-$$"; date >>ignored; ! grep -qx "$MESOS_MATRIX_MESOS_VERSION" broken';

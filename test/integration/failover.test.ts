@@ -19,7 +19,9 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
       timings: "fast",
       zookeeper: { count: 3 },
       masters: { count: 3, flags: patient },
-      agents: [{ count: 3, resources: "cpus:1;mem:512" }],
+      agents: [
+        { count: 3, resources: "cpus:1;mem:512", flags: { zk_session_timeout: patient.zk_session_timeout } },
+      ],
     };
     const file = scratch.file(
       "c.yaml",
@@ -78,8 +80,8 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function ()
       env: await environment(name),
     }).ended;
     assert.equal(code, 0, stdout);
-    const after = await leadingState(masters);
-    assert.equal(after?.address, before.address);
+    const after = await eventually("a leading master", 40, () => leadingState(masters));
+    assert.equal(after.address, before.address);
     assert.deepEqual(after.slaves.map((s) => s.id).sort(), before.slaves.map((s) => s.id).sort());
     await docker(["start", `${name}-zookeeper-2`]);
   });

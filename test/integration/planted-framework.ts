@@ -11,9 +11,7 @@ export async function declineOffers(
   until: { readonly offers: number; readonly seconds: number },
 ): Promise<number> {
   const cancel = new AbortController();
-  const timer = setTimeout(() => {
-    cancel.abort();
-  }, until.seconds * 1000);
+  let timer: NodeJS.Timeout | undefined;
   let declined = 0;
   try {
     const framework = { user: "root", name: "picky", role };
@@ -23,6 +21,8 @@ export async function declineOffers(
     if (response.status !== 200 || response.body === null) throw new Error(await response.text());
     let id = "";
     for await (const event of recordsOf<SchedulerEvent>(response.body)) {
+      // Count the time from the first event, so that a slow master cannot use it up before the framework has subscribed.
+      timer ??= setTimeout(() => cancel.abort(), until.seconds * 1000);
       id = event.subscribed?.framework_id.value ?? id;
       const offers = event.offers?.offers ?? [];
       if (offers.length === 0) continue;

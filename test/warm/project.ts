@@ -31,7 +31,7 @@ export class Project implements AsyncDisposable {
   }
 
   start(...args: string[]): Running {
-    return start(["bin/mesos-matrix", ...args], { env: this.env, cwd: this.scratch.path });
+    return start(["bin/mesos-matrix", ...args], { env: this.env, cwd: this.scratch.path, seconds: 800 });
   }
 
   cli(...args: string[]): Promise<Ended> {

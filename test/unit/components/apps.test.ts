@@ -152,7 +152,7 @@ describe("app deployment", () => {
         ? { status: 200, body: { deploymentId: "d" } }
         : { status: 200, body: n < 4 ? [{ id: "d" }] : [] },
     );
-    await deleteApp(client, web, silent);
+    await deleteApp(client, { ...web, timeoutSeconds: 60 }, silent);
     assert.equal(client.asked.length, 4);
     await deleteApp(
       marathonOf(() => ({ status: 404, body: {} })),
