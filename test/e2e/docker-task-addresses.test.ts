@@ -185,9 +185,9 @@ describe("a Docker task with a containerised executor @long", () => {
       };
       await eventually("both tasks at the agent's address", 30, both);
       // Wait until Mesos has checkpointed the tasks' pids, because it cannot recover the tasks before then.
-      const search = "find / \\( -path /proc -o -path /sys \\) -prune -o -name forked.pid -print";
+      const search = ["find", "/var/lib/mesos-volume/meta", "-name", "forked.pid"];
       await eventually("both tasks in the agent's records", 30, async () => {
-        const found = await docker(["exec", `${name}-agent-1`, "sh", "-c", search]);
+        const found = await docker(["exec", `${name}-agent-1`, ...search]);
         return found.trim().split("\n").length === 2 || undefined;
       });
       const before = scheduler.updates.length;
