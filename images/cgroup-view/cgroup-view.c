@@ -57,21 +57,21 @@ __attribute__((constructor)) static void start(void) {
 static struct mntent hierarchy = {"cgroup", FOLDER, "cgroup", "ro,cpu", 0, 0};
 static __thread int hierarchy_is_next;
 
-static struct mntent *returning(struct mntent *entry) {
+static struct mntent *track_entry(struct mntent *entry) {
   hierarchy_is_next = in_agent && entry && strcmp(entry->type, "cgroup2") == 0;
   return entry;
 }
 
 struct mntent *getmntent(FILE *table) {
   struct mntent *(*real)(FILE *) = dlsym(RTLD_NEXT, "getmntent");
-  return returning(hierarchy_is_next ? &hierarchy : real(table));
+  return track_entry(hierarchy_is_next ? &hierarchy : real(table));
 }
 
 struct mntent *getmntent_r(FILE *table, struct mntent *entry, char *buffer, int size) {
   struct mntent *(*real)(FILE *, struct mntent *, char *, int) = dlsym(RTLD_NEXT, "getmntent_r");
-  if (!hierarchy_is_next) return returning(real(table, entry, buffer, size));
+  if (!hierarchy_is_next) return track_entry(real(table, entry, buffer, size));
   *entry = hierarchy;
-  return returning(entry);
+  return track_entry(entry);
 }
 
 // --- Files in /proc ----------------------------------------------------------

@@ -30,11 +30,11 @@ namespace fs = std::filesystem;
 using std::string;
 
 static const fs::path FOLDER = "/run/mesos-keeper";
-static const fs::path CHOSEN = FOLDER / "chosen";
-static const fs::path PROCESS = FOLDER / "process";
+static const fs::path CHOICE_FILE = FOLDER / "chosen";
+static const fs::path PID_FILE = FOLDER / "process";
 // The path at which the Mesos programs look for the library and its VERSION file.
 static const fs::path LIBRARY = "/usr/lib/mesos/release";
-static const char* const OWN_LIBRARY = "original";
+static const char* const DEFAULT_LIBRARY = "original";
 
 static string read(const fs::path& path) {
   std::ifstream file(path, std::ios::binary);
@@ -46,41 +46,42 @@ static string read(const fs::path& path) {
 // Writes atomically, so that readers never see a partly written file.
 static void write(const fs::path& path, const string& text) {
   fs::create_directories(path.parent_path());
-  fs::path draft = path.string() + ".new";
-  std::ofstream(draft, std::ios::binary) << text;
-  fs::rename(draft, path);
+  fs::path temporary = path.string() + ".new";
+  std::ofstream(temporary, std::ios::binary) << text;
+  fs::rename(temporary, path);
 }
 
-static string joined(char** words) {
+static string joinArguments(char** args) {
   string text;
-  for (; *words; words++) text.append(*words).push_back('\0');
+  for (; *args; args++) text.append(*args).push_back('\0');
   return text;
 }
 
 static void useLibrary(const string& folder) {
-  fs::path draft = LIBRARY.string() + ".new";
-  fs::remove(draft);
-  fs::create_symlink(folder.empty() ? OWN_LIBRARY : folder, draft);
-  fs::rename(draft, LIBRARY);
+  fs::path temporary = LIBRARY.string() + ".new";
+  fs::remove(temporary);
+  fs::create_symlink(folder.empty() ? DEFAULT_LIBRARY : folder, temporary);
+  fs::rename(temporary, LIBRARY);
 }
 
 static pid_t program = 0;
-static volatile sig_atomic_t ending = 0;
+static volatile sig_atomic_t stopping = 0;
 
-static void pass(int signal) {
-  if (signal == SIGTERM || signal == SIGINT || signal == SIGQUIT) ending = 1;
+static void forwardSignal(int signal) {
+  if (signal == SIGTERM || signal == SIGINT || signal == SIGQUIT) stopping = 1;
   if (program > 0) kill(program, signal);
 }
 
 static pid_t start(string choice) {
-  std::vector<char*> words;
-  for (size_t at = 0; at < choice.size(); at += strlen(&choice[at]) + 1) words.push_back(&choice[at]);
-  words.push_back(nullptr);
-  useLibrary(words[0]);
+  std::vector<char*> args;
+  for (size_t offset = 0; offset < choice.size(); offset += strlen(&choice[offset]) + 1)
+    args.push_back(&choice[offset]);
+  args.push_back(nullptr);
+  useLibrary(args[0]);
   pid_t child = fork();
   if (child != 0) return child;
-  execvp(words[1], &words[1]);
-  std::cerr << words[1] << ": " << strerror(errno) << std::endl;
+  execvp(args[1], &args[1]);
+  std::cerr << args[1] << ": " << strerror(errno) << std::endl;
   _exit(127);
 }
 
@@ -88,42 +89,42 @@ static pid_t start(string choice) {
 static int waitForProgram() {
   for (;;) {
     int status;
-    pid_t ended = wait(&status);
-    if (ended == program) return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
-    if (ended < 0 && errno == ECHILD) return 1;
+    pid_t exited = wait(&status);
+    if (exited == program) return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+    if (exited < 0 && errno == ECHILD) return 1;
   }
 }
 
-static int keep(char** words) {
-  const string first = string(1, '\0') + joined(words);
-  for (int signal : {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2}) ::signal(signal, pass);
+static int supervise(char** args) {
+  const string original = string(1, '\0') + joinArguments(args);
+  for (int signal : {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2}) ::signal(signal, forwardSignal);
   // Remove the old pid file, because after a restart its pid may belong to another process.
-  fs::remove(PROCESS);
-  auto chosen = [&] { return fs::exists(CHOSEN) ? read(CHOSEN) : first; };
+  fs::remove(PID_FILE);
+  auto readChoice = [&] { return fs::exists(CHOICE_FILE) ? read(CHOICE_FILE) : original; };
   for (;;) {
-    string now = chosen();
-    program = start(now);
-    write(PROCESS, std::to_string(program));
+    string current = readChoice();
+    program = start(current);
+    write(PID_FILE, std::to_string(program));
     // A request to stop, or a switch to another program, may have arrived before the pid was recorded.
-    if (program > 0 && (ending || chosen() != now)) kill(program, SIGKILL);
+    if (program > 0 && (stopping || readChoice() != current)) kill(program, SIGKILL);
     int code = waitForProgram();
     program = 0;
-    if (ending) return code;
-    if (chosen() != now) continue;
+    if (stopping) return code;
+    if (readChoice() != current) continue;
     // If the program fails after a switch, keep the container running: it holds the agent's tasks
     // and is needed for a rollback. If there was no switch, exit as usual, so that the engine
     // restarts the container and counts the restart.
-    if (!fs::exists(CHOSEN)) return code;
-    std::cerr << "mesos-keeper: " << &now[strlen(now.c_str()) + 1] << " ended with exit code " << code
+    if (!fs::exists(CHOICE_FILE)) return code;
+    std::cerr << "mesos-keeper: " << &current[strlen(current.c_str()) + 1] << " ended with exit code " << code
               << "; restarting it" << std::endl;
     sleep(1);
   }
 }
 
-static int use(char** words) {
-  write(CHOSEN, joined(words));
+static int use(char** args) {
+  write(CHOICE_FILE, joinArguments(args));
   // Use SIGKILL, which leaves the tasks running. SIGUSR1 would make an agent kill its tasks first.
-  pid_t running = atoi(read(PROCESS).c_str());
+  pid_t running = atoi(read(PID_FILE).c_str());
   if (running > 1) kill(running, SIGKILL);
   // Wait for the old process to exit, because the caller may want to read its files.
   for (int tries = 0; running > 1 && kill(running, 0) == 0 && tries < 1000; tries++) usleep(10'000);
@@ -131,13 +132,13 @@ static int use(char** words) {
 }
 
 int main(int argc, char** argv) {
-  string order = argc > 1 ? argv[1] : "";
-  if (order == "--shown") {
-    std::cout << read(CHOSEN);
+  string option = argc > 1 ? argv[1] : "";
+  if (option == "--shown") {
+    std::cout << read(CHOICE_FILE);
     return 0;
   }
-  if (order == "--use" && argc > 3) return use(argv + 2);
-  if (argc > 1 && order.compare(0, 2, "--") != 0) return keep(argv + 1);
+  if (option == "--use" && argc > 3) return use(argv + 2);
+  if (argc > 1 && option.compare(0, 2, "--") != 0) return supervise(argv + 1);
   std::cerr << "Use: mesos-keeper PROGRAM [FLAG...] | --use LIBRARY PROGRAM [FLAG...] | --shown" << std::endl;
   return 1;
 }

@@ -22,10 +22,10 @@ export class Engine {
    * @returns the response body, or undefined if it is empty
    * @throws EngineError
    */
-  async ask(method: "GET" | "POST" | "DELETE", path: string): Promise<unknown> {
-    const answer = await this.#call(method, path);
-    const body = await textOf(answer);
-    const { statusCode = 0 } = answer;
+  async request(method: "GET" | "POST" | "DELETE", path: string): Promise<unknown> {
+    const response = await this.#call(method, path);
+    const body = await readBody(response);
+    const { statusCode = 0 } = response;
     if (statusCode >= 400) throw new EngineError(`${method} ${path}: ${statusCode} ${body.trim()}`);
     return body === "" ? undefined : (JSON.parse(body) as unknown);
   }
@@ -36,11 +36,11 @@ export class Engine {
    */
   async follow(onOpen: () => void, onEvent: (event: ContainerEvent) => void): Promise<void> {
     const filters = JSON.stringify({ type: ["container"], event: ["create", "start", "die", "destroy"] });
-    const answer = await this.#call("GET", `/events?filters=${encodeURIComponent(filters)}`);
+    const response = await this.#call("GET", `/events?filters=${encodeURIComponent(filters)}`);
     onOpen();
     let rest = "";
-    answer.setEncoding("utf8");
-    for await (const text of answer) {
+    response.setEncoding("utf8");
+    for await (const text of response) {
       const lines = (rest + (text as string)).split("\n");
       rest = lines.pop() ?? "";
       for (const line of lines) if (line.trim() !== "") onEvent(JSON.parse(line) as ContainerEvent);
@@ -57,7 +57,7 @@ export class Engine {
 }
 
 /** Reads a message's whole body. */
-export async function textOf(message: IncomingMessage): Promise<string> {
+export async function readBody(message: IncomingMessage): Promise<string> {
   const parts: Buffer[] = [];
   for await (const part of message) parts.push(part as Buffer);
   return Buffer.concat(parts).toString("utf8");

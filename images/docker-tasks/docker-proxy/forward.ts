@@ -10,13 +10,13 @@ export interface Target {
 
 /** A listening port that forwards traffic to a target. The target can be set after the port is opened. */
 export interface Forward {
-  aim(target: Target): void;
+  setTarget(target: Target): void;
   /** Releases the port immediately. */
   close(): void;
 }
 
 /** A UDP client is forgotten after this many milliseconds of inactivity, as in Docker's own proxy. */
-const silence = 90_000;
+const udpIdleTimeout = 90_000;
 
 /** Listens on the agent's port. Rejects if the port is in use. */
 export function forward(port: Pick<TaskPort, "protocol" | "address" | "port">): Promise<Forward> {
@@ -24,17 +24,17 @@ export function forward(port: Pick<TaskPort, "protocol" | "address" | "port">): 
 }
 
 async function forwardConnections({ address, port }: Pick<TaskPort, "address" | "port">): Promise<Forward> {
-  const { known, aim } = later();
+  const { pendingTarget, setTarget } = deferredTarget();
   const open = new Set<Socket>();
-  const kept = (socket: Socket): Socket => {
+  const track = (socket: Socket): Socket => {
     open.add(socket);
     return socket.once("close", () => open.delete(socket));
   };
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-    kept(client).on("error", () => client.destroy());
-    void known.then((target) => {
+    track(client).on("error", () => client.destroy());
+    void pendingTarget.then((target) => {
       if (client.destroyed) return;
-      const upstream = kept(connect({ ...target, allowHalfOpen: true, noDelay: true }));
+      const upstream = track(connect({ ...target, allowHalfOpen: true, noDelay: true }));
       // If the task is not listening, reset the client's connection.
       upstream.on("error", () => client.resetAndDestroy());
       client.on("close", () => upstream.destroy());
@@ -47,7 +47,7 @@ async function forwardConnections({ address, port }: Pick<TaskPort, "address" | 
     server.listen({ port, host: address }, resolve);
   });
   return {
-    aim,
+    setTarget,
     close: () => {
       server.close();
       for (const socket of open) socket.destroy();
@@ -56,30 +56,30 @@ async function forwardConnections({ address, port }: Pick<TaskPort, "address" | 
 }
 
 async function forwardDatagrams({ address, port }: Pick<TaskPort, "address" | "port">): Promise<Forward> {
-  const { known, aim } = later();
+  const { pendingTarget, setTarget } = deferredTarget();
   const clients = new Map<string, { readonly socket: DatagramSocket; readonly timer: NodeJS.Timeout }>();
   const server = createSocket("udp4");
   const forget = (key: string): void => {
     clients.get(key)?.socket.close();
     clients.delete(key);
   };
-  const towards = (from: RemoteInfo): DatagramSocket => {
+  const upstreamFor = (from: RemoteInfo): DatagramSocket => {
     const key = `${from.address}:${from.port}`;
-    const before = clients.get(key);
-    before?.timer.refresh();
-    if (before !== undefined) return before.socket;
+    const existing = clients.get(key);
+    existing?.timer.refresh();
+    if (existing !== undefined) return existing.socket;
     const socket = createSocket("udp4");
-    const timer = setTimeout(() => forget(key), silence).unref();
+    const timer = setTimeout(() => forget(key), udpIdleTimeout).unref();
     clients.set(key, { socket, timer });
     socket.on("error", () => undefined);
-    socket.on("message", (answer) => {
+    socket.on("message", (reply) => {
       timer.refresh();
-      server.send(answer, from.port, from.address);
+      server.send(reply, from.port, from.address);
     });
     return socket;
   };
   server.on("message", (message, from) => {
-    void known.then((target) => towards(from).send(message, target.port, target.host));
+    void pendingTarget.then((target) => upstreamFor(from).send(message, target.port, target.host));
   });
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
@@ -87,7 +87,7 @@ async function forwardDatagrams({ address, port }: Pick<TaskPort, "address" | "p
   });
   server.on("error", () => undefined);
   return {
-    aim,
+    setTarget,
     close: () => {
       server.close();
       for (const [key, { timer }] of clients) {
@@ -98,8 +98,11 @@ async function forwardDatagrams({ address, port }: Pick<TaskPort, "address" | "p
   };
 }
 
-function later(): { readonly known: Promise<Target>; readonly aim: (target: Target) => void } {
-  let aim: (target: Target) => void = () => undefined;
-  const known = new Promise<Target>((resolve) => (aim = resolve));
-  return { known, aim };
+function deferredTarget(): {
+  readonly pendingTarget: Promise<Target>;
+  readonly setTarget: (target: Target) => void;
+} {
+  let setTarget: (target: Target) => void = () => undefined;
+  const pendingTarget = new Promise<Target>((resolve) => (setTarget = resolve));
+  return { pendingTarget, setTarget };
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { DockerProxy, say } from "./proxy";
+import { DockerProxy, logError } from "./proxy";
 import type { ProxySettings } from "./settings";
 
 /**
@@ -8,7 +8,7 @@ import type { ProxySettings } from "./settings";
  */
 function main([file = ""]: readonly string[]): void {
   // A failed connection must not crash the proxy, because the agent would lose its network.
-  process.on("uncaughtException", say);
+  process.on("uncaughtException", logError);
   // PID 1 ignores signals unless it has a handler. Exit non-zero so that Docker restarts the proxy after an engine
   // restart.
   // eslint-disable-next-line no-restricted-properties -- the connections that are open would hold it up

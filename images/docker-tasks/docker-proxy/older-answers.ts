@@ -10,13 +10,13 @@ import type { Container, Image } from "./engine-types";
  */
 
 /** Adds the image fields that Mesos expects. */
-export function wholeImage<T extends Image>(image: T): T {
+export function withLegacyImageFields<T extends Image>(image: T): T {
   const Config = { Cmd: null, Entrypoint: null, Env: null, ...image.Config };
   return { ...image, Config, ContainerConfig: image.ContainerConfig ?? Config };
 }
 
 /** Adds the container fields that Mesos expects. */
-export function wholeContainer<T extends Container>(container: T): T {
+export function withLegacyContainerFields<T extends Container>(container: T): T {
   const { NetworkSettings } = container;
   const { IPAddress = "", GlobalIPv6Address = "" } = NetworkSettings.Networks?.bridge ?? {};
   return { ...container, NetworkSettings: { IPAddress, GlobalIPv6Address, ...NetworkSettings } };

@@ -2,23 +2,23 @@ import { createHash } from "node:crypto";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { apiServer, type Changes } from "./api-server";
+import { apiServer, type ProxyHooks } from "./api-server";
 import { Engine, type ContainerEvent } from "./engine";
 import type { Container, CreateRequest, Image, PortName } from "./engine-types";
-import { wholeContainer, wholeImage } from "./older-answers";
+import { withLegacyContainerFields, withLegacyImageFields } from "./older-answers";
 import type { ProxySettings } from "./settings";
 import { TaskPorts } from "./task-ports";
-import { agentLabel, asAsked, isOnHost, orphansOf, taskRequest, type TaskFile } from "./tasks";
+import { agentLabel, asRequested, usesHostNetwork, orphansOf, taskRequest, type TaskFile } from "./tasks";
 
 /** The Docker proxy for one agent. It hides other agents' tasks, and makes this agent act as its tasks' host. */
-export class DockerProxy implements Changes {
+export class DockerProxy implements ProxyHooks {
   readonly agent: string;
   oldestApi: string | undefined;
   newestApi: string | undefined;
   readonly #engine: Engine;
   readonly #ports: TaskPorts;
   /** A promise chain that ensures events are handled one at a time, in the order the engine sent them. */
-  #last = Promise.resolve();
+  #queue = Promise.resolve();
 
   constructor(private readonly settings: ProxySettings) {
     this.agent = settings.agent;
@@ -35,23 +35,23 @@ export class DockerProxy implements Changes {
     for (;;) {
       await this.#engine
         .follow(
-          () => this.#next(() => this.#catchUp()),
+          () => this.#enqueue(() => this.#catchUp()),
           (event) => {
             // Free a finished task's ports at once, because its successor cannot wait for the queue to drain.
             if (event.Action === "die") this.#ports.close(event.Actor?.ID ?? "");
-            this.#next(() => this.#handle(event));
+            this.#enqueue(() => this.#handle(event));
           },
         )
-        .catch(say);
+        .catch(logError);
       // The engine is restarting, and its containers may still be running. Wait, then reconnect.
       await pause(1000);
     }
   }
 
   async create(body: string): Promise<string> {
-    const asked = JSON.parse(body) as CreateRequest;
-    const exposed = asked.HostConfig?.PublishAllPorts === true ? await this.#exposed(asked) : [];
-    const { request, files } = taskRequest(asked, this.settings, exposed);
+    const original = JSON.parse(body) as CreateRequest;
+    const exposed = original.HostConfig?.PublishAllPorts === true ? await this.#exposedPorts(original) : [];
+    const { request, files } = taskRequest(original, this.settings, exposed);
     if (files.length === 0) return JSON.stringify(request);
     const Binds = [...(request.HostConfig?.Binds ?? []), ...files.map((file) => this.#bind(file))];
     return JSON.stringify({ ...request, HostConfig: { ...request.HostConfig, Binds } });
@@ -63,29 +63,31 @@ export class DockerProxy implements Changes {
     if (task?.State.Running === false) await this.#ports.open(task);
   }
 
-  notStarted(container: string): void {
+  onStartFailed(container: string): void {
     void this.#inspect(container).then((task) => {
       if (task?.State.Running === false) this.#ports.close(task.Id);
     });
   }
 
-  inspected(body: string): string {
-    return JSON.stringify(asAsked(wholeContainer(JSON.parse(body) as Container), this.settings));
+  rewriteContainer(body: string): string {
+    return JSON.stringify(
+      asRequested(withLegacyContainerFields(JSON.parse(body) as Container), this.settings),
+    );
   }
 
-  imageInspected(body: string): string {
-    return JSON.stringify(wholeImage(JSON.parse(body) as Image));
+  rewriteImage(body: string): string {
+    return JSON.stringify(withLegacyImageFields(JSON.parse(body) as Image));
   }
 
   async #readApiVersions(): Promise<void> {
-    const version = await this.#engine.ask("GET", "/version").catch(() => undefined);
+    const version = await this.#engine.request("GET", "/version").catch(() => undefined);
     const { MinAPIVersion, ApiVersion } = (version ?? {}) as { MinAPIVersion?: string; ApiVersion?: string };
     this.oldestApi = MinAPIVersion;
     this.newestApi = ApiVersion;
   }
 
-  #next(work: () => Promise<void>): void {
-    this.#last = this.#last.then(work).catch(say);
+  #enqueue(work: () => Promise<void>): void {
+    this.#queue = this.#queue.then(work).catch(logError);
   }
 
   /**
@@ -95,14 +97,14 @@ export class DockerProxy implements Changes {
   async #recoverFromRestart(): Promise<void> {
     const self = await this.#inspect(this.settings.proxy);
     const started = self?.State.StartedAt ?? "";
-    const isOlder = (one: Container | undefined): one is Container =>
-      one !== undefined && one.State.Status !== "created" && one.State.StartedAt < started;
+    const isOlder = (container: Container | undefined): container is Container =>
+      container !== undefined && container.State.Status !== "created" && container.State.StartedAt < started;
     for (const task of await this.#tasks()) {
-      if (isOnHost(task) && isOlder(task)) await this.#kill(task);
+      if (usesHostNetwork(task) && isOlder(task)) await this.#kill(task);
     }
     const agent = await this.#inspect(this.agent);
     if (isOlder(agent) && agent.HostConfig.NetworkMode === `container:${self?.Id ?? ""}`)
-      await this.#engine.ask("POST", `/containers/${agent.Id}/restart`);
+      await this.#engine.request("POST", `/containers/${agent.Id}/restart`);
   }
 
   /** Catches up on events that were missed while disconnected. */
@@ -113,42 +115,45 @@ export class DockerProxy implements Changes {
   }
 
   async #handle({ Action, Actor }: ContainerEvent): Promise<void> {
-    const { ID: id = "", Attributes: about = {} } = Actor ?? {};
-    if (about[agentLabel] === this.agent) {
+    const { ID: id = "", Attributes: attributes = {} } = Actor ?? {};
+    if (attributes[agentLabel] === this.agent) {
       // Close the ports again, because an earlier event in the queue may have reopened them.
       if (Action === "die") this.#ports.close(id);
       const task = Action === "start" ? await this.#inspect(id) : undefined;
       if (task?.State.Running === true) await this.#forwardPorts(task);
-    } else if (about.name === this.agent) {
+    } else if (attributes.name === this.agent) {
       if (Action === "create") await this.#removeUnlabelled(id);
-      if (Action === "die") await this.#endOrphans();
+      if (Action === "die") await this.#killOrphans();
     }
   }
 
   async #forwardPorts(task: Container): Promise<void> {
     await this.#ports.open(task);
-    this.#ports.aim(task);
+    this.#ports.setTarget(task);
   }
 
   /**
    * Kills tasks whose executors died with the agent's container. Mesos (seen with 1.11.0) reports these tasks as failed
    * but leaves their containers running, so their ports stay in use.
    */
-  async #endOrphans(): Promise<void> {
+  async #killOrphans(): Promise<void> {
     for (const task of orphansOf(await this.#tasks())) await this.#kill(task);
   }
 
   /** A failure is only logged, because the task may have ended since it was listed. */
   async #kill({ Id }: Container): Promise<void> {
-    await this.#engine.ask("POST", `/containers/${Id}/kill`).catch(say);
+    await this.#engine.request("POST", `/containers/${Id}/kill`).catch(logError);
   }
 
   /** Lists the agent's running tasks. */
   async #tasks(): Promise<Container[]> {
     const filters = encodeURIComponent(JSON.stringify({ label: [`${agentLabel}=${this.agent}`] }));
-    const listed = (await this.#engine.ask("GET", `/containers/json?filters=${filters}`)) as Listed[];
+    const listed = (await this.#engine.request(
+      "GET",
+      `/containers/json?filters=${filters}`,
+    )) as ContainerSummary[];
     const found = await Promise.all(listed.map(({ Id }) => this.#inspect(Id)));
-    return found.filter((one) => one !== undefined);
+    return found.filter((container) => container !== undefined);
   }
 
   /**
@@ -160,46 +165,46 @@ export class DockerProxy implements Changes {
     const volumes = Mounts.flatMap(({ Source = "" }) =>
       /-work-[0-9a-f]{8}\/_data$/.test(Source) ? [Source] : [],
     );
-    const all = (await this.#engine.ask("GET", "/containers/json?all=1")) as Listed[];
-    const unseen = all.filter(
-      ({ Labels, Mounts: of = [] }) =>
+    const all = (await this.#engine.request("GET", "/containers/json?all=1")) as ContainerSummary[];
+    const unlabelled = all.filter(
+      ({ Labels, Mounts: mounts = [] }) =>
         Labels?.[agentLabel] === undefined &&
-        of.some(({ Source = "" }) => volumes.some((volume) => Source.startsWith(`${volume}/`))),
+        mounts.some(({ Source = "" }) => volumes.some((volume) => Source.startsWith(`${volume}/`))),
     );
-    for (const { Id } of unseen) await this.#engine.ask("DELETE", `/containers/${Id}?force=1&v=1`);
+    for (const { Id } of unlabelled) await this.#engine.request("DELETE", `/containers/${Id}?force=1&v=1`);
   }
 
   /** Returns undefined if the container does not exist. */
   async #inspect(container: string): Promise<Container | undefined> {
-    const found = this.#engine.ask("GET", `/containers/${encodeURIComponent(container)}/json`);
+    const found = this.#engine.request("GET", `/containers/${encodeURIComponent(container)}/json`);
     return (await found.catch(() => undefined)) as Container | undefined;
   }
 
   /**
    * Lists the ports that the image exposes. A missing image gives an empty list; the engine reports the error later.
    */
-  async #exposed({ Image = "" }: CreateRequest): Promise<PortName[]> {
-    const image = await this.#engine.ask("GET", `/images/${Image}/json`).catch(() => undefined);
+  async #exposedPorts({ Image = "" }: CreateRequest): Promise<PortName[]> {
+    const image = await this.#engine.request("GET", `/images/${Image}/json`).catch(() => undefined);
     const { Config } = (image ?? {}) as { Config?: { ExposedPorts?: Record<PortName, unknown> | null } };
     return Object.keys(Config?.ExposedPorts ?? {}) as PortName[];
   }
 
-  #bind({ path: inside, content }: TaskFile): string {
+  #bind({ path: containerPath, content }: TaskFile): string {
     const name = createHash("sha256").update(content).digest("hex").slice(0, 16);
     const file = path.join(this.settings.folder, name);
     // Tasks with the same settings share the file, and rewriting it would briefly empty it for those that are running.
     if (!existsSync(file)) writeFileSync(file, content);
-    return `${this.settings.folderOnHost}/${name}:${inside}:ro`;
+    return `${this.settings.folderOnHost}/${name}:${containerPath}:ro`;
   }
 }
 
-interface Listed {
+interface ContainerSummary {
   readonly Id: string;
   readonly Labels: Readonly<Record<string, string>> | null;
   readonly Mounts?: Container["Mounts"];
 }
 
 /** Writes an error to the container's log. */
-export function say(error: unknown): void {
+export function logError(error: unknown): void {
   process.stderr.write(`docker-proxy: ${error instanceof Error ? error.message : String(error)}\n`);
 }

@@ -22,7 +22,7 @@ export function kindOf(head: string): Kind {
 }
 
 /** Requests from API 1.40 onwards can be relabelled with a newer version, because newer engines understand them. */
-const oldestRaised = 40;
+const minUpgradableMinor = 40;
 
 /**
  * Raises the request's API version to the engine's minimum if the client is only slightly too old. For example, Debian
@@ -30,9 +30,9 @@ const oldestRaised = 40;
  * @param oldest the engine's oldest version, such as `1.44`, or undefined if unknown
  */
 export function atLeastApi(oldest: string | undefined, head: string): string {
-  const least = Number(oldest?.split(".")[1]);
-  return head.replace(/^(\S+ \/v1\.)(\d+)(?=\/)/, (all: string, before: string, minor: string) =>
-    Number(minor) >= oldestRaised && Number(minor) < least ? `${before}${least}` : all,
+  const minMinor = Number(oldest?.split(".")[1]);
+  return head.replace(/^(\S+ \/v1\.)(\d+)(?=\/)/, (all: string, prefix: string, minor: string) =>
+    Number(minor) >= minUpgradableMinor && Number(minor) < minMinor ? `${prefix}${minMinor}` : all,
   );
 }
 
@@ -42,14 +42,14 @@ export function atLeastApi(oldest: string | undefined, head: string): string {
  * @param newest the engine's newest version, such as `1.41`, or undefined if unknown
  */
 export function atMostApi(newest: string | undefined, head: string): string {
-  const most = Number(newest?.split(".")[1]);
-  return head.replace(/^(\S+ \/v1\.)(\d+)(?=\/)/, (all: string, before: string, minor: string) =>
-    Number(minor) > most ? `${before}${most}` : all,
+  const maxMinor = Number(newest?.split(".")[1]);
+  return head.replace(/^(\S+ \/v1\.)(\d+)(?=\/)/, (all: string, prefix: string, minor: string) =>
+    Number(minor) > maxMinor ? `${prefix}${maxMinor}` : all,
   );
 }
 
 /** Adds `Connection: close`, because the next request on the same connection might need different handling. */
-export function asLast(head: string): string {
+export function withConnectionClose(head: string): string {
   const [first = "", ...headers] = head.split("\r\n");
   return [first, "Connection: close", ...headers.filter((line) => !/^connection:/i.test(line))].join("\r\n");
 }

@@ -4,14 +4,14 @@ import { forward, type Forward } from "./forward";
 import { portsOf, type TaskPort } from "./tasks";
 
 /** How many times to try opening a port, and how long to wait between attempts. */
-const patience = { tries: 10, milliseconds: 100 };
+const retry = { tries: 10, milliseconds: 100 };
 
-type Open = readonly { readonly of: PortName; readonly forward: Forward }[];
+type OpenPorts = readonly { readonly containerPort: PortName; readonly forward: Forward }[];
 
 /** Manages the agent ports that forward to tasks. A port stays open while its task's container is running. */
 export class TaskPorts {
   /** The open ports, keyed by the task's container id. */
-  readonly #open = new Map<string, Open>();
+  readonly #open = new Map<string, OpenPorts>();
 
   /** @param gateway the address at which the engine publishes the tasks' ports */
   constructor(private readonly gateway: string) {}
@@ -29,17 +29,17 @@ export class TaskPorts {
         this.#open.set(task.Id, await openAll(ports));
         return;
       } catch (error) {
-        if (tries < patience.tries) await pause(patience.milliseconds);
-        else throw new Error(refusal(task, error), { cause: error });
+        if (tries < retry.tries) await pause(retry.milliseconds);
+        else throw new Error(bindErrorMessage(task, error), { cause: error });
       }
     }
   }
 
   /** Starts forwarding the open ports to the task. Call this once the task is running. */
-  aim(task: Container): void {
-    for (const { of, forward } of this.#open.get(task.Id) ?? []) {
-      const port = task.NetworkSettings.Ports?.[of]?.[0]?.HostPort;
-      if (port !== undefined) forward.aim({ host: this.gateway, port: Number(port) });
+  setTarget(task: Container): void {
+    for (const { containerPort, forward } of this.#open.get(task.Id) ?? []) {
+      const port = task.NetworkSettings.Ports?.[containerPort]?.[0]?.HostPort;
+      if (port !== undefined) forward.setTarget({ host: this.gateway, port: Number(port) });
     }
   }
 
@@ -50,19 +50,20 @@ export class TaskPorts {
 }
 
 /** Opens all the ports. If any port fails to open, closes the others again. */
-async function openAll(ports: readonly TaskPort[]): Promise<Open> {
-  const open: { of: PortName; forward: Forward }[] = [];
+async function openAll(ports: readonly TaskPort[]): Promise<OpenPorts> {
+  const open: { containerPort: PortName; forward: Forward }[] = [];
   try {
-    for (const port of ports) open.push({ of: port.of, forward: await forward(port) });
+    for (const port of ports) open.push({ containerPort: port.containerPort, forward: await forward(port) });
     return open;
   } catch (error) {
-    for (const one of open) one.forward.close();
+    for (const entry of open) entry.forward.close();
     throw error;
   }
 }
 
-function refusal({ Name }: Container, error: unknown): string {
+function bindErrorMessage({ Name }: Container, error: unknown): string {
   const { code, message, address, port } = error as NodeJS.ErrnoException & TaskPort;
-  const why = code === "EADDRINUSE" ? "port is already allocated" : message;
-  return `driver failed programming external connectivity on endpoint ${Name.slice(1)}: Bind for ${address}:${port} failed: ${why}`;
+  const reason = code === "EADDRINUSE" ? "port is already allocated" : message;
+  const detail = `Bind for ${address}:${port} failed: ${reason}`;
+  return `driver failed programming external connectivity on endpoint ${Name.slice(1)}: ${detail}`;
 }

@@ -27,7 +27,7 @@ export interface TaskPort {
   readonly address: string;
   readonly port: number;
   /** The port inside the task's container. */
-  readonly of: PortName;
+  readonly containerPort: PortName;
 }
 
 /** Settings that Docker rejects when a container shares another container's network. */
@@ -48,24 +48,29 @@ const ownNetworkSettings = [
  * @param exposed the ports that the image exposes, used if the task publishes all ports
  */
 export function taskRequest(
-  asked: CreateRequest,
-  around: ProxySettings,
+  requested: CreateRequest,
+  proxySettings: ProxySettings,
   exposed: readonly PortName[] = [],
 ): { readonly request: CreateRequest; readonly files: readonly TaskFile[] } {
-  const labels = { ...asked.Labels, [agentLabel]: around.agent };
-  const settings = asked.HostConfig ?? {};
-  const own = {
+  const labels = { ...requested.Labels, [agentLabel]: proxySettings.agent };
+  const settings = requested.HostConfig ?? {};
+  const hostConfig = {
     ...settings,
-    ...(settings.Binds == null ? {} : { Binds: settings.Binds.map((bind) => onHost(bind, around)) }),
+    ...(settings.Binds == null
+      ? {}
+      : { Binds: settings.Binds.map((bind) => translateBind(bind, proxySettings)) }),
   };
   if (settings.NetworkMode === "host") {
     return {
       request: {
-        ...without(asked, ownNetworkKeys),
+        ...without(requested, ownNetworkKeys),
         Labels: { ...labels, [networkLabel]: "host" },
-        HostConfig: { ...without(own, ownNetworkSettings), NetworkMode: `container:${around.proxy}` },
+        HostConfig: {
+          ...without(hostConfig, ownNetworkSettings),
+          NetworkMode: `container:${proxySettings.proxy}`,
+        },
       },
-      files: filesOf(settings, around),
+      files: filesOf(settings, proxySettings),
     };
   }
   const bindings: PortBindings = {
@@ -75,34 +80,38 @@ export function taskRequest(
     ...settings.PortBindings,
   };
   if (Object.keys(bindings).length === 0)
-    return { request: { ...asked, Labels: labels, HostConfig: own }, files: [] };
-  const wanted = Object.entries(bindings).flatMap(([name, of]): [string, PortBinding[]][] => {
-    const numbered = (of ?? []).filter(hasNumber);
+    return { request: { ...requested, Labels: labels, HostConfig: hostConfig }, files: [] };
+  const fixedPorts = Object.entries(bindings).flatMap(([name, hostPorts]): [string, PortBinding[]][] => {
+    const numbered = (hostPorts ?? []).filter(hasFixedPort);
     return numbered.length === 0 ? [] : [[name, numbered]];
   });
   return {
     request: {
-      ...asked,
-      Labels: { ...labels, [portsLabel]: JSON.stringify(Object.fromEntries(wanted)) },
-      HostConfig: { ...own, PublishAllPorts: false, PortBindings: published(bindings, around.gateway) },
+      ...requested,
+      Labels: { ...labels, [portsLabel]: JSON.stringify(Object.fromEntries(fixedPorts)) },
+      HostConfig: {
+        ...hostConfig,
+        PublishAllPorts: false,
+        PortBindings: published(bindings, proxySettings.gateway),
+      },
     },
     files: [],
   };
 }
 
 /** Whether a task requested host networking. */
-export function isOnHost({ Config }: Pick<Container, "Config">): boolean {
+export function usesHostNetwork({ Config }: Pick<Container, "Config">): boolean {
   return Config.Labels?.[networkLabel] === "host";
 }
 
 /** The agent's ports that forward to a task. */
 export function portsOf({ Config }: Pick<Container, "Config">): TaskPort[] {
-  return Object.entries(askedPorts(Config.Labels)).flatMap(([name, bindings]) =>
+  return Object.entries(requestedPorts(Config.Labels)).flatMap(([name, bindings]) =>
     (bindings ?? []).map((binding) => ({
       protocol: name.endsWith("/udp") ? ("udp" as const) : ("tcp" as const),
       address: isLoopback(binding) ? "127.0.0.1" : "0.0.0.0",
       port: Number(binding.HostPort),
-      of: name as PortName,
+      containerPort: name as PortName,
     })),
   );
 }
@@ -123,32 +132,38 @@ export function orphansOf<T extends Pick<Container, "Name" | "Config">>(containe
 }
 
 /** Hides the proxy's changes in an inspect response, so that the agent and executor see the settings they requested. */
-export function asAsked<T extends Container>(container: T, { address }: Pick<ProxySettings, "address">): T {
+export function asRequested<T extends Container>(
+  container: T,
+  { address }: Pick<ProxySettings, "address">,
+): T {
   const { Config, HostConfig, NetworkSettings } = container;
-  if (isOnHost(container)) {
+  if (usesHostNetwork(container)) {
     return {
       ...container,
       HostConfig: { ...HostConfig, NetworkMode: "host" },
       NetworkSettings: { ...NetworkSettings, Networks: { host: { IPAddress: "", GlobalIPv6Address: "" } } },
     };
   }
-  const asked = askedPorts(Config.Labels);
-  if (Object.keys(asked).length === 0) return container;
+  const requested = requestedPorts(Config.Labels);
+  if (Object.keys(requested).length === 0) return container;
   const open = NetworkSettings.Ports ?? {};
-  const atAgent = Object.entries(asked)
+  const agentPorts = Object.entries(requested)
     .filter(([name]) => open[name as PortName] != null)
     .map(([name, bindings]): [string, PortBinding[]] => [
       name,
-      (bindings ?? []).map((one) => ({ ...one, HostIp: isLoopback(one) ? "127.0.0.1" : address })),
+      (bindings ?? []).map((binding) => ({
+        ...binding,
+        HostIp: isLoopback(binding) ? "127.0.0.1" : address,
+      })),
     ]);
   return {
     ...container,
-    HostConfig: { ...HostConfig, PortBindings: { ...HostConfig.PortBindings, ...asked } },
-    NetworkSettings: { ...NetworkSettings, Ports: { ...open, ...Object.fromEntries(atAgent) } },
+    HostConfig: { ...HostConfig, PortBindings: { ...HostConfig.PortBindings, ...requested } },
+    NetworkSettings: { ...NetworkSettings, Ports: { ...open, ...Object.fromEntries(agentPorts) } },
   };
 }
 
-function askedPorts(labels: Container["Config"]["Labels"]): PortBindings {
+function requestedPorts(labels: Container["Config"]["Labels"]): PortBindings {
   return JSON.parse(labels?.[portsLabel] ?? "{}") as PortBindings;
 }
 
@@ -156,7 +171,7 @@ function isLoopback({ HostIp = "" }: PortBinding): boolean {
   return HostIp.startsWith("127.");
 }
 
-function hasNumber({ HostPort }: PortBinding): boolean {
+function hasFixedPort({ HostPort }: PortBinding): boolean {
   return /^\d+$/.test(HostPort ?? "") && HostPort !== "0";
 }
 
@@ -166,12 +181,12 @@ function hasNumber({ HostPort }: PortBinding): boolean {
  */
 function published(bindings: PortBindings, gateway: string): PortBindings {
   return Object.fromEntries(
-    Object.entries(bindings).map(([name, of]) => [
+    Object.entries(bindings).map(([name, hostPorts]) => [
       name,
       [
-        (of ?? []).some(hasNumber)
+        (hostPorts ?? []).some(hasFixedPort)
           ? { HostIp: gateway, HostPort: "" }
-          : { HostIp: "127.0.0.1", HostPort: of?.[0]?.HostPort ?? "" },
+          : { HostIp: "127.0.0.1", HostPort: hostPorts?.[0]?.HostPort ?? "" },
       ],
     ]),
   );
@@ -181,7 +196,7 @@ function published(bindings: PortBindings, gateway: string): PortBindings {
  * Translates a bind mount's source from the agent's socket folder to the same folder on the host. This is needed
  * because the agent mounts its Docker socket into executors that run in containers.
  */
-function onHost(bind: string, { folder, folderOnHost }: ProxySettings): string {
+function translateBind(bind: string, { folder, folderOnHost }: ProxySettings): string {
   return bind.startsWith(`${folder}/`) ? `${folderOnHost}${bind.slice(folder.length)}` : bind;
 }
 
@@ -196,8 +211,8 @@ function filesOf(
     ...(DnsOptions?.length ? [`options ${DnsOptions.join(" ")}`] : []),
   ];
   const names = (ExtraHosts ?? []).map((entry) => {
-    const [, name = "", at = ""] = /^([^:=]*)[:=](.*)$/.exec(entry) ?? [];
-    return `${at === "host-gateway" ? gateway : at} ${name}`;
+    const [, name = "", ip = ""] = /^([^:=]*)[:=](.*)$/.exec(entry) ?? [];
+    return `${ip === "host-gateway" ? gateway : ip} ${name}`;
   });
   return [
     ...(resolver.length === 0 ? [] : [{ path: "/etc/resolv.conf", content: lines(resolver) }]),

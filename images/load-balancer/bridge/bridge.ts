@@ -1,15 +1,15 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { type Haproxy, portIsFree } from "./haproxy";
 import { type HaproxyConfig, haproxyConfig, type HaproxySettings } from "./haproxy-config";
-import { type MarathonClient, reason } from "./marathon-client";
+import { type MarathonClient, errorMessage } from "./marathon-client";
 import type { MarathonState } from "./marathon-model";
 import { type Refusal, type Service, type Services, servicesOf } from "./services";
 import type { BridgeSettings } from "./settings";
 
 /** Milliseconds to wait before syncing after an event, so that a single sync covers a whole burst of events. */
-const gather = 100;
+const debounceMs = 100;
 /** Milliseconds between retries while Marathon or HAProxy is failing. */
-const retry = 1000;
+const retryMs = 1000;
 
 export interface LastError {
   /** When the error occurred, as an ISO timestamp. */
@@ -42,7 +42,7 @@ export interface BridgeStatus {
 export class Bridge {
   readonly #haproxySettings: HaproxySettings;
   #healthy: ReadonlySet<string> = new Set();
-  #shown: Pick<Services, "services" | "refused" | "notes"> = { services: [], refused: [], notes: [] };
+  #routes: Pick<Services, "services" | "refused" | "notes"> = { services: [], refused: [], notes: [] };
   #syncedAt: number | undefined;
   #lastError: LastError | undefined;
   #failing = false;
@@ -70,12 +70,12 @@ export class Bridge {
     while (!signal.aborted) {
       const woken = new Promise<boolean>((resolve) => (this.#wake = () => resolve(true)));
       await this.#sync();
-      const wait = this.#failing ? retry : this.settings.resyncSeconds * 1000;
-      const control = new AbortController();
-      const timer = pause(wait, false, { signal: AbortSignal.any([signal, control.signal]) });
+      const wait = this.#failing ? retryMs : this.settings.resyncSeconds * 1000;
+      const controller = new AbortController();
+      const timer = pause(wait, false, { signal: AbortSignal.any([signal, controller.signal]) });
       const byEvent = await Promise.race([woken, timer.catch(() => false)]);
-      control.abort();
-      if (byEvent) await pause(gather);
+      controller.abort();
+      if (byEvent) await pause(debounceMs);
     }
     await streaming;
   }
@@ -92,35 +92,35 @@ export class Bridge {
       lastError: this.#lastError,
       failing: this.#failing,
       reloads: this.#reloads,
-      ...this.#shown,
+      ...this.#routes,
     };
   }
 
   async #sync(): Promise<void> {
-    const began = Date.now();
+    const startedAt = Date.now();
     try {
-      const found = await this.#lookAt(await this.marathon.state());
-      const { config, ...shown } = await this.#acceptable(found);
+      const found = await this.#discoverServices(await this.marathon.state());
+      const { config, ...routes } = await this.#dropRejected(found);
       if (config.text !== this.haproxy.text) {
         await this.haproxy.reload(config);
         this.#reloads++;
-        log(`serving ${shown.services.length} app ports`);
+        log(`serving ${routes.services.length} app ports`);
       }
-      for (const { app, why } of news(shown.refused, this.#shown.refused))
+      for (const { app, why } of newRefusals(routes.refused, this.#routes.refused))
         log(`${app} is not served: ${why}`);
-      this.#shown = shown;
-      this.#syncedAt = began;
+      this.#routes = routes;
+      this.#syncedAt = startedAt;
       if (this.#failing) log(`${this.marathon.current} answers again`);
       this.#failing = false;
     } catch (error) {
-      const text = reason(error);
+      const text = errorMessage(error);
       if (!this.#failing || text !== this.#lastError?.text) log(`keeping the last good routes: ${text}`);
       this.#lastError = { at: new Date().toISOString(), text };
       this.#failing = true;
     }
   }
 
-  async #lookAt(state: MarathonState): Promise<Services> {
+  async #discoverServices(state: MarathonState): Promise<Services> {
     const { groups, httpPort, statsPort, pagePort } = this.settings;
     const found = servicesOf(state, {
       groups,
@@ -129,7 +129,7 @@ export class Bridge {
     });
     this.#healthy = found.healthy;
     // Skip the check for ports that we already serve, because our own HAProxy is listening on them.
-    const ours = new Set(this.#shown.services.map(({ port }) => port));
+    const ours = new Set(this.#routes.services.map(({ port }) => port));
     const taken = new Set<number>();
     for (const { port } of found.services)
       if (!ours.has(port) && !(await this.#canServe(port))) taken.add(port);
@@ -152,23 +152,22 @@ export class Bridge {
   }
 
   /** Removes the services that HAProxy rejects, repeating until it accepts the configuration. */
-  async #acceptable(
+  async #dropRejected(
     found: Services,
   ): Promise<Pick<Services, "services" | "refused" | "notes"> & { config: HaproxyConfig }> {
     let services = found.services;
     const refused = [...found.refused];
     for (;;) {
       const config = haproxyConfig(services, this.#haproxySettings);
-      const objections = config.text === this.haproxy.text ? [] : await this.haproxy.objections(config);
-      if (objections.length === 0) return { services, refused, notes: found.notes, config };
+      const errors = config.text === this.haproxy.text ? [] : await this.haproxy.validate(config);
+      if (errors.length === 0) return { services, refused, notes: found.notes, config };
       const culprits = new Map(
-        objections.flatMap(({ line, why }) => {
+        errors.flatMap(({ line, why }) => {
           const owner = line === undefined ? undefined : config.ownerOf(line);
           return owner === undefined ? [] : [[owner, why] as const];
         }),
       );
-      if (culprits.size === 0)
-        throw new Error(`HAProxy rejected the configuration: ${objections[0]?.why ?? ""}`);
+      if (culprits.size === 0) throw new Error(`HAProxy rejected the configuration: ${errors[0]?.why ?? ""}`);
       services = services.filter((service) => !culprits.has(service));
       for (const [{ app }, why] of culprits)
         refused.push({ app, why: `HAProxy rejected its configuration: ${why}` });
@@ -186,17 +185,17 @@ export class Bridge {
         };
         await this.marathon.follow({ open, event: () => this.#wake() }, signal);
       } catch (error) {
-        this.#lastError = { at: new Date().toISOString(), text: `event stream: ${reason(error)}` };
+        this.#lastError = { at: new Date().toISOString(), text: `event stream: ${errorMessage(error)}` };
       }
       this.#stream = "closed";
       this.#wake();
-      await pause(retry, undefined, { signal }).catch(() => undefined);
+      await pause(retryMs, undefined, { signal }).catch(() => undefined);
     }
   }
 }
 
-function news(now: readonly Refusal[], before: readonly Refusal[]): Refusal[] {
-  return now.filter(({ app, why }) => !before.some((other) => other.app === app && other.why === why));
+function newRefusals(current: readonly Refusal[], previous: readonly Refusal[]): Refusal[] {
+  return current.filter(({ app, why }) => !previous.some((other) => other.app === app && other.why === why));
 }
 
 function log(text: string): void {

@@ -30,15 +30,15 @@ type Lines = readonly { readonly line: string; readonly owner: Service | undefin
 /** Generates the configuration for these services. The output is deterministic. */
 export function haproxyConfig(services: readonly Service[], settings: HaproxySettings): HaproxyConfig {
   const body: Lines = [
-    ...of(undefined, base(settings)),
+    ...ownedBy(undefined, base(settings)),
     ...virtualHosts(services, settings.httpPort),
-    ...services.flatMap((service) => of(service, sections(service))),
+    ...services.flatMap((service) => ownedBy(service, sections(service))),
   ];
   const id = createHash("sha256")
     .update(body.map(({ line }) => line).join("\n"))
     .digest("hex")
     .slice(0, 12);
-  const all = [...of(undefined, ["global", `  description ${idPrefix}${id}`]), ...body];
+  const all = [...ownedBy(undefined, ["global", `  description ${idPrefix}${id}`]), ...body];
   return {
     text: `${all.map(({ line }) => line).join("\n")}\n`,
     id,
@@ -87,9 +87,9 @@ function virtualHosts(services: readonly Service[], port: number): Lines {
     .flatMap((service) => service.labels.vhosts.map((host) => ({ service, host, path: service.labels.path })))
     .sort((a, b) => b.path.length - a.path.length || compare(a.host, b.host) || compare(a.path, b.path));
   return [
-    ...of(undefined, ["", "frontend apps", `  bind *:${port}`, "  mode http", ...forwarded]),
+    ...ownedBy(undefined, ["", "frontend apps", `  bind *:${port}`, "  mode http", ...forwarded]),
     ...routes.flatMap(({ service, host, path }) =>
-      of(service, [
+      ownedBy(service, [
         `  use_backend ${backendName(service)} if { req.hdr(host),field(1,:),lower -m str ${host} }` +
           (path === "/" ? "" : ` { path_beg ${path} }`),
       ]),
@@ -120,9 +120,9 @@ function sections(service: Service): string[] {
     ...(!http && labels.sticky ? ["  stick-table type ip size 10k expire 30m", "  stick on src"] : []),
     // Mark a task as down after refused connections, without waiting for Marathon, and then recheck it frequently.
     "  default-server check inter 2s fastinter 500ms downinter 500ms fall 3 rise 1 observe layer4 error-limit 3 on-error mark-down",
-    ...servers.map(({ host, port: at }) => {
-      const server = `${host.replaceAll(/[^\w.-]/g, "_")}_${at}`;
-      const address = host.includes(":") ? `[${host}]:${at}` : `${host}:${at}`;
+    ...servers.map(({ host, port: serverPort }) => {
+      const server = `${host.replaceAll(/[^\w.-]/g, "_")}_${serverPort}`;
+      const address = host.includes(":") ? `[${host}]:${serverPort}` : `${host}:${serverPort}`;
       return `  server ${server} ${address}${http && labels.sticky ? ` cookie ${server}` : ""}`;
     }),
   ];
@@ -142,6 +142,6 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-function of(owner: Service | undefined, lines: readonly string[]): Lines {
+function ownedBy(owner: Service | undefined, lines: readonly string[]): Lines {
   return lines.map((line) => ({ line, owner }));
 }

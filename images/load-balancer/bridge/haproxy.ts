@@ -10,7 +10,7 @@ const checkTimeout = 20;
 const reloadTimeout = 15;
 
 /** An error that `haproxy -c` found in a configuration. */
-export interface Objection {
+export interface ConfigError {
   /** The number of the invalid line (1-based), or undefined if HAProxy does not report a line. */
   readonly line: number | undefined;
   readonly why: string;
@@ -56,10 +56,10 @@ export class Haproxy {
   }
 
   /** Validates a configuration with HAProxy. Returns the errors, or an empty list if the configuration is valid. */
-  async objections(config: HaproxyConfig): Promise<Objection[]> {
+  async validate(config: HaproxyConfig): Promise<ConfigError[]> {
     writeFileSync(this.#candidate, config.text);
-    const said = await run("haproxy", ["-c", "-f", this.#candidate]);
-    return said === undefined ? [] : readObjections(said, this.#candidate);
+    const output = await run("haproxy", ["-c", "-f", this.#candidate]);
+    return output === undefined ? [] : parseConfigErrors(output, this.#candidate);
   }
 
   /**
@@ -104,9 +104,9 @@ export function portIsFree(port: number): Promise<boolean> {
 }
 
 /** Parses lines such as `[ALERT] (7) : config : parsing [/run/candidate.cfg:12] : unknown keyword ...`. */
-export function readObjections(said: string, file: string): Objection[] {
-  const lines = said.split("\n").filter((line) => line.startsWith("[ALERT]"));
-  const found = lines.map((text): Objection => {
+export function parseConfigErrors(output: string, file: string): ConfigError[] {
+  const lines = output.split("\n").filter((line) => line.startsWith("[ALERT]"));
+  const found = lines.map((text): ConfigError => {
     const at = text.indexOf(`${file}:`);
     const line = at < 0 ? Number.NaN : Number.parseInt(text.slice(at + file.length + 1), 10);
     return {
@@ -114,7 +114,7 @@ export function readObjections(said: string, file: string): Objection[] {
       why: text.replace(/^\[ALERT\]\s+(?:\(\d+\) : )?/, ""),
     };
   });
-  return found.length > 0 ? found : [{ line: undefined, why: said.trim() }];
+  return found.length > 0 ? found : [{ line: undefined, why: output.trim() }];
 }
 
 /** Runs a program, and returns its output if it exits with a non-zero code. */

@@ -31,22 +31,22 @@ const balances = ["roundrobin", "static-rr", "leastconn", "first", "source", "ur
 const hostName = /^(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/i;
 
 /** Reads the labels for the app's `n`th port (0-based), and reports the invalid ones. */
-export function portLabels(labels: Labels, n: number): { read: PortLabels; faults: LabelFault[] } {
+export function portLabels(labels: Labels, n: number): { parsed: PortLabels; faults: LabelFault[] } {
   const faults: LabelFault[] = [];
   const name = (key: string): string => `HAPROXY_${n}_${key}`;
-  const get = <T>(key: string, read: (text: string) => T | undefined, wanted: string, missing: T): T => {
+  const get = <T>(key: string, parse: (text: string) => T | undefined, expected: string, fallback: T): T => {
     const text = labels[name(key)];
-    if (text === undefined) return missing;
-    const value = read(text.trim());
+    if (text === undefined) return fallback;
+    const value = parse(text.trim());
     if (value === undefined)
-      faults.push({ label: name(key), why: `${JSON.stringify(text)} is not ${wanted}` });
-    return value ?? missing;
+      faults.push({ label: name(key), why: `${JSON.stringify(text)} is not ${expected}` });
+    return value ?? fallback;
   };
   const vhosts = get("VHOST", readHosts, "a comma-separated list of host names", []);
   const group = labels[name("GROUP")] ?? labels.HAPROXY_GROUP ?? "";
   return {
-    read: {
-      groups: group.split(",").map((word) => word.trim()),
+    parsed: {
+      groups: group.split(",").map((entry) => entry.trim()),
       vhosts,
       path: get("PATH", readPath, "a path such as /shop", "/"),
       mode: get("MODE", oneOf("http", "tcp"), "http or tcp", vhosts.length > 0 ? "http" : "tcp"),
@@ -86,6 +86,6 @@ function readFlag(text: string): boolean | undefined {
   return /^(?:false|no|off|0)$/i.test(text) ? false : undefined;
 }
 
-function oneOf<T extends string>(...words: readonly T[]): (text: string) => T | undefined {
-  return (text) => words.find((word) => word === text.toLowerCase());
+function oneOf<T extends string>(...choices: readonly T[]): (text: string) => T | undefined {
+  return (text) => choices.find((choice) => choice === text.toLowerCase());
 }

@@ -1,9 +1,9 @@
 import { type MarathonState, readState } from "./marathon-model";
 
 /** The request timeout in seconds. */
-const answerTimeout = 5;
+const requestTimeout = 5;
 /** Reopen the event stream after this many seconds of silence, since a connection can die unnoticed. */
-const quietTimeout = 60;
+const idleTimeout = 60;
 
 /** Queries a cluster's Marathon instances, starting with the one that responded most recently. */
 export class MarathonClient {
@@ -28,7 +28,7 @@ export class MarathonClient {
         const [apps, tasks] = await Promise.all([this.#get("/v2/apps"), this.#get("/v2/tasks")]);
         return readState(apps, tasks);
       } catch (error) {
-        failures.push(`${this.current}: ${reason(error)}`);
+        failures.push(`${this.current}: ${errorMessage(error)}`);
         this.#current = (this.#current + 1) % this.urls.length;
       }
     }
@@ -40,33 +40,33 @@ export class MarathonClient {
    * long. Rejects if the stream cannot be opened or the connection breaks.
    */
   async follow(on: { open: () => void; event: () => void }, signal: AbortSignal): Promise<void> {
-    const control = new AbortController();
-    let quiet = setTimeout(() => control.abort(), answerTimeout * 1000);
+    const controller = new AbortController();
+    let idleTimer = setTimeout(() => controller.abort(), requestTimeout * 1000);
     try {
       const response = await fetch(`${this.current}/v2/events`, {
         headers: { Accept: "text/event-stream" },
-        signal: AbortSignal.any([control.signal, signal]),
+        signal: AbortSignal.any([controller.signal, signal]),
       });
       if (!response.ok || response.body === null) throw new Error(`/v2/events returned ${response.status}`);
       on.open();
-      const heard = (): void => {
-        clearTimeout(quiet);
-        quiet = setTimeout(() => control.abort(), quietTimeout * 1000);
+      const onData = (): void => {
+        clearTimeout(idleTimer);
+        idleTimer = setTimeout(() => controller.abort(), idleTimeout * 1000);
         on.event();
       };
-      await response.body.pipeTo(new WritableStream({ write: heard }));
+      await response.body.pipeTo(new WritableStream({ write: onData }));
     } catch (error) {
-      if (!control.signal.aborted && !signal.aborted) throw error;
+      if (!controller.signal.aborted && !signal.aborted) throw error;
     } finally {
-      clearTimeout(quiet);
-      control.abort();
+      clearTimeout(idleTimer);
+      controller.abort();
     }
   }
 
   async #get(path: string): Promise<unknown> {
     const response = await fetch(`${this.current}${path}`, {
       headers: { Accept: "application/json" },
-      signal: AbortSignal.timeout(answerTimeout * 1000),
+      signal: AbortSignal.timeout(requestTimeout * 1000),
     });
     if (!response.ok) throw new Error(`${path} returned ${response.status}`);
     return response.json();
@@ -74,7 +74,7 @@ export class MarathonClient {
 }
 
 /** Returns an error's underlying message. fetch only reports "fetch failed" and puts the real reason in `cause`. */
-export function reason(error: unknown): string {
+export function errorMessage(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   return cause instanceof Error ? cause.message : String(cause);
 }

@@ -75,9 +75,9 @@ function readList<T>(
   const good: T[] = [];
   const bad: Unreadable[] = [];
   for (const item of list) {
-    const read = schema.safeParse(item);
-    if (read.success) good.push(read.data);
-    else bad.push({ id: idOf(item), why: z.prettifyError(read.error).replaceAll(/\s+/g, " ") });
+    const result = schema.safeParse(item);
+    if (result.success) good.push(result.data);
+    else bad.push({ id: idOf(item), why: z.prettifyError(result.error).replaceAll(/\s+/g, " ") });
   }
   return { good, bad };
 }

@@ -15,13 +15,13 @@ export interface PageSource {
 export function servePage(port: number, source: PageSource): Server {
   const server = createServer((request, response) => {
     const { pathname } = new URL(request.url ?? "/", "http://bridge");
-    const [code, type, body] = answer(pathname, source);
+    const [code, type, body] = route(pathname, source);
     response.writeHead(code, { "Content-Type": type, "Cache-Control": "no-store" }).end(body);
   });
   return server.listen(port, "0.0.0.0");
 }
 
-function answer(path: string, source: PageSource): readonly [code: number, type: string, body: string] {
+function route(path: string, source: PageSource): readonly [code: number, type: string, body: string] {
   const status = source.status();
   switch (path) {
     case "/":

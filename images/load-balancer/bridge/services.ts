@@ -42,7 +42,7 @@ export interface ServiceOptions {
 }
 
 /** Matches agent host names that are safe to put into HAProxy's configuration. */
-const hostText = /^[a-z0-9][a-z0-9.:-]{0,252}$/i;
+const safeHost = /^[a-z0-9][a-z0-9.:-]{0,252}$/i;
 
 /**
  * Derives the services from Marathon's state. A misconfigured app loses its routes, but other apps are not affected.
@@ -52,21 +52,21 @@ export function servicesOf(state: MarathonState, options: ServiceOptions): Servi
   const healthy = new Set(
     state.tasks.filter((task) => isHealthy(task, options.wasHealthy)).map((task) => task.id),
   );
-  const wanted = [...state.apps].sort(byId).flatMap((app) => servicesOfApp(app, state, options, healthy));
+  const candidates = [...state.apps].sort(byId).flatMap((app) => servicesOfApp(app, state, options, healthy));
   const services: Service[] = [];
   const owners = new Map(options.reserved.map((port) => [port, "the load balancer itself"]));
-  for (const found of wanted) {
-    if ("why" in found) {
-      refused.push(found);
+  for (const candidate of candidates) {
+    if ("why" in candidate) {
+      refused.push(candidate);
       continue;
     }
-    const owner = owners.get(found.port);
+    const owner = owners.get(candidate.port);
     if (owner !== undefined) {
-      refused.push({ app: found.app, why: `port ${found.port} is already used by ${owner}` });
+      refused.push({ app: candidate.app, why: `port ${candidate.port} is already used by ${owner}` });
       continue;
     }
-    owners.set(found.port, found.app);
-    services.push(found);
+    owners.set(candidate.port, candidate.app);
+    services.push(candidate);
   }
   const notes = state.apps.flatMap((app) =>
     unknownLabels(app.labels).map((label) => ({ app: app.id, why: `the label ${label} has no effect here` })),
@@ -80,16 +80,17 @@ function servicesOfApp(
   { groups }: ServiceOptions,
   healthy: ReadonlySet<string>,
 ): (Service | Refusal)[] {
-  const tasks = state.tasks.filter((task) => task.appId === app.id && runs(task));
+  const tasks = state.tasks.filter((task) => task.appId === app.id && isRunning(task));
   const usable = (app.healthChecks ?? []).length === 0 ? tasks : tasks.filter(({ id }) => healthy.has(id));
   return servicePorts(app).flatMap(({ port, containerPort }, n): (Service | Refusal)[] => {
-    const { read, faults } = portLabels(app.labels, n);
-    if (!isInGroup(read.groups, groups) || !read.enabled) return [];
+    const { parsed, faults } = portLabels(app.labels, n);
+    if (!isInGroup(parsed.groups, groups) || !parsed.enabled) return [];
     if (faults.length > 0) return faults.map((fault) => refusal(app, fault));
-    const own = read.port ?? port;
-    if (own === undefined || own === 0) return [{ app: app.id, why: `its port ${n} has no service port` }];
+    const servicePort = parsed.port ?? port;
+    if (servicePort === undefined || servicePort === 0)
+      return [{ app: app.id, why: `its port ${n} has no service port` }];
     const servers = usable.flatMap((task) => serverOf(task, n, containerPort) ?? []);
-    return [{ app: app.id, port: own, labels: read, servers: [...servers].sort(byAddress) }];
+    return [{ app: app.id, port: servicePort, labels: parsed, servers: [...servers].sort(byAddress) }];
   });
 }
 
@@ -109,17 +110,17 @@ function servicePorts(app: MarathonApp): { port: number | undefined; containerPo
 /** Returns the address of a task's `n`th port. If there is no host port, uses the task's own IP address. */
 function serverOf(task: MarathonTask, n: number, containerPort: number | undefined): Server | undefined {
   const hostPort = task.ports?.[n] ?? 0;
-  const own = task.ipAddresses?.[0]?.ipAddress;
+  const taskIp = task.ipAddresses?.[0]?.ipAddress;
   const server =
     hostPort > 0
       ? { host: task.host, port: hostPort }
-      : own !== undefined && containerPort !== undefined && containerPort > 0
-        ? { host: own, port: containerPort }
+      : taskIp !== undefined && containerPort !== undefined && containerPort > 0
+        ? { host: taskIp, port: containerPort }
         : undefined;
-  return server !== undefined && hostText.test(server.host) ? server : undefined;
+  return server !== undefined && safeHost.test(server.host) ? server : undefined;
 }
 
-function runs({ state }: MarathonTask): boolean {
+function isRunning({ state }: MarathonTask): boolean {
   return state === undefined || state === "TASK_RUNNING";
 }
 
@@ -127,13 +128,13 @@ function runs({ state }: MarathonTask): boolean {
  * Whether a task is healthy. A task with no health results keeps its previous status, because a newly elected Marathon
  * leader starts without any results.
  */
-function isHealthy(task: MarathonTask, before: ReadonlySet<string>): boolean {
+function isHealthy(task: MarathonTask, wasHealthy: ReadonlySet<string>): boolean {
   const results = (task.healthCheckResults ?? []).filter((result) => result !== null);
-  return results.length === 0 ? before.has(task.id) : results.every(({ alive }) => alive);
+  return results.length === 0 ? wasHealthy.has(task.id) : results.every(({ alive }) => alive);
 }
 
-function isInGroup(own: readonly string[], served: readonly string[]): boolean {
-  return served.includes("*") || own.some((group) => group === "*" || served.includes(group));
+function isInGroup(appGroups: readonly string[], served: readonly string[]): boolean {
+  return served.includes("*") || appGroups.some((group) => group === "*" || served.includes(group));
 }
 
 /**
@@ -144,10 +145,10 @@ function sharedHosts(services: readonly Service[]): Refusal[] {
   const owners = new Map<string, string>();
   return services.flatMap(({ app, labels }) =>
     labels.vhosts.flatMap((host) => {
-      const place = `${host}${labels.path}`;
-      const owner = owners.get(place);
-      if (owner === undefined) owners.set(place, app);
-      return owner === undefined ? [] : [{ app, why: `${place} is already used by ${owner}` }];
+      const route = `${host}${labels.path}`;
+      const owner = owners.get(route);
+      if (owner === undefined) owners.set(route, app);
+      return owner === undefined ? [] : [{ app, why: `${route} is already used by ${owner}` }];
     }),
   );
 }

@@ -19,7 +19,7 @@ export type BridgeSettings = z.infer<typeof schema>;
 
 /** Parses the settings from JSON. Throws an error that describes any invalid setting. */
 export function readSettings(json: string): BridgeSettings {
-  const read = schema.safeParse(JSON.parse(json));
-  if (read.success) return read.data;
-  throw new Error(z.prettifyError(read.error));
+  const result = schema.safeParse(JSON.parse(json));
+  if (result.success) return result.data;
+  throw new Error(z.prettifyError(result.error));
 }

@@ -52,27 +52,27 @@ void AgentLink::connect(const std::string& agent) {
   if (connection >= 0) shutdown(connection, SHUT_RDWR);
   agentName = agent.substr(0, at);
   connection = newSocket();
-  int yes = 1;
-  setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
+  int enable = 1;
+  setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &enable, sizeof enable);
   // Set a timeout for connect() and send(), because they block the framework's threads.
-  timeval patience{.tv_sec = 60, .tv_usec = 0};
-  setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+  timeval timeout{.tv_sec = 60, .tv_usec = 0};
+  setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
   // If this fails, watch() reports the agent as lost.
-  bool reached = ::connect(connection, reinterpret_cast<sockaddr*>(&target), sizeof target) == 0;
-  if (!reached) shutdown(connection, SHUT_RDWR);
+  bool connected = ::connect(connection, reinterpret_cast<sockaddr*>(&target), sizeof target) == 0;
+  if (!connected) shutdown(connection, SHUT_RDWR);
   inBackground([link = shared_from_this(), socket = connection] { link->watch(socket); });
-  if (reached && address.empty()) listen(ipOf(localAddress(connection)));
+  if (connected && address.empty()) listen(ipOf(localAddress(connection)));
 }
 
 // If LIBPROCESS_IP is not set, listens on the local address of our connection to the agent.
 void AgentLink::listen(std::string ip) {
   if (environment("LIBPROCESS_IP", "0.0.0.0") != "0.0.0.0") ip = environment("LIBPROCESS_IP");
-  sockaddr_in own = socketAddress(ip, environment("LIBPROCESS_PORT", "0"));
+  sockaddr_in local = socketAddress(ip, environment("LIBPROCESS_PORT", "0"));
   int server = newSocket();
-  if (bind(server, reinterpret_cast<sockaddr*>(&own), sizeof own) || ::listen(server, 16)) {
-    std::string why = strerror(errno);
+  if (bind(server, reinterpret_cast<sockaddr*>(&local), sizeof local) || ::listen(server, 16)) {
+    std::string reason = strerror(errno);
     close(server);
-    throw JavaError("The executor cannot listen at " + ip + ": " + why);
+    throw JavaError("The executor cannot listen at " + ip + ": " + reason);
   }
   address = "executor(1)@" + environment("LIBPROCESS_ADVERTISE_IP", ip) + ":" +
             environment("LIBPROCESS_ADVERTISE_PORT", std::to_string(ntohs(localAddress(server).sin_port)));

@@ -102,7 +102,7 @@ void ExecutorDriver::handle(const std::string& name, const std::string& sender, 
   } else if (name == "KillTaskMessage") {
     notify("killTask", {part("TaskID", 2)});
   } else if (!connected) {
-    note("ignoring " + name + ": the executor is not registered with its agent");
+    logMessage("ignoring " + name + ": the executor is not registered with its agent");
   } else if (name == "RunTaskMessage") {
     {
       std::lock_guard lock(mutex);
@@ -131,9 +131,9 @@ void ExecutorDriver::reregister(const std::string& agent) {
 // Mesos' own driver never calls Executor.disconnected(), so neither do we.
 void ExecutorDriver::onAgentLost() {
   if (!isActive()) return;
-  bool waits = checkpointing && std::exchange(connected, false);
-  note(waits ? "the agent is gone; waiting for it to come back" : "the agent is gone");
-  if (!waits) return shutDown();
+  bool shouldWait = checkpointing && std::exchange(connected, false);
+  logMessage(shouldWait ? "the agent is gone; waiting for it to come back" : "the agent is gone");
+  if (!shouldWait) return shutDown();
   worker.post(
       [this, before = registrations] {
         if (registrations == before && isActive()) shutDown();

@@ -6,32 +6,32 @@
 
 namespace {
 
-const size_t LONGEST_LINE = 64 * 1024;
+const size_t MAX_LINE_LENGTH = 64 * 1024;
 
 std::string readLine(FILE* stream) {
   std::string line;
   for (int c; (c = getc(stream)) != EOF && c != '\n';) {
     if (c != '\r') line += static_cast<char>(c);
-    if (line.size() > LONGEST_LINE) throw std::length_error("closing a connection that does not speak HTTP");
+    if (line.size() > MAX_LINE_LENGTH) throw std::length_error("closing a connection that does not speak HTTP");
   }
   return line;
 }
 
 // Reads in chunks, so that an incorrect length cannot cause a huge allocation.
-bool readBytes(FILE* stream, size_t count, std::string& into) {
-  char piece[8192];
+bool readBytes(FILE* stream, size_t count, std::string& out) {
+  char buffer[8192];
   while (count > 0) {
-    size_t got = fread(piece, 1, std::min(count, sizeof piece), stream);
-    if (got == 0) return false;
-    into.append(piece, got);
-    count -= got;
+    size_t bytesRead = fread(buffer, 1, std::min(count, sizeof buffer), stream);
+    if (bytesRead == 0) return false;
+    out.append(buffer, bytesRead);
+    count -= bytesRead;
   }
   return true;
 }
 
-bool readChunks(FILE* stream, std::string& into) {
+bool readChunks(FILE* stream, std::string& out) {
   while (size_t size = strtoul(readLine(stream).c_str(), nullptr, 16)) {
-    if (!readBytes(stream, size, into)) return false;
+    if (!readBytes(stream, size, out)) return false;
     readLine(stream);
   }
   readLine(stream);
@@ -64,8 +64,8 @@ std::optional<HttpRequest> HttpRequest::read(FILE* stream) {
   if (!first.starts_with("POST ")) return std::nullopt;
   auto headers = readHeaders(stream);
   HttpRequest request{first.substr(5, first.rfind(' ') - 5), headers["libprocess-from"], ""};
-  bool whole = headers["transfer-encoding"] == "chunked"
+  bool complete = headers["transfer-encoding"] == "chunked"
                    ? readChunks(stream, request.body)
                    : readBytes(stream, strtoul(headers["content-length"].c_str(), nullptr, 10), request.body);
-  return whole ? std::optional(request) : std::nullopt;
+  return complete ? std::optional(request) : std::nullopt;
 }

@@ -4,7 +4,7 @@
 
 namespace java {
 
-JavaVM* machine;
+JavaVM* jvm;
 
 namespace {
 
@@ -16,7 +16,7 @@ T checked(T result) {
   return result;
 }
 
-jobject present(jobject object) {
+jobject requireNonNull(jobject object) {
   if (!object) throw JavaError("An argument to Mesos is null", "java/lang/NullPointerException");
   return object;
 }
@@ -42,7 +42,7 @@ struct LocalFrame {
 
 JNIEnv* env() {
   void* current = nullptr;
-  machine->GetEnv(&current, JNI_VERSION_1_6);
+  jvm->GetEnv(&current, JNI_VERSION_1_6);
   return static_cast<JNIEnv*>(current);
 }
 
@@ -61,7 +61,7 @@ jclass mesosClass(const std::string& name) {
 std::string mesosSignature(const std::string& name) { return "Lorg/apache/mesos/" + name + ";"; }
 
 jmethodID method(jobject object, const char* name, const std::string& signature) {
-  return checked(env()->GetMethodID(env()->GetObjectClass(present(object)), name, signature.c_str()));
+  return checked(env()->GetMethodID(env()->GetObjectClass(requireNonNull(object)), name, signature.c_str()));
 }
 
 // JNI's string functions use modified UTF-8, so text is converted through byte arrays.
@@ -78,7 +78,7 @@ jobject newText(const std::string& text) {
 }
 
 std::string bytes(jobject object) {
-  auto array = static_cast<jbyteArray>(present(object));
+  auto array = static_cast<jbyteArray>(requireNonNull(object));
   std::string content(env()->GetArrayLength(array), '\0');
   env()->GetByteArrayRegion(array, 0, content.size(), reinterpret_cast<jbyte*>(content.data()));
   return content;
@@ -96,7 +96,7 @@ jobject newMessage(const std::string& className, const std::string& content) {
   return callStatic(mesosClass(className), "parseFrom", "([B)" + mesosSignature(className), newBytes(content));
 }
 
-std::vector<std::string> each(jobject collection, std::string (*convert)(jobject)) {
+std::vector<std::string> convertEach(jobject collection, std::string (*convert)(jobject)) {
   auto array = static_cast<jobjectArray>(call(collection, "toArray", "()[Ljava/lang/Object;"));
   std::vector<std::string> items(env()->GetArrayLength(array));
   for (size_t i = 0; i < items.size(); i++) {
@@ -133,24 +133,25 @@ jobject Fields::object(const char* name, const std::string& signature) const {
   return field ? env()->GetObjectField(self, field) : nullptr;
 }
 
-bool Fields::flag(const char* name, bool otherwise) const {
+bool Fields::flag(const char* name, bool fallback) const {
   jfieldID field = lookup(name, "Z");
-  return field ? env()->GetBooleanField(self, field) : otherwise;
+  return field ? env()->GetBooleanField(self, field) : fallback;
 }
 
-void Fields::keep(const char* name, void* pointer) const {
+void Fields::setNative(const char* name, void* pointer) const {
   env()->SetLongField(self, checked(env()->GetFieldID(type, name, "J")), reinterpret_cast<jlong>(pointer));
 }
 
 void* Fields::pointer(const char* name) const {
-  return reinterpret_cast<void*>(env()->GetLongField(present(self), checked(env()->GetFieldID(type, name, "J"))));
+  return reinterpret_cast<void*>(env()->GetLongField(requireNonNull(self),
+                                                     checked(env()->GetFieldID(type, name, "J"))));
 }
 
 }  // namespace java
 
 extern "C" JNIEXPORT jint JNI_OnLoad(JavaVM* vm, void*) {
   using namespace java;
-  machine = vm;
+  jvm = vm;
   guarded([] {
     jclass type = checked(env()->FindClass("org/apache/mesos/MesosNativeLibrary"));
     loader = env()->NewGlobalRef(call(type, "getClassLoader", "()Ljava/lang/ClassLoader;"));

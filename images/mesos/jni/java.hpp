@@ -17,7 +17,7 @@ namespace java {
 // Thrown to unwind the stack to guarded() when a Java exception is pending.
 struct PendingException {};
 
-extern JavaVM* machine;
+extern JavaVM* jvm;
 JNIEnv* env();
 void check();
 
@@ -30,7 +30,7 @@ jmethodID method(jobject object, const char* name, const std::string& signature)
 std::string text(jobject string);
 std::string bytes(jobject array);
 std::string serialized(jobject message);
-std::vector<std::string> each(jobject collection, std::string (*convert)(jobject));
+std::vector<std::string> convertEach(jobject collection, std::string (*convert)(jobject));
 
 jobject newText(const std::string& text);
 jobject newBytes(const std::string& bytes);
@@ -39,27 +39,27 @@ jobject newList(const std::vector<std::string>& items, const std::string& classN
 jobject newStatus(Status status);
 
 // Accesses the private fields of a Java object from the jar. If an older jar lacks a field, reading it returns null
-// or the `otherwise` argument.
+// or the `fallback` argument.
 class Fields {
  public:
   Fields(jobject object, const std::string& className) : self(object), type(mesosClass(className)) {}
 
   jobject object(const char* name, const std::string& signature) const;
-  bool flag(const char* name, bool otherwise) const;
+  bool flag(const char* name, bool fallback) const;
 
   // Stores a native pointer in the `long` field that the jar reserves for it.
-  void keep(const char* name, void* pointer) const;
+  void setNative(const char* name, void* pointer) const;
 
   template <class T>
-  T& kept(const char* name) const {
+  T& getNative(const char* name) const {
     if (void* address = pointer(name)) return *static_cast<T*>(address);
     throw JavaError("This Mesos object is not initialized, or has been finalized");
   }
 
   template <class T>
-  void drop(const char* name) const {
+  void deleteNative(const char* name) const {
     T* old = static_cast<T*>(pointer(name));
-    keep(name, nullptr);
+    setNative(name, nullptr);
     delete old;
   }
 

@@ -8,10 +8,10 @@
 struct JavaError : std::runtime_error {
   const char* javaClass;
 
-  explicit JavaError(const std::string& why, const char* javaClass = "java/lang/IllegalStateException")
-      : std::runtime_error(why), javaClass(javaClass) {}
+  explicit JavaError(const std::string& reason, const char* javaClass = "java/lang/IllegalStateException")
+      : std::runtime_error(reason), javaClass(javaClass) {}
 };
 
 struct Unsupported : JavaError {
-  explicit Unsupported(const std::string& why) : JavaError(why, "java/lang/UnsupportedOperationException") {}
+  explicit Unsupported(const std::string& reason) : JavaError(reason, "java/lang/UnsupportedOperationException") {}
 };

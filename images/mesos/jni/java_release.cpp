@@ -17,10 +17,10 @@ NATIVE(jobject, MesosNativeLibrary__1version)(JNIEnv* env, jclass) {
 
 // Makes an unsupported class's constructor throw. The JVM still finalises the object, so
 // finalize() must exist too.
-#define MISSING(name, why)                                                                \
-  NATIVE(void, name##_initialize)(JNIEnv*, jobject) {                                     \
-    java::guarded([] { throw Unsupported("The libmesos of mesos-matrix has no " why); }); \
-  }                                                                                       \
+#define MISSING(name, reason)                                                                \
+  NATIVE(void, name##_initialize)(JNIEnv*, jobject) {                                        \
+    java::guarded([] { throw Unsupported("The libmesos of mesos-matrix has no " reason); }); \
+  }                                                                                          \
   NATIVE(void, name##_finalize)(JNIEnv*, jobject) {}
 
 MISSING(v1_scheduler_V1Mesos, "V1Mesos. Use V0Mesos, which has the same interface.")

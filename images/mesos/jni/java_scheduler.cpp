@@ -50,27 +50,27 @@ class JavaScheduler : SchedulerCallbacks {
   void error(void*, const std::string& message) override { notify("error", {Argument::text(message)}); }
 };
 
-Bytes one(jobject message) { return java::serialized(message); }
-SchedulerDriver::List many(jobject messages) { return java::each(messages, java::serialized); }
-SchedulerDriver::Roles texts(jobject roles) { return java::each(roles, java::text); }
+Bytes toBytes(jobject message) { return java::serialized(message); }
+SchedulerDriver::List toList(jobject messages) { return java::convertEach(messages, java::serialized); }
+SchedulerDriver::Roles toStrings(jobject roles) { return java::convertEach(roles, java::text); }
 
 SchedulerDriver::Settings settingsOf(const java::Fields& fields) {
   SchedulerDriver::Settings settings;
-  settings.framework = one(fields.object("framework", java::mesosSignature("Protos$FrameworkInfo")));
+  settings.framework = toBytes(fields.object("framework", java::mesosSignature("Protos$FrameworkInfo")));
   settings.master = java::text(fields.object("master", "Ljava/lang/String;"));
   settings.implicitAcknowledgements = fields.flag("implicitAcknowledgements", true);
   if (jobject credential = fields.object("credential", java::mesosSignature("Protos$Credential"))) {
-    settings.credential = one(credential);
+    settings.credential = toBytes(credential);
   }
   if (jobject roles = fields.object("suppressedRoles", "Ljava/util/Collection;"))
-    settings.suppressedRoles = texts(roles);
+    settings.suppressedRoles = toStrings(roles);
   return settings;
 }
 
 template <class Action>
-jobject drive(jobject self, Action action) {
+jobject withScheduler(jobject self, Action action) {
   return java::guarded(
-      [&] { return java::newStatus(action(java::Fields(self, CLASS).kept<JavaScheduler>("__driver").driver)); });
+      [&] { return java::newStatus(action(java::Fields(self, CLASS).getNative<JavaScheduler>("__driver").driver)); });
 }
 
 }  // namespace
@@ -79,43 +79,44 @@ NATIVE(void, MesosSchedulerDriver_initialize)(JNIEnv*, jobject self) {
   java::guarded([&] {
     java::Fields fields(self, CLASS);
     jobject scheduler = fields.object("scheduler", java::mesosSignature("Scheduler"));
-    fields.keep("__driver", new JavaScheduler(scheduler, self, settingsOf(fields)));
+    fields.setNative("__driver", new JavaScheduler(scheduler, self, settingsOf(fields)));
   });
 }
 
 NATIVE(void, MesosSchedulerDriver_finalize)(JNIEnv*, jobject self) {
-  java::guarded([&] { java::Fields(self, CLASS).drop<JavaScheduler>("__driver"); });
+  java::guarded([&] { java::Fields(self, CLASS).deleteNative<JavaScheduler>("__driver"); });
 }
 
 // Defines a native method `name` that forwards to `call` on the driver. For overloaded methods, JNI requires
 // the name to end with the encoded argument types.
-#define METHOD(name, call, ...)                                                                    \
-  NATIVE(jobject, MesosSchedulerDriver_##name)(JNIEnv*, jobject self, ##__VA_ARGS__) {             \
-    return drive(self, [&](SchedulerDriver& driver) { return driver.call; });                      \
+#define METHOD(name, call, ...)                                                        \
+  NATIVE(jobject, MesosSchedulerDriver_##name)(JNIEnv*, jobject self, ##__VA_ARGS__) { \
+    return withScheduler(self, [&](SchedulerDriver& driver) { return driver.call; });  \
   }
 
 METHOD(start, start())
 METHOD(stop, stop(failover), jboolean failover)
 METHOD(abort, abort())
 METHOD(join, join())
-METHOD(requestResources, requestResources(many(requests)), jobject requests)
+METHOD(requestResources, requestResources(toList(requests)), jobject requests)
 METHOD(
     launchTasks__Lorg_apache_mesos_Protos_00024OfferID_2Ljava_util_Collection_2Lorg_apache_mesos_Protos_00024Filters_2,
-    launchTasks({one(offerId)}, many(tasks), one(filters)), jobject offerId, jobject tasks, jobject filters)
+    launchTasks({toBytes(offerId)}, toList(tasks), toBytes(filters)), jobject offerId, jobject tasks, jobject filters)
 METHOD(launchTasks__Ljava_util_Collection_2Ljava_util_Collection_2Lorg_apache_mesos_Protos_00024Filters_2,
-       launchTasks(many(offerIds), many(tasks), one(filters)), jobject offerIds, jobject tasks, jobject filters)
-METHOD(killTask, killTask(one(taskId)), jobject taskId)
-METHOD(acceptOffers, acceptOffers(many(offerIds), many(operations), one(filters)), jobject offerIds, jobject operations,
-       jobject filters)
-METHOD(declineOffer, declineOffer(one(offerId), one(filters)), jobject offerId, jobject filters)
+       launchTasks(toList(offerIds), toList(tasks), toBytes(filters)), jobject offerIds, jobject tasks, jobject filters)
+METHOD(killTask, killTask(toBytes(taskId)), jobject taskId)
+METHOD(acceptOffers, acceptOffers(toList(offerIds), toList(operations), toBytes(filters)), jobject offerIds,
+       jobject operations, jobject filters)
+METHOD(declineOffer, declineOffer(toBytes(offerId), toBytes(filters)), jobject offerId, jobject filters)
 METHOD(reviveOffers__, reviveOffers())
-METHOD(reviveOffers__Ljava_util_Collection_2, reviveOffers(texts(roles)), jobject roles)
+METHOD(reviveOffers__Ljava_util_Collection_2, reviveOffers(toStrings(roles)), jobject roles)
 METHOD(suppressOffers__, suppressOffers())
-METHOD(suppressOffers__Ljava_util_Collection_2, suppressOffers(texts(roles)), jobject roles)
-METHOD(acknowledgeStatusUpdate, acknowledgeStatusUpdate(one(status)), jobject status)
-METHOD(sendFrameworkMessage, sendFrameworkMessage(one(executorId), one(agentId), java::bytes(data)), jobject executorId,
-       jobject agentId, jobject data)
-METHOD(reconcileTasks, reconcileTasks(many(statuses)), jobject statuses)
-METHOD(updateFramework, updateFramework(one(framework), texts(roles), std::nullopt), jobject framework, jobject roles)
-METHOD(updateFrameworkWithConstraints, updateFramework(one(framework), texts(roles), one(constraints)),
+METHOD(suppressOffers__Ljava_util_Collection_2, suppressOffers(toStrings(roles)), jobject roles)
+METHOD(acknowledgeStatusUpdate, acknowledgeStatusUpdate(toBytes(status)), jobject status)
+METHOD(sendFrameworkMessage, sendFrameworkMessage(toBytes(executorId), toBytes(agentId), java::bytes(data)),
+       jobject executorId, jobject agentId, jobject data)
+METHOD(reconcileTasks, reconcileTasks(toList(statuses)), jobject statuses)
+METHOD(updateFramework, updateFramework(toBytes(framework), toStrings(roles), std::nullopt), jobject framework,
+       jobject roles)
+METHOD(updateFrameworkWithConstraints, updateFramework(toBytes(framework), toStrings(roles), toBytes(constraints)),
        jobject framework, jobject roles, jobject constraints)

@@ -11,7 +11,7 @@ namespace {
 
 struct State {
   explicit State(const ZooKeeperStore::Settings& settings) : store(settings) {}
-  ~State() { store.giveUp(); }
+  ~State() { store.cancel(); }
 
   ZooKeeperStore store;
   Worker worker;
@@ -23,13 +23,13 @@ using Future = std::shared_future<LazyResult>;
 
 java::Fields stateFields(jobject self) { return java::Fields(self, "state/AbstractState"); }
 java::Fields variableFields(jobject self) { return java::Fields(self, "state/Variable"); }
-Entry entryOf(jobject variable) { return variableFields(variable).kept<Entry>("__variable"); }
+Entry entryOf(jobject variable) { return variableFields(variable).getNative<Entry>("__variable"); }
 
 jobject newVariable(const Entry& entry) {
   jclass type = java::mesosClass("state/Variable");
   jobject variable = java::env()->NewObject(type, java::env()->GetMethodID(type, "<init>", "()V"));
   java::check();
-  variableFields(variable).keep("__variable", new Entry(entry));
+  variableFields(variable).setNative("__variable", new Entry(entry));
   return variable;
 }
 
@@ -56,12 +56,12 @@ void openState(jobject self, jobject servers, jlong timeout, jobject unit, jobje
   java::guarded([&] {
     ZooKeeperStore::Settings settings{java::text(servers), milliseconds(timeout, unit), java::text(folder),
                                       scheme ? java::text(scheme) : "", scheme ? java::bytes(credentials) : ""};
-    stateFields(self).keep("__state", new State(settings));
+    stateFields(self).setNative("__state", new State(settings));
   });
 }
 
-jlong begin(jobject self, const std::function<LazyResult(ZooKeeperStore&)>& request) {
-  State& state = stateFields(self).kept<State>("__state");
+jlong submit(jobject self, const std::function<LazyResult(ZooKeeperStore&)>& request) {
+  State& state = stateFields(self).getNative<State>("__state");
   auto task = std::make_shared<std::packaged_task<LazyResult()>>([&state, request] { return request(state.store); });
   auto* future = new Future(task->get_future());
   state.worker.post([task] { (*task)(); });
@@ -89,7 +89,7 @@ jobject resultOf(const Future& future, int milliseconds) {
 java::Fields futureFields(jobject self, const std::string& kind) {
   return java::Fields(self, "state/AbstractState$" + kind);
 }
-Future& futureOf(jobject self, const std::string& kind) { return futureFields(self, kind).kept<Future>("future"); }
+Future& futureOf(jobject self, const std::string& kind) { return futureFields(self, kind).getNative<Future>("future"); }
 
 }  // namespace
 
@@ -107,18 +107,18 @@ NATIVE(
 }
 
 NATIVE(void, state_AbstractState_finalize)(JNIEnv*, jobject self) {
-  java::guarded([&] { stateFields(self).drop<State>("__state"); });
+  java::guarded([&] { stateFields(self).deleteNative<State>("__state"); });
 }
 
 NATIVE(jlong, state_AbstractState__1_1fetch)(JNIEnv*, jobject self, jobject name) {
   return java::guarded([&] {
-    return begin(self, [name = java::text(name)](auto& store) { return std::bind(newVariable, store.fetch(name)); });
+    return submit(self, [name = java::text(name)](auto& store) { return std::bind(newVariable, store.fetch(name)); });
   });
 }
 
 NATIVE(jlong, state_AbstractState__1_1store)(JNIEnv*, jobject self, jobject variable) {
   return java::guarded([&] {
-    return begin(self, [entry = entryOf(variable)](auto& store) {
+    return submit(self, [entry = entryOf(variable)](auto& store) {
       return [stored = store.store(entry)] { return stored ? newVariable(*stored) : nullptr; };
     });
   });
@@ -126,13 +126,13 @@ NATIVE(jlong, state_AbstractState__1_1store)(JNIEnv*, jobject self, jobject vari
 
 NATIVE(jlong, state_AbstractState__1_1expunge)(JNIEnv*, jobject self, jobject variable) {
   return java::guarded([&] {
-    return begin(self,
-                 [entry = entryOf(variable)](auto& store) { return std::bind(newBoolean, store.expunge(entry)); });
+    return submit(self,
+                  [entry = entryOf(variable)](auto& store) { return std::bind(newBoolean, store.expunge(entry)); });
   });
 }
 
 NATIVE(jlong, state_AbstractState__1_1names)(JNIEnv*, jobject self) {
-  return java::guarded([&] { return begin(self, [](auto& store) { return std::bind(newIterator, store.names()); }); });
+  return java::guarded([&] { return submit(self, [](auto& store) { return std::bind(newIterator, store.names()); }); });
 }
 
 // The jar has a future class for each request type, all with the same methods. These futures
@@ -151,7 +151,7 @@ NATIVE(jlong, state_AbstractState__1_1names)(JNIEnv*, jobject self) {
     return java::guarded([&] { return resultOf(futureOf(self, #kind), milliseconds(timeout, unit)); });    \
   }                                                                                                        \
   NATIVE(void, state_AbstractState_00024##kind##_finalize)(JNIEnv*, jobject self) {                        \
-    java::guarded([&] { futureFields(self, #kind).drop<Future>("future"); });                              \
+    java::guarded([&] { futureFields(self, #kind).deleteNative<Future>("future"); });                      \
   }
 
 FUTURE(FetchFuture)
@@ -172,5 +172,5 @@ NATIVE(jobject, state_Variable_mutate)(JNIEnv*, jobject self, jobject value) {
 }
 
 NATIVE(void, state_Variable_finalize)(JNIEnv*, jobject self) {
-  java::guarded([&] { variableFields(self).drop<Entry>("__variable"); });
+  java::guarded([&] { variableFields(self).deleteNative<Entry>("__variable"); });
 }

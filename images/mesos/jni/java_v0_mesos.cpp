@@ -70,7 +70,8 @@ class V0Mesos : SchedulerCallbacks {
       case REQUEST: driver.requestResources(part(11).all(1)); break;
       // Ignore all other calls, as Mesos' own V0Mesos does. Frameworks do not expect an exception here.
       default:
-        note("V0Mesos ignores a call of type " + std::to_string(call.integer(2)) + ", which the driver cannot send");
+        logMessage("V0Mesos ignores a call of type " + std::to_string(call.integer(2)) +
+                   ", which the driver cannot send");
     }
   }
 
@@ -93,13 +94,13 @@ class V0Mesos : SchedulerCallbacks {
   void disconnected(void*) override {
     worker.post([this] {
       subscribed = false;
-      waiting.clear();
+      pending.clear();
       notify("disconnected");
     });
   }
   void resourceOffers(void*, const MessageVector& offers) override {
     Bytes all;
-    for (const Bytes& one : serialized("Offer", offers)) all += field(1, one);
+    for (const Bytes& offer : serialized("Offer", offers)) all += field(1, offer);
     enqueue(event(OFFERS, all));
   }
   void offerRescinded(void*, const void* offerId) override { enqueue(event(RESCIND, field(1, serialized(offerId)))); }
@@ -123,14 +124,14 @@ class V0Mesos : SchedulerCallbacks {
   // Queues events until the framework sends SUBSCRIBE, because the driver may register before then.
   void enqueue(const Bytes& event) {
     worker.post([this, event] {
-      waiting.push_back(event);
+      pending.push_back(event);
       flush();
     });
   }
 
   void flush() {
     if (!subscribed) return;
-    for (const Bytes& event : std::exchange(waiting, {}))
+    for (const Bytes& event : std::exchange(pending, {}))
       notify("received", {java::Argument::message("v1/scheduler/Protos$Event", event)});
   }
 
@@ -149,8 +150,8 @@ class V0Mesos : SchedulerCallbacks {
   }
 
   Bytes frameworkId;        // Used only by the driver's thread.
-  bool subscribed = false;  // This and `waiting` are used only by the worker.
-  std::vector<Bytes> waiting;
+  bool subscribed = false;  // This and `pending` are used only by the worker.
+  std::vector<Bytes> pending;
   java::Listener listener;
   Worker worker;
   SchedulerDriver driver;
@@ -172,15 +173,15 @@ NATIVE(void, v1_scheduler_V0Mesos_initialize)(JNIEnv*, jobject self) {
     auto* mesos =
         new V0Mesos(fields.object("scheduler", java::mesosSignature("v1/scheduler/Scheduler")), self, settings);
     // Store the pointer before starting, because the framework sends a call as soon as it receives connected().
-    fields.keep("__mesos", mesos);
+    fields.setNative("__mesos", mesos);
     mesos->start();
   });
 }
 
 NATIVE(void, v1_scheduler_V0Mesos_finalize)(JNIEnv*, jobject self) {
-  java::guarded([&] { v0Fields(self).drop<V0Mesos>("__mesos"); });
+  java::guarded([&] { v0Fields(self).deleteNative<V0Mesos>("__mesos"); });
 }
 
 NATIVE(void, v1_scheduler_V0Mesos_send)(JNIEnv*, jobject self, jobject call) {
-  java::guarded([&] { v0Fields(self).kept<V0Mesos>("__mesos").send(wire::Reader(java::serialized(call))); });
+  java::guarded([&] { v0Fields(self).getNative<V0Mesos>("__mesos").send(wire::Reader(java::serialized(call))); });
 }

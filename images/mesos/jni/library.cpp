@@ -19,7 +19,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct Opened {
+struct LoadedLibrary {
   void* handle = nullptr;
   uintptr_t base = 0;
   const ElfW(Sym) * symbols = nullptr;
@@ -27,8 +27,8 @@ struct Opened {
   size_t count = 0;
 };
 
-JavaError notLoadable(const std::string& why) {
-  return JavaError("The Mesos library cannot be loaded: " + why, "java/lang/UnsatisfiedLinkError");
+JavaError notLoadable(const std::string& detail) {
+  return JavaError("The Mesos library cannot be loaded: " + detail, "java/lang/UnsatisfiedLinkError");
 }
 
 fs::path folder() {
@@ -67,7 +67,7 @@ void* openFile() {
 }
 
 // Uses the bundled SASL plugins, because the host may lack the CRAM-MD5 plugin that authentication needs.
-void useOwnSaslPlugins(void* handle) {
+void useBundledSaslPlugins(void* handle) {
   const int SASL_PATH_TYPE_PLUGIN = 0;
   fs::path plugins = folder() / "sasl2";
   void* setPath = dlsym(handle, "sasl_set_path");
@@ -84,11 +84,11 @@ size_t countSymbols(const uint32_t* hash) {
   return last + 1;
 }
 
-Opened open() {
-  Opened library;
+LoadedLibrary open() {
+  LoadedLibrary library;
   version();  // Gives the clearest message if only the binding was copied.
   library.handle = openFile();
-  useOwnSaslPlugins(library.handle);
+  useBundledSaslPlugins(library.handle);
   link_map* map = nullptr;
   dlinfo(library.handle, RTLD_DI_LINKMAP, &map);
   library.base = map->l_addr;
@@ -101,13 +101,13 @@ Opened open() {
   return library;
 }
 
-const Opened& opened() {
-  static const Opened library = open();
+const LoadedLibrary& loaded() {
+  static const LoadedLibrary library = open();
   return library;
 }
 
 void* search(const std::string& start, const std::string& end) {
-  const Opened& library = opened();
+  const LoadedLibrary& library = loaded();
   for (size_t i = 0; i < library.count; i++) {
     const ElfW(Sym) & symbol = library.symbols[i];
     const char* name = library.names + symbol.st_name;
@@ -117,7 +117,7 @@ void* search(const std::string& start, const std::string& end) {
   return nullptr;
 }
 
-void* present(void* address, const std::string& name) {
+void* requireSymbol(void* address, const std::string& name) {
   if (!address) throw Unsupported("The library of Mesos " + version() + " has no " + name);
   return address;
 }
@@ -134,26 +134,26 @@ std::string version() {
 void* lookup(const std::string& start, const std::string& end) {
   // Cache the results, because a search scans up to 166,000 names. The cache is never freed, because Mesos' threads
   // outlive main().
-  static auto& known = *new std::map<std::pair<std::string, std::string>, void*>;
+  static auto& cache = *new std::map<std::pair<std::string, std::string>, void*>;
   static std::mutex mutex;
   std::lock_guard lock(mutex);
-  auto found = known.find({start, end});
-  if (found == known.end()) found = known.emplace(std::pair(start, end), search(start, end)).first;
+  auto found = cache.find({start, end});
+  if (found == cache.end()) found = cache.emplace(std::pair(start, end), search(start, end)).first;
   return found->second;
 }
 
 void* find(const std::string& start, const std::string& end) {
-  return present(lookup(start, end), start + "..." + end);
+  return requireSymbol(lookup(start, end), start + "..." + end);
 }
 
-void* named(const std::string& name) { return present(dlsym(opened().handle, name.c_str()), name); }
+void* findExact(const std::string& name) { return requireSymbol(dlsym(loaded().handle, name.c_str()), name); }
 
 }  // namespace library
 
 // Returns the error from loading the Mesos library, or null on success. Called by check.c.
 extern "C" __attribute__((visibility("default"))) const char* mesos_matrix_load_error() {
   try {
-    library::opened();
+    library::loaded();
     return nullptr;
   } catch (const std::exception& error) {
     return strdup(error.what());

@@ -16,7 +16,7 @@ void* lookup(const std::string& start, const std::string& end = "");
 void* find(const std::string& start, const std::string& end = "");
 
 // The symbol with exactly this name. Throws if it is missing.
-void* named(const std::string& name);
+void* findExact(const std::string& name);
 
 // Calls a library function. For a method, pass the object as the first argument. Pass references as pointers.
 template <class Result = void, class... Arguments>

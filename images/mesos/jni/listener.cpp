@@ -7,15 +7,15 @@ namespace {
 // is not attached as a daemon, because threads that the framework starts in a callback would inherit that status.
 class AttachedThread {
  public:
-  AttachedThread() : foreign(!env()) {
-    if (foreign) attach(&JavaVM::AttachCurrentThread);
-    framed = env() && env()->PushLocalFrame(64) == JNI_OK;
+  AttachedThread() : wasDetached(!env()) {
+    if (wasDetached) attach(&JavaVM::AttachCurrentThread);
+    hasFrame = env() && env()->PushLocalFrame(64) == JNI_OK;
   }
 
   ~AttachedThread() {
     if (!env()) return;
-    if (framed) env()->PopLocalFrame(nullptr);
-    if (foreign) machine->DetachCurrentThread();
+    if (hasFrame) env()->PopLocalFrame(nullptr);
+    if (wasDetached) jvm->DetachCurrentThread();
   }
 
  private:
@@ -23,10 +23,10 @@ class AttachedThread {
   template <class Environment>
   static void attach(jint (JavaVM::*method)(Environment*, void*)) {
     Environment unused = nullptr;
-    (machine->*method)(&unused, nullptr);
+    (jvm->*method)(&unused, nullptr);
   }
 
-  bool foreign, framed = false;
+  bool wasDetached, hasFrame = false;
 };
 
 }  // namespace

@@ -13,7 +13,7 @@ void* method(const std::string& name, const std::string& arguments = "") {
   return library::find(DRIVER + std::to_string(name.size()) + name + "E" + arguments);
 }
 
-void* since(const char* release, const char* what, const std::string& start, const std::string& end = "") {
+void* findSince(const char* release, const char* what, const std::string& start, const std::string& end = "") {
   if (void* function = library::lookup(DRIVER + start, end)) return function;
   throw Unsupported("The scheduler driver of Mesos " + library::version() + " has no " + what +
                     ", which was added in " + release);
@@ -36,8 +36,8 @@ SchedulerDriver::SchedulerDriver(SchedulerCallbacks& callbacks, const Settings& 
     library::call(library::find(DRIVER + start + "RKNSt7__cxx11", end), object, &callbacks, framework.first(),
                   &settings.master, settings.implicitAcknowledgements, credential.first());
   } else {
-    library::call(since("1.9.0", "constructor with suppressed roles", start + "RKSt6vector", end), object, &callbacks,
-                  framework.first(), &settings.suppressedRoles, &settings.master,
+    library::call(findSince("1.9.0", "constructor with suppressed roles", start + "RKSt6vector", end), object,
+                  &callbacks, framework.first(), &settings.suppressedRoles, &settings.master,
                   settings.implicitAcknowledgements, credential.first());
   }
 }
@@ -52,11 +52,11 @@ Status SchedulerDriver::reviveOffers() { return call(method("reviveOffers", "v")
 Status SchedulerDriver::suppressOffers() { return call(method("suppressOffers", "v")); }
 
 Status SchedulerDriver::reviveOffers(const Roles& roles) {
-  return call(since("1.9.0", "reviveOffers(roles)", "12reviveOffersERKSt6vector"), &roles);
+  return call(findSince("1.9.0", "reviveOffers(roles)", "12reviveOffersERKSt6vector"), &roles);
 }
 
 Status SchedulerDriver::suppressOffers(const Roles& roles) {
-  return call(since("1.9.0", "suppressOffers(roles)", "14suppressOffersERKSt6vector"), &roles);
+  return call(findSince("1.9.0", "suppressOffers(roles)", "14suppressOffersERKSt6vector"), &roles);
 }
 
 Status SchedulerDriver::requestResources(const List& requests) {
@@ -101,9 +101,9 @@ Status SchedulerDriver::updateFramework(const Bytes& framework, const Roles& sup
   // 1.11.0 only has the overload that takes constraints. Passing empty constraints
   // has no effect.
   if (!constraints && !library::lookup(DRIVER + name, last)) {
-    return call(since("1.9.0", "updateFramework", name), info.first(), &suppressedRoles);
+    return call(findSince("1.9.0", "updateFramework", name), info.first(), &suppressedRoles);
   }
-  void* update = since("1.11.0", "updateFramework with offer constraints", name, last);
+  void* update = findSince("1.11.0", "updateFramework with offer constraints", name, last);
   return call(update, info.first(), &suppressedRoles,
               Message("scheduler::OfferConstraints", constraints.value_or("")).first());
 }

@@ -81,7 +81,7 @@ std::vector<std::string> Reader::all(int number) const {
   return contents;
 }
 
-std::optional<std::string> Reader::maybe(int number) const {
+std::optional<std::string> Reader::find(int number) const {
   std::vector<std::string> contents = all(number);
   return contents.empty() ? std::nullopt : std::optional(contents.back());
 }

@@ -26,8 +26,8 @@ class Reader {
   explicit Reader(const std::string& message);
 
   std::vector<std::string> all(int number) const;
-  std::optional<std::string> maybe(int number) const;
-  std::string operator[](int number) const { return maybe(number).value_or(""); }
+  std::optional<std::string> find(int number) const;
+  std::string operator[](int number) const { return find(number).value_or(""); }
   uint64_t integer(int number) const;
 
  private:

@@ -13,14 +13,14 @@
 
 using Seconds = std::chrono::duration<double>;
 
-inline void note(const std::string& line) { fprintf(stderr, "libmesos: %s\n", line.c_str()); }
+inline void logMessage(const std::string& line) { fprintf(stderr, "libmesos: %s\n", line.c_str()); }
 
 // Runs a job and logs any exception, because an uncaught exception on a thread would terminate the JVM.
 inline void logErrors(const std::function<void()>& job) {
   try {
     job();
   } catch (const std::exception& error) {
-    note(error.what());
+    logMessage(error.what());
   }
 }
 

@@ -31,16 +31,16 @@ struct Names {
   char** names;
 };
 
-const int LARGEST_NODE = 1024 * 1024;
+const int MAX_NODE_SIZE = 1024 * 1024;
 
 template <class Result = int, class... Arguments>
 Result zoo(const char* function, Arguments... arguments) {
-  return library::call<Result>(library::named(function), arguments...);
+  return library::call<Result>(library::findExact(function), arguments...);
 }
 
 }  // namespace
 
-ZooKeeperStore::ZooKeeperStore(Settings given) : settings(std::move(given)) {
+ZooKeeperStore::ZooKeeperStore(Settings initial) : settings(std::move(initial)) {
   if (settings.folder.ends_with('/')) settings.folder.pop_back();
   connect();
 }
@@ -62,7 +62,7 @@ void ZooKeeperStore::connect() {
 // Returns OK or one of the `expected` codes. Retries if the server or the session is lost.
 int ZooKeeperStore::withRetries(const std::string& path, const std::vector<int>& expected,
                                 const std::function<int()>& request) {
-  for (; !givenUp; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
+  for (; !cancelled; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
     int state = session ? zoo("zoo_state", session) : EXPIRED;
     if (state == LOGIN_REFUSED) throw JavaError("ZooKeeper rejected the credentials");
     if (state == EXPIRED) connect();
@@ -77,7 +77,7 @@ int ZooKeeperStore::withRetries(const std::string& path, const std::vector<int>&
 }
 
 std::optional<ZooKeeperStore::Node> ZooKeeperStore::read(const std::string& name) {
-  std::string path = settings.folder + "/" + name, content(LARGEST_NODE, '\0');
+  std::string path = settings.folder + "/" + name, content(MAX_NODE_SIZE, '\0');
   int size = 0;
   Stat stat{};
   int code = withRetries(path, {NO_NODE}, [&] {
@@ -86,15 +86,15 @@ std::optional<ZooKeeperStore::Node> ZooKeeperStore::read(const std::string& name
   });
   if (code == NO_NODE) return std::nullopt;
   wire::Reader fields(content.substr(0, std::max(size, 0)));
-  if (!fields.maybe(2)) throw JavaError("'" + path + "' in ZooKeeper is not a Mesos state variable");
+  if (!fields.find(2)) throw JavaError("'" + path + "' in ZooKeeper is not a Mesos state variable");
   return Node{{fields[1], fields[2], fields[3]}, stat.version};
 }
 
 int ZooKeeperStore::create(const std::string& path, const std::string& content) {
-  void* rights =
-      library::named(settings.scheme.empty() ? "ZOO_OPEN_ACL_UNSAFE" : "_ZN9zookeeper25EVERYONE_READ_CREATOR_ALLE");
+  void* acl =
+      library::findExact(settings.scheme.empty() ? "ZOO_OPEN_ACL_UNSAFE" : "_ZN9zookeeper25EVERYONE_READ_CREATOR_ALLE");
   return withRetries(path, {NODE_EXISTS}, [&] {
-    return zoo("zoo_create", session, path.c_str(), content.data(), static_cast<int>(content.size()), rights, 0,
+    return zoo("zoo_create", session, path.c_str(), content.data(), static_cast<int>(content.size()), acl, 0,
                nullptr, 0);
   });
 }
@@ -108,7 +108,7 @@ std::optional<Entry> ZooKeeperStore::store(const Entry& entry) {
   Entry next{entry.name, wire::uuid(), entry.value};
   std::string path = settings.folder + "/" + entry.name;
   std::string content = wire::field(1, next.name) + wire::field(2, next.uuid) + wire::field(3, next.value);
-  if (content.size() > LARGEST_NODE) throw JavaError("'" + entry.name + "' exceeds ZooKeeper's limit of 1 MB");
+  if (content.size() > MAX_NODE_SIZE) throw JavaError("'" + entry.name + "' exceeds ZooKeeper's limit of 1 MB");
 
   std::optional<Node> node = read(entry.name);
   if (node && node->entry.uuid != entry.uuid) return std::nullopt;

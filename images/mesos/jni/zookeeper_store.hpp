@@ -14,7 +14,7 @@ struct Entry {
   std::string value;
 };
 
-// Not thread-safe, except for giveUp(). Every call waits until a server answers or giveUp() is called.
+// Not thread-safe, except for cancel(). Every call waits until a server answers or cancel() is called.
 class ZooKeeperStore {
  public:
   struct Settings {
@@ -32,7 +32,7 @@ class ZooKeeperStore {
   bool expunge(const Entry& entry);
   std::vector<std::string> names();
 
-  void giveUp() { givenUp = true; }
+  void cancel() { cancelled = true; }
 
  private:
   struct Node {
@@ -47,5 +47,5 @@ class ZooKeeperStore {
 
   Settings settings;
   void* session = nullptr;
-  std::atomic<bool> givenUp = false;
+  std::atomic<bool> cancelled = false;
 };

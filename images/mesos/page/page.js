@@ -21,7 +21,8 @@
  * @typedef {{path: string, size: number, mode: string, mtime: number}} File
  *
  * The URL's fragment, which selects the task whose files are shown. `container` is set for a task in a group.
- * @typedef {{agent: string, framework: string, executor: string, container: string, task: string, path: string}} Place
+ * @typedef {{agent: string, framework: string, executor: string, container: string, task: string,
+ *   path: string}} FileTarget
  */
 
 const REFRESH_MS = 5_000;
@@ -37,7 +38,7 @@ function addressOf(pid) {
 }
 
 /** Formats an amount. Mesos reports memory and disk in MB. @param {string} name @param {number} amount */
-function inUnits(name, amount) {
+function formatAmount(name, amount) {
   if (name === "mem" || name === "disk") {
     return amount >= 1024 ? `${round(amount / 1024)} GB` : `${round(amount)} MB`;
   }
@@ -50,10 +51,12 @@ function round(amount) {
 }
 
 /** Formats resources, such as `0.5 cpus, 64 MB mem`. @param {Resources} resources */
-function inWords(resources) {
+function formatResources(resources) {
   const { cpus = 0, mem = 0, disk = 0, ...rest } = resources;
   const amounts = Object.entries({ cpus, mem, disk, ...rest }).filter(([, amount]) => Number(amount) > 0);
-  return amounts.map(([name, amount]) => `${inUnits(name, Number(amount))} ${name}`).join(", ") || "none";
+  return (
+    amounts.map(([name, amount]) => `${formatAmount(name, Number(amount))} ${name}`).join(", ") || "none"
+  );
 }
 
 /** @param {number} bytes */
@@ -66,20 +69,22 @@ function fileSize(bytes) {
 /** @param {number | undefined} seconds since 1970 @param {number} now milliseconds */
 function ago(seconds, now) {
   if (!seconds) return "";
-  const passed = Math.max(0, now / 1000 - seconds);
-  if (passed < 60) return "just now";
-  if (passed < 3600) return `${Math.floor(passed / 60)} min ago`;
-  return passed < 172_800 ? `${Math.floor(passed / 3600)} h ago` : `${Math.floor(passed / 86_400)} days ago`;
+  const elapsed = Math.max(0, now / 1000 - seconds);
+  if (elapsed < 60) return "just now";
+  if (elapsed < 3600) return `${Math.floor(elapsed / 60)} min ago`;
+  return elapsed < 172_800
+    ? `${Math.floor(elapsed / 3600)} h ago`
+    : `${Math.floor(elapsed / 86_400)} days ago`;
 }
 
 /** The time of a task's latest state change. @param {Task} task */
-function changed({ statuses = [] }) {
+function lastChanged({ statuses = [] }) {
   return Math.max(0, ...statuses.map(({ timestamp }) => timestamp));
 }
 
 /** All running, finished and unreachable tasks, newest first. @param {State} state */
 function tasksOf({ frameworks, completed_frameworks: completed }) {
-  const newest = (/** @type {Task} */ a, /** @type {Task} */ b) => changed(b) - changed(a);
+  const newest = (/** @type {Task} */ a, /** @type {Task} */ b) => lastChanged(b) - lastChanged(a);
   const all = [...frameworks, ...completed];
   return {
     running: all.flatMap(({ tasks }) => tasks).sort(newest),
@@ -90,7 +95,7 @@ function tasksOf({ frameworks, completed_frameworks: completed }) {
 }
 
 /** Builds the link to a task's files. A command task's executor has the task's id. @param {Task} task */
-function placeOf(task) {
+function filesLink(task) {
   const ids = (task.statuses ?? []).flatMap(({ container_status: status }) => status?.container_id ?? []);
   return `#${new URLSearchParams({
     agent: task.slave_id,
@@ -102,10 +107,10 @@ function placeOf(task) {
   })}`;
 }
 
-/** @param {string} hash @returns {Place | undefined} */
-function placeFrom(hash) {
-  const words = new URLSearchParams(hash.slice(1));
-  const get = (/** @type {string} */ name) => words.get(name) ?? "";
+/** @param {string} hash @returns {FileTarget | undefined} */
+function parseFragment(hash) {
+  const params = new URLSearchParams(hash.slice(1));
+  const get = (/** @type {string} */ name) => params.get(name) ?? "";
   if (get("agent") === "") return undefined;
   return {
     agent: get("agent"),
@@ -117,15 +122,15 @@ function placeFrom(hash) {
   };
 }
 
-/** A task's sandbox, or undefined if the agent has removed it. @param {AgentState} state @param {Place} place */
-function sandboxOf({ frameworks, completed_frameworks: completed }, place) {
+/** A task's sandbox, or undefined if the agent has removed it. @param {AgentState} state @param {FileTarget} target */
+function sandboxOf({ frameworks, completed_frameworks: completed }, target) {
   const executors = [...frameworks, ...completed]
-    .filter(({ id }) => id === place.framework)
+    .filter(({ id }) => id === target.framework)
     .flatMap((framework) => [...framework.executors, ...framework.completed_executors]);
-  const directory = executors.find(({ id }) => id === place.executor)?.directory;
-  return directory === undefined || place.container === ""
+  const directory = executors.find(({ id }) => id === target.executor)?.directory;
+  return directory === undefined || target.container === ""
     ? directory
-    : `${directory}/containers/${place.container}`;
+    : `${directory}/containers/${target.container}`;
 }
 
 /** A framework's web UI link, if it is safe to follow. @param {string | undefined} url */
@@ -136,7 +141,7 @@ function safeLink(url) {
 // --- Requests ---------------------------------------------------------------------
 
 /** A failed request, with a message for the user. */
-class Problem extends Error {}
+class RequestError extends Error {}
 
 let requestCount = 0;
 
@@ -149,20 +154,20 @@ function fetchJsonp(url) {
   return new Promise((resolve, reject) => {
     const name = `answer${++requestCount}`;
     const script = document.createElement("script");
-    const end = () => {
+    const cleanUp = () => {
       clearTimeout(timer);
       script.remove();
       // Leave a no-op in place, because a late response will still invoke the callback.
       /** @type {any} */ (window)[name] = () => undefined;
     };
     const fail = () => {
-      end();
-      reject(new Problem("no answer"));
+      cleanUp();
+      reject(new RequestError("no answer"));
     };
     const timer = setTimeout(fail, TIMEOUT_MS);
-    /** @type {any} */ (window)[name] = (/** @type {unknown} */ answer) => {
-      end();
-      resolve(answer);
+    /** @type {any} */ (window)[name] = (/** @type {unknown} */ response) => {
+      cleanUp();
+      resolve(response);
     };
     script.onerror = fail;
     script.src = `${url}${url.includes("?") ? "&" : "?"}jsonp=${name}`;
@@ -177,59 +182,61 @@ let login = /** @type {"not needed" | "needed" | "done" | "refused"} */ ("not ne
 async function fetchState() {
   // Omit any credentials in the page's own URL, because scripts may not fetch such URLs.
   const url = `${location.origin}/state`;
-  const answer = await fetch(url, {
+  const response = await fetch(url, {
     redirect: "manual",
     credentials: login === "not needed" ? "omit" : "same-origin",
     // Give the user time to type a name and password.
     signal: AbortSignal.timeout(login === "needed" ? 600_000 : TIMEOUT_MS),
   }).catch(() => undefined);
-  if (answer === undefined) {
-    throw new Problem("This master is not responding. It may have stopped or be restarting.");
+  if (response === undefined) {
+    throw new RequestError("This master is not responding. It may have stopped or be restarting.");
   }
-  if (answer.status === 401 && login === "not needed") {
+  if (response.status === 401 && login === "not needed") {
     login = "needed";
     return fetchState();
   }
-  if (login === "needed") login = answer.status === 401 ? "refused" : "done";
-  if (answer.type === "opaqueredirect") {
+  if (login === "needed") login = response.status === 401 ? "refused" : "done";
+  if (response.type === "opaqueredirect") {
     const state = await fetchJsonp(url).catch(() => undefined);
     if (state !== undefined) return { state, standby: true };
-    throw new Problem(
+    throw new RequestError(
       "This master is not the leader, and the leader is not responding. Your browser may be unable to reach it, " +
         "or you may need to log in. Open the leader's page directly. `mesos-matrix status` shows which master leads.",
     );
   }
-  if (answer.status === 401) {
-    throw new Problem(
+  if (response.status === 401) {
+    throw new RequestError(
       "You must log in to see this cluster's state. Reload the page and enter a name and password.",
     );
   }
-  if (answer.status === 403) throw new Problem("This cluster's rules (ACLs) do not let you see its state.");
-  if (answer.status === 503)
-    throw new Problem("There is no leading master at the moment. An election usually takes seconds.");
-  if (!answer.ok) throw new Problem(`The master answered ${answer.status}: ${await answer.text()}`);
-  return { state: await answer.json(), standby: false };
+  if (response.status === 403)
+    throw new RequestError("This cluster's rules (ACLs) do not let you see its state.");
+  if (response.status === 503)
+    throw new RequestError("There is no leading master at the moment. An election usually takes seconds.");
+  if (!response.ok)
+    throw new RequestError(`The master answered ${response.status}: ${await response.text()}`);
+  return { state: await response.json(), standby: false };
 }
 
 /** @param {string} id */
-const keyOf = (id) => `address of ${id}`;
+const storageKey = (id) => `address of ${id}`;
 
 /** Returns an agent's URL. An address entered by the user takes precedence. @param {Agent} agent */
 function agentUrl({ id, pid }) {
-  return `${location.protocol}//${sessionStorage.getItem(keyOf(id)) ?? addressOf(pid)}`;
+  return `${location.protocol}//${sessionStorage.getItem(storageKey(id)) ?? addressOf(pid)}`;
 }
 
 /**
  * @typedef {{files: File[], folder: string}} Folder
  * @typedef {{text: string, from: number, folder: string}} Text
- * @param {Agent} agent @param {Place} place @returns {Promise<Folder | Text>}
+ * @param {Agent} agent @param {FileTarget} target @returns {Promise<Folder | Text>}
  */
-async function fetchFiles(agent, place) {
+async function fetchFiles(agent, target) {
   const url = agentUrl(agent);
-  const folder = sandboxOf(await fetchJsonp(`${url}/state`), place);
-  if (folder === undefined) throw new Problem("The agent no longer has this task's files.");
-  const path = `path=${encodeURIComponent(folder + place.path)}`;
-  if (place.path === "" || place.path.endsWith("/")) {
+  const folder = sandboxOf(await fetchJsonp(`${url}/state`), target);
+  if (folder === undefined) throw new RequestError("The agent no longer has this task's files.");
+  const path = `path=${encodeURIComponent(folder + target.path)}`;
+  if (target.path === "" || target.path.endsWith("/")) {
     return { files: await fetchJsonp(`${url}/files/browse?${path}`), folder };
   }
   const { offset: size } = await fetchJsonp(`${url}/files/read?${path}&offset=-1`);
@@ -256,14 +263,14 @@ function el(tag, attributes = {}, ...children) {
 /**
  * Updates only the DOM nodes that differ, to preserve focus, selection and scroll position.
  * @param {Element} old
- * @param {Element} wanted
+ * @param {Element} desired
  */
-function update(old, wanted) {
-  for (const { name } of [...old.attributes]) if (!wanted.hasAttribute(name)) old.removeAttribute(name);
-  for (const { name, value } of wanted.attributes) {
+function update(old, desired) {
+  for (const { name } of [...old.attributes]) if (!desired.hasAttribute(name)) old.removeAttribute(name);
+  for (const { name, value } of desired.attributes) {
     if (old.getAttribute(name) !== value) old.setAttribute(name, value);
   }
-  const children = [...wanted.childNodes];
+  const children = [...desired.childNodes];
   while (old.childNodes.length > children.length) old.lastChild?.remove();
   children.forEach((child, i) => {
     const current = old.childNodes[i];
@@ -310,7 +317,7 @@ function usage(name, agent) {
   );
   if (!all) return "none";
   const share = `width: ${Math.min(100, (100 * (used ?? 0)) / all)}%`;
-  const text = `${inUnits(name, used ?? 0)} used, ${inUnits(name, all - (used ?? 0))} free`;
+  const text = `${formatAmount(name, used ?? 0)} used, ${formatAmount(name, all - (used ?? 0))} free`;
   return el(
     "span",
     {},
@@ -320,7 +327,7 @@ function usage(name, agent) {
 }
 
 /** @param {string} name @param {string} [more] */
-function named(name, more) {
+function nameCell(name, more) {
   return el(
     "span",
     {},
@@ -333,11 +340,11 @@ function named(name, more) {
 function overview(state, standby, now) {
   const agents = new Map(state.slaves.map((agent) => [agent.id, agent]));
   const frameworks = new Map(
-    [...state.completed_frameworks, ...state.frameworks].map((one) => [one.id, one]),
+    [...state.completed_frameworks, ...state.frameworks].map((framework) => [framework.id, framework]),
   );
   const { running, ended } = tasksOf(state);
   const taskRow = (/** @type {Task} */ task) => [
-    named(task.name, task.id),
+    nameCell(task.name, task.id),
     el(
       "span",
       /LOST|FAILED|ERROR|UNREACHABLE|GONE|DROPPED/.test(task.state) ? { class: "bad" } : {},
@@ -345,10 +352,10 @@ function overview(state, standby, now) {
     ),
     frameworks.get(task.framework_id)?.name ?? task.framework_id,
     agents.get(task.slave_id)?.hostname ?? "gone",
-    inWords(task.resources),
-    ago(changed(task), now),
+    formatResources(task.resources),
+    ago(lastChanged(task), now),
     agents.has(task.slave_id)
-      ? el("a", { href: placeOf(task), "aria-label": `files of ${task.name}` }, "files")
+      ? el("a", { href: filesLink(task), "aria-label": `files of ${task.name}` }, "files")
       : el("span", { class: "faint" }, "on an agent that is gone"),
   ];
   const taskHead = ["task", "state", "framework", "agent", "resources", "since", "sandbox"];
@@ -368,7 +375,7 @@ function overview(state, standby, now) {
       state.slaves.map((agent) => [
         addressOf(agent.pid).startsWith(`${agent.hostname}:`)
           ? addressOf(agent.pid)
-          : named(agent.hostname, addressOf(agent.pid)),
+          : nameCell(agent.hostname, addressOf(agent.pid)),
         agent.active ? "active" : el("span", { class: "bad" }, "not connected"),
         usage("cpus", agent),
         usage("mem", agent),
@@ -383,11 +390,11 @@ function overview(state, standby, now) {
         const link = safeLink(framework.webui_url);
         const name = framework.name || framework.id;
         return [
-          named(name, framework.id),
+          nameCell(name, framework.id),
           ...[framework.active ? "active" : "inactive"],
           (framework.roles ?? [framework.role ?? "*"]).join(", "),
           String(framework.tasks.length),
-          inWords(framework.used_resources ?? {}),
+          formatResources(framework.used_resources ?? {}),
           el(
             "span",
             {},
@@ -402,40 +409,40 @@ function overview(state, standby, now) {
   );
 }
 
-/** @param {Place} place @param {string} path */
-const linkTo = (place, path) => `#${new URLSearchParams({ ...place, path })}`;
+/** @param {FileTarget} target @param {string} path */
+const linkTo = (target, path) => `#${new URLSearchParams({ ...target, path })}`;
 
-/** @param {Agent} agent @param {Place} place @param {Folder | Text} found */
-function filesView(agent, place, found) {
-  const parts = place.path.split("/").filter((part) => part !== "");
+/** @param {Agent} agent @param {FileTarget} target @param {Folder | Text} found */
+function filesView(agent, target, found) {
+  const parts = target.path.split("/").filter((part) => part !== "");
   const trail = parts.slice(0, -1).flatMap((part, i) => {
     const path = `/${parts.slice(0, i + 1).join("/")}/`;
-    return [" / ", el("a", { href: linkTo(place, path) }, part)];
+    return [" / ", el("a", { href: linkTo(target, path) }, part)];
   });
   const last = parts.at(-1);
   return el(
     "main",
     {},
     el("p", {}, el("a", { href: "#" }, "Back to the cluster")),
-    el("h1", {}, `Files of ${place.task}`),
+    el("h1", {}, `Files of ${target.task}`),
     el("p", { class: "faint" }, `on agent ${agent.hostname}, in ${found.folder}`),
     el(
       "p",
       {},
       ...(last === undefined
         ? ["sandbox"]
-        : [el("a", { href: linkTo(place, "") }, "sandbox"), ...trail, ` / ${last}`]),
+        : [el("a", { href: linkTo(target, "") }, "sandbox"), ...trail, ` / ${last}`]),
     ),
-    "files" in found ? folderView(place, found) : textView(agent, place, found),
+    "files" in found ? folderView(target, found) : textView(agent, target, found),
   );
 }
 
-/** @param {Place} place @param {Folder} folder */
-function folderView(place, { files }) {
+/** @param {FileTarget} target @param {Folder} folder */
+function folderView(target, { files }) {
   const rows = files.map(({ path, size, mode, mtime }) => {
     const name = path.slice(path.lastIndexOf("/") + 1);
     const isFolder = mode.startsWith("d");
-    const href = linkTo(place, `${place.path || "/"}${name}${isFolder ? "/" : ""}`);
+    const href = linkTo(target, `${target.path || "/"}${name}${isFolder ? "/" : ""}`);
     return [
       el("a", { href }, isFolder ? `${name}/` : name),
       isFolder ? "folder" : fileSize(size),
@@ -445,9 +452,9 @@ function folderView(place, { files }) {
   return table(["file", "size", "changed"], rows);
 }
 
-/** @param {Agent} agent @param {Place} place @param {Text} found */
-function textView(agent, place, { text, from, folder }) {
-  const download = `${agentUrl(agent)}/files/download?path=${encodeURIComponent(folder + place.path)}`;
+/** @param {Agent} agent @param {FileTarget} target @param {Text} found */
+function textView(agent, target, { text, from, folder }) {
+  const download = `${agentUrl(agent)}/files/download?path=${encodeURIComponent(folder + target.path)}`;
   return el(
     "div",
     {},
@@ -457,14 +464,14 @@ function textView(agent, place, { text, from, folder }) {
   );
 }
 
-/** Explains why an agent may be unreachable, and what to do. @param {Agent} agent @param {Place} place */
-function unreachableView(agent, place) {
+/** Explains why an agent may be unreachable, and what to do. @param {Agent} agent @param {FileTarget} target */
+function unreachableView(agent, target) {
   const url = agentUrl(agent);
   return el(
     "main",
     {},
     el("p", {}, el("a", { href: "#" }, "Back to the cluster")),
-    el("h1", {}, `Files of ${place.task}`),
+    el("h1", {}, `Files of ${target.task}`),
     el(
       "p",
       { class: "problem" },
@@ -512,15 +519,15 @@ function problemView(text) {
 async function view() {
   const { state, standby } = await fetchState();
   document.title = `Mesos ${state.version}${state.cluster ? `, ${state.cluster}` : ""}`;
-  const place = placeFrom(location.hash);
-  if (place === undefined) return overview(state, standby, Date.now());
-  const agent = state.slaves.find(({ id }) => id === place.agent);
-  if (agent === undefined) throw new Problem("This task's agent is gone, so its files are unavailable.");
+  const target = parseFragment(location.hash);
+  if (target === undefined) return overview(state, standby, Date.now());
+  const agent = state.slaves.find(({ id }) => id === target.agent);
+  if (agent === undefined) throw new RequestError("This task's agent is gone, so its files are unavailable.");
   try {
-    return filesView(agent, place, await fetchFiles(agent, place));
+    return filesView(agent, target, await fetchFiles(agent, target));
   } catch (error) {
-    if (!(error instanceof Problem) || error.message !== "no answer") throw error;
-    return unreachableView(agent, place);
+    if (!(error instanceof RequestError) || error.message !== "no answer") throw error;
+    return unreachableView(agent, target);
   }
 }
 
@@ -528,23 +535,24 @@ function start() {
   const page = /** @type {HTMLElement} */ (document.getElementById("page"));
   /** @type {number | undefined} */
   let timer;
-  let round = 0;
+  let latestDraw = 0;
   const draw = async () => {
-    const mine = ++round;
+    const thisDraw = ++latestDraw;
     clearTimeout(timer);
-    const began = Date.now();
-    const seen = await view().catch((error) =>
-      problemView(error instanceof Problem ? error.message : String(error)),
+    const startedAt = Date.now();
+    const content = await view().catch((error) =>
+      problemView(error instanceof RequestError ? error.message : String(error)),
     );
-    if (mine !== round) return; // The user has navigated away in the meantime.
+    if (thisDraw !== latestDraw) return; // The user has navigated away in the meantime.
     const before = page.querySelector("pre");
-    const follows = before === null || before.scrollTop + before.clientHeight >= before.scrollHeight - 5;
-    update(page, el("div", { id: "page" }, seen));
+    const atBottom = before === null || before.scrollTop + before.clientHeight >= before.scrollHeight - 5;
+    update(page, el("div", { id: "page" }, content));
     // Keep a log scrolled to its end, unless the user has scrolled up.
     const text = page.querySelector("pre");
-    if (text !== null && follows) text.scrollTop = text.scrollHeight;
+    if (text !== null && atBottom) text.scrollTop = text.scrollHeight;
     // Poll less often if the cluster is large and slow to respond.
-    if (login !== "refused") timer = window.setTimeout(draw, Math.max(REFRESH_MS, 5 * (Date.now() - began)));
+    if (login !== "refused")
+      timer = window.setTimeout(draw, Math.max(REFRESH_MS, 5 * (Date.now() - startedAt)));
   };
   window.addEventListener("hashchange", () => {
     page.replaceChildren(el("p", { role: "status" }, "Asking the agent …"));
@@ -562,7 +570,7 @@ function start() {
       .trim()
       .replace(/^https?:\/\//, "")
       .replace(/\/.*$/, "");
-    const key = keyOf(form.dataset.agent ?? "");
+    const key = storageKey(form.dataset.agent ?? "");
     if (address === "") sessionStorage.removeItem(key);
     else sessionStorage.setItem(key, address);
     void draw();
@@ -571,5 +579,15 @@ function start() {
 }
 
 if (typeof module === "object") {
-  module.exports = { addressOf, ago, fileSize, inWords, placeFrom, placeOf, safeLink, sandboxOf, tasksOf };
+  module.exports = {
+    addressOf,
+    ago,
+    fileSize,
+    formatResources,
+    parseFragment,
+    filesLink,
+    safeLink,
+    sandboxOf,
+    tasksOf,
+  };
 } else start();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { haproxyConfig } from "../../../images/load-balancer/bridge/haproxy-config";
-import { readObjections } from "../../../images/load-balancer/bridge/haproxy";
+import { parseConfigErrors } from "../../../images/load-balancer/bridge/haproxy";
 import { readState } from "../../../images/load-balancer/bridge/marathon-model";
 import { type Services, servicesOf } from "../../../images/load-balancer/bridge/services";
 import { readSettings } from "../../../images/load-balancer/bridge/settings";
@@ -210,7 +210,7 @@ describe("HAProxy bridge config generation", () => {
     assert.equal(config.ownerOf(at + 1)?.app, "/web");
     assert.equal(config.ownerOf(1), undefined);
     const haproxyOutput = `[NOTICE]   (7) : haproxy version is 2.6\n[ALERT]    (7) : config : parsing [/run/c.cfg:${at + 1}] : unknown keyword\n`;
-    assert.deepEqual(readObjections(haproxyOutput, "/run/c.cfg"), [
+    assert.deepEqual(parseConfigErrors(haproxyOutput, "/run/c.cfg"), [
       { line: at + 1, why: `config : parsing [/run/c.cfg:${at + 1}] : unknown keyword` },
     ]);
   });

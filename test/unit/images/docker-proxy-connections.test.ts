@@ -7,7 +7,7 @@ import { connect, createServer, type AddressInfo, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { buffer, text } from "node:stream/consumers";
-import { apiServer, type Changes } from "../../../images/docker-tasks/docker-proxy/api-server";
+import { apiServer, type ProxyHooks } from "../../../images/docker-tasks/docker-proxy/api-server";
 import { forward } from "../../../images/docker-tasks/docker-proxy/forward";
 
 /** Finds a free TCP port on loopback. */
@@ -31,7 +31,7 @@ describe("agent port forwarding", () => {
     const client = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
     client.end("hello");
     const answer = text(client);
-    open.aim({ host: "127.0.0.1", port: (task.address() as AddressInfo).port });
+    open.setTarget({ host: "127.0.0.1", port: (task.address() as AddressInfo).port });
     assert.equal(await answer, "heard hello");
     await assert.rejects(forward({ protocol: "tcp", address: "127.0.0.1", port }), { code: "EADDRINUSE" });
     open.close();
@@ -49,7 +49,7 @@ describe("agent port forwarding", () => {
     await once(task, "listening");
     const port = await freePort();
     const open = await forward({ protocol: "udp", address: "127.0.0.1", port });
-    open.aim({ host: "127.0.0.1", port: task.address().port });
+    open.setTarget({ host: "127.0.0.1", port: task.address().port });
     const clients = ["one", "two"].map(async (word) => {
       const client = createSocket("udp4");
       client.send(word, port, "127.0.0.1");
@@ -69,7 +69,7 @@ describe("Docker proxy API server", () => {
   let proxy: Server;
   let seen: string[];
   let refusal: string | undefined;
-  const changes: Changes = {
+  const hooks: ProxyHooks = {
     agent: "a",
     oldestApi: "1.44",
     newestApi: "1.52",
@@ -78,9 +78,9 @@ describe("Docker proxy API server", () => {
       seen.push(`before ${container}`);
       return refusal === undefined ? Promise.resolve() : Promise.reject(new Error(refusal));
     },
-    notStarted: (container) => seen.push(`not ${container}`),
-    inspected: (body) => `${body} as asked`,
-    imageInspected: (body) => `${body} left out`,
+    onStartFailed: (container) => seen.push(`not ${container}`),
+    rewriteContainer: (body) => `${body} as asked`,
+    rewriteImage: (body) => `${body} left out`,
   };
 
   beforeEach(async () => {
@@ -103,7 +103,7 @@ describe("Docker proxy API server", () => {
     });
     engine = http.listen(path.join(folder, "engine"));
     await once(engine, "listening");
-    proxy = apiServer(path.join(folder, "engine"), changes).listen(path.join(folder, "proxy"));
+    proxy = apiServer(path.join(folder, "engine"), hooks).listen(path.join(folder, "proxy"));
     await once(proxy, "listening");
   });
   afterEach(() => {

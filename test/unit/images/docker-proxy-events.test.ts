@@ -68,12 +68,12 @@ describe("the Docker proxy on a busy engine", function () {
     const client = new Engine(path.join(settings.folder, "docker.sock"));
     const emit = (Action: string, ID: string): boolean =>
       stream.write(`${JSON.stringify({ Action, Actor: { ID, Attributes: { [agentLabel]: "agent" } } })}\n`);
-    await client.ask("POST", "/containers/first/start");
-    await assert.rejects(client.ask("POST", "/containers/second/start"), /port is already allocated/);
+    await client.request("POST", "/containers/first/start");
+    await assert.rejects(client.request("POST", "/containers/second/start"), /port is already allocated/);
 
     emit("start", "stalled");
     emit("die", "first");
-    await client.ask("POST", "/containers/second/start");
+    await client.request("POST", "/containers/second/start");
     assert.ok(requests.includes("POST /containers/second/start"));
   });
 

@@ -1,15 +1,23 @@
 import assert from "node:assert/strict";
 import type { Container, CreateRequest } from "../../../images/docker-tasks/docker-proxy/engine-types";
-import { wholeContainer, wholeImage } from "../../../images/docker-tasks/docker-proxy/older-answers";
 import {
-  asLast,
+  withLegacyContainerFields,
+  withLegacyImageFields,
+} from "../../../images/docker-tasks/docker-proxy/older-answers";
+import {
+  withConnectionClose,
   atLeastApi,
   atMostApi,
   kindOf,
   onlyTasksOf,
 } from "../../../images/docker-tasks/docker-proxy/request-head";
 import type { ProxySettings } from "../../../images/docker-tasks/docker-proxy/settings";
-import { asAsked, orphansOf, portsOf, taskRequest } from "../../../images/docker-tasks/docker-proxy/tasks";
+import {
+  asRequested,
+  orphansOf,
+  portsOf,
+  taskRequest,
+} from "../../../images/docker-tasks/docker-proxy/tasks";
 
 const settings: ProxySettings = {
   agent: "c-agent-1",
@@ -97,7 +105,12 @@ describe("Docker proxy task rewriting", () => {
       "53/udp": [{ HostIp: "10.0.0.1", HostPort: "" }],
     });
     assert.deepEqual(
-      portsOf(task).map(({ protocol, address, port, of }) => [protocol, address, port, of]),
+      portsOf(task).map(({ protocol, address, port, containerPort }) => [
+        protocol,
+        address,
+        port,
+        containerPort,
+      ]),
       [
         ["tcp", "0.0.0.0", 31000, "80/tcp"],
         ["tcp", "0.0.0.0", 31001, "80/tcp"],
@@ -130,10 +143,10 @@ describe("Docker proxy task rewriting", () => {
 
   it("shows the originally requested network settings when a task is inspected", () => {
     const host = createdContainer(taskRequest({ HostConfig: { NetworkMode: "host" } }, settings).request);
-    const { HostConfig, NetworkSettings } = asAsked(host, settings);
+    const { HostConfig, NetworkSettings } = asRequested(host, settings);
     assert.equal(HostConfig.NetworkMode, "host");
     assert.equal(NetworkSettings.Networks?.host?.IPAddress, "");
-    const published = asAsked(
+    const published = asRequested(
       createdContainer(bridge({ PortBindings: { "80/tcp": [{ HostPort: "31000" }] } })),
       settings,
     );
@@ -142,7 +155,7 @@ describe("Docker proxy task rewriting", () => {
     });
     assert.equal(published.NetworkSettings.Networks?.bridge?.IPAddress, "172.17.0.2");
     const other = createdContainer({});
-    assert.equal(asAsked(other, settings), other);
+    assert.equal(asRequested(other, settings), other);
   });
 });
 
@@ -168,14 +181,14 @@ describe("Docker proxy inspect response rewriting", () => {
     const config = { Cmd: ["sh"], Entrypoint: null, Env: null };
     for (const [engine, image] of Object.entries(answers)) {
       const ContainerConfig = engine === "Engine 20.10" ? answers[engine].ContainerConfig : config;
-      assert.deepEqual(wholeImage(image), { Config: config, ContainerConfig }, engine);
+      assert.deepEqual(withLegacyImageFields(image), { Config: config, ContainerConfig }, engine);
     }
     const nothing = { Cmd: null, Entrypoint: null, Env: null };
-    assert.deepEqual(wholeImage({ Config: null }), { Config: nothing, ContainerConfig: nothing });
+    assert.deepEqual(withLegacyImageFields({ Config: null }), { Config: nothing, ContainerConfig: nothing });
   });
 
   it("fills in a container's IP address on the default network", () => {
-    const settings = (container: Container): unknown => wholeContainer(container).NetworkSettings;
+    const settings = (container: Container): unknown => withLegacyContainerFields(container).NetworkSettings;
     const reported = createdContainer({}).NetworkSettings;
     assert.deepEqual(settings(createdContainer({})), {
       ...reported,
@@ -244,7 +257,10 @@ describe("Docker proxy request handling", () => {
 
   it('adds "Connection: close", so that the proxy sees every request', () => {
     const head = "GET /_ping HTTP/1.1\r\nHost: docker\r\nConnection: keep-alive\r\n\r\n";
-    assert.equal(asLast(head), "GET /_ping HTTP/1.1\r\nConnection: close\r\nHost: docker\r\n\r\n");
+    assert.equal(
+      withConnectionClose(head),
+      "GET /_ping HTTP/1.1\r\nConnection: close\r\nHost: docker\r\n\r\n",
+    );
   });
 
   it("filters container lists to the agent's own tasks", () => {

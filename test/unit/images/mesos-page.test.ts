@@ -8,18 +8,18 @@ import { packageRoot } from "../../../automation/system/paths";
 
 const folder = path.resolve(packageRoot, "images/mesos/page");
 
-type Place = Readonly<Record<string, string>>;
+type FileTarget = Readonly<Record<string, string>>;
 
 /** The functions in page.js that can run without a browser. */
 const page = createRequire(__filename)(path.join(folder, "page.js")) as {
   addressOf(pid: string): string;
   ago(seconds: number | undefined, now: number): string;
   fileSize(bytes: number): string;
-  inWords(resources: object): string;
-  placeFrom(hash: string): Place | undefined;
-  placeOf(task: object): string;
+  formatResources(resources: object): string;
+  parseFragment(hash: string): FileTarget | undefined;
+  filesLink(task: object): string;
   safeLink(url: string | undefined): string | undefined;
-  sandboxOf(state: object, place: Place | undefined): string | undefined;
+  sandboxOf(state: object, target: FileTarget | undefined): string | undefined;
   tasksOf(state: object): { running: { id: string }[]; ended: { id: string }[] };
 };
 
@@ -94,24 +94,24 @@ describe("master web UI", () => {
       ],
       completed_frameworks: [{ id: "F", executors: [], completed_executors: executors }],
     };
-    const command = page.placeFrom(page.placeOf(task("a&b=c#/é", 1)));
+    const command = page.parseFragment(page.filesLink(task("a&b=c#/é", 1)));
     assert.equal(page.sandboxOf(agent, command), "/runs/1");
     const container = { value: "C", parent: { value: "P" } };
     const grouped = task("t", 1, {
       executor_id: "a&b=c#/é",
       statuses: [{ state: "TASK_RUNNING", timestamp: 1, container_status: { container_id: container } }],
     });
-    assert.equal(page.sandboxOf(agent, page.placeFrom(page.placeOf(grouped))), "/runs/1/containers/C");
-    assert.equal(page.sandboxOf(agent, page.placeFrom(page.placeOf(task("gone", 1)))), undefined);
-    assert.equal(page.placeFrom("#"), undefined);
+    assert.equal(page.sandboxOf(agent, page.parseFragment(page.filesLink(grouped))), "/runs/1/containers/C");
+    assert.equal(page.sandboxOf(agent, page.parseFragment(page.filesLink(task("gone", 1)))), undefined);
+    assert.equal(page.parseFragment("#"), undefined);
   });
 
   it("formats resources and sizes in a human-readable form", () => {
     assert.equal(
-      page.inWords({ disk: 10, ports: "[1-2]", mem: 2048, cpus: 0.1 + 0.2 }),
+      page.formatResources({ disk: 10, ports: "[1-2]", mem: 2048, cpus: 0.1 + 0.2 }),
       "0.3 cpus, 2 GB mem, 10 MB disk",
     );
-    assert.equal(page.inWords({ cpus: 0, mem: 0 }), "none");
+    assert.equal(page.formatResources({ cpus: 0, mem: 0 }), "none");
     assert.deepEqual(
       [999, 18_920, 5e9].map((bytes) => page.fileSize(bytes)),
       ["999 bytes", "18.92 kB", "5 GB"],

@@ -49,9 +49,9 @@ def _curl(url: str, target: Path, success: str, stall_seconds: float | None) -> 
     # As in Mesos, do not truncate the file if an earlier URI was saved under the same name.
     with os.fdopen(os.open(target, os.O_CREAT | os.O_WRONLY, 0o644), "wb") as file:
         curl = subprocess.run(command, input=config.encode(), stdout=file, stderr=subprocess.PIPE, check=False)
-    complaint, _, code = curl.stderr.decode(errors="replace").rpartition("\n")
+    error_message, _, code = curl.stderr.decode(errors="replace").rpartition("\n")
     if curl.returncode != 0:
-        raise FetchError(complaint or f"curl exited with status {curl.returncode}")
+        raise FetchError(error_message or f"curl exited with status {curl.returncode}")
     if code != success:
         raise FetchError(f"the server answered {code}")
 

@@ -10,26 +10,26 @@ from unittest.mock import Mock
 
 sys.path.insert(0, str(Path(__file__).parent.parent))
 
-from mesos_tasks.agent import Answer
+from mesos_tasks.agent import Response
 from mesos_tasks.containers import Containers
 
 
-def is_settled(answer: Answer) -> bool:
-    return Containers(Mock(call=Mock(return_value=answer))).signal({"value": "c"}, signal.SIGTERM)
+def is_settled(response: Response) -> bool:
+    return Containers(Mock(call=Mock(return_value=response))).signal({"value": "c"}, signal.SIGTERM)
 
 
 class SignalTest(unittest.TestCase):
     def test_retries_while_the_agent_is_starting(self) -> None:
-        self.assertFalse(is_settled(Answer(404, "")))
-        self.assertFalse(is_settled(Answer(503, "Agent has not finished recovery")))
+        self.assertFalse(is_settled(Response(404, "")))
+        self.assertFalse(is_settled(Response(503, "Agent has not finished recovery")))
 
     def test_does_not_retry_if_the_container_is_gone(self) -> None:
-        self.assertTrue(is_settled(Answer(404, "Container 'c' cannot be found (or is already killed)")))
+        self.assertTrue(is_settled(Response(404, "Container 'c' cannot be found (or is already killed)")))
 
 
 class LaunchTest(unittest.TestCase):
     def test_sets_no_timeout_because_the_agent_may_be_pulling_an_image(self) -> None:
-        call = Mock(return_value=Answer(200, ""))
+        call = Mock(return_value=Response(200, ""))
         Containers(Mock(call=call)).launch({"value": "c"}, {})
         _api, _request, timeout = call.call_args.args
         self.assertIsNone(timeout)

@@ -13,7 +13,7 @@ from mesos_tasks.docker_client import Container
 from mesos_tasks.docker_executor import DockerTask
 from mesos_tasks.docker_options import AgentOptions
 from mesos_tasks.releases import Release
-from mesos_tasks.reports import Stop
+from mesos_tasks.reports import StopReason
 
 INFO = {
     "task_id": {"value": "task"},
@@ -25,7 +25,7 @@ INFO = {
 
 class DockerTaskTest(unittest.TestCase):
     def test_reports_success_if_the_container_exited_before_a_kill_request(self) -> None:
-        for cause in (Stop.KILLED, Stop.TOO_LONG):
+        for cause in (StopReason.KILLED, StopReason.TIMED_OUT):
             with self.subTest(cause=cause):
                 loop, subscription = Mock(), Mock()
                 options = AgentOptions("mesos-1", "/sandbox", "/mnt/mesos/sandbox", {})

@@ -10,35 +10,35 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.docker_executor import network_details
-from mesos_tasks.group_executor import group_task_ending
+from mesos_tasks.group_executor import group_task_final_status
 from mesos_tasks.releases import Release
-from mesos_tasks.reports import Stop, ending
+from mesos_tasks.reports import StopReason, final_status
 
-DUMPED = 0x80
+CORE_DUMPED = 0x80
 
 
 class FinalStatusTest(unittest.TestCase):
     def test_uses_the_same_exit_messages_as_mesos(self) -> None:
-        for status, words in (
+        for status, message in (
             (0, "Command exited with status 0"),
             (3 << 8, "Command exited with status 3"),
             (signal.SIGTERM, "Command terminated with signal Terminated"),
-            (signal.SIGSEGV | DUMPED, "Command terminated with signal Segmentation fault (core dumped)"),
+            (signal.SIGSEGV | CORE_DUMPED, "Command terminated with signal Segmentation fault (core dumped)"),
         ):
             with self.subTest(status=status):
-                self.assertEqual(ending(status, None)["message"], words)
+                self.assertEqual(final_status(status, None)["message"], message)
 
     def test_uses_the_reason_reported_by_the_agent_for_a_task_in_a_group(self) -> None:
         memory = {"state": "TASK_FAILED", "reason": "REASON_CONTAINER_LIMITATION_MEMORY", "message": "Too much"}
         self.assertEqual(
-            group_task_ending({"exit_status": 9, **memory}, None),
+            group_task_final_status({"exit_status": 9, **memory}, None),
             {**memory, "message": "Command terminated with signal Killed: Too much"},
         )
 
     def test_reports_a_final_state_even_if_the_exit_status_is_unknown(self) -> None:
-        self.assertEqual(group_task_ending(None, Stop.KILLED), {"state": "TASK_KILLED"})
-        self.assertEqual(group_task_ending(None, None)["state"], "TASK_FAILED")
-        self.assertEqual(group_task_ending({}, Stop.KILLED)["state"], "TASK_FAILED")
+        self.assertEqual(group_task_final_status(None, StopReason.KILLED), {"state": "TASK_KILLED"})
+        self.assertEqual(group_task_final_status(None, None)["state"], "TASK_FAILED")
+        self.assertEqual(group_task_final_status({}, StopReason.KILLED)["state"], "TASK_FAILED")
 
 
 class NetworkDetailsTest(unittest.TestCase):
@@ -48,8 +48,8 @@ class NetworkDetailsTest(unittest.TestCase):
     )
 
     def test_adds_the_addresses_to_the_network_info_that_the_task_requested(self) -> None:
-        asked = {"name": "web", "ip_addresses": [{"ip_address": "10.0.0.1"}]}
-        details = network_details([*self.ADDRESSES], {"network_infos": [asked]}, Release("1.11.0"))
+        requested = {"name": "web", "ip_addresses": [{"ip_address": "10.0.0.1"}]}
+        details = network_details([*self.ADDRESSES], {"network_infos": [requested]}, Release("1.11.0"))
         infos = [{"name": "web", "ip_addresses": [*self.ADDRESSES]}]
         self.assertEqual(details, {"container_status": {"network_infos": infos}})
 

@@ -11,7 +11,7 @@ sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.loop import Action, Timer
 from mesos_tasks.releases import Release
-from mesos_tasks.reports import Stop
+from mesos_tasks.reports import StopReason
 from mesos_tasks.task import Task
 
 
@@ -46,10 +46,10 @@ class StubbornTask(Task):
         self.killed_at: list[float] = []
         self.running(mock.Mock())
 
-    def _ask_to_end(self, grace_seconds: float) -> None:
+    def _terminate(self, grace_seconds: float) -> None:
         pass
 
-    def _force_to_end(self) -> None:
+    def _kill(self) -> None:
         self.killed_at.append(self._clock.now)
 
 
@@ -61,7 +61,7 @@ class KillTimeTest(unittest.TestCase):
             task = StubbornTask(clock)
             for at, grace in requests:
                 clock.advance_to(at)
-                task.end(Stop.KILLED, grace)
+                task.end(StopReason.KILLED, grace)
             clock.advance_to(1000)
         return task.killed_at
 
