@@ -38,7 +38,7 @@ const taskSchema = z.object({
 export type MarathonApp = z.infer<typeof appSchema>;
 export type MarathonTask = z.infer<typeof taskSchema>;
 
-/** An entry that could not be parsed, and the app that it belongs to. */
+/** An app or task that could not be parsed. */
 export interface Unreadable {
   readonly id: string;
   readonly why: string;
@@ -52,7 +52,7 @@ export interface MarathonState {
 }
 
 /**
- * Parses the responses of `/v2/apps` and `/v2/tasks`. A malformed entry affects only the app it belongs to.
+ * Parses the responses of `/v2/apps` and `/v2/tasks`. A malformed app or task does not affect the others.
  * @throws Error if a response does not contain the expected list
  */
 export function readState(apps: unknown, tasks: unknown): MarathonState {

@@ -143,11 +143,17 @@ describe("HAProxy bridge service discovery", () => {
   });
 
   it("rejects malformed apps and tasks but still serves the valid ones", () => {
-    const { services, refused } = discover([{ id: "/odd", ports: "many" }, 7 as never, app("/web", {})], []);
-    assert.equal(services.length, 1);
+    const { services, refused } = discover(
+      [{ id: "/odd", ports: "many" }, 7 as never, app("/web", {})],
+      [task({ app: "/web", id: "web.odd", port: -1 }), task({ app: "/web" })],
+    );
+    assert.deepEqual(
+      services.map(({ servers }) => servers.length),
+      [1],
+    );
     assert.deepEqual(
       refused.map(({ app: id }) => id),
-      ["/odd", "(without an id)"],
+      ["/odd", "(without an id)", "web.odd"],
     );
     assert.throws(() => readState({ message: "no leader" }, { tasks: [] }), /no list of apps/);
   });
