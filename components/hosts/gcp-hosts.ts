@@ -152,9 +152,9 @@ export class GcpHosts extends pulumi.ComponentResource {
       until: made.creationTimestamp.apply((at) =>
         new Date(Date.parse(at) + machine.ttl * 1000).toISOString(),
       ),
-      // Point `deletedWith` at `prepared` rather than at the machine. When a machine is replaced, Pulumi ignores a
-      // `deletedWith` that names the machine itself, and deletes the old machine's resources one by one in arbitrary
-      // order. It does honour the option for `prepared`, which is replaced along with the machine.
+      // Pulumi ignores `deletedWith` if it points at a machine that is being replaced, and deletes that machine's
+      // resources one by one in arbitrary order. To avoid this, point it at `prepared`, the command that waits for the
+      // machine's setup and is replaced along with it.
       onMachine: { deletedWith: prepared, replaceWith: [made] },
       prepared,
     };

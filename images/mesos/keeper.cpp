@@ -4,8 +4,8 @@
 //   mesos-keeper PROGRAM [FLAG...]
 //       runs the program, and exits when it does
 //   mesos-keeper --use LIBRARY PROGRAM [FLAG...]
-//       called by docker exec: switches to this program, with the library in
-//       the folder LIBRARY (empty for the image's own)
+//       run through docker exec: switches to PROGRAM, which loads Mesos from
+//       the folder LIBRARY (pass an empty string to use the image's release)
 //   mesos-keeper --shown
 //       prints the current --use arguments, each terminated by a NUL byte, or
 //       nothing if the container still runs its original command

@@ -206,7 +206,7 @@ describe("a Docker task with a containerised executor @long", () => {
   });
 });
 
-/** Sends a request to a virtual host. Returns the body of a 200 response, and otherwise undefined. */
+/** Sends a request to a virtual host. Returns the body if the status is 200, or undefined otherwise. */
 function answer(host: string, port: string, virtual: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const options = { host, port, headers: { Host: virtual }, signal: AbortSignal.timeout(5_000) };

@@ -15,7 +15,7 @@ const { run } = require("../../launch/run");
 /** @type {Fault[]} */
 const all = JSON.parse(fs.readFileSync(path.join(__dirname, "faults.json"), "utf8"));
 
-/** Copies the working tree's files that git does not ignore, and links node_modules. @param {string} copy */
+/** Copies the working tree, except for git-ignored files, and links node_modules. @param {string} copy */
 function copyTree(copy) {
   const listed = execFileSync("git", ["ls-files", "-co", "--exclude-standard", "-z"], { cwd: root });
   for (const name of listed.toString().split("\0").filter(Boolean)) {

@@ -58,7 +58,7 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
   const rig = new Rig();
   const now = ["--yes", "--skip-preview"];
 
-  it(`does not replace a machine that was created by release 0.1 (${release})`, async () => {
+  it(`keeps a machine that was created by mesos-matrix ${release}`, async () => {
     const [ann, bob] = [rig.user(), rig.user()];
     const [asAnn, asBob] = [await project(ann), await project(bob)];
     // Adapt the machine image to release 0.1, which fails if Debian backports are enabled and always runs

@@ -152,7 +152,7 @@ describe("Mesos flag planning", () => {
     assert.equal(flagsOf("agent", { agents: { env: { MESOS_ISOLATION: "x" } } }).isolation, undefined);
   });
 
-  it("picks the right name for the Mesos version if a flag is set under its old and new names", () => {
+  it("uses the flag name that the Mesos version supports if both the old and new names are set", () => {
     const common = { slave_ping_timeout: "2secs", agent_ping_timeout: "2secs" };
     const pings = (version: string): string[] =>
       Object.keys(flagsOf("master", { version, common })).filter((name) => name.includes("ping_timeout"));
