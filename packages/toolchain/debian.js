@@ -16,6 +16,9 @@ function debianVersion() {
   return release.match(/^VERSION_ID="?(\d+)/m)?.[1] ?? "";
 }
 
+/** Whether the set-up installs packages itself, rather than printing the command. */
+const canInstall = () => isRoot() && debianVersion() !== undefined;
+
 let updated = false;
 /**
  * The most recent package installation. Each installation waits for the previous one, because setup steps run in
@@ -37,7 +40,7 @@ function install(packages, what) {
 
 /** @param {string[]} packages @param {string} what */
 async function installNow(packages, what) {
-  if (!isRoot() || debianVersion() === undefined) {
+  if (!canInstall()) {
     throw new Precondition(`${what}. The set-up installs packages only on Debian and as root.`, [
       "sudo apt-get update",
       `sudo apt-get install --no-install-recommends ${packages.join(" ")}   # or your system's equivalent`,
@@ -81,4 +84,4 @@ async function bootstrap(suite, folder) {
   fs.rmSync(path.join(folder, "var/cache/apt/archives"), { recursive: true, force: true });
 }
 
-module.exports = { bootstrap, install, isRoot, debianVersion, minimalSystem };
+module.exports = { bootstrap, canInstall, install, isRoot, debianVersion, minimalSystem };

@@ -34,7 +34,7 @@ async function installTestTools(say) {
   const missing = missingPackages();
   if (missing.length > 0) {
     say(`installing ${missing.join(", ")}`);
-    if (debian.isRoot() && debian.debianVersion() !== undefined) disableServices(missing, say);
+    if (debian.canInstall()) disableServices(missing, say);
     await debian.install(missing, `the tests need ${missing.join(", ")}`);
   }
   say("ruff and mypy, which check our Python");
