@@ -1,5 +1,5 @@
-import { setTimeout as pause } from "node:timers/promises";
 import { docker } from "../../engine/docker";
+import { until } from "./until";
 
 /** The parts of a master's state that tests use. */
 export interface MasterState {
@@ -36,19 +36,13 @@ export async function leadingState(
   return undefined;
 }
 
-/** Polls until there is a result, for at most `seconds`. */
-export async function eventually<T>(
+/** Like `until`, but polls less often, because the probe usually queries Docker or Mesos. */
+export function eventually<T>(
   what: string,
   seconds: number,
   probe: () => Promise<T | undefined>,
 ): Promise<T> {
-  const deadline = Date.now() + seconds * 1000;
-  for (;;) {
-    const found = await probe();
-    if (found !== undefined) return found;
-    if (Date.now() > deadline) throw new Error(`timed out after ${seconds} s waiting for: ${what}`);
-    await pause(200);
-  }
+  return until(what, probe, seconds, 200);
 }
 
 async function getJson(url: string): Promise<unknown> {

@@ -9,16 +9,7 @@ import * as path from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { apiServer, type ProxyHooks } from "../../../images/docker-tasks/docker-proxy/api-server";
 import { forward } from "../../../images/docker-tasks/docker-proxy/forward";
-
-/** Finds a free TCP port on loopback. */
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, "close");
-  return port;
-}
+import { freePort } from "../../integration/free-port";
 
 describe("agent port forwarding", () => {
   it("forwards TCP connections once the task's address is known", async () => {
