@@ -209,9 +209,15 @@ export function addClusterCommands(root: Command, act: Act): void {
   root
     .command("gc")
     .description("remove expired clusters, and what crashed runs left behind; nothing else")
+    .argument("[names...]", "only these clusters (default: all, and temporary folders)")
+    .option("--run <id>", "only the clusters of this run")
     .option("--dry-run", "only show what would be removed, and why the rest stays")
     .addOption(json)
-    .action((options: GcCommandOptions) => act(async (i) => (await import("./gc.js")).gcCommand(options, i)));
+    .action((names: string[], options: GcCommandOptions, gc: Command) => {
+      if (names.length > 0 && options.run !== undefined)
+        gc.error("error: give either names or --run, not both");
+      return act(async (i) => (await import("./gc.js")).gcCommand(names.map(checkedName), options, i));
+    });
   root
     .command("ls")
     .description("list the clusters on this machine")

@@ -9,6 +9,8 @@ import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
 
 export interface GcCommandOptions {
+  /** Only consider the clusters of the run with this id. */
+  readonly run?: string;
   readonly dryRun?: boolean;
   readonly json?: boolean;
 }
@@ -33,16 +35,27 @@ interface Outcome {
  * stacks and local records. It also removes the temporary folders of dead processes, and undoes any faults that a
  * killed drill left in the remaining clusters. It only removes resources that it can identify as created by
  * mesos-matrix.
+ * @param names if not empty, only these clusters are considered
  */
-export async function gcCommand(options: GcCommandOptions, interruption: Interruption): Promise<number> {
+export async function gcCommand(
+  names: readonly string[],
+  options: GcCommandOptions,
+  interruption: Interruption,
+): Promise<number> {
   const done: Outcome[] = [];
   const tell = (outcome: Outcome): void => {
     done.push(outcome);
     if (options.json !== true) print(`${outcome.name}: ${outcome.outcome}: ${outcome.why}\n`);
   };
   const dry = options.dryRun === true;
+  const everything = names.length === 0 && options.run === undefined;
+  const selected = (await inventory()).filter(
+    ({ name, run }) => everything || names.includes(name) || run === options.run,
+  );
+  for (const name of names)
+    if (!selected.some((cluster) => cluster.name === name)) say(`there is no cluster ${name}`);
   // Remove machine pools first, because deleting a machine also removes the clusters on it.
-  const clusters = (await inventory()).sort((a, b) => Number(b.pool) - Number(a.pool));
+  const clusters = selected.sort((a, b) => Number(b.pool) - Number(a.pool));
   for (const cluster of clusters) {
     if (interruption.signal.aborted) return 130;
     const { remove: garbage, why } = judgeGarbage(cluster, new Date());
@@ -56,7 +69,7 @@ export async function gcCommand(options: GcCommandOptions, interruption: Interru
       tell({ kind: "cluster", name, outcome: gone ? "removed" : "could not be removed", why });
     }
   }
-  for (const name of abandonedTempFolders()) {
+  for (const name of everything ? abandonedTempFolders() : []) {
     const why = "the process that created it is dead";
     if (!dry) removeTempFolder(name);
     tell({ kind: "folder", name, outcome: dry ? "would be removed" : "removed", why });
