@@ -14,8 +14,8 @@ import { withResourceFiles } from "./fields/resource-files";
 import { withAppFiles } from "./services/app-files";
 import { parseCluster, stemOf } from "./cluster-file";
 import type { ClusterOverrides } from "./cluster-file";
-import { locatorFor, locatedMounts, locatedValues, withLocatedFiles } from "./files-beside";
-import { testMounts, withMountedPaths, type MountedPath } from "./mounted-paths";
+import { type Locate, locatorFor, locatedMounts, locatedValues, withLocatedFiles } from "./files-beside";
+import { testMounts, withMountedPaths, type MountedPath, type PathInspector } from "./mounted-paths";
 import { parseMatrix } from "./matrix";
 import { nearest } from "./problems/nearest";
 import { ConfigError } from "./problems/problem";
@@ -49,12 +49,13 @@ export interface StackFile extends Omit<StackOptions, "key"> {
 
 /** Reads and validates a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function loadMatrixFile(path: string): MatrixSpec {
-  return matrixOf(readText(path), path, path);
+  return matrixWithFiles(parseMatrix(readText(path), path), diskFiles(path), path);
 }
 
 /** Reads and validates a `kind: Cluster` file. Throws a ConfigError that lists every problem. */
 export function loadClusterFile(path: string, overrides?: ClusterOverrides): ClusterSpec {
-  return withFiles(parseCluster(readText(path), path, { defaultName: stemOf(path), overrides }), path);
+  const spec = parseCluster(readText(path), path, { defaultName: stemOf(path), overrides });
+  return withFiles(spec, diskFiles(path), path);
 }
 
 /** A parsed config file, which describes either a cluster or a matrix. */
@@ -75,19 +76,42 @@ export function loadAnyFile(path: string): AnyFile {
  * @param shown the file's name in messages; defaults to the path
  */
 export function parseAny(text: string, path: string, shown = path): AnyFile {
+  return withNamedFiles(parseWithoutFiles(text, path, shown), diskFiles(path), path);
+}
+
+/**
+ * Parses a config without opening the files that it names.
+ * @param decrypted the values of a stack's secrets, as in `StackOptions`
+ */
+export function parseWithoutFiles(text: string, path: string, shown = path, decrypted?: unknown): AnyFile {
   const stack = stackOf(path);
   if (stack !== undefined) {
-    const cluster = withFiles(parseStackConfig(text, shown, { key: stackKey, name: stack }), path);
+    const cluster = parseStackConfig(text, shown, { key: stackKey, name: stack, decrypted });
     return { kind: "Cluster", cluster };
   }
-  const { value } = readSource(text, shown, (other) => parseAny(other, path, shown));
-  if (isCluster(value)) {
-    return {
-      kind: "Cluster",
-      cluster: withFiles(parseCluster(text, shown, { defaultName: stemOf(path) }), path),
-    };
-  }
-  return { kind: "Matrix", matrix: matrixOf(text, shown, path) };
+  const { value } = readSource(text, shown, (other) => parseWithoutFiles(other, path, shown));
+  return isCluster(value)
+    ? { kind: "Cluster", cluster: parseCluster(text, shown, { defaultName: stemOf(path) }) }
+    : { kind: "Matrix", matrix: parseMatrix(text, shown) };
+}
+
+/** Access to the files that a config names, which may be on disk or in a git revision. */
+export interface Files {
+  readonly locate: Locate;
+  readonly read: (path: string) => string;
+  readonly inspect: PathInspector;
+}
+
+/** Accesses the files on disk. Relative paths are first looked up in the config file's folder. */
+export function diskFiles(config: string): Files {
+  return { locate: locatorFor(dirname(config), existsSync), read: readText, inspect: inspectPath };
+}
+
+/** Resolves the paths in a config, and inlines its app and resource files. */
+export function withNamedFiles(config: AnyFile, files: Files, shown: string): AnyFile {
+  return config.kind === "Cluster"
+    ? { kind: "Cluster", cluster: withFiles(config.cluster, files, shown) }
+    : { kind: "Matrix", matrix: matrixWithFiles(config.matrix, files, shown) };
 }
 
 /** Whether a file describes a single cluster. If `kind` is missing or invalid, infers this from the top-level keys. */
@@ -137,7 +161,8 @@ export function defaultCluster(
 
 /** Reads and validates the cluster in a stack's config. Throws a ConfigError that lists every problem. */
 export function loadStackConfig({ file, projectKey, ...options }: StackFile): ClusterSpec {
-  return withFiles(parseStackConfig(readText(file), file, { ...options, key: projectKey }), file);
+  const spec = parseStackConfig(readText(file), file, { ...options, key: projectKey });
+  return withFiles(spec, diskFiles(file), file);
 }
 
 /**
@@ -145,15 +170,12 @@ export function loadStackConfig({ file, projectKey, ...options }: StackFile): Cl
  * directory. Throws a ConfigError if the settings are invalid.
  */
 export function loadSettings(settings: Settings): ClusterSpec {
-  return withFiles(parseSettings(settings), "settings", settings.shown);
+  return withFiles(parseSettings(settings), diskFiles("settings"), settings.shown);
 }
 
-/**
- * Resolves paths and inlines app and resource files. Relative paths are first looked up in the config file's folder.
- */
-function withFiles(spec: ClusterSpec, config: string, shown = config): ClusterSpec {
-  const located = withLocatedFiles(spec, locatorFor(dirname(config), existsSync));
-  return withMountedPaths(withResourceFiles(withAppFiles(located, readText), readText), shown, inspectPath);
+function withFiles(spec: ClusterSpec, { locate, read, inspect }: Files, shown: string): ClusterSpec {
+  const located = withLocatedFiles(spec, locate);
+  return withMountedPaths(withResourceFiles(withAppFiles(located, read), read), shown, inspect);
 }
 
 /** Inspects a local path. Returns undefined if it is missing or inaccessible. */
@@ -167,19 +189,22 @@ export function inspectPath(path: string): MountedPath | undefined {
   }
 }
 
-function matrixOf(text: string, shown: string, path: string): MatrixSpec {
-  const matrix = parseMatrix(text, shown);
-  const locate = locatorFor(dirname(path), existsSync);
+function matrixWithFiles(matrix: MatrixSpec, files: Files, shown: string): MatrixSpec {
+  const { locate, inspect } = files;
   const env = locatedValues(matrix.test.env, locate);
   const { mounts } = matrix.test;
   const seen =
-    mounts === undefined ? {} : { mounts: testMounts(locatedMounts(mounts, locate), path, inspectPath) };
-  const cells = matrix.cells.map((cell) => ({ ...cell, cluster: withFiles(cell.cluster, path) }));
+    mounts === undefined ? {} : { mounts: testMounts(locatedMounts(mounts, locate), shown, inspect) };
+  const cells = matrix.cells.map((cell) => ({ ...cell, cluster: withFiles(cell.cluster, files, shown) }));
   return { ...matrix, cells, test: { ...matrix.test, env, ...seen } };
 }
 
 function readText(file: string): string {
-  const bytes = readBytes(file);
+  return decodeText(readBytes(file), file);
+}
+
+/** Decodes a user's file. Throws ConfigError if it is not UTF-8. */
+export function decodeText(bytes: Uint8Array, file: string): string {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {
