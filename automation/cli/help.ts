@@ -14,6 +14,7 @@ const groups: Readonly<
   },
   "One cluster:": {
     up: ["start a cluster, and wait until it is ready", "up --mesos 1.11.0 --name try"],
+    lend: ["hold a cluster for a test's fixture, until the test ends", "lend cluster.yaml --reuse"],
     upgrade: ["change the version of Mesos while tasks run", "upgrade try --to 1.11.0 --plan"],
     env: ["print the variables that a test needs to find a cluster", 'eval "$(mesos-matrix env try)"'],
     status: ["show every node of a cluster", "status try"],

@@ -167,7 +167,7 @@ function endOf(outcome: NonNullable<Evidence["test"]>["outcome"]): string {
   if (outcome === undefined) return "the test could not be run";
   if (outcome.timedOut) return "the test is stopped at its deadline";
   if (outcome.signal !== undefined) return `the test is ended by ${outcome.signal}`;
-  return `the test exits with code ${outcome.code ?? "?"}`;
+  return outcome.code === undefined ? "the test ends" : `the test exits with code ${outcome.code}`;
 }
 
 /** Merges consecutive similar events from the same node into a single event with a count. */

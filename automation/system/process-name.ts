@@ -9,7 +9,12 @@ export const { processExists } = launchScript("lock");
  * pids are reused. The id therefore also identifies the start time, the boot and the pid namespace.
  */
 export function ownProcess(): string {
-  return `${process.pid}.${startOf(process.pid)}@${place()}`;
+  return processName(process.pid);
+}
+
+/** Like `ownProcess`, for another process on this machine. */
+export function processName(pid: number): string {
+  return `${pid}.${statusOf(pid).start}@${place()}`;
 }
 
 /**
@@ -22,7 +27,8 @@ export type Liveness = "lives" | "dead" | "elsewhere";
 export function livenessOf(name: string): Liveness {
   const [, pid = "", start = "", where = ""] = /^(\d+)\.(\d+)@(\S+)$/.exec(name) ?? [];
   if (where !== place()) return "elsewhere";
-  return processExists(Number(pid)) && startOf(Number(pid)) === start ? "lives" : "dead";
+  const status = statusOf(Number(pid));
+  return processExists(Number(pid)) && status.start === start && !status.isZombie ? "lives" : "dead";
 }
 
 /** Whether the process was started on another machine, or on this machine before its last reboot. */
@@ -48,14 +54,18 @@ function place(): string {
   }
 }
 
-/** Returns the process's start time in clock ticks since boot, or 0 if /proc or the process does not exist. */
-function startOf(pid: number): string {
+/**
+ * Returns the process's start time in clock ticks since boot, or 0 if /proc or the process does not exist. A zombie
+ * has died, but keeps its pid until its parent waits for it.
+ */
+function statusOf(pid: number): { readonly start: string; readonly isZombie: boolean } {
   try {
     // The start time is field 22. Count from the last parenthesis, because the command name in parentheses
     // may contain any character.
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19] ?? "0";
+    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    return { start: fields[19] ?? "0", isZombie: fields[0] === "Z" };
   } catch {
-    return "0";
+    return { start: "0", isZombie: false };
   }
 }

@@ -17,11 +17,26 @@ import type { DownCommandOptions } from "./down";
 import type { DrillCommandOptions } from "./drill";
 import type { GcCommandOptions } from "./gc";
 import type { KillCommandOptions } from "./kill";
+import type { LendCommandOptions } from "./lend";
 import type { LogsCommandOptions } from "./logs";
 import type { PreviewCommandOptions } from "./preview";
 import type { StatusCommandOptions } from "./status";
 import type { UpCommandOptions } from "./up";
 import type { UpgradeCommandOptions } from "./upgrade";
+
+const mesos = new Option(
+  "--mesos <version>",
+  "version, such as 1.8.1 or 1.8.0-rc3 (default: the file's, or the newest release)",
+);
+const image = new Option(
+  "--image <source>",
+  "where Mesos comes from: apache, clusterd, simulator, mesosphere, redjack or mesos",
+);
+const masters = new Option(
+  "--masters <n>",
+  "without a file: how many masters, 1, 3 or 5 (default: 1)",
+).argParser(positive);
+const agents = new Option("--agents <n>", "without a file: how many agents (default: 1)").argParser(positive);
 
 /** Adds the commands that manage clusters. */
 export function addClusterCommands(root: Command, act: Act): void {
@@ -54,24 +69,47 @@ export function addClusterCommands(root: Command, act: Act): void {
       "[words...]",
       "cluster file, and a command; without a file: one ZooKeeper server, and as many masters and agents as you specify",
     )
-    .option(
-      "--mesos <version>",
-      "version, such as 1.8.1 or 1.8.0-rc3 (default: the file's, or the newest release)",
-    )
-    .option(
-      "--image <source>",
-      "where Mesos comes from: apache, clusterd, simulator, mesosphere, redjack or mesos",
-    )
+    .addOption(mesos)
+    .addOption(image)
     .addOption(refresh)
-    .option("--masters <n>", "without a file: how many masters, 1, 3 or 5 (default: 1)", positive)
-    .option("--agents <n>", "without a file: how many agents (default: 1)", positive)
+    .addOption(masters)
+    .addOption(agents)
     .option("--name <name>", "name of the cluster and its stack")
+    .option(
+      "--ttl <time>",
+      "let gc remove it after this long, such as 8h (default: the file's, or never)",
+      ttl,
+    )
     .option("--yes", "change a running cluster even if that is dangerous")
     .option("--keep", "leave the cluster running after CMD, or if it does not become ready")
     .option("--fixed-ports", "use the usual ports on this machine: the master is at localhost:5050")
     .addOption(json)
     .action((words: string[], options: UpCommandOptions) =>
       act(async (i) => (await import("./up.js")).upCommand(split(words), options, i)),
+    );
+  root
+    .command("lend")
+    .description(
+      "start a cluster for a test, print one line of JSON when it is ready, and remove it when standard input closes, gets a line, or the caller dies",
+    )
+    .argument("[file]", "cluster file; without one, the same cluster as for up")
+    .addOption(mesos)
+    .addOption(image)
+    .addOption(masters)
+    .addOption(agents)
+    .option("--reuse", "use a warm cluster if there is one; afterwards, reset it and keep it warm")
+    .addOption(
+      new Option(
+        "--idle-timeout <time>",
+        "remove a warm cluster after this long without a test (default: 30m); implies --reuse",
+      )
+        .argParser(duration)
+        .implies({ reuse: true }),
+    )
+    .option("--evidence <folder>", "save the cluster's logs and state there, unless the line was `passed`")
+    .addOption(new Option("--json", "accepted as by other commands; the result is always JSON"))
+    .action((file: string | undefined, options: LendCommandOptions) =>
+      act(async (i) => (await import("./lend.js")).lendCommand(file, options, i)),
     );
   root
     .command("upgrade")

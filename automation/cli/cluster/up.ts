@@ -1,8 +1,5 @@
 import { rmSync } from "node:fs";
 import * as path from "node:path";
-import { InvalidArgumentError } from "commander";
-import { defaultCluster, loadClusterFile } from "../../../config/load";
-import type { ClusterSpec } from "../../../config/spec";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
@@ -24,31 +21,29 @@ import { leftoversOf } from "../../inventory/engine-labels";
 import { withVariables } from "../../matrix/cell/test-variables";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import { newOwnership } from "../../inventory/find-cluster";
+import { after } from "../../inventory/expiry";
+import { extendCluster } from "../../inventory/lease";
 import { located } from "../../inventory/host-addresses";
 import { wasUnused } from "../../cluster/unused";
 import { keptClusterLines, noFramework } from "../../report/summary";
 import type { UpOutcome } from "../../worker/protocol";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
+import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 import { remove } from "./down";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { currentCommandLine } from "../typed";
 import { readyText } from "./ready-text";
 
-export interface UpCommandOptions {
-  readonly mesos?: string;
-  readonly image?: string;
-  readonly name?: string;
-  readonly masters?: number;
-  readonly agents?: number;
+export interface UpCommandOptions extends ClusterOptions {
+  /** The lifetime in seconds, which overrides the file's `ttl`. */
+  readonly ttl?: number;
   readonly refreshImages?: boolean;
   readonly json?: boolean;
   readonly yes?: boolean;
   readonly keep?: boolean;
   readonly fixedPorts?: boolean;
 }
-
-const exitCodes = { "not-ready": 4, "wrong-version": 1, precondition: 3, locked: 3, error: 1 };
 
 /**
  * `mesos-matrix up [FILE] [-- CMD...]`: starts a cluster. If CMD is given, this runs it and returns its exit
@@ -59,7 +54,9 @@ export async function upCommand(
   options: UpCommandOptions,
   interruption: Interruption,
 ): Promise<number> {
-  const spec = clusterOf(given.file, options);
+  const written = clusterOf(given.file, options);
+  const { ttl } = options;
+  const spec = { ...written, ttl: ttl ?? written.ttl };
   requireNeverWarm(spec.name);
   working(`looking for the images of ${spec.name}`);
   const { signal } = interruption;
@@ -71,6 +68,11 @@ export async function upCommand(
     given.command.length === 0 ? undefined : await prepareLibmesos(spec, here, { say, signal });
   const deployed = await readDeployed(spec.name);
   const existing = deployed?.ownership;
+  if (ttl !== undefined && existing !== undefined && existing.expires === undefined) {
+    throw new PreconditionError(
+      `${spec.name} was created without a ttl, and cannot get one later\nleave out --ttl, or first run: mesos-matrix down ${spec.name}`,
+    );
+  }
   const change = await planChange(spec, {
     deployed,
     ownership: existing ?? newOwnership(spec),
@@ -111,6 +113,10 @@ export async function upCommand(
     warn(up.message);
     if (up.kind !== "precondition" && up.kind !== "locked") say(inspectionHint(spec.name, keep));
     return exitCodes[up.kind];
+  }
+  if (ttl !== undefined && existing !== undefined) {
+    const expires = await extendCluster(spec.name, after(new Date(), ttl));
+    if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
   }
   if (given.command.length === 0) {
     const endpoints = (await findEndpoints(located(prepared.plan), up.leader)) ?? lostLeader(spec.name);
@@ -163,23 +169,6 @@ async function bringUp(
   return "answer" in end
     ? end.answer
     : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
-}
-
-/** Loads the cluster config from a file, or uses the default config, and then applies the command-line options. */
-export function clusterOf(
-  file: string | undefined,
-  { mesos, image, name, masters, agents }: UpCommandOptions,
-): ClusterSpec {
-  const overrides = {
-    ...(mesos === undefined ? {} : { version: mesos }),
-    ...(image === undefined ? {} : { image }),
-    ...(name === undefined ? {} : { name }),
-  };
-  if (file === undefined) return defaultCluster(overrides, { masters, agents });
-  if (masters === undefined && agents === undefined) return loadClusterFile(file, overrides);
-  throw new InvalidArgumentError(
-    `--masters and --agents cannot be used with a file\nset the counts in ${file}`,
-  );
 }
 
 async function runCommandOn(

@@ -12,7 +12,8 @@ import { deployedPlan, readDeployed } from "../../inventory/deployed";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
-import { clusterOf, upCommand } from "./up";
+import { clusterOf } from "./cluster-options";
+import { upCommand } from "./up";
 
 export interface UpgradeCommandOptions {
   readonly to: string;

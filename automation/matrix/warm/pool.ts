@@ -38,7 +38,9 @@ export interface Lease {
 
 export interface PoolOptions {
   readonly matrix: string;
-  readonly test: TestSpec;
+  readonly test: Pick<TestSpec, "timeout">;
+  /** The folder whose warm clusters are used. Defaults to the working directory. */
+  readonly folder?: string;
   /** How many seconds an unused cluster is kept. */
   readonly idleTimeout: number;
   /** The memory that is free now, in bytes. */
@@ -56,7 +58,7 @@ const resetDelay = 10;
 export class WarmPool {
   /** The total memory that running cells and idle clusters may use, in bytes. */
   readonly memory: number;
-  readonly #folder = process.cwd();
+  readonly #folder: string;
   /** The memory use of each leased cluster, by cluster name. */
   readonly #running = new Map<string, number>();
   readonly #used = new Set<string>();
@@ -73,6 +75,7 @@ export class WarmPool {
     private readonly options: PoolOptions,
     private readonly engine: string,
   ) {
+    this.#folder = options.folder ?? process.cwd();
     this.memory = options.freeMemory + memoryOf(this.#idle());
   }
 

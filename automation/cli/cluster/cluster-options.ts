@@ -1,0 +1,33 @@
+// What `up` and `lend` have in common.
+import { InvalidArgumentError } from "commander";
+import { defaultCluster, loadClusterFile } from "../../../config/load";
+import type { ClusterSpec } from "../../../config/spec";
+
+/** The command-line options that describe a cluster, or override its file. */
+export interface ClusterOptions {
+  readonly mesos?: string;
+  readonly image?: string;
+  readonly name?: string;
+  readonly masters?: number;
+  readonly agents?: number;
+}
+
+/** The exit code for each way in which a cluster can fail to start. */
+export const exitCodes = { "not-ready": 4, "wrong-version": 1, precondition: 3, locked: 3, error: 1 };
+
+/** Loads the cluster config from a file, or uses the default config, and then applies the command-line options. */
+export function clusterOf(
+  file: string | undefined,
+  { mesos, image, name, masters, agents }: ClusterOptions,
+): ClusterSpec {
+  const overrides = {
+    ...(mesos === undefined ? {} : { version: mesos }),
+    ...(image === undefined ? {} : { image }),
+    ...(name === undefined ? {} : { name }),
+  };
+  if (file === undefined) return defaultCluster(overrides, { masters, agents });
+  if (masters === undefined && agents === undefined) return loadClusterFile(file, overrides);
+  throw new InvalidArgumentError(
+    `--masters and --agents cannot be used with a file\nset the counts in ${file}`,
+  );
+}

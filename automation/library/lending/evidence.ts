@@ -1,0 +1,51 @@
+import { cpSync, mkdirSync } from "node:fs";
+import * as path from "node:path";
+import { failureMessage } from "../../../engine/failure";
+import { contentsOf } from "../../../plan/contents";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import { keepEvidence } from "../../evidence/keep";
+import { located } from "../../inventory/host-addresses";
+import { unknownCause } from "../../report/summary";
+import { readContents } from "../../system/secrets";
+import type { UpOutcome } from "../../worker/protocol";
+
+/** What is known about a loan that failed. */
+export interface FailedLoan {
+  readonly cluster: PreparedCluster;
+  readonly up: UpOutcome;
+  /** The ISO time at which the borrower got the cluster. Undefined if the cluster never became ready. */
+  readonly since: string | undefined;
+  /** The folder in `MESOS_MATRIX_OUT`. */
+  readonly out: string;
+}
+
+/**
+ * Saves the same files as a failed cell has, in a new subfolder of `parent`. Never throws, because a problem with
+ * the evidence must not hide the failure itself.
+ * @returns the lines to show to the user
+ */
+export async function saveEvidence(
+  { cluster, up, since, out }: FailedLoan,
+  parent: string,
+): Promise<string[]> {
+  const { spec, plan } = cluster;
+  const ended = new Date().toISOString();
+  // The time is needed in the name, because a warm cluster keeps its name from test to test.
+  const folder = path.join(parent, `${ended.replaceAll(/[-:]|\.\d+/g, "")}-${spec.name}`);
+  const outcome = { code: undefined, signal: undefined, timedOut: false };
+  const test = since === undefined ? undefined : { started: since, ended, outcome, lines: [] };
+  try {
+    mkdirSync(folder, { recursive: true });
+    cpSync(out, folder, {
+      recursive: true,
+      filter: (file) => !path.basename(file).startsWith(".mesos-matrix"),
+    });
+    const { secrets } = readContents(contentsOf(spec).filter(({ secret }) => secret));
+    const source = { plan: located(plan), out: folder };
+    const { cause, warnings } = await keepEvidence(source, up, test, Object.values(secrets));
+    const likely = cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
+    return [...warnings, ...likely, `evidence: ${folder}`];
+  } catch (error) {
+    return [`the evidence could not be saved: ${failureMessage(error)}`];
+  }
+}

@@ -1,0 +1,178 @@
+import { mkdirSync } from "node:fs";
+import * as path from "node:path";
+import type { ClusterSpec } from "../../../config/spec";
+import { clientAddress } from "../../../engine/docker-address";
+import type { ClusterChange } from "../../../plan/cluster-change";
+import { LABEL } from "../../../plan/labels";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import type { TestLibmesos } from "../../../plan/test-libmesos";
+import { reachCluster } from "../../cluster/connect";
+import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
+import { engineFacts } from "../../cluster/engine-review";
+import { prepareLibmesos } from "../../cluster/libmesos";
+import { listenToEngine } from "../../evidence/engine-events";
+import { located } from "../../inventory/host-addresses";
+import { removeTempFolder, tempFolder } from "../../system/temp-folders";
+import type { Progress, UpOutcome } from "../../worker/protocol";
+import { startWorker, withSignalForwarding } from "../../worker/spawn";
+import { ClusterError } from "./cluster-error";
+import type { FailedLoan } from "./evidence";
+import { guardCluster } from "./guard";
+import { holdNew, holdWarm, type HeldCluster, type Reuse } from "./source";
+
+/** A ready cluster, as its borrower sees it. */
+export interface Loan {
+  readonly cluster: PreparedCluster;
+  readonly endpoints: Endpoints;
+  readonly env: Readonly<Record<string, string>>;
+  /** Whether the cluster was warm. */
+  readonly reused: boolean;
+  /** Saves the evidence, if the options name a folder for it. Never rejects. */
+  readonly saveEvidence: () => Promise<void>;
+}
+
+export interface LendOptions {
+  /** If set, a local cluster is taken from the warm ones, and is reset and kept afterwards. */
+  readonly reuse: Reuse | undefined;
+  /** The folder that gets a subfolder with the evidence of each failure. */
+  readonly evidence: string | undefined;
+  /** Stops the start of the cluster, which is then removed. */
+  readonly signal: AbortSignal;
+  /** Stops waiting for the cleanup, which then continues in the background. */
+  readonly giveUp: AbortSignal;
+  readonly say: (text: string) => void;
+  /** Receives the lines that the user should see even without progress output. */
+  readonly warn: (text: string) => void;
+}
+
+/**
+ * Provides a ready cluster for as long as `use` runs, and then removes it or keeps it warm. That also happens if
+ * this process is killed. Both `mesos-matrix lend` and `withCluster` are built on this function.
+ * @throws ClusterError if the cluster does not start or cannot be removed
+ * @throws PreconditionError if a prerequisite is missing on this machine
+ */
+export async function lendCluster<Result>(
+  spec: ClusterSpec,
+  use: (loan: Loan) => Promise<Result>,
+  options: LendOptions,
+): Promise<Result> {
+  const { reuse, evidence, say, signal } = options;
+  signal.throwIfAborted();
+  const isLocal = spec.target.kind === "local";
+  // This query has a short timeout, so it detects a hung engine quickly.
+  if (isLocal) await engineFacts();
+  const engine = isLocal ? await clientAddress() : undefined;
+  // Report an unusable folder now, and not after a test has failed.
+  if (evidence !== undefined) mkdirSync(evidence, { recursive: true });
+  const libmesos = await prepareLibmesos(spec, { image: undefined, env: process.env }, options);
+  if (reuse !== undefined && !isLocal) say("only clusters on this machine can be reused; this one is new");
+  const out = tempFolder("lend");
+  try {
+    const held = await (reuse !== undefined && isLocal
+      ? holdWarm(spec, reuse, options)
+      : holdNew(spec, options));
+    const { name } = held.change.after.spec;
+    const guard = guardCluster(name, out, engine);
+    const events =
+      evidence === undefined || !isLocal
+        ? undefined
+        : listenToEngine(`${LABEL.cluster}=${name}`, path.dirname(out), path.basename(out));
+    const end = { warm: false };
+    try {
+      const leader = held.leader ?? (await create(held.change, out, options));
+      end.warm = await held.prepareReuse();
+      signal.throwIfAborted();
+      return await lendReady(held, use, { leader, out, libmesos }, options);
+    } finally {
+      events?.stop();
+      const left = end.warm ? [] : await remove(name, options);
+      held.release(end.warm);
+      // If anything is left, the guard tries again once this process has ended.
+      requireRemoved(left);
+      guard.dismiss();
+    }
+  } finally {
+    removeTempFolder(out);
+  }
+}
+
+/** @returns the key of the leading master, if it is known */
+async function create(change: ClusterChange, out: string, options: LendOptions): Promise<string | undefined> {
+  options.signal.throwIfAborted();
+  options.say(`starting ${change.after.spec.name}`);
+  const worker = startWorker({ kind: "up", change, keepFailed: true }, undefined, reportTo(options));
+  const end = await withSignalForwarding(worker, options);
+  options.signal.throwIfAborted();
+  const up: UpOutcome =
+    "answer" in end
+      ? end.answer
+      : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
+  if (up.kind === "ready") return up.leader;
+  const hasEvidence = up.kind !== "precondition" && up.kind !== "locked";
+  const notes = hasEvidence
+    ? await evidenceOf({ cluster: change.after, up, since: undefined, out }, options)
+    : [];
+  throw new ClusterError(up.kind, [up.message, ...notes].join("\n"));
+}
+
+async function lendReady<Result>(
+  held: HeldCluster,
+  use: (loan: Loan) => Promise<Result>,
+  { leader, out, libmesos }: { leader: string | undefined; out: string; libmesos: TestLibmesos | undefined },
+  options: LendOptions,
+): Promise<Result> {
+  const cluster = held.change.after;
+  const { spec, plan, ownership } = cluster;
+  return reachCluster(
+    located(plan),
+    async ({ endpoints, lost }) => {
+      if (endpoints === undefined)
+        throw new ClusterError(
+          "not-ready",
+          `${spec.name} lost its leading master right after it became ready`,
+        );
+      const env = testEnvironment(endpoints, {
+        cell: ownership.cell,
+        tag: spec.masters.version,
+        out,
+        libmesos,
+      });
+      const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out };
+      const saveEvidence = async (): Promise<void> =>
+        (await evidenceOf(failed, options)).forEach(options.warn);
+      let inUse = true;
+      void lost.then((connection) => {
+        if (inUse) options.warn(`the connection to ${connection} was lost, and its tunnels with it`);
+      });
+      return use({ cluster, endpoints, env, reused: held.leader !== undefined, saveEvidence }).finally(() => {
+        inUse = false;
+      });
+    },
+    options.signal,
+    leader,
+  );
+}
+
+/** Loads the code that collects evidence only if it is needed, so that a warm cluster is lent sooner. */
+async function evidenceOf(failed: FailedLoan, { evidence }: LendOptions): Promise<string[]> {
+  return evidence === undefined ? [] : (await import("./evidence.js")).saveEvidence(failed, evidence);
+}
+
+/** @returns descriptions of what could not be removed */
+async function remove(name: string, options: LendOptions): Promise<readonly string[]> {
+  if (options.giveUp.aborted) return [`all of ${name}`];
+  options.say(`removing ${name}`);
+  const worker = startWorker({ kind: "down", forget: [], name }, undefined, reportTo(options));
+  const end = await withSignalForwarding(worker, { signal: options.giveUp, giveUp: options.giveUp });
+  return "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
+}
+
+function requireRemoved(left: readonly string[]): void {
+  if (left.length > 0) throw new ClusterError("not-removed", `could not be removed: ${left.join(", ")}`);
+}
+
+function reportTo({ say, warn }: LendOptions): (news: Progress) => void {
+  return ({ text, warning }) => {
+    if (text !== "") (warning === true ? warn : say)(text);
+  };
+}

@@ -1,0 +1,109 @@
+// Where a lent cluster comes from, and what happens to it afterwards.
+import type { ClusterSpec } from "../../../config/spec";
+import type { ClusterChange } from "../../../plan/cluster-change";
+import type { Ownership } from "../../../plan/inputs";
+import { planChange } from "../../cluster/change";
+import { cellExpiry } from "../../inventory/expiry";
+import { changeWarm } from "../../inventory/warm-record";
+import { machineCapacity } from "../../matrix/capacity";
+import { saveBlueprint } from "../../matrix/warm/blueprint";
+import { WarmPool } from "../../matrix/warm/pool";
+import { awaitSignature } from "../../matrix/warm/signature";
+import { clusterNotes } from "../../../plan/notes";
+import { cellName, newRunId } from "../../system/names";
+import { ownProcess } from "../../system/process-name";
+
+/** A cluster that this process holds for a test. It may not exist yet. */
+export interface HeldCluster {
+  readonly change: ClusterChange;
+  /** The key of the leading master if the cluster is warm. Undefined if the cluster has yet to be created. */
+  readonly leader: string | undefined;
+  /**
+   * Call this once the cluster is ready, and before the test begins.
+   * @returns whether the cluster is to stay warm afterwards
+   */
+  prepareReuse(): Promise<boolean>;
+  /** Releases the hold. A cluster that is still warm is then reset in the background. */
+  release(warm: boolean): void;
+}
+
+export interface Reuse {
+  /** Loans share a warm cluster only if they name the same folder. */
+  readonly folder: string;
+  /** How many seconds an unused cluster is kept. */
+  readonly idleTimeout: number;
+}
+
+interface Progress {
+  readonly say: (text: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** A loan has no timeout. A warm cluster is lent only if it will not expire within this many seconds. */
+const expectedSeconds = 600;
+
+/** Plans a new cluster with a unique name, which belongs to this process. */
+export async function holdNew(spec: ClusterSpec, progress: Progress): Promise<HeldCluster> {
+  const run = newRunId();
+  const expires = cellExpiry(spec, { timeout: expectedSeconds }, new Date());
+  const ownership = { run, cell: spec.name, expires, owner: ownProcess() };
+  const change = await planner(spec, progress)(cellName("cluster", spec.name, run), ownership);
+  return { change, leader: undefined, prepareReuse: () => Promise.resolve(false), release: () => undefined };
+}
+
+/** Takes a matching warm cluster, or plans a new one that will stay warm. */
+export async function holdWarm(spec: ClusterSpec, reuse: Reuse, progress: Progress): Promise<HeldCluster> {
+  const { say, signal } = progress;
+  const pool = await WarmPool.open({
+    ...reuse,
+    // An outdated cluster is replaced only by its own matrix, so each version keeps a warm cluster.
+    matrix: `lend ${spec.masters.version}`,
+    test: { timeout: expectedSeconds },
+    freeMemory: machineCapacity("auto").memory,
+    onNote: say,
+  });
+  const cell = { coordinates: {}, displayName: spec.name, cluster: spec, refused: [], warnings: [] };
+  const lease = await pool.lease(cell, planner(spec, progress), {
+    signal,
+    onProgress: (_phase, text) => say(text),
+  });
+  const { change, leader } = lease;
+  const { plan } = change.after;
+  return {
+    change,
+    leader,
+    prepareReuse: async () => {
+      if (leader === undefined) await saveBlueprint(plan, (await awaitSignature(plan, signal)).frameworks);
+      // Ask for the reset in advance. It cannot start during our hold, and if this process is killed, as by an
+      // IDE's stop button, the cluster stays warm.
+      changeWarm(plan.cluster, { state: "used", resetAt: new Date().toISOString() });
+      return true;
+    },
+    release: (warm) => {
+      lease.end({ kept: false, ...(warm ? { warm } : {}) });
+      pool.close();
+    },
+  };
+}
+
+function planner(
+  spec: ClusterSpec,
+  { say, signal }: Progress,
+): (name: string, ownership: Ownership) => Promise<ClusterChange> {
+  // The cluster is planned once for each warm candidate, but its notes are always the same.
+  let noted = false;
+  return (name, ownership) =>
+    planChange(
+      { ...spec, name },
+      {
+        deployed: undefined,
+        ownership,
+        onReview: (review) => {
+          if (!noted) clusterNotes(spec, review).forEach(say);
+          noted = true;
+        },
+        say,
+        signal,
+      },
+    );
+}
