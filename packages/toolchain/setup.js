@@ -20,6 +20,7 @@ const { currentSystemPresent, provideCurrentSystem } = require("./lab-current");
 const gcpRig = require("./gcp-rig");
 const { foreignClientsPresent, provideForeignClients } = require("./foreign-clients");
 const { testToolsPresent, installTestTools } = require("./test-tools");
+const buildTools = require("./build-tools");
 
 /**
  * @typedef {object} Step
@@ -102,6 +103,20 @@ const steps = [
     present: foreignClientsPresent,
     provide: provideForeignClients,
     testsOnly: true,
+  },
+  {
+    name: "gradle-pytest",
+    why: "Gradle and pytest, to try the files that init writes",
+    present: buildTools.ciToolsPresent,
+    provide: buildTools.provideCiTools,
+    testsOnly: true,
+  },
+  {
+    name: "build-tools",
+    why: "the other build tools that init writes files for",
+    present: buildTools.buildToolsPresent,
+    provide: buildTools.provideBuildTools,
+    byNameOnly: true,
   },
   {
     name: "lab-stable",

@@ -1,0 +1,99 @@
+// @ts-check
+// The build tools with which the tests try the files that `init` writes. Each is cached in a folder of its own.
+"use strict";
+const fs = require("node:fs");
+const path = require("node:path");
+const { cacheDir, root } = require("../../launch/layout");
+const { Precondition } = require("../../launch/precondition");
+const { must, run } = require("../../launch/run");
+const debian = require("./debian");
+const { makePython, pythonPath } = require("./python");
+
+/**
+ * @typedef {object} Tool
+ * @property {string} folder has the programs in `bin`, and the file `whole` once the installation is complete
+ * @property {() => Promise<void>} install
+ */
+
+/** A JVM tool from conda-forge, which runs on this machine's Java. @param {string} name @param {string} version */
+function fromConda(name, version) {
+  const folder = path.join(cacheDir, "build-tools", `${name}-${version}`);
+  const install = async () => {
+    if ((await run(["micromamba", "--version"])).code !== 0)
+      throw new Precondition(`micromamba is not installed, and the tests get ${name} from conda-forge`, [
+        "https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html   # install it, then run this again",
+      ]);
+    fs.rmSync(folder, { recursive: true, force: true });
+    const source = ["--override-channels", "-c", "conda-forge", "--no-deps", `${name}=${version}`];
+    await must(["micromamba", "create", "-y", "-p", folder, ...source], { timeout: 900 });
+    fs.writeFileSync(path.join(folder, "whole"), "");
+  };
+  return { folder, install };
+}
+
+/** @param {string} name */
+function fromPython(name) {
+  const requirements = path.join(root, "test", "build-tools", "requirements", `${name}.txt`);
+  const folder = pythonPath(name, requirements);
+  return { folder, install: () => makePython(folder, requirements, name) };
+}
+
+/** @type {Record<string, Tool>} */
+const forCi = { gradle: fromConda("gradle", "9.3.1"), pytest: fromPython("pytest") };
+
+/** @type {Record<string, Tool>} */
+const forRelease = {
+  ...forCi,
+  gradle8: fromConda("gradle", "8.11.1"),
+  // Debian's Maven is too old for the build cache extension.
+  maven: fromConda("maven", "3.9.16"),
+  sbt: fromConda("sbt", "1.12.6"),
+  tox3: fromPython("tox3"),
+  tox4: fromPython("tox4"),
+};
+
+/** Programs that the release suite takes from PATH, and the Debian packages that provide them. */
+const onPath = { javac: "default-jdk-headless", go: "golang-go", cargo: "cargo" };
+
+/** @param {Record<string, Tool>} tools */
+const missingTools = (tools) =>
+  Object.entries(tools).filter(([, { folder }]) => !fs.existsSync(path.join(folder, "whole")));
+
+function missingPackages() {
+  const folders = (process.env.PATH ?? "").split(path.delimiter);
+  return Object.entries(onPath).flatMap(([program, name]) =>
+    folders.some((folder) => fs.existsSync(path.join(folder, program))) ? [] : [name],
+  );
+}
+
+/** @param {Record<string, Tool>} tools @param {(line: string) => void} say */
+async function installTools(tools, say) {
+  for (const [name, { install }] of missingTools(tools)) {
+    say(name);
+    await install();
+  }
+}
+
+const ciToolsPresent = () => missingTools(forCi).length === 0;
+
+/** @param {(line: string) => void} say */
+const provideCiTools = (say) => installTools(forCi, say);
+
+const buildToolsPresent = () => missingTools(forRelease).length === 0 && missingPackages().length === 0;
+
+/** @param {(line: string) => void} say */
+async function provideBuildTools(say) {
+  const missing = missingPackages();
+  if (missing.length > 0) await debian.install(missing, `the tests need ${missing.join(", ")}`);
+  await installTools(forRelease, say);
+}
+
+/** Returns the folder of a tool's programs. @param {string} name */
+function toolPrograms(name) {
+  const folder = forRelease[name]?.folder;
+  if (folder === undefined || !fs.existsSync(path.join(folder, "whole")))
+    throw new Error(`${name} is not installed; run: node packages/toolchain/setup.js --only build-tools`);
+  return path.join(folder, "bin");
+}
+
+module.exports = { ciToolsPresent, provideCiTools, buildToolsPresent, provideBuildTools, toolPrograms };
