@@ -61,6 +61,10 @@ const testSchema = field(
         wanted: "a pattern of files below the folder MESOS_MATRIX_OUT",
         example: '"junit/**/*.xml"',
       }).optional(),
+      parallel: field(z.boolean(), {
+        wanted: "false if two tests cannot run in this folder at once, so that the cells take turns",
+        example: "false",
+      }).optional(),
       framework: field(z.boolean(), {
         wanted: "false if the test registers no framework, to turn off the hint about that",
         example: "false",

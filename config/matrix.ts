@@ -101,6 +101,7 @@ function testSpec({
   timeout,
   env,
   junit,
+  parallel,
   framework,
   mounts,
   upgrade,
@@ -112,6 +113,7 @@ function testSpec({
     timeout: parseDuration(timeout ?? "") ?? TEST_TIMEOUT,
     env: buildEnv(env),
     junit,
+    ...(parallel === false ? { parallel } : {}),
     ...(framework === false ? { framework } : {}),
     ...(upgrade === undefined
       ? {}

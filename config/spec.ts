@@ -296,6 +296,8 @@ export interface TestSpec {
   readonly mounts?: readonly MountSpec[];
   /** A glob that matches the JUnit files, relative to the cell's output folder. */
   readonly junit: string | undefined;
+  /** Set to false if the cells must take turns. `junit` then also matches files that the test wrote into the project. */
+  readonly parallel?: false;
   /** Set to false if the test is not expected to register a framework. */
   readonly framework?: false;
   /**

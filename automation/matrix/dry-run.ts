@@ -5,6 +5,7 @@ import type { RunOptions } from "./run";
 import { longestFirst } from "./order";
 import { candidates } from "../../plan/subnet-choice";
 import { cellMemory, machineCapacity } from "./capacity";
+import { testSlots } from "./schedule";
 import { chooseCells } from "./selection";
 
 /** The result of `run --dry-run`. */
@@ -38,7 +39,7 @@ export function plannedRun(matrix: MatrixSpec, options: RunOptions): PlannedRun 
   const target = cells[0]?.cell.cluster.target;
   const subnet = target?.kind === "local" ? target.subnet : undefined;
   const subnets = subnet === undefined ? Infinity : candidates([subnet], [], "").length;
-  const room = { ...machine, slots: Math.min(machine.slots, subnets) };
+  const room = { ...machine, slots: Math.min(machine.slots, subnets, testSlots(matrix.test)) };
   const all = cells.map(({ cell, index }) => ({
     index,
     displayName: cell.displayName,

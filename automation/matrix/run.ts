@@ -9,6 +9,7 @@ import { steadyClock } from "./results/timeline";
 import { fingerprint, type CellBasics } from "./results/cell-basics";
 import { subnetCapacity } from "../cluster/subnet";
 import { listenToEngine } from "../evidence/engine-events";
+import { endSparedProcesses } from "../system/leftover-processes";
 import { LockedError, takeLock, type Lock } from "../system/lock-file";
 import { cellName, newRunId } from "../system/names";
 import { cellNotes } from "../../plan/notes";
@@ -17,7 +18,7 @@ import { judgeMissing, judgeRefused } from "./results/verdicts";
 import { RunRecord } from "./results/run-record";
 import type { RunReport } from "../report/run-report";
 import { attemptCell, archivePreviousAttempt } from "./cell/attempt";
-import { runCells, type Attempt, type QueuedCell } from "./schedule";
+import { runCells, testSlots, type Attempt, type QueuedCell } from "./schedule";
 import { longestFirst, type Timings } from "./order";
 import { hostsProgram, makePools, onPool, removePools, type Pool } from "./machines";
 import { prepareCells, type Preparation, type Prepared } from "./preparation";
@@ -156,7 +157,9 @@ async function runChosen(
   );
   const machine = machineCapacity(options.concurrency ?? "auto");
   const memory = warm?.memory ?? machine.memory;
-  const room = { memory, slots: Math.min(machine.slots, subnets), jobs: subnets };
+  const room = { memory, slots: Math.min(machine.slots, subnets, testSlots(matrix.test)), jobs: subnets };
+  if (testSlots(matrix.test) < Math.min(machine.slots, cells.length))
+    onEvent({ kind: "note", text: "the cells take turns, because test.parallel is false" });
   if (subnets < Math.min(machine.slots, cells.length))
     onEvent({ kind: "note", text: `target.subnet has room for only ${subnets} of the cells at a time` });
   onEvent({ kind: "started", run, total: cells.length, slots: room.slots });
@@ -197,9 +200,12 @@ async function runChosen(
   };
   const engine = listenToEngine(`${LABEL.run}=${run}`, out);
   let kept = false;
+  const finished: string[] = [];
   try {
     await runCells(turns, { room, retries, failFast, strict, signal, superseded }, attempt, (result) => {
       kept ||= result.kept;
+      if (!result.kept) finished.push(result.cluster ?? result.name);
+      if (result.started !== null) endSparedProcesses(finished);
       record.add(result);
       onEvent({ kind: "finished", result });
     });

@@ -1,3 +1,4 @@
+import type { TestSpec } from "../../config/spec";
 import { judgeRetried, mayRunAgain, mayPassOnRetry, type Judged } from "./results/verdicts";
 import { unstarted, type CellBasics } from "./results/cell-basics";
 import type { CellResult } from "../report/run-report";
@@ -36,6 +37,11 @@ export type Attempt<Cell extends QueuedCell> = (
   attempt: number,
   onCleanup: () => void,
 ) => Promise<CellResult>;
+
+/** How many cells the test itself allows at once. */
+export function testSlots({ parallel }: TestSpec): number {
+  return parallel === false ? 1 : Infinity;
+}
 
 /** Runs cells in order, and reports each result as it arrives. */
 export async function runCells<Cell extends QueuedCell>(

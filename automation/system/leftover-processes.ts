@@ -1,5 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { ownVariables } from "./child-process";
+import { isConnectedTo } from "./process-connections";
 
 /** This variable is set to the cluster's name in a worker and all its descendants. */
 export const workerVariable = "MESOS_MATRIX_WORKER";
@@ -7,9 +9,22 @@ export const workerVariable = "MESOS_MATRIX_WORKER";
 /** The worker's entry point, used to recognise its process. */
 export const workerProgram = "worker-main.js";
 
+/**
+ * Matches an argument of Gradle's daemon or of its compiler daemons. They serve every build of the user, also in
+ * other runs and in an IDE, take each build's environment from its client, and exit by themselves when idle.
+ */
+const buildDaemon =
+  /^(?:org\.gradle\.launcher\.daemon\.bootstrap\.GradleDaemon|org\.jetbrains\.kotlin\.daemon\.KotlinCompileDaemon)$|^'?Gradle Worker Daemon \d/;
+
 export interface LeftoverProcess {
   readonly pid: number;
   readonly argv: readonly string[];
+}
+
+interface MarkedProcess extends LeftoverProcess {
+  readonly cluster: string;
+  /** Set if a cell's test started the process. `run` is the folder of the cell's run. */
+  readonly test: { readonly run: string; readonly masters: readonly string[] } | undefined;
 }
 
 /**
@@ -18,26 +33,84 @@ export interface LeftoverProcess {
  * found even if they have left their process group. Works only on Linux.
  */
 export function leftoverProcessesOf(cluster: string): LeftoverProcess[] {
-  const marker = `${workerVariable}=${cluster}`;
-  return processes()
-    .filter((pid) => pid !== process.pid && read(`/proc/${pid}/environ`).includes(marker))
-    .map((pid) => ({ pid, argv: read(`/proc/${pid}/cmdline`) }));
+  return markedProcesses()
+    .filter((one) => one.cluster === cluster)
+    .map(({ pid, argv }) => ({ pid, argv }));
 }
 
 /** The pid of the cluster's worker, which leads its own process group. Undefined if it is not running. */
 export function workerOf(cluster: string): number | undefined {
-  const isWorker = (word: string): boolean => path.basename(word) === workerProgram;
-  return leftoverProcessesOf(cluster).find(({ argv }) => argv.some(isWorker))?.pid;
+  return leftoverProcessesOf(cluster).find(({ argv }) => isWorker(argv))?.pid;
 }
 
+/**
+ * Kills a cluster's leftover processes, but spares a daemon that another cell's test may be using. The run calls
+ * `endSparedProcesses` for those later.
+ */
 export function endLeftoverProcesses(cluster: string): void {
-  for (const { pid } of leftoverProcessesOf(cluster)) {
+  const all = markedProcesses();
+  const busy = runsWithTests(all.filter((one) => one.cluster !== cluster));
+  // A process that is connected to its cell's masters is a framework. It would join the next cluster at that address.
+  const mayBeShared = ({ pid, test }: MarkedProcess): boolean =>
+    test !== undefined && busy.has(test.run) && !isConnectedTo(pid, test.masters);
+  end(all.filter((one) => one.cluster === cluster && !mayBeShared(one)));
+}
+
+/** Kills what the tests of these finished cells left behind, unless a test of their run is still running. */
+export function endSparedProcesses(clusters: readonly string[]): void {
+  const all = markedProcesses();
+  const busy = runsWithTests(all);
+  end(
+    all.filter(
+      ({ cluster, test }) => clusters.includes(cluster) && test !== undefined && !busy.has(test.run),
+    ),
+  );
+}
+
+function end(leftovers: readonly LeftoverProcess[]): void {
+  for (const { pid, argv } of leftovers) {
+    if (argv.some((word) => buildDaemon.test(word))) continue;
     try {
       process.kill(pid, "SIGKILL");
     } catch {
       // Ignore the error, because it means that the process has already exited.
     }
   }
+}
+
+/** The runs in which a test is running. Unlike a leftover, a test's command is the child of a worker. */
+function runsWithTests(all: readonly MarkedProcess[]): Set<string> {
+  return new Set(
+    all.flatMap(({ pid, test }) =>
+      test !== undefined && isWorker(read(`/proc/${parentOf(pid)}/cmdline`)) ? [test.run] : [],
+    ),
+  );
+}
+
+function isWorker(argv: readonly string[]): boolean {
+  return argv.some((word) => path.basename(word) === workerProgram);
+}
+
+function markedProcesses(): MarkedProcess[] {
+  return processes().flatMap((pid) => {
+    const environment = pid === process.pid ? [] : read(`/proc/${pid}/environ`);
+    const value = (name: string): string | undefined =>
+      environment.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
+    const cluster = value(workerVariable);
+    if (cluster === undefined) return [];
+    const out = value("MESOS_MATRIX_OUT");
+    // A worker that the test started through our CLI inherits the test's variables, but is ours.
+    const ofTest =
+      out !== undefined && value("MESOS_MATRIX_CLUSTER") === cluster && value(ownVariables) === undefined;
+    const test = ofTest
+      ? { run: path.dirname(out), masters: value("MESOS_MATRIX_MASTERS")?.split(",") ?? [] }
+      : undefined;
+    return [{ pid, argv: read(`/proc/${pid}/cmdline`), cluster, test }];
+  });
+}
+
+function parentOf(pid: number): string {
+  return /^PPid:\s*(\d+)/m.exec(read(`/proc/${pid}/status`).join(""))?.[1] ?? "0";
 }
 
 function processes(): number[] {

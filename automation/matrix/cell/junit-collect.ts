@@ -8,7 +8,7 @@ import { readJunit } from "./junit-read";
 
 /** Limits on the JUnit files that are read, because a test may leave any amount of data in its folder. */
 const maxFiles = 1000;
-const maxBytes = 32 * 1024 * 1024;
+export const maxBytes = 32 * 1024 * 1024;
 /** The maximum number of test cases in a cell's report. If there are more, passed cases are dropped first. */
 const maxCases = 1000;
 

@@ -14,6 +14,7 @@ import type { CellJob, TestOutcome, LineBatch } from "../../worker/protocol";
 import { allSkipped, noFramework } from "../../report/summary";
 import { readableLine } from "../../report/text";
 import { collectTests } from "./junit-collect";
+import { trackProjectJunit } from "./junit-project";
 import { skippedAll } from "./skipped-tests";
 import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
@@ -109,11 +110,12 @@ async function testAt(
         options.signal,
       );
     }
+    const copyJunit = trackProjectJunit(test, { project: process.cwd(), out }, options.secrets);
     options.onStart?.();
     const end = await (container === undefined
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })
       : runChild({ ...common, argv: ["docker", "start", "--attach", container.name], env: apiVariable() }));
-    const fileWarnings = (await container?.collectFiles()) ?? [];
+    const fileWarnings = [...((await container?.collectFiles()) ?? []), ...copyJunit()];
     const collected =
       test.junit === undefined
         ? { tests: undefined, warnings: [] }
