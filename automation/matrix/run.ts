@@ -16,7 +16,7 @@ import { cellNotes } from "../../plan/notes";
 import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import { judgeMissing, judgeRefused } from "./results/verdicts";
 import { RunRecord } from "./results/run-record";
-import type { RunReport } from "../report/run-report";
+import type { CellResult, RunReport } from "../report/run-report";
 import { attemptCell, archivePreviousAttempt } from "./cell/attempt";
 import { runCells, testSlots, type Attempt, type QueuedCell } from "./schedule";
 import { longestFirst, type Timings } from "./order";
@@ -59,8 +59,13 @@ export interface RunOptions {
   readonly idleTimeout?: number | undefined;
   /** Whether to stop starting new cells after a cell does not pass. Running cells still finish. */
   readonly failFast?: boolean;
-  /** Whether the run fails if a cell is flaky or is refused by a compatibility rule. */
+  /** Whether the run fails if a cell is flaky, may not have been tested, or is refused by a compatibility rule. */
   readonly strict?: boolean;
+  /**
+   * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a
+   * cell that passes without one is marked as possibly untested. Defaults to the cells of `select.failedIn`.
+   */
+  readonly earlier?: readonly CellResult[];
   /** Whether to check registries again for images that the engine already has. */
   readonly refreshImages?: boolean;
   /** The output folder, which gets one subfolder per run. Defaults to `.mesos-matrix/runs`. */
@@ -115,7 +120,11 @@ async function runChosen(
   const { total, run, out } = about;
   const chosen = about.cells.map((one) => ({ ...one, about: basicsOf(one.cell, one.index, matrix, run) }));
   const abouts = chosen.map(({ about }) => about);
-  const record = new RunRecord({ run, matrix: matrix.name, out, cells: abouts, total }, steadyClock);
+  const { earlier = options.select?.failedIn?.cells ?? [] } = options;
+  const record = new RunRecord(
+    { run, matrix: matrix.name, out, cells: abouts, total, strict, earlier },
+    steadyClock,
+  );
   const say = (text: string): void => onEvent({ kind: "images", text });
   let subnets = Infinity;
   let warm: WarmPool | undefined;
@@ -206,8 +215,13 @@ async function runChosen(
       kept ||= result.kept;
       if (!result.kept) finished.push(result.cluster ?? result.name);
       if (result.started !== null) endSparedProcesses(finished);
-      record.add(result);
-      onEvent({ kind: "finished", result });
+      const { judged, untested } = record.add(result);
+      onEvent({ kind: "finished", result: judged });
+      for (const { displayName } of untested)
+        onEvent({
+          kind: "note",
+          text: `${displayName} may not have been tested: no framework contacted Mesos`,
+        });
     });
   } finally {
     engine.stop();

@@ -53,12 +53,18 @@ const cause = z.strictObject({
   text: z.string().describe("one sentence"),
 });
 
+const contact = z
+  .enum(["framework", "none", "unknown"])
+  .optional()
+  .describe("whether a new framework contacted Mesos during the test; absent if that was not observed");
+
 const attempt = z.strictObject({
   verdict: z.enum(verdicts),
   reason: z.string(),
   started: time,
   seconds,
   testTail: lines.describe("the last lines of the test's output in this attempt"),
+  contact,
 });
 
 const testCase = z.strictObject({
@@ -121,7 +127,7 @@ const cell = z.strictObject({
   simulated: z.boolean().describe("whether the Mesos in it is the simulator"),
   images: z.array(image).describe("empty when the run ended before they were found"),
   verdict: z.enum(verdicts),
-  reason: z.string().describe("why, in words; empty when it passed"),
+  reason: z.string().describe("why, in words; usually empty when it passed"),
   exitCode: z.int().describe("the exit code that this cell alone would give"),
   cause: cause.nullable().describe("why a cell did not pass, as far as its evidence shows"),
   kept: z.boolean().describe("whether its cluster was left running on purpose"),
@@ -142,6 +148,13 @@ const cell = z.strictObject({
   logs: z.array(z.strictObject({ file, tail: lines })).describe("the last lines of the containers' logs"),
   evidence: z.array(file).describe("every file that was kept, sorted"),
   warnings: z.array(z.string()).describe("what went wrong without changing the verdict"),
+  contact,
+  untested: z
+    .literal(true)
+    .optional()
+    .describe(
+      "present if the test exited with 0 without a framework, although it had one elsewhere in the run",
+    ),
 });
 
 /** The schema of `report.json`. */
@@ -160,6 +173,7 @@ export const runReportSchema = z.strictObject({
   cells: z.array(cell).describe("by index"),
   warnings: z.array(z.string()),
   exitCode: z.int(),
+  strict: z.literal(true).optional().describe("present if the run used --strict"),
 });
 
 type Fixed<T> = T extends (infer Item)[]
@@ -175,6 +189,7 @@ export type RunReport = Fixed<z.infer<typeof runReportSchema>>;
 /** The result of one cell. */
 export type CellResult = RunReport["cells"][number];
 export type Verdict = CellResult["verdict"];
+export type Contact = NonNullable<CellResult["contact"]>;
 /** A measured phase of a cell. */
 export type PhaseSpan = CellResult["phases"][number];
 export type CellEvent = CellResult["events"][number];

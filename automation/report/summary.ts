@@ -1,9 +1,21 @@
 import { ALLOWED } from "../../config/compatibility/rule";
 import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
 
+/** How a cell is labelled in a report: by its verdict, unless it passed but may not have been tested. */
+export type Standing = Verdict | "untested";
+
+export function standingOf({ verdict, untested }: Pick<CellResult, "verdict" | "untested">): Standing {
+  return untested === true && verdict !== "failed" ? "untested" : verdict;
+}
+
+export function labelOf(standing: Standing): string {
+  return standing === "untested" ? "possibly untested" : standing;
+}
+
 /** The symbol for each verdict. It is always shown together with the verdict's name. */
-export const marks: Readonly<Record<Verdict, string>> = {
+export const marks: Readonly<Record<Standing, string>> = {
   passed: "✓",
+  untested: "?",
   flaky: "≈",
   failed: "✗",
   "not-ready": "✗",
@@ -20,7 +32,15 @@ export function headline({ cells, total }: RunReport): string {
   const passed = cells.filter((cell) => cell.verdict === "passed").length;
   const stopped = cells.filter((cell) => cell.verdict === "interrupted").length;
   const rest = stopped === 0 ? "" : `, ${stopped} ${stopped === 1 ? "was" : "were"} interrupted`;
-  return `${passed} of ${counted(cells.length)} passed${rest}`;
+  const doubted = cells.filter((cell) => cell.verdict === "passed" && cell.untested).length;
+  const doubt = doubted === 0 ? "" : ` (${doubted} possibly untested)`;
+  return `${passed} of ${counted(cells.length)} passed${doubt}${rest}`;
+}
+
+/** The tone and the symbol of a run's headline. */
+export function overall({ exitCode, cells }: RunReport): readonly ["good" | "doubtful" | "bad", string] {
+  if (exitCode !== 0) return ["bad", marks.failed];
+  return cells.some(({ untested }) => untested) ? ["doubtful", marks.untested] : ["good", marks.passed];
 }
 
 /** Returns the note that is shown after a cell's duration if the cell reused an existing cluster. */
@@ -29,9 +49,9 @@ export function reuseMark({ reused }: Pick<CellResult, "reused">): string {
 }
 
 /** Counts each verdict that occurred, in the order of `marks`. */
-export function verdictCounts(cells: readonly CellResult[]): { verdict: Verdict; count: number }[] {
-  return (Object.keys(marks) as Verdict[])
-    .map((verdict) => ({ verdict, count: cells.filter((cell) => cell.verdict === verdict).length }))
+export function verdictCounts(cells: readonly CellResult[]): { verdict: Standing; count: number }[] {
+  return (Object.keys(marks) as Standing[])
+    .map((verdict) => ({ verdict, count: cells.filter((cell) => standingOf(cell) === verdict).length }))
     .filter(({ count }) => count > 0);
 }
 
@@ -64,6 +84,7 @@ export function remarks(
       : []),
     ...allowed(cells),
     ...unexplained(cells),
+    ...possiblyUntested(report),
     ...unused(cells),
     ...withoutJunit(cells),
     ...cells.filter(({ kept }) => kept).flatMap(({ name, cluster = name }) => ofKept(cluster)),
@@ -98,20 +119,34 @@ export const noFramework = "no framework registered with Mesos while the test ra
 /** An additional warning for a cell in which no framework registered because every test was skipped. */
 export const allSkipped = "every test was skipped";
 
+function possiblyUntested({ cells, strict }: RunReport): string[] {
+  const doubted = cells.filter(({ untested }) => untested);
+  if (doubted.length === 0) return [];
+  const effect =
+    strict === true ? "that fails the run, because of --strict" : "--strict makes that a failure";
+  return [
+    `${named(doubted)} may not have been tested: no framework contacted Mesos\n  ${effect}; framework: false under test: turns this check off`,
+  ];
+}
+
+function named(cells: readonly CellResult[]): string {
+  return cells.length > 3 ? counted(cells.length) : cells.map(({ displayName }) => displayName).join(", ");
+}
+
 /**
  * Builds a warning about cells in which no framework registered. The warning is needed because a test that cannot
  * find its cluster may still pass, for example by skipping all of its cases.
  */
 function unused(cells: readonly CellResult[]): string[] {
   const idle = cells.filter(
-    ({ warnings, verdict, cause }) =>
+    ({ warnings, verdict, cause, untested }) =>
       warnings.includes(noFramework) &&
+      untested !== true &&
       verdict !== "interrupted" &&
       (cause?.id ?? unknownCause) === unknownCause,
   );
   if (idle.length === 0) return [];
-  const which =
-    idle.length > 3 ? counted(idle.length) : idle.map(({ displayName }) => displayName).join(", ");
+  const which = named(idle);
   const skipped = Math.max(...idle.map(({ tests }) => tests?.skipped ?? 0));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
   return idle.every(({ warnings }) => warnings.includes(allSkipped))
@@ -159,8 +194,17 @@ export function keptClusterLines(name: string): string[] {
 }
 
 /** Whether the cell's verdict needs an explanation. */
-export function needsReason({ verdict }: CellResult): boolean {
-  return verdict !== "passed";
+export function needsReason(cell: CellResult): boolean {
+  return standingOf(cell) !== "passed";
+}
+
+/** The heading above the cells that need an explanation. */
+export function troubleHeading(cells: readonly CellResult[]): string {
+  const standings = new Set(cells.filter(needsReason).map(standingOf));
+  if (!standings.has("untested")) return "What did not pass";
+  return standings.size === 1
+    ? "What may not have been tested"
+    : "What did not pass, or may not have been tested";
 }
 
 /** Summarizes a cell's JUnit results in one line. Undefined if it has none. */

@@ -3,7 +3,7 @@ import type { ClusterSpec, GcpTargetSpec, TestSpec } from "../../config/spec";
 import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { ClusterChange } from "../../plan/cluster-change";
-import type { CellTests, CellEvent, DrillResult } from "../report/run-report";
+import type { CellTests, CellEvent, Contact, DrillResult } from "../report/run-report";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
 export interface CellJob {
@@ -177,6 +177,8 @@ export interface TestOutcome {
   readonly complaint?: string;
   /** The results from the test's JUnit files. */
   readonly tests: CellTests | undefined;
+  /** Whether a framework contacted Mesos during the test. Undefined if the test declares that it has none. */
+  readonly contact?: Contact | undefined;
   readonly warnings: readonly string[];
 }
 

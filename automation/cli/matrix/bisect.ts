@@ -46,7 +46,7 @@ export async function bisectCommand(
     run: async (matrix) => {
       const report = await watchedRun(
         matrix,
-        { retries: retry, out, reuse, idleTimeout },
+        { retries: retry, out, reuse, idleTimeout, earlier: cells },
         options,
         interruption,
       );

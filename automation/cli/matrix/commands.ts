@@ -77,7 +77,7 @@ export function addMatrixCommands(root: Command, act: Act): void {
     )
     .option("--fail-fast", "start no more cells after one that did not pass")
     .addOption(refresh)
-    .option("--strict", "a cell that a rule refuses, or a flaky one, makes the run fail")
+    .option("--strict", "a cell that is flaky, possibly untested or refused by a rule makes the run fail")
     .option("--dry-run", "show which cells would run, in which order; nothing is started")
     .addOption(out)
     .addOption(json)

@@ -27,13 +27,14 @@ export function nextSteps(
 /** Suggests running `bisect` if the cells differ only in their Mesos version and have different verdicts. */
 export function bisectStep(
   file: string,
-  cells: readonly Pick<CellResult, "coordinates" | "verdict">[],
+  cells: readonly Pick<CellResult, "coordinates" | "verdict" | "untested">[],
   out = defaultOut,
 ): string[] {
   if (cells.some(({ coordinates }) => Object.keys(coordinates).join() !== "mesos")) return [];
   const judged = allVersions().flatMap(({ tag }) =>
     cells.filter(
-      ({ coordinates, verdict }) => coordinates.mesos === tag && ["passed", "failed"].includes(verdict),
+      ({ coordinates, verdict, untested }) =>
+        coordinates.mesos === tag && untested !== true && ["passed", "failed"].includes(verdict),
     ),
   );
   const change = judged.findIndex(({ verdict }) => verdict !== judged[0]?.verdict);

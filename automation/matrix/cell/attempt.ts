@@ -158,6 +158,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
       ...outcome.warnings,
       ...(evidence?.warnings ?? []),
     ],
+    ...(outcome.test?.contact === undefined ? {} : { contact: outcome.test.contact }),
   };
 }
 

@@ -7,7 +7,8 @@ import { runChild } from "../../system/child-process";
 import { testEnvironment } from "../../cluster/endpoints";
 import { reachCluster, type Reached } from "../../cluster/connect";
 import { withProxyBypass } from "../../cluster/proxy-bypass";
-import { wasUnused } from "../../cluster/unused";
+import { observeContact } from "../../cluster/contact";
+import { located } from "../../inventory/host-addresses";
 import { Newest } from "../../system/newest";
 import { plainValue } from "../../system/secrets";
 import type { CellJob, TestOutcome, LineBatch } from "../../worker/protocol";
@@ -99,7 +100,6 @@ async function testAt(
     },
   };
   let container: CreatedContainer | undefined;
-  const started = performance.now();
   try {
     if (testImage !== undefined) {
       const secret = Object.keys(test.env).filter((name) => typeof test.env[name] !== "string");
@@ -111,10 +111,12 @@ async function testAt(
       );
     }
     const copyJunit = trackProjectJunit(test, { project: process.cwd(), out }, options.secrets);
+    const contactSoFar = test.framework === false ? undefined : await observeContact(located(plan).readiness);
     options.onStart?.();
     const end = await (container === undefined
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })
       : runChild({ ...common, argv: ["docker", "start", "--attach", container.name], env: apiVariable() }));
+    const contact = options.signal.aborted ? undefined : await contactSoFar?.();
     const fileWarnings = [...((await container?.collectFiles()) ?? []), ...copyJunit()];
     const collected =
       test.junit === undefined
@@ -128,12 +130,13 @@ async function testAt(
       message: ownMessage(newest.items()),
       complaint: ownMessage(newest.items(), false),
       tests: collected.tests,
+      contact,
       warnings: [
         ...cut,
         ...fileWarnings,
         ...collected.warnings,
         ...contradiction(end.code, collected.tests),
-        ...(test.framework !== false && (await wasUnused(endpoints, (performance.now() - started) / 1000))
+        ...(contact === "none"
           ? [
               noFramework,
               ...(skippedAll(newest.items().map((line) => readableLine(line, longestLine)))

@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../config/problems/problem";
 import { printable } from "../../../config/problems/wording";
-import { runExitCode } from "./verdicts";
+import { hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { RunReport } from "../../report/run-report";
 
 /** A report and the folder that it was read from. */
@@ -25,7 +25,12 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   ];
   if (problems.length > 0) throw new ConfigError(problems);
   const reports = shards.map(({ report }) => report);
-  const cells = reports.flatMap((report) => report.cells).sort((a, b) => a.index - b.index);
+  const strict = reports.some((report) => report.strict);
+  // Judge the cells again, because a shard does not know whether the cells of other shards had a framework.
+  const frameworkSeen = reports.some((report) => report.cells.some(hadFramework));
+  const cells = reports
+    .flatMap((report) => report.cells.map((cell) => judgeContact(cell, frameworkSeen, strict)))
+    .sort((a, b) => a.index - b.index);
   const exitCode = runExitCode(cells, first.report.total);
   const warnings = distinct(reports.flatMap((report) => report.warnings));
   const whole = cells.length === first.report.total && warnings.length === 0;
@@ -46,6 +51,7 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
     cells,
     warnings,
     exitCode: exitCode === 0 && !whole ? 1 : exitCode,
+    ...(strict ? { strict } : {}),
   };
 }
 

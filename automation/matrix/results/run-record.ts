@@ -2,7 +2,7 @@ import { errorMessage } from "../../../engine/error-message";
 import { isoTime, secondsBetween, type Clock } from "./timeline";
 import { beginReports, writeData, writeReports } from "./run-folder";
 import { unstarted, type CellBasics } from "./cell-basics";
-import { runExitCode } from "./verdicts";
+import { hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
 
 /**
@@ -26,6 +26,9 @@ export class RunRecord {
       readonly cells: readonly CellBasics[];
       /** The number of cells across all shards. */
       readonly total: number;
+      readonly strict?: boolean;
+      /** Earlier results of the same test, which show whether it normally has a framework. */
+      readonly earlier?: readonly CellResult[];
     },
     readonly clock: Clock,
   ) {
@@ -40,11 +43,23 @@ export class RunRecord {
     this.#images = { started: isoTime(from), seconds: secondsBetween(from, this.clock()) };
   }
 
-  add(result: CellResult): void {
-    this.#results.set(result.index, result);
+  /**
+   * Adds a cell's result, and judges all cells again in the light of it.
+   * @returns the result as judged, and the cells that have now turned out to be possibly untested
+   */
+  add(result: CellResult): { readonly judged: CellResult; readonly untested: readonly CellResult[] } {
+    const { strict = false, earlier = [] } = this.about;
+    const results = [...this.#results.set(result.index, result).values()];
+    const frameworkSeen = [...earlier, ...results].some(hadFramework);
+    const untested = results
+      .filter((cell) => cell.untested !== true)
+      .map((cell) => judgeContact(cell, frameworkSeen, strict))
+      .filter((cell) => cell.untested);
+    for (const cell of untested) this.#results.set(cell.index, cell);
     this.#guarded(() => {
       writeData(this.#report(), this.out);
     });
+    return { judged: this.#results.get(result.index) ?? result, untested };
   }
 
   /**
@@ -88,7 +103,7 @@ export class RunRecord {
   }
 
   #report(): RunReport {
-    const { run, matrix, out, cells, total } = this.about;
+    const { run, matrix, out, cells, total, strict } = this.about;
     const reason = "the run ended before this cell did";
     const results = cells.map(
       (cell) =>
@@ -107,6 +122,7 @@ export class RunRecord {
       cells: results,
       warnings: [...this.#left],
       exitCode: this.#left.length > 0 && exitCode === 0 ? 1 : exitCode,
+      ...(strict === true ? { strict } : {}),
     };
   }
 }

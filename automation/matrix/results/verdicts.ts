@@ -128,12 +128,13 @@ export function judgeRetried(results: readonly CellResult[], strict: boolean): C
     ...last,
     ...(passed ? { verdict: "flaky" as const, exitCode: strict ? 5 : 0 } : {}),
     reason: [reason, ...tries].join("\n"),
-    attempts: earlier.map(({ verdict, reason: why, started, seconds, testTail }) => ({
+    attempts: earlier.map(({ verdict, reason: why, started, seconds, testTail, contact }) => ({
       verdict,
       reason: why,
       started: started ?? "",
       seconds,
       testTail,
+      ...(contact === undefined ? {} : { contact }),
     })),
     started: results[0]?.started ?? null,
     seconds: Math.round(results.reduce((sum, { seconds }) => sum + seconds, 0) * 1000) / 1000,
@@ -142,6 +143,29 @@ export function judgeRetried(results: readonly CellResult[], strict: boolean): C
     warnings: [...new Set(results.flatMap(({ warnings }) => warnings))],
   };
 }
+
+/** Whether Mesos saw a framework from a cell's test, in any attempt. */
+export function hadFramework(cell: CellResult): boolean {
+  return [cell, ...cell.attempts].some(({ contact }) => contact === "framework");
+}
+
+/**
+ * Marks a cell as possibly untested if it passed without a framework, although the same test had one in another
+ * cell or attempt. With `--strict`, such a cell fails. Judging a cell twice changes nothing.
+ * @param frameworkSeen whether `hadFramework` is true for any cell of the run
+ */
+export function judgeContact(cell: CellResult, frameworkSeen: boolean, strict: boolean): CellResult {
+  const passed = cell.verdict === "passed" || cell.verdict === "flaky";
+  if (!passed || cell.contact !== "none" || !frameworkSeen) return cell;
+  const reason = cell.untested ? cell.reason : `${untestedReason}\n${cell.reason}`.trimEnd();
+  return { ...cell, ...(strict ? { verdict: "failed", exitCode: 5 } : {}), reason, untested: true };
+}
+
+const untestedReason = [
+  "may not have been tested",
+  "the test exited with code 0, but no framework contacted Mesos",
+  "it had one in other cells or attempts: check test.log for cached or skipped tests",
+].join("\n");
 
 /**
  * Returns the exit code of a run or shard. The cells' exit codes take precedence in the order 130, 1, 5, 4, 3, 2.

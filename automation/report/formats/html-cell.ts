@@ -1,10 +1,19 @@
 import { claimList } from "./html-drill";
 import { joinRemedy } from "../../../config/problems/wording";
-import { anchor } from "./html-matrix";
+import { anchor, verdictWord } from "./html-matrix";
 import { phaseSummary } from "./html-timeline";
 import { markup, type Markup } from "./markup";
 import type { CellResult, RunReport, TestCase } from "../run-report";
-import { badCases, marks, needsReason, reuseMark, testsLine, unknownCause } from "../summary";
+import {
+  badCases,
+  marks,
+  needsReason,
+  reuseMark,
+  standingOf,
+  testsLine,
+  troubleHeading,
+  unknownCause,
+} from "../summary";
 import { clip, duration, oneLine, readable, readableLine } from "../text";
 
 const longestName = 200;
@@ -24,7 +33,7 @@ export function cellSections(report: RunReport): { readonly why: Markup; readonl
       : markup`<section aria-labelledby="${id}"><h2 id="${id}">${title}</h2>
 ${cells.map((cell) => card(cell, report, needsReason(cell) && bad.length <= maxExpanded))}</section>
 `;
-  return { why: section("why", "What did not pass", bad), passed: section("passed", "What passed", good) };
+  return { why: section("why", troubleHeading(bad), bad), passed: section("passed", "What passed", good) };
 }
 
 /** Renders one cell's details as a collapsible card, headed by its verdict and reason. */
@@ -37,8 +46,8 @@ function card(cell: CellResult, report: RunReport, open: boolean): Markup {
       : markup`\n<span class="short">${oneLine(joinRemedy(cell.reason), longestName)}</span>`;
   // Put the anchor inside the details element, so that the browser expands the element when the user follows a link
   // to it.
-  return markup`<details class="cell v-${cell.verdict}"${open ? markup` open` : markup``}>
-<summary><h3><span class="word"><span aria-hidden="true">${marks[cell.verdict]}</span> ${cell.verdict}</span> ${oneLine(cell.displayName, longestName)}${time}</h3>${why}</summary>
+  return markup`<details class="cell v-${standingOf(cell)}"${open ? markup` open` : markup``}>
+<summary><h3>${verdictWord(cell)} ${oneLine(cell.displayName, longestName)}${time}</h3>${why}</summary>
 <div id="${anchor(cell)}" class="body">
 <div class="pair">
 <div>${failureDetails(cell)}</div>

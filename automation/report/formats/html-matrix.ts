@@ -1,7 +1,7 @@
 import { gridsOf, type Grid } from "./grid";
 import { markup, type Markup } from "./markup";
 import type { CellResult } from "../run-report";
-import { marks, reuseMark } from "../summary";
+import { labelOf, marks, reuseMark, standingOf } from "../summary";
 import { duration, oneLine } from "../text";
 
 const longestName = 120;
@@ -31,20 +31,26 @@ function table(title: string, { rowAxis, columnAxis, columns, rows }: Grid): Mar
 function square(cell: CellResult | undefined): Markup {
   return cell === undefined
     ? markup`<td class="none">no cell</td>`
-    : markup`<td class="v-${cell.verdict}"><a href="#${anchor(cell)}">${verdict(cell)}</a></td>`;
+    : markup`<td class="v-${standingOf(cell)}"><a href="#${anchor(cell)}">${verdict(cell)}</a></td>`;
 }
 
 /** Renders the cells as tiles that fill the available width. Used if the matrix has at most one axis. */
 function tiles(cells: readonly CellResult[]): Markup {
   return markup`<ul class="tiles">
-${cells.map((cell) => markup`<li class="v-${cell.verdict}"><a href="#${anchor(cell)}"><strong>${name(cell.displayName)}</strong> ${verdict(cell)}</a></li>\n`)}</ul>
+${cells.map((cell) => markup`<li class="v-${standingOf(cell)}"><a href="#${anchor(cell)}"><strong>${name(cell.displayName)}</strong> ${verdict(cell)}</a></li>\n`)}</ul>
 `;
 }
 
 function verdict(cell: CellResult): Markup {
   const time =
     cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${reuseMark(cell)}</small>`;
-  return markup`<span class="word"><span aria-hidden="true">${marks[cell.verdict]}</span> ${cell.verdict}</span>${time}`;
+  return markup`${verdictWord(cell)}${time}`;
+}
+
+/** A cell's verdict, with its symbol. */
+export function verdictWord(cell: CellResult): Markup {
+  const standing = standingOf(cell);
+  return markup`<span class="word"><span aria-hidden="true">${marks[standing]}</span> ${labelOf(standing)}</span>`;
 }
 
 function name(text: string): string {

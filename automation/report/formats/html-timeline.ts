@@ -4,7 +4,7 @@ import { place, type Span, timeScale } from "./html-scale";
 import { markup, type Markup } from "./markup";
 import type { CellResult, PhaseSpan, RunReport } from "../run-report";
 import { drillSummary } from "../claims";
-import { marks } from "../summary";
+import { marks, standingOf } from "../summary";
 import { duration, oneLine } from "../text";
 
 const longestName = 120;
@@ -33,7 +33,7 @@ ${prepared(report, run, lines)}${report.cells.map((cell) => row(cell, run, lines
 
 function row(cell: CellResult, run: Span, lines: readonly Markup[]): Markup {
   const time = cell.started === null ? "not started" : duration(cell.seconds);
-  return markup`<li><a href="#${anchor(cell)}"><span class="v-${cell.verdict}" aria-hidden="true">${marks[cell.verdict]}</span> ${oneLine(cell.displayName, longestName)}</a>${bar(cell.phases, run, lines, fault(cell, run))}<span class="time">${time}</span><span class="spoken">${words(cell, run.start)}</span></li>
+  return markup`<li><a href="#${anchor(cell)}"><span class="v-${standingOf(cell)}" aria-hidden="true">${marks[standingOf(cell)]}</span> ${oneLine(cell.displayName, longestName)}</a>${bar(cell.phases, run, lines, fault(cell, run))}<span class="time">${time}</span><span class="spoken">${words(cell, run.start)}</span></li>
 `;
 }
 

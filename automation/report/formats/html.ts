@@ -4,7 +4,7 @@ import { cellSections } from "./html-cell";
 import { matrixOverview } from "./html-matrix";
 import { timeline } from "./html-timeline";
 import { markup, type Markup } from "./markup";
-import { marks, headline, remarks, verdictCounts } from "../summary";
+import { labelOf, marks, headline, overall, remarks, verdictCounts } from "../summary";
 import type { RunReport } from "../run-report";
 import { stylesheet } from "./stylesheet";
 import { duration, oneLine } from "../text";
@@ -16,7 +16,7 @@ const longestText = 500;
  * Security Policy forbids both. Links point to files in the run's folder.
  */
 export function htmlReport(report: RunReport): string {
-  const good = report.exitCode === 0;
+  const [tone, mark] = overall(report);
   const title = `${report.matrix}: ${headline(report)}`;
   const took = (Date.parse(report.ended) - Date.parse(report.started)) / 1000;
   const simulated = report.cells.some((cell) => cell.simulated);
@@ -35,11 +35,11 @@ export function htmlReport(report: RunReport): string {
 <a class="skip" href="#main">Skip to the matrix</a>
 <header>
 <h1>${oneLine(report.matrix, longestText)}</h1>
-<p class="verdict ${good ? "good" : "bad"}"><span aria-hidden="true">${good ? "✓" : "✗"}</span> ${headline(report)}</p>
+<p class="verdict ${tone}"><span aria-hidden="true">${mark}</span> ${headline(report)}</p>
 ${shares(report)}
 <ul class="counts">${verdictCounts(report.cells).map(
     ({ verdict, count }) =>
-      markup`<li class="v-${verdict}"><span aria-hidden="true">${marks[verdict]}</span> ${count} ${verdict}</li>`,
+      markup`<li class="v-${verdict}"><span aria-hidden="true">${marks[verdict]}</span> ${count} ${labelOf(verdict)}</li>`,
   )}</ul>
 <p class="about">Run ${oneLine(report.run, longestText)}, <time datetime="${report.started}">${readableTime(report.started)}</time>, ${duration(Math.max(0, took))}, exit code ${report.exitCode}</p>
 ${remarks(report).map((remark, i) => markup`<p class="${simulated && i === 0 ? "remark simulated" : "remark"}">${oneLine(joinRemedy(remark.trim()), longestText)}</p>\n`)}</header>

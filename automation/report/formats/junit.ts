@@ -1,8 +1,8 @@
 import { claimCases } from "../claims";
 import { joinRemedy } from "../../../config/problems/wording";
 import { markup, type Markup } from "./markup";
-import type { CellResult, CellTests, RunReport, TestCase, Verdict } from "../run-report";
-import { explanation, headline, remarks, sameCommits } from "../summary";
+import type { CellResult, CellTests, RunReport, TestCase } from "../run-report";
+import { explanation, headline, remarks, sameCommits, standingOf, type Standing } from "../summary";
 import { oneLine, readable } from "../text";
 
 type Cases = Pick<CellTests, "total" | "cases">;
@@ -12,10 +12,12 @@ type Kind = "passed" | "failure" | "error" | "skipped";
 /**
  * Maps verdicts to JUnit outcomes. A JUnit failure indicates a problem in the framework, and a JUnit error
  * indicates a problem in the environment. A cell that the compatibility rules reject is reported as skipped. A
- * flaky cell passes, but includes a `flakyFailure` element for Jenkins.
+ * flaky cell passes, but includes a `flakyFailure` element for Jenkins. A cell that may not have been tested is
+ * reported as skipped, because CI systems show no message for a test that passed.
  */
-const kinds: Readonly<Record<Verdict, Kind>> = {
+const kinds: Readonly<Record<Standing, Kind>> = {
   passed: "passed",
+  untested: "skipped",
   flaky: "passed",
   failed: "failure",
   "not-ready": "error",
@@ -35,7 +37,7 @@ const longestLine = 2000;
  */
 export function junitReport(report: RunReport): string {
   const { cells } = report;
-  const count = (kind: Kind): number => cells.filter((cell) => kinds[cell.verdict] === kind).length;
+  const count = (kind: Kind): number => cells.filter((cell) => kinds[standingOf(cell)] === kind).length;
   const time = cells.reduce((sum, cell) => sum + cell.seconds, 0).toFixed(3);
   const [tests, failures, errors] = [cells.length, count("failure"), count("error")];
   const matrix = oneLine(report.matrix, longestMessage);
@@ -112,10 +114,11 @@ function testCase(cell: CellResult, matrix: string): Markup {
 }
 
 function result(cell: CellResult): Markup[] {
-  const kind = kinds[cell.verdict];
+  const standing = standingOf(cell);
+  const kind = kinds[standing];
   const message = oneLine(joinRemedy(cell.reason), longestMessage);
   const text = readable(explanation(cell), longestLine);
-  if (cell.verdict === "flaky") {
+  if (standing === "flaky") {
     return cell.attempts.map(
       ({ verdict, reason }) =>
         markup`      <flakyFailure type="${verdict}" message="${oneLine(joinRemedy(reason), longestMessage)}"><stackTrace>${readable(reason, longestLine)}</stackTrace></flakyFailure>\n`,
@@ -129,7 +132,7 @@ function result(cell: CellResult): Markup[] {
     case "error":
       return [markup`      <error type="${cell.verdict}" message="${message}">${text}</error>\n`];
     case "skipped":
-      return [markup`      <skipped type="${cell.verdict}" message="${message}"/>\n`];
+      return [markup`      <skipped type="${standing}" message="${message}"/>\n`];
   }
 }
 

@@ -7,11 +7,15 @@ import {
   badTests,
   explanation,
   headline,
+  labelOf,
   marks,
   needsReason,
+  overall,
   remarks,
   reuseMark,
+  standingOf,
   testsLine,
+  troubleHeading,
   verdictCounts,
 } from "../summary";
 import { duration, oneLine, readable, readableLine } from "../text";
@@ -37,11 +41,11 @@ const linesOfTests = 20;
  */
 export function markdownReport(report: RunReport, limit = commentLimit): string {
   const { cells } = report;
-  const good = report.exitCode === 0;
-  const counts = verdictCounts(cells).map(({ verdict, count }) => `${count} ${verdict}`);
+  const [, mark] = overall(report);
+  const counts = verdictCounts(cells).map(({ verdict, count }) => `${count} ${labelOf(verdict)}`);
   const notes = remarks(report).map((remark) => `> ${code(oneLine(joinRemedy(remark.trim()), longestLine))}`);
   const head = [
-    `## ${good ? "✓" : "✗"} ${code(oneLine(report.matrix, longestName))}: ${headline(report)}`,
+    `## ${mark} ${code(oneLine(report.matrix, longestName))}: ${headline(report)}`,
     "",
     [...counts, `run ${code(oneLine(report.run, longestName))}`].join(" · "),
     ...notes.flatMap((note) => ["", note]),
@@ -56,7 +60,7 @@ export function markdownReport(report: RunReport, limit = commentLimit): string 
   const details = cells.filter(needsReason).map(detail);
   const shown = fit(details, limit - body.length - reserve);
   const folded = details.length - shown.length;
-  const heading = shown.length > 0 ? "\n### What did not pass\n" : "";
+  const heading = shown.length > 0 ? `\n### ${troubleHeading(cells)}\n` : "";
   const leftDetails =
     folded > 0 ? `\n_Details of ${folded} more cells are left out here; the other reports have them._\n` : "";
   const text = `${body}${heading}${shown.join("")}${leftDetails}`;
@@ -97,7 +101,7 @@ function listOf(cells: readonly CellResult[]): Table {
     rows: cells.map((cell) =>
       tableRow([
         ...axes.map((axis) => code(oneLine(cell.coordinates[axis] ?? "", longestName))),
-        `${marks[cell.verdict]} ${cell.verdict}`,
+        markedLabel(cell),
         cell.started === null ? "" : duration(cell.seconds) + reuseMark(cell),
       ]),
     ),
@@ -105,8 +109,13 @@ function listOf(cells: readonly CellResult[]): Table {
 }
 
 function inGrid(cell: CellResult): string {
-  const { verdict, started, seconds } = cell;
-  return `${marks[verdict]} ${verdict}${started === null ? "" : ` ${duration(seconds)}${reuseMark(cell)}`}`;
+  const { started, seconds } = cell;
+  return `${markedLabel(cell)}${started === null ? "" : ` ${duration(seconds)}${reuseMark(cell)}`}`;
+}
+
+function markedLabel(cell: CellResult): string {
+  const standing = standingOf(cell);
+  return `${marks[standing]} ${labelOf(standing)}`;
 }
 
 function detail(cell: CellResult): string {
@@ -115,7 +124,7 @@ function detail(cell: CellResult): string {
   const cut = reason.length - linesOfReason;
   return [
     "",
-    `#### ${marks[cell.verdict]} ${cell.verdict}: ${code(oneLine(cell.displayName, longestName))}`,
+    `#### ${markedLabel(cell)}: ${code(oneLine(cell.displayName, longestName))}`,
     "",
     codeBlock([...reason.slice(0, linesOfReason), ...(cut > 0 ? [`… and ${cut} more lines`] : [])]),
     ...(cell.drill === undefined ? [] : [claimCounts(cell.drill), "", claimBlock(cell.drill)]),

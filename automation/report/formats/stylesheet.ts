@@ -20,7 +20,7 @@ a { color: var(--link); } small { color: var(--quiet); font-weight: 400; white-s
 .scroll { overflow-x: auto; }
 
 .verdict { font-size: 2rem; line-height: 1.2; font-weight: 700; margin: .25rem 0 .75rem; }
-.good { color: var(--good); } .bad { color: var(--bad); }
+.good { color: var(--good); } .doubtful { color: var(--warn); } .bad { color: var(--bad); }
 .shares { display: block; width: 100%; height: .5rem; border-radius: .25rem; background: var(--soft); }
 .about, footer { color: var(--quiet); margin: .5rem 0; } footer { margin-top: 3rem; }
 .remark { border-left: .25rem solid var(--line); padding: .25rem .75rem; margin: .5rem 0; background: var(--soft); }
@@ -31,7 +31,7 @@ ul.counts li { padding: .1rem .7rem; border-radius: 1rem; }
 
 .v-passed { --ink: var(--good); --paper: var(--good-soft); }
 .v-failed, .v-not-ready, .v-error { --ink: var(--bad); --paper: var(--bad-soft); }
-.v-flaky, .v-interrupted { --ink: var(--warn); --paper: var(--warn-soft); }
+.v-flaky, .v-untested, .v-interrupted { --ink: var(--warn); --paper: var(--warn-soft); }
 .v-refused, .v-skipped { --ink: var(--quiet); --paper: var(--soft); }
 rect[class^="v-"] { fill: var(--ink); } .word { color: var(--ink); font-weight: 600; white-space: nowrap; }
 .counts li, .grid td, .tiles a { background: var(--paper); color: var(--ink); }

@@ -1,7 +1,18 @@
 import { claimCounts, claimMarks } from "../claims";
 import { printableLines } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../run-report";
-import { allSkipped, explanation, headline, keptClusterLines, marks, remarks, reuseMark } from "../summary";
+import {
+  allSkipped,
+  explanation,
+  headline,
+  keptClusterLines,
+  labelOf,
+  marks,
+  needsReason,
+  remarks,
+  reuseMark,
+  standingOf,
+} from "../summary";
 
 /**
  * Renders the verdict table with one line per cell, followed by the reasons for any failures and a summary.
@@ -14,19 +25,24 @@ export function verdictTable(report: RunReport, columns = 80): string {
   const verdicts = width((c) => c.verdict);
   const rowOf = (cell: CellResult): string => {
     const time = `${cell.seconds.toFixed(1)} s`.padStart(8) + reuseMark(cell);
-    const row = [marks[cell.verdict], cell.displayName.padEnd(names), cell.verdict.padEnd(verdicts), time];
+    const row = [
+      marks[standingOf(cell)],
+      cell.displayName.padEnd(names),
+      cell.verdict.padEnd(verdicts),
+      time,
+    ];
     return rowWithReason(row.join("  "), noteOf(cell), columns);
   };
   // A cell needs no explanation below the table if it passed, or if its row already shows the whole reason.
   const needsNoDetails = (cell: CellResult): boolean =>
-    cell.verdict === "passed" ||
+    !needsReason(cell) ||
     ((cell.verdict === "interrupted" || cell.verdict === "skipped") &&
       rowOf(cell).includes(explanation(cell)));
   const reasons = cells
     .filter((cell) => cell.reason !== "" && !needsNoDetails(cell))
     .flatMap((cell) => [
       "",
-      `${cell.displayName}: ${cell.verdict}`,
+      `${cell.displayName}: ${labelOf(standingOf(cell))}`,
       ...explanation(cell)
         .split("\n")
         .map((l) => `  ${l}`),
@@ -49,7 +65,8 @@ export function verdictTable(report: RunReport, columns = 80): string {
 }
 
 /** Returns the note to show next to a verdict. A passing cell also gets a note if all its tests were skipped. */
-function noteOf({ verdict, reason, warnings, drill }: CellResult): string {
+function noteOf({ verdict, reason, warnings, drill, untested }: CellResult): string {
+  if (untested === true) return reason;
   if (reason === "" && warnings.includes(allSkipped)) return `but ${allSkipped}`;
   if (verdict === "passed" && drill !== undefined) return claimCounts(drill);
   return reason === verdict ? "" : reason;

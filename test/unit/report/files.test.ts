@@ -135,11 +135,11 @@ describe("report file reading and writing", () => {
       additionalProperties: unknown;
     };
     const report = sampleReport();
-    assert.deepEqual(Object.keys(schema.properties), Object.keys(report));
+    assert.deepEqual(Object.keys(schema.properties), [...Object.keys(report), "strict"]);
     assert.deepEqual(schema.required, Object.keys(report));
     assert.equal(schema.additionalProperties, false);
     const { items } = schema.properties.cells;
-    const optional = ["drill", "cluster", "reused"];
+    const optional = ["drill", "cluster", "reused", "contact", "untested"];
     assert.deepEqual(
       Object.keys(items.properties).sort(),
       [...Object.keys(report.cells[0] ?? {}), ...optional].sort(),

@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import fc from "fast-check";
+import { bisectStep } from "../../../automation/cli/matrix/next-steps";
+import { mergeReports } from "../../../automation/matrix/results/merge";
+import { readReport } from "../../../automation/matrix/results/run-folder";
+import { RunRecord } from "../../../automation/matrix/results/run-record";
+import { judgeRetried } from "../../../automation/matrix/results/verdicts";
+import { htmlReport } from "../../../automation/report/formats/html";
+import { jsonReport } from "../../../automation/report/formats/json";
+import { junitReport } from "../../../automation/report/formats/junit";
+import { markdownReport } from "../../../automation/report/formats/markdown";
+import { verdictTable } from "../../../automation/report/formats/table";
+import type { CellResult, Contact, RunReport, Verdict } from "../../../automation/report/run-report";
+import { noFramework } from "../../../automation/report/summary";
+import { placedCell } from "./fixtures";
+import { assertValidJunit } from "./junit-schema";
+
+const versions = ["1.4.3", "1.7.3", "1.8.1", "1.11.0"];
+
+function cell(index: number, contact: Contact | undefined, verdict: Verdict = "passed"): CellResult {
+  return {
+    ...placedCell({ mesos: versions[index] ?? "" }, index, verdict),
+    warnings: contact === "none" ? [noFramework] : [],
+    ...(contact === undefined ? {} : { contact }),
+  };
+}
+
+const marked = ({ cells }: RunReport): boolean[] => cells.map(({ untested }) => untested === true);
+
+describe("a cell that passes without a framework", () => {
+  let out: string;
+  beforeEach(() => (out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-untested-"))));
+  afterEach(() => rmSync(out, { recursive: true, force: true }));
+
+  type Settings = Partial<RunRecord["about"]>;
+  const begin = (cells: readonly CellResult[], settings: Settings = {}): RunRecord =>
+    new RunRecord({ run: "r", matrix: "m", out, cells, total: cells.length, ...settings }, () => 0);
+  const run = (cells: readonly CellResult[], settings?: Settings): RunReport => {
+    const record = begin(cells, settings);
+    for (const one of cells) record.add(one);
+    return record.end();
+  };
+
+  it("is marked once, as soon as a later cell has a framework, even if that cell fails", () => {
+    const cells = [cell(0, "none"), cell(1, "framework", "failed"), cell(2, "framework"), cell(3, "none")];
+    const record = begin(cells);
+    const news = cells.map((one) => record.add(one).untested.map(({ index }) => index));
+    assert.deepEqual(news, [[], [0], [], [3]]);
+    assert.deepEqual(marked(readReport(out)), [true, false, false, true]);
+  });
+
+  it("is not marked if no cell had a framework, if Mesos could not be queried, or if it failed", () => {
+    assert.deepEqual(marked(run([cell(0, "none"), cell(1, "unknown")])), [false, false]);
+    const cells = [cell(0, "framework"), cell(1, "unknown"), cell(2, undefined), cell(3, "none", "failed")];
+    assert.deepEqual(marked(run(cells, { strict: true })), [false, false, false, false]);
+  });
+
+  it("is marked if its own failed attempt had a framework", () => {
+    const report = run([judgeRetried([cell(0, "framework", "failed"), cell(0, "none")], false)]);
+    assert.deepEqual([report.cells[0]?.verdict, marked(report)], ["flaky", [true]]);
+    assert.match(report.cells[0]?.reason ?? "", /^may not have been tested\n[^]*\npassed on attempt 2\n/);
+    assert.deepEqual(marked(run([judgeRetried([cell(0, "none", "failed"), cell(0, "framework")], false)])), [
+      false,
+    ]);
+  });
+
+  it("still fails under --strict when it is rerun alone", () => {
+    assert.equal(run([cell(0, "none")], { strict: true, earlier: [cell(1, "framework")] }).exitCode, 5);
+  });
+
+  it("keeps exit code 0, but every format points it out", async () => {
+    const report = run([cell(0, "none"), cell(1, "framework")]);
+    assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [0, "passed"]);
+    const table = verdictTable(report);
+    assert.match(table, /^\? {2}mesos=1\.4\.3 +passed .* may not have been tested$/m);
+    assert.match(table, /^2 of 2 cells passed \(1 possibly untested\)/m);
+    assert.doesNotMatch(table, /check which address/, "the same address worked in the other cell");
+    assert.match(markdownReport(report), /^## \? [^]*^\| `1\.4\.3` \| \? possibly untested \|/m);
+    assert.match(htmlReport(report), /<li class="v-untested"><a href="#cell-cell-0">.*possibly untested/);
+    assert.doesNotMatch(htmlReport(report) + markdownReport(report), /did not pass/);
+    assert.match(junitReport(report), /skipped="1"[^]*<skipped type="untested" message="may not have been/);
+    await assertValidJunit(junitReport(report));
+    assert.equal(jsonReport(readReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
+  });
+
+  it("fails under --strict, without a suggestion to bisect", () => {
+    const report = run([cell(0, "none"), cell(1, "framework")], { strict: true });
+    assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [5, "failed"]);
+    assert.match(verdictTable(report), /^✗ .* failed .* may not have been tested$[^]*because of --strict/m);
+    assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
+    assert.deepEqual(bisectStep("m.yaml", report.cells), []);
+    assert.equal(jsonReport(readReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
+  });
+
+  it("gets the same verdict from merged shards as from a single run", () => {
+    const plan = fc.record({
+      contact: fc.constantFrom<Contact | undefined>("framework", "none", "unknown", undefined),
+      verdict: fc.constantFrom<Verdict>("passed", "failed"),
+      shard: fc.boolean(),
+    });
+    fc.assert(
+      fc.property(fc.array(plan, { minLength: 1, maxLength: 4 }), fc.boolean(), (plans, strict) => {
+        const cells = plans.map(({ contact, verdict }, i) => cell(i, contact, verdict));
+        const shards = [true, false].map((shard) => {
+          run(
+            cells.filter((_, i) => plans[i]?.shard === shard),
+            { strict, total: cells.length },
+          );
+          return { folder: String(shard), report: readReport(out) };
+        });
+        assert.deepEqual(mergeReports(shards, out), run(cells, { strict }));
+      }),
+      { numRuns: 60 },
+    );
+  });
+});
