@@ -14,9 +14,8 @@ import {
   type UpOutcome,
 } from "./worker/protocol";
 import { expectedFailure, failureMessage } from "../engine/failure";
-import { takeDown } from "./cluster/down";
-import { LockedError, takeLock } from "./system/lock-file";
-import { stackLock } from "./system/paths";
+import { removeCluster } from "./cluster/remove";
+import { ClusterHeldError, holdCluster, workFor } from "./inventory/hold";
 
 /**
  * The entry point of a worker process. Each cluster gets a separate worker, so that a crash in one Pulumi program
@@ -40,31 +39,26 @@ function destroying(text: string): void {
   progress("destroy", text);
 }
 
-/** Runs a job under the cluster's lock. If the lock is taken, reports which process holds it and changes nothing. */
+const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
+
+/** Holds the cluster and runs a job. If another process is in the way, reports which one and changes nothing. */
 async function work(job: Job): Promise<Answers[keyof Answers]> {
   const name = stackOf(job);
   try {
-    const lock = takeLock(stackLock(name), `${job.kind} ${name}`);
-    try {
-      return await runJob(job);
-    } finally {
-      lock.release();
-    }
+    const about = job.kind === "cell" ? { work: "a cell of a run" } : {};
+    using _hold = holdCluster(name, purposes[job.kind], { ...about, nested: true });
+    return await runJob(job);
   } catch (error) {
+    if (error instanceof ClusterHeldError && job.kind !== "down") {
+      const up = { kind: "locked" as const, message: error.message };
+      return job.kind === "cell" ? { ...untouched, up } : up;
+    }
     // Do not handle a cell job's error here, because the parent process saves the evidence and removes the cluster.
     const expected = job.kind === "cell" ? undefined : expectedFailure(error);
-    if (expected !== undefined) {
-      const { kind, message } = expected;
-      if (job.kind === "down") return { left: [`all of ${name}: ${message}`] };
-      return { kind: kind === "precondition" ? kind : "error", message };
-    }
-    if (!(error instanceof LockedError)) throw error;
-    const up = {
-      kind: "locked" as const,
-      message: `${name} is in use: ${error.message}\nwait until it finishes`,
-    };
-    if (job.kind === "down") return { left: [`all of ${name}: ${error.message}`] };
-    return job.kind === "cell" ? { ...untouched, up } : up;
+    if (expected === undefined) throw error;
+    const { kind, message } = expected;
+    if (job.kind === "down") return { left: [`all of ${name}: ${message}`] };
+    return { kind: kind === "precondition" ? kind : "error", message };
   }
 }
 
@@ -78,7 +72,7 @@ async function runJob(job: Job): Promise<Answers[keyof Answers]> {
     case "hosts":
       return hosts(job);
     case "down":
-      return { left: await takeDown(job.name, destroying, undefined, job) };
+      return { left: await removeCluster(job.name, { ...job, onProgress: destroying }) };
   }
 }
 
@@ -89,7 +83,9 @@ async function up(job: UpJob): Promise<UpOutcome> {
   const keep =
     kind === "ready" || kind === "locked" || job.keepFailed || cancel.signal.reason === runnerDiedReason;
   if (!keep) destroying(`removing ${stackOf(job)}`);
-  const left = keep ? [] : await takeDown(stackOf(job), destroying, outcome.stack);
+  const left = keep
+    ? []
+    : await removeCluster(stackOf(job), { onProgress: destroying, stack: outcome.stack });
   for (const thing of left)
     send({ kind: "progress", phase: "destroy", text: `could not be removed: ${thing}`, warning: true });
   return outcome.up;
@@ -104,7 +100,7 @@ async function hosts(job: HostsJob): Promise<UpOutcome> {
   const onProgress = (text: string): void => progress("create", text);
   const { up, stack } = await makeHostsStack(job, { signal: cancel.signal, onProgress });
   if (up.kind === "ready" || up.kind === "locked" || cancel.signal.reason === runnerDiedReason) return up;
-  const left = await takeDown(job.name, destroying, stack);
+  const left = await removeCluster(job.name, { onProgress: destroying, stack });
   if (left.length === 0) return up;
   return { ...up, message: `${up.message}\ncould not be removed: ${left.join(", ")}` };
 }
@@ -117,6 +113,7 @@ process.on("message", (message: ToWorker) => {
     cancel.abort();
     return;
   }
+  workFor(message.parent);
   void work(message)
     .then(
       (value): FromWorker => ({ kind: "answer", value }),

@@ -10,34 +10,17 @@ import { detachOthers } from "./attached";
 import { releaseSubnet } from "./subnet";
 import { forgetStack, stackNames } from "../pulumi/stack-folder";
 import { endLeftoverProcesses } from "../system/leftover-processes";
-import { LockedError, takeLock } from "../system/lock-file";
-import { stackLock } from "../system/paths";
 
 /** Reports unexpected events during teardown. */
 export type OnProgress = (text: string) => void;
 
-type DownOptions = Partial<Pick<DownJob, "forget" | "removeAttached">>;
-
-/** Like `takeDown`, for callers that do not hold the cluster's lock yet. */
-export async function lockAndTakeDown(
-  name: string,
-  onProgress: OnProgress,
-  options?: DownOptions,
-): Promise<string[]> {
-  try {
-    const lock = takeLock(stackLock(name), `down ${name}`);
-    return await takeDown(name, onProgress, undefined, options).finally(() => lock.release());
-  } catch (error) {
-    if (error instanceof LockedError) return [`all of ${name}: ${error.message}`];
-    throw error;
-  }
-}
+export type DownOptions = Partial<Pick<DownJob, "forget" | "removeAttached">>;
 
 /**
  * Removes a cluster. Stops any processes that are still working on it, destroys its stack, removes any resources
  * that still have its label, and finally deletes its record. Removal by label is needed because Pulumi reports
  * success even for an interrupted destroy. A purely local cluster is removed directly through Docker, which is
- * five times faster than Pulumi.
+ * five times faster than Pulumi. Only `removeCluster` may call this.
  * @param known the stack, if the caller has already opened it
  * @returns descriptions of what could not be removed
  */
@@ -79,11 +62,7 @@ export async function takeDown(
       .destroy({ suppressOutputs: true, showSecrets: false, continueOnError: true, refresh: true })
       .catch(() => onProgress("the firewalls of its hosts may still have its rules"));
   }
-  if (left.length === 0) {
-    await forgetStack(name, stack);
-    releaseSubnet(name);
-    forgetWarm(name);
-  }
+  if (left.length === 0) await forgetCluster(name, stack);
   if (pool && left.length === 0) await forgetGuests(name);
   return left;
 }
@@ -99,12 +78,21 @@ export function onlyContainers(name: string): boolean {
   );
 }
 
+/** Deletes everything that this machine stores about a cluster. */
+export async function forgetCluster(name: string, known: Stack | undefined): Promise<void> {
+  forgetRecord(name);
+  releaseSubnet(name);
+  // A stack in another kind of backend can be deleted only through Pulumi.
+  const stack = known ?? (lockFolder(name) === undefined ? await readableStack(name) : undefined);
+  await forgetStack(name, stack);
+  forgetWarm(name);
+}
+
 /** Deletes the local records of the clusters that ran on a deleted machine pool. */
 async function forgetGuests(pool: string): Promise<void> {
   for (const name of stackNames().filter((guest) => readRecord(guest)?.hostsFrom === pool)) {
     endLeftoverProcesses(name);
-    forgetRecord(name);
-    await forgetStack(name, await readableStack(name));
+    await forgetCluster(name, await readableStack(name));
   }
 }
 

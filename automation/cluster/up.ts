@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
-import { isPrecondition } from "../../engine/precondition";
+import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import type { ClusterChange } from "../../plan/cluster-change";
 import { contentsOf } from "../../plan/contents";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
@@ -11,8 +11,10 @@ import { refusalOfUpdate } from "../hosts/gcp/refusals";
 import { updateSshRule } from "../hosts/gcp/ssh-access";
 import { changeRecord, recordCluster } from "../inventory/cluster-record";
 import { isStillDeployed } from "../inventory/deployed";
+import { holdCluster, type Hold } from "../inventory/hold";
 import { located } from "../inventory/host-addresses";
 import { recordedHosts } from "../inventory/host-record";
+import { requireOwnEngine, selectedEngine } from "../inventory/own-engine";
 import { isKnown } from "../pulumi/backend";
 import { abortOnUncaughtError } from "../pulumi/lost-program";
 import { withoutDeadAgent } from "../pulumi/ssh-agent";
@@ -40,11 +42,22 @@ interface ClusterStack {
   readonly existed: boolean;
 }
 
-/**
- * Applies a change to the cluster's stack, and waits until the cluster is ready. The caller must hold the
- * cluster's lock.
- */
+/** Holds the cluster, applies a change to its stack, and waits until the cluster is ready. */
 export async function bringUp(change: ClusterChange, options: Progress): Promise<BringUpResult> {
+  const { name } = change.after.spec;
+  let hold: Hold | undefined;
+  try {
+    hold = holdCluster(name, "update", { nested: true });
+    await requireOwnEngine(name);
+  } catch (error) {
+    hold?.release();
+    if (!(error instanceof PreconditionError)) throw error;
+    return { up: { kind: "locked", message: error.message }, stack: undefined };
+  }
+  return applyChange(change, options).finally(() => hold.release());
+}
+
+async function applyChange(change: ClusterChange, options: Progress): Promise<BringUpResult> {
   const { before, after } = change;
   const { spec, plan } = after;
   const { signal } = options;
@@ -53,10 +66,15 @@ export async function bringUp(change: ClusterChange, options: Progress): Promise
   let stack: Stack | undefined;
   if (!(await isStillDeployed(spec.name, before))) return { up: concurrentChangeOutcome(spec.name), stack };
   try {
+    // Read the files and secrets now to fail early. Inside the Pulumi program, the error would include a stack trace.
+    readContents(contentsOf(spec));
+    const engine = await selectedEngine();
+    // Record a new cluster before its stack exists. If this process is killed, the record tells `gc` whose stack it is.
+    if (before === undefined) recordCluster(after, engine);
     const opened = await open(after);
     stack = opened.stack;
     if (opened.existed) await readyToChange(change, { signal, onProgress });
-    recordCluster(after);
+    recordCluster(after, engine);
     const leader = await update(opened, change, errors, options);
     // Retry removing the apps that were deleted from the config, in case Marathon was down before the update.
     await removeAbandonedApps(change, onProgress);
@@ -92,8 +110,6 @@ function reportFile(name: string): string {
 async function open(prepared: PreparedCluster): Promise<ClusterStack> {
   const { spec, plan } = prepared;
   rmSync(reportFile(spec.name), { force: true });
-  // Read the files and secrets now to fail early. Inside the Pulumi program, the error would include a stack trace.
-  readContents(contentsOf(spec));
   const isNew = isKnown(spec.name) === false;
   const program = async (): Promise<Record<string, unknown>> => ({
     ...(await declareCluster(prepared, isNew)),

@@ -147,8 +147,10 @@ async function defaultImages(spec: ClusterSpec, work: Work): Promise<Finding> {
 }
 
 async function remove(name: string, image: string, { say }: Work): Promise<void> {
-  const { takeDown } = await import("../cluster/down.js");
-  const left = await takeDown(name, say).catch((error: unknown) => [failureMessage(error)]);
+  const { removeCluster } = await import("../cluster/remove.js");
+  const left = await removeCluster(name, { onProgress: say }).catch((error: unknown) => [
+    failureMessage(error),
+  ]);
   if (left.length > 0) say(`could not remove ${left.join(", ")}\nrun mesos-matrix down ${name}`);
   else await docker(["image", "rm", image]);
 }

@@ -22,7 +22,7 @@ export interface JournalEntry extends Pick<FaultSite, "cluster" | "tools"> {
  * The folder for a cluster's journal, which lists the faults that still have to be undone. The folder is removed
  * with the cluster, so that old entries cannot affect a new cluster with the same name.
  */
-export function journalFolder(cluster: string): string {
+function journalFolder(cluster: string): string {
   return path.join(stackFolder(cluster), "drills");
 }
 

@@ -1,12 +1,9 @@
-import * as path from "node:path";
 import type { DrillSpec } from "../../config/drills/drill-spec";
 import { withHosts } from "../../engine/hosts";
-import { PreconditionError } from "../../engine/precondition";
 import type { ClusterPlan } from "../../plan/types";
 import type { Registry } from "../images/registry/login";
-import { type Lock, LockedError, takeLock } from "../system/lock-file";
+import { holdCluster } from "../inventory/hold";
 import type { DrillOutcome } from "../worker/protocol";
-import { journalFolder } from "./journal";
 import type { FaultSite } from "./network-tools";
 import { performDrill, type PerformOptions } from "./perform";
 import { prepareSite } from "./prepare";
@@ -20,10 +17,7 @@ export interface SiteOptions extends Pick<PerformOptions, "signal"> {
   readonly registry?: Registry | undefined;
 }
 
-/**
- * Performs a drill on a cluster whose frameworks were started by the user. The fault is injected as soon as any
- * task is running.
- */
+/** Performs a drill on a cluster whose frameworks were started by the user. */
 export function drillCluster(
   plan: ClusterPlan,
   drill: DrillSpec,
@@ -42,8 +36,8 @@ export function drillCluster(
 }
 
 /**
- * Prepares a cluster for a drill and runs `work`. Other drills are locked out in the meantime, because the
- * cluster may not survive two faults at once.
+ * Prepares a cluster for a drill and runs `work`. It holds the cluster in the meantime, because the cluster may not
+ * survive a second fault or an update.
  * @throws PreconditionError if the drill is currently impossible on this cluster
  */
 export async function withSite<T>(
@@ -52,24 +46,10 @@ export async function withSite<T>(
   { signal, say, registry }: SiteOptions,
   work: (site: FaultSite) => Promise<T>,
 ): Promise<T> {
-  const lock = lockDrills(plan.cluster, drill);
-  try {
-    return await withHosts(
-      plan.hosts,
-      async (links) => work(await prepareSite(plan, drill, links, { signal, say, registry, refresh: false })),
-      signal,
-    );
-  } finally {
-    lock.release();
-  }
-}
-
-function lockDrills(cluster: string, { name }: DrillSpec): Lock {
-  try {
-    return takeLock(path.join(journalFolder(cluster), "lock"), name);
-  } catch (error) {
-    if (!(error instanceof LockedError)) throw error;
-    const message = `${cluster} is in another drill: ${error.message}\nwait until that drill is over`;
-    throw new PreconditionError(message, { cause: error });
-  }
+  using _hold = holdCluster(plan.cluster, "fault", { work: `drill ${drill.name}` });
+  return await withHosts(
+    plan.hosts,
+    async (links) => work(await prepareSite(plan, drill, links, { signal, say, registry, refresh: false })),
+    signal,
+  );
 }

@@ -16,6 +16,11 @@ export interface ClusterRecord {
   readonly schema: 1;
   readonly name: string;
   readonly target: ClusterSpec["target"]["kind"];
+  /**
+   * The address of a local cluster's Docker engine. The engines of a remote cluster are in its host record. Absent in
+   * records from earlier releases.
+   */
+  readonly engine?: string | undefined;
   readonly mesos: string;
   /** The ISO time at which the cluster was created. */
   readonly made: string;
@@ -63,13 +68,15 @@ export interface GivenCluster {
 /**
  * Records a plan before it is applied to the stack. An existing cluster keeps its creation time and any
  * extended expiry.
+ * @param engine the selected Docker engine; by default, the recorded one is kept
  */
-export function recordCluster({ spec, ownership, plan }: PreparedCluster): void {
+export function recordCluster({ spec, ownership, plan }: PreparedCluster, engine?: string): void {
   const before = readRecord(spec.name);
   write({
     schema: 1,
     name: spec.name,
     target: spec.target.kind,
+    engine: spec.target.kind === "local" ? (engine ?? before?.engine) : undefined,
     mesos: spec.masters.version,
     made: before?.made ?? new Date().toISOString(),
     ownership,
@@ -110,7 +117,13 @@ export function changeRecord(
   change: Partial<Pick<StoredRecord, "kept" | "testEnv" | "extended" | "given" | "applied">>,
 ): void {
   const before = readRecord(name);
-  if (before !== undefined) write({ ...before, ...change });
+  if (before === undefined) return;
+  try {
+    replaceFile(fileOf(name), `${JSON.stringify({ ...before, ...change })}\n`);
+  } catch (error) {
+    // The cluster has just been removed, and its record must not come back.
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+  }
 }
 
 /** Reads a cluster's record. Returns undefined if the record is missing or unreadable. */

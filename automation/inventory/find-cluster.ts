@@ -1,4 +1,3 @@
-import type { ClusterSpec } from "../../config/spec";
 import type { Ownership } from "../../plan/inputs";
 import { LABEL } from "../../plan/labels";
 import type { ClusterPlan } from "../../plan/types";
@@ -6,7 +5,6 @@ import { readRecord } from "./cluster-record";
 import { labelledClusters } from "./engine-labels";
 import { newRunId } from "../system/names";
 import { onEngines } from "./all-engines";
-import { clusterExpiry } from "./expiry";
 
 /**
  * Finds the cluster's owner from the Docker labels on the local engine and on the cluster's hosts. Returns
@@ -31,10 +29,4 @@ export async function findOwnership(name: string, deployed?: ClusterPlan): Promi
 export function ownershipIn({ cluster, labels }: ClusterPlan): Ownership {
   const { [LABEL.run]: run = "", [LABEL.cell]: cell = cluster } = labels;
   return { run, cell, owner: labels[LABEL.owner], expires: labels[LABEL.expires] };
-}
-
-/** The owner of a cluster that `up` is about to create. */
-export function newOwnership(spec: ClusterSpec): Ownership {
-  const run = readRecord(spec.name)?.ownership.run ?? newRunId();
-  return { run, cell: spec.name, expires: clusterExpiry(spec, new Date()) };
 }

@@ -1,5 +1,6 @@
-import { stackLock } from "../system/paths";
 import type { KnownCluster } from "./known-clusters";
+import { purposeText, type Holder } from "./purpose";
+import { isBusy } from "./warm-record";
 import { holderText } from "../system/lock-file";
 import { livenessOf, pidOf, type Liveness } from "../system/process-name";
 
@@ -21,14 +22,11 @@ export function judgeGarbage(
   now: Date,
   life: (process: string) => Liveness = livenessOf,
 ): Decision {
-  const { name, expires, owner, kept, extended, worker, run, stack } = cluster;
-  if (worker !== undefined) {
-    const unseen = life(worker.process) === "elsewhere";
-    const why = unseen ? holderText(worker, stackLock(name)) : `process ${worker.pid} is using it`;
-    return { remove: false, why };
-  }
-  const { warm } = cluster;
-  if (warm?.claim !== undefined) return { remove: false, why: `process ${warm.claim.pid} is using it` };
+  const { name, expires, owner, kept, extended, run, stack, warm, otherEngine } = cluster;
+  const worker = cluster.worker ?? warm?.claim;
+  if (worker !== undefined) return { remove: false, why: holderReason(worker, life) };
+  if (otherEngine !== undefined)
+    return { remove: false, why: `it is on another Docker engine, ${otherEngine}` };
   if (warm?.state === "dirty")
     return { remove: true, why: "it was warm, but its last test or reset did not finish" };
   // mesos-matrix always sets a run label as well as a cluster label, so a cluster with no run label may have
@@ -54,4 +52,18 @@ export function judgeGarbage(
       ? `its containers are gone; \`mesos-matrix down ${name}\` removes its record`
       : "it has no expiry date",
   };
+}
+
+/** Explains that a cluster stays because a process holds it. */
+export function holderReason(holder: Holder, life: (process: string) => Liveness = livenessOf): string {
+  const work = purposeText(holder);
+  return life(holder.process) === "elsewhere"
+    ? holderText({ ...holder, work }, holder.file)
+    : `process ${holder.pid} is using it for ${work}`;
+}
+
+/** Describes a cluster as it was before the caller became its only holder. */
+export function withoutHolders({ warm, ...cluster }: KnownCluster): KnownCluster {
+  const state = warm === undefined || warm.state === "dirty" || isBusy(warm.state) ? "dirty" : warm.state;
+  return { ...cluster, worker: undefined, warm: warm && { ...warm, state, claim: undefined } };
 }

@@ -1,10 +1,11 @@
 import { mesosKind, type MesosKind } from "../../plan/mesos-kind";
 import { labelledClusters, type LabelledCluster } from "./engine-labels";
-import { stackLock } from "../system/paths";
 import { stackNames } from "../pulumi/stack-folder";
-import { lockHolderOf, type LockHolder } from "../system/lock-file";
 import { isPool, readRecord, type ClusterRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
+import { holdersOf } from "./hold";
+import { otherEngineOf, selectedEngine } from "./own-engine";
+import type { Holder } from "./purpose";
 import { warmStatus, type WarmStatus } from "./warm-record";
 
 /** Everything that is known about a cluster from the Docker engine and the local records, without querying Pulumi. */
@@ -36,8 +37,10 @@ export interface KnownCluster {
   readonly pool: boolean;
   /** Whether this machine created a Pulumi stack for the cluster. */
   readonly stack: boolean;
-  /** The process that currently holds the cluster's lock. */
-  readonly worker: LockHolder | undefined;
+  /** The address of the cluster's Docker engine, if another one is selected. */
+  readonly otherEngine?: string | undefined;
+  /** The process that has held the cluster for longest. */
+  readonly worker: Holder | undefined;
   /** Set if this is a warm cluster, which `run --reuse` keeps running between runs. */
   readonly warm?: WarmStatus | undefined;
 }
@@ -47,7 +50,11 @@ export async function inventory(): Promise<KnownCluster[]> {
   const labelled = new Map((await labelledClusters()).map((cluster) => [cluster.name, cluster]));
   const stacks = stackNames();
   const names = [...new Set([...labelled.keys(), ...stacks])].sort();
-  return names.map((name) => known(name, labelled.get(name), readRecord(name), stacks.includes(name)));
+  const engine = await selectedEngine();
+  return names.map((name) => ({
+    ...known(name, labelled.get(name), readRecord(name), stacks.includes(name)),
+    otherEngine: otherEngineOf(name, engine, labelled.get(name)),
+  }));
 }
 
 function known(
@@ -83,7 +90,7 @@ function known(
     here: seen !== undefined,
     pool: isPool(record),
     stack,
-    worker: lockHolderOf(stackLock(name)),
+    worker: holdersOf(name)[0],
     ...(warm === undefined ? {} : { warm }),
   };
 }

@@ -4,6 +4,8 @@ import { PreconditionError } from "../../engine/precondition";
 import { labelledClusters } from "./engine-labels";
 import { recordedHosts } from "./host-record";
 import { extendedExpiry } from "./expiry";
+import { holdCluster } from "./hold";
+import { requireOwnEngine } from "./own-engine";
 import { inventory } from "./known-clusters";
 import { changeRecord, isPool, readRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
@@ -45,6 +47,8 @@ export async function keepCluster(name: string, testEnv: Readonly<Record<string,
  * @throws PreconditionError if there is no such cluster, or its machines expire earlier
  */
 export async function extendCluster(name: string, wished: string): Promise<string | undefined> {
+  using _hold = holdCluster(name, "extension");
+  await requireOwnEngine(name);
   const cluster = (await inventory()).find((one) => one.name === name);
   if (cluster === undefined) {
     throw new PreconditionError(`there is no cluster ${name} on this machine\nsee mesos-matrix ls`);

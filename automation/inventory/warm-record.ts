@@ -1,12 +1,15 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { LockedError, lockHolderOf, takeLock, type Lock, type LockHolder } from "../system/lock-file";
-import { stateDir } from "../system/paths";
+import { stackFolder, stackNames } from "../pulumi/stack-folder";
+import { warmFolder } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
+import { earlierWarmFile } from "./earlier-locks";
+import { holdersOf } from "./hold";
+import type { Holder } from "./purpose";
 
 /**
  * The lifecycle state of a warm (reusable) cluster. It is `in-use` during a test, and then moves through
- * `used` and `resetting` to `ready`. A process must hold the cluster's exclusive lock to change the state.
+ * `used` and `resetting` to `ready`. A process must hold the cluster to change the state.
  */
 export type WarmState = "in-use" | "used" | "resetting" | "ready";
 
@@ -42,7 +45,8 @@ export interface WarmStatus {
    */
   readonly state: WarmState | "dirty";
   readonly idleUntil: string;
-  readonly claim: LockHolder | undefined;
+  /** The process that tests, resets or removes the cluster. `ls --json` prints it under this name. */
+  readonly claim: Holder | undefined;
 }
 
 /** Reads a warm cluster's record. Returns undefined if the cluster is not warm or the record is unreadable. */
@@ -56,15 +60,13 @@ export function readWarm(name: string): WarmRecord | undefined {
 }
 
 export function allWarm(): WarmRecord[] {
-  try {
-    return readdirSync(warmFolder()).flatMap((file) => readWarm(path.basename(file, ".json")) ?? []);
-  } catch {
-    return [];
-  }
+  const earlier = existsSync(warmFolder()) ? readdirSync(warmFolder()) : [];
+  const names = new Set([...stackNames(), ...earlier.map((file) => path.basename(file, ".json"))]);
+  return [...names].flatMap((name) => readWarm(name) ?? []);
 }
 
 export function writeWarm(record: WarmRecord): void {
-  mkdirSync(warmFolder(), { recursive: true });
+  mkdirSync(path.dirname(fileOf(record.name)), { recursive: true });
   replaceFile(fileOf(record.name), `${JSON.stringify(record)}\n`);
 }
 
@@ -82,10 +84,10 @@ export function forgetWarm(name: string): void {
 export function warmStatus(name: string): WarmStatus | undefined {
   const record = readWarm(name);
   if (record === undefined) return undefined;
-  const claim = lockHolderOf(claimFile(name));
+  const claim = holdersOf(name).find(({ purpose }) => ["test", "reset", "removal"].includes(purpose));
   // Read the state again, because the process that held the cluster's lock may have finished in the meantime.
   const { state, idleUntil } = readWarm(name) ?? record;
-  if (claim?.work === "test") return { state: "in-use", idleUntil, claim };
+  if (claim?.purpose === "test") return { state: "in-use", idleUntil, claim };
   const abandoned = claim === undefined && state === record.state && isBusy(state);
   return { state: abandoned ? "dirty" : state, idleUntil, claim };
 }
@@ -95,30 +97,8 @@ export function isBusy(state: WarmState): boolean {
   return state === "in-use" || state === "resetting";
 }
 
-/**
- * The reason why a process has locked a warm cluster. It indicates how long the lock will be held: a test may take
- * hours, while a reset or removal finishes quickly.
- */
-export type ClaimWork = "test" | "reset" | "removal";
-
-/** Tries to take the exclusive lock on a warm cluster. Returns the current holder if it is already taken. */
-export function tryClaim(name: string, work: ClaimWork): Lock | LockHolder {
-  try {
-    return takeLock(claimFile(name), work);
-  } catch (error) {
-    if (error instanceof LockedError) return error.holder;
-    throw error;
-  }
-}
-
-export function warmFolder(): string {
-  return path.join(stateDir(), "warm");
-}
-
-function claimFile(name: string): string {
-  return path.join(warmFolder(), `${name}.claim`);
-}
-
 function fileOf(name: string): string {
-  return path.join(warmFolder(), `${name}.json`);
+  return existsSync(earlierWarmFile(name))
+    ? earlierWarmFile(name)
+    : path.join(stackFolder(name), "warm.json");
 }

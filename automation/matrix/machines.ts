@@ -1,9 +1,8 @@
 import * as path from "node:path";
 import type { CellSpec, GcpTargetSpec, SshTarget } from "../../config/spec";
 import { machinePools, poolKey, type MachinePool } from "../../plan/hosts/pools";
-import { after } from "../inventory/expiry";
 import { keepCluster } from "../inventory/lease";
-import { ownProcess } from "../system/process-name";
+import { newOwnership } from "../inventory/ownership";
 import { cellName } from "../system/names";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 
@@ -99,7 +98,10 @@ async function makePool(
   say(
     `creating ${target.count} ${target.count === 1 ? "machine" : "machines"} for the cells of this run: ${name}`,
   );
-  const ownership = { run, cell: words, expires: after(new Date(), target.ttl), owner: ownProcess() };
+  const ownership = newOwnership(
+    { name, ttl: target.ttl, readyTimeout: 0 },
+    { kind: "process", run, cell: words },
+  );
   const job = { kind: "hosts" as const, name, target, ownership, cgroupV1, program };
   const worker = startWorker(job, undefined, ({ text }) => {
     if (text !== "") say(text);

@@ -13,7 +13,7 @@ import { declareCluster } from "../cluster/program";
 import { planChange } from "../cluster/change";
 import { refreshVariable } from "../cluster/change-in-program";
 import { readDeployed } from "../inventory/deployed";
-import { newOwnership } from "../inventory/find-cluster";
+import { newOwnership } from "../inventory/ownership";
 import { located } from "../inventory/host-addresses";
 import { catchRefusal } from "../pulumi/program-refusal";
 import { configuredOwnership, findStack, projectStack } from "../pulumi/stack";

@@ -7,6 +7,8 @@ import { nameRule } from "../../config/fields/name";
 import { stateDir } from "../system/paths";
 import { project, removeTraces } from "./backend";
 
+const records = ["cluster.json", "warm.json"];
+
 /** The folder for a stack's settings and its cluster's record. It is removed with the stack. */
 export function stackFolder(name: string): string {
   if (nameRule(name) !== undefined) throw new Error(`${name} is not a valid cluster name`);
@@ -23,8 +25,12 @@ export function stackNames(): string[] {
 export async function forgetStack(name: string, stack: Stack | undefined): Promise<void> {
   await stack?.workspace.removeStack(name, { force: true }).catch(() => undefined);
   removeTraces(name);
-  forgetSelection(stackFolder(name));
-  rmSync(stackFolder(name), { recursive: true, force: true });
+  const folder = stackFolder(name);
+  forgetSelection(folder);
+  // Delete the cluster's records last. If this process is killed, they tell `gc` to finish the removal.
+  const rest = (existsSync(folder) ? readdirSync(folder) : []).filter((file) => !records.includes(file));
+  for (const file of rest) rmSync(path.join(folder, file), { recursive: true, force: true });
+  rmSync(folder, { recursive: true, force: true });
 }
 
 /**

@@ -62,6 +62,18 @@ export function lockHolderOf(file: string): LockHolder | undefined {
   return liveHolder(lockText(file) ?? "");
 }
 
+/** Deletes a file if it is the lock of a process that has died. */
+export function removeIfStale(file: string): void {
+  const holder = parseHolder(lockText(file) ?? "");
+  if (holder === undefined || !isDead(holder)) return;
+  try {
+    // Take the lock instead of deleting its file, because another process may be taking it over right now.
+    takeLock(file, "").release();
+  } catch (error) {
+    if (!(error instanceof LockedError)) throw error;
+  }
+}
+
 function liveHolder(text: string): LockHolder | undefined {
   const holder = parseHolder(text);
   return holder === undefined || isDead(holder) ? undefined : holder;

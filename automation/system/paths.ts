@@ -22,7 +22,12 @@ export function cacheDir(): string {
 /** The default folder for run reports. */
 export const defaultOut = path.join(".mesos-matrix", "runs");
 
-/** The lock file that a process holds while it works on this cluster. */
-export function stackLock(name: string): string {
-  return path.join(stateDir(), "locks", `${name}.lock`);
+/** The folder for the lock files with which processes hold clusters. */
+export function locksFolder(): string {
+  return path.join(stateDir(), "locks");
+}
+
+/** The folder for the files of the caretakers, which reset and remove warm clusters. */
+export function warmFolder(): string {
+  return path.join(stateDir(), "warm");
 }

@@ -31,6 +31,13 @@ export function livenessOf(name: string): Liveness {
   return processExists(Number(pid)) && status.start === start && !status.isZombie ? "lives" : "dead";
 }
 
+/** Whether the process with this id started the current one, directly or not. */
+export function isAncestor(name: string): boolean {
+  for (let pid = process.ppid; pid > 0; pid = statusOf(pid).parent)
+    if (pid === pidOf(name)) return livenessOf(name) === "lives";
+  return false;
+}
+
 /** Whether the process was started on another machine, or on this machine before its last reboot. */
 export function isFromAnotherBoot(name: string): boolean {
   return bootIdOf(name.replace(/^.*@/, "")) !== bootIdOf(place());
@@ -58,14 +65,18 @@ function place(): string {
  * Returns the process's start time in clock ticks since boot, or 0 if /proc or the process does not exist. A zombie
  * has died, but keeps its pid until its parent waits for it.
  */
-function statusOf(pid: number): { readonly start: string; readonly isZombie: boolean } {
+function statusOf(pid: number): {
+  readonly start: string;
+  readonly isZombie: boolean;
+  readonly parent: number;
+} {
   try {
     // The start time is field 22. Count from the last parenthesis, because the command name in parentheses
     // may contain any character.
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    return { start: fields[19] ?? "0", isZombie: fields[0] === "Z" };
+    return { start: fields[19] ?? "0", isZombie: fields[0] === "Z", parent: Number(fields[1]) };
   } catch {
-    return { start: "0", isZombie: false };
+    return { start: "0", isZombie: false, parent: 0 };
   }
 }

@@ -207,7 +207,8 @@ export interface Failure {
 }
 
 export type FromWorker = Progress | Answer | Failure;
-export type ToWorker = Job | Abort;
+/** A job arrives with the id of the process that started the worker. */
+export type ToWorker = (Job & { readonly parent: string }) | Abort;
 
 /** The lines that a test printed during one interval. */
 export interface LineBatch {

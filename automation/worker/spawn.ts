@@ -2,7 +2,8 @@ import { closeSync, openSync } from "node:fs";
 import * as path from "node:path";
 import { startProgram } from "../../engine/program";
 import { workerProgram, workerVariable } from "../system/leftover-processes";
-import { stackOf, type Answers, type FromWorker, type Job, type Progress } from "./protocol";
+import { ownProcess } from "../system/process-name";
+import { stackOf, type Answers, type FromWorker, type Job, type Progress, type ToWorker } from "./protocol";
 
 /** How long a worker may take to exit after sending its result. */
 const exitSeconds = 10;
@@ -70,7 +71,7 @@ export function startWorker<J extends Job>(
       resolve(end ?? { died: signal ?? `exit code ${code ?? "?"}`, killed });
     });
   });
-  child.send(job);
+  child.send({ ...job, parent: ownProcess() } satisfies ToWorker);
   return {
     ended,
     abort: () => {

@@ -56,7 +56,7 @@ describe("an interrupted drill", function () {
       const running = await inEffect("agent-partitioned", /filtered/);
       const second = await cli(["drill", name, "leader-dies", "--when", "now"]);
       assert.equal(second.code, 3);
-      assert.match(second.stderr, /is in another drill/);
+      assert.match(second.stderr, /is in use by process \d+ for a fault \(drill /);
       const listed = async (): Promise<string[]> => {
         const { stdout } = await cli(["gc", "--dry-run"]);
         return stdout.split("\n").filter((line) => line.startsWith(`${name}:`) && line.includes("undone"));

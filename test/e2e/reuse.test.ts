@@ -60,7 +60,7 @@ describe("run --reuse", function () {
       (await project.cli("ls")).stdout,
       new RegExp(`^${first.cluster} .* in 2\\d min .* warm \\(ready\\)`, "m"),
     );
-    const caretaker = project.pid(first.cluster, "caretaker");
+    const caretaker = await project.pid(first.cluster, "caretaker");
 
     project.write({ cluster: fullCluster, command: [...messyTest, "look"] });
     const [second] = await project.run("--idle-timeout", "1s");
@@ -116,8 +116,8 @@ describe("cluster reuse between runs @long", () => {
     const killed = project.start("run", "matrix.yaml", "--reuse");
     await testStarts(project);
     const [dirty] = project.clusters();
-    process.kill(project.pid(dirty, "caretaker"), "SIGKILL");
-    process.kill(project.pid(dirty, "claim"), "SIGKILL");
+    process.kill(await project.pid(dirty, "caretaker"), "SIGKILL");
+    process.kill(await project.pid(dirty, "holder"), "SIGKILL");
     await killed.ended;
     assert.equal((await project.listed(dirty))?.warm?.state, "dirty");
 
@@ -133,7 +133,7 @@ describe("cluster reuse between runs @long", () => {
     const killed = project.start("run", "matrix.yaml", "--reuse");
     await testStarts(project);
     const [dirty] = project.clusters();
-    process.kill(project.pid(dirty, "claim"), "SIGKILL");
+    process.kill(await project.pid(dirty, "holder"), "SIGKILL");
     await killed.ended;
     await vanishes(dirty);
   });
@@ -143,7 +143,7 @@ describe("cluster reuse between runs @long", () => {
     project.write(quiet);
     const [first] = await project.run();
     await project.reaches(first.cluster, "resetting");
-    process.kill(project.pid(first.cluster, "claim"), "SIGKILL");
+    process.kill(await project.pid(first.cluster, "holder"), "SIGKILL");
     const [next] = await project.run();
     assert.equal(next.reused, false);
     await vanishes(first.cluster);
@@ -178,7 +178,7 @@ describe("cluster reuse between runs @long", () => {
     const [first] = await project.run();
     await project.reaches(first.cluster, "ready");
     assert.equal((await project.run())[0].reused, true);
-    for (const file of [`warm/${first.cluster}.json`, `stacks/${first.cluster}/blueprint.json`])
+    for (const file of [`stacks/${first.cluster}/warm.json`, `stacks/${first.cluster}/blueprint.json`])
       assert.doesNotMatch(readFileSync(path.join(project.state, file), "utf8"), /first-password/);
 
     project.env.LOGIN = "ann second-password";

@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { KnownCluster } from "../../automation/inventory/known-clusters";
+import { allWarm, readWarm, warmStatus } from "../../automation/inventory/warm-record";
+import { caretakerLock } from "../../automation/matrix/warm/caretaker";
+import { lockHolderOf } from "../../automation/system/lock-file";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { type Ended, patient, type Running, Scratch, start } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";
 import { until } from "../integration/until";
+import { withEnv } from "../integration/with-env";
 
 /**
  * Settings for a cluster that includes every component in which a test can leave state behind (see
@@ -54,8 +57,7 @@ export class Project implements AsyncDisposable {
 
   /** Returns the names of the clusters that this project keeps running for reuse. */
   clusters(): string[] {
-    const files = readdirSync(path.join(this.state, "warm"));
-    return files.filter((file) => file.endsWith(".json")).map((file) => path.basename(file, ".json"));
+    return this.inState(allWarm).map(({ name }) => name);
   }
 
   /**
@@ -65,22 +67,27 @@ export class Project implements AsyncDisposable {
   async reaches(cluster: string | undefined, state: string): Promise<void> {
     await until(
       `${cluster} is ${state}`,
-      () => this.read(`${cluster}.json`).state === state || undefined,
+      () => this.inState(() => readWarm(cluster ?? ""))?.state === state || undefined,
       180,
     );
   }
 
   /**
-   * Returns the pid of a process that belongs to a reusable cluster. "claim" selects the process that is
+   * Returns the pid of a process that belongs to a reusable cluster. "holder" selects the process that is
    * using the cluster. "caretaker" selects the background process that resets the cluster and eventually
    * removes it.
    */
-  pid(cluster: string | undefined, of: "claim" | "caretaker"): number {
-    return Number(this.read(`${cluster}.${of}`).pid);
+  async pid(cluster: string | undefined, of: "holder" | "caretaker"): Promise<number> {
+    const name = cluster ?? "";
+    const find = (): number | undefined =>
+      (of === "holder" ? warmStatus(name)?.claim : lockHolderOf(caretakerLock(name)))?.pid;
+    return until(`the ${of} of ${name}`, () => this.inState(find));
   }
 
-  private read(file: string): Record<string, unknown> {
-    return JSON.parse(readFileSync(path.join(this.state, "warm", file), "utf8")) as Record<string, unknown>;
+  /** Calls a function that reads the project's state folder. */
+  inState<T>(read: () => T): T {
+    using _state = withEnv(this.env);
+    return read();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

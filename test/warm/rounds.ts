@@ -45,7 +45,9 @@ async function usage(project: Project): Promise<Record<string, number>> {
     "containers, networks and volumes": (await Promise.all(labels.map(labelled))).flat().length,
     mounts: mounts.filter((line) => clusters.some((name) => line.includes(name))).length,
     "memory of containers, KiB": sum(memory),
-    "memory of caretakers, KiB": sum(clusters.map((name) => resident(project.pid(name, "caretaker")))),
+    "memory of caretakers, KiB": sum(
+      (await Promise.all(clusters.map((name) => project.pid(name, "caretaker")))).map(resident),
+    ),
     "disk of containers, KiB": sum(await Promise.all(disk)),
     "disk of the state folder, KiB": Number.parseInt(
       execFileSync("du", ["-sk", project.state]).toString(),

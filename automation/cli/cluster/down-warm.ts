@@ -1,6 +1,7 @@
 import { clientAddress } from "../../../engine/docker-address";
+import { holdWhenIdle, ignoreHeld } from "../../inventory/hold";
 import { allWarm } from "../../inventory/warm-record";
-import { claimWhenIdle, removeClaimed } from "../../matrix/warm/claim";
+import { removeWarm } from "../../matrix/warm/remove-warm";
 import type { Interruption } from "../interruption";
 import { print, rest, say, warn, working } from "../messages";
 
@@ -20,12 +21,12 @@ export async function downWarmCommand(
   const names = allWarm().flatMap((warm) => (warm.engine === engine ? [warm.name] : []));
   const remove = async (cluster: string): Promise<Outcome> => {
     const onWait = (): void => working(`waiting for the reset of ${cluster}`);
-    const claim = await claimWhenIdle(cluster, "removal", { signal, onWait });
-    if (claim === undefined) {
+    using hold = await holdWhenIdle(cluster, "removal", { signal, onWait }).catch(ignoreHeld);
+    if (hold === undefined) {
       say(`${cluster} stays, because a run is using it`);
       return { cluster, removed: false, inUse: true };
     }
-    const left = await removeClaimed(cluster).finally(() => claim.release());
+    const left = await removeWarm(cluster);
     if (left.length > 0) warn(`could not be removed: ${left.join(", ")}`);
     else say(`${cluster} is removed`);
     return { cluster, removed: left.length === 0, inUse: false };

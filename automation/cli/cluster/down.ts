@@ -1,14 +1,13 @@
 import { onlyContainers } from "../../cluster/down";
-import { holderText, lockHolderOf } from "../../system/lock-file";
-import { livenessOf } from "../../system/process-name";
-import { stackLock } from "../../system/paths";
+import { forgetsEngine } from "../../cluster/remove";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { lockHolder } from "../../pulumi/stack-lock";
 import { PreconditionError } from "../../../engine/precondition";
 import { readRecord } from "../../inventory/cluster-record";
+import { holdCluster, holdWhenIdle } from "../../inventory/hold";
+import { requireOwnEngine } from "../../inventory/own-engine";
 import { recordedHosts } from "../../inventory/host-record";
 import { readWarm } from "../../inventory/warm-record";
-import { claimWhenIdle } from "../../matrix/warm/claim";
 import { workerOf } from "../../system/leftover-processes";
 import type { DownJob } from "../../worker/protocol";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
@@ -30,16 +29,13 @@ export async function downCommand(
 ): Promise<number> {
   const { signal } = interruption;
   const onWait = (): void => working(`waiting for the reset of ${name}`);
-  const warm = readWarm(name) !== undefined;
-  const claim = warm ? await claimWhenIdle(name, "removal", { signal, onWait }) : undefined;
-  try {
-    requireNotInUse(name);
-    if (warm && claim === undefined)
-      throw new PreconditionError(`${name} is in use by a run\nwait until its test ends, or stop the run`);
-    return await removeAndReport(name, options, interruption);
-  } finally {
-    claim?.release();
-  }
+  using _hold =
+    readWarm(name) === undefined
+      ? holdCluster(name, "removal")
+      : await holdWhenIdle(name, "removal", { signal, onWait });
+  requireNotInUse(name);
+  if (!forgetsEngine(name, options.forgetHost)) await requireOwnEngine(name);
+  return await removeAndReport(name, options, interruption);
 }
 
 async function removeAndReport(
@@ -75,17 +71,12 @@ function unsetCommand(): string {
 }
 
 /**
- * Fails if another process is using the cluster.
- * @throws PreconditionError naming that process; if the process runs on this machine, the error also suggests `kill`
+ * Fails if a process works on the cluster without a hold that we can see: `pulumi up`, or a worker that has another
+ * state folder.
+ * @throws PreconditionError naming that process
  */
 function requireNotInUse(name: string): void {
-  const worker = workerOf(name);
-  const file = stackLock(name);
-  const locked = lockHolderOf(file);
-  if (worker === undefined && locked !== undefined && livenessOf(locked.process) === "elsewhere") {
-    throw new PreconditionError(`${name} is in use: ${holderText(locked, file)}`);
-  }
-  const holder = worker ?? locked?.pid ?? lockHolder(name);
+  const holder = workerOf(name) ?? lockHolder(name);
   if (holder === undefined) return;
   throw new PreconditionError(
     `${name} is in use by process ${holder}\nstop it first (kill ${holder}), then run this again`,

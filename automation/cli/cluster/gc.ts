@@ -1,8 +1,10 @@
 import { failureMessage } from "../../../engine/failure";
 import { clearDrills } from "../../drills/clear";
 import { abandonedEntries } from "../../drills/journal";
-import { judgeGarbage } from "../../inventory/garbage";
+import { holderReason, judgeGarbage, withoutHolders } from "../../inventory/garbage";
+import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../inventory/hold";
 import { inventory } from "../../inventory/known-clusters";
+import { requireOwnEngine } from "../../inventory/own-engine";
 import { abandonedTempFolders, removeTempFolder } from "../../system/temp-folders";
 import { remove } from "./down";
 import type { Interruption } from "../interruption";
@@ -64,11 +66,12 @@ export async function gcCommand(
       tell({ kind: "cluster", name, outcome: "stays", why });
       if (cluster.stack && abandonedEntries(name).size > 0) tell(await undoDrills(name, dry));
     } else if (dry) tell({ kind: "cluster", name, outcome: "would be removed", why });
-    else {
-      const gone = await remove(name, interruption);
-      tell({ kind: "cluster", name, outcome: gone ? "removed" : "could not be removed", why });
-    }
+    else tell(await collect(name, interruption));
   }
+  if (!dry)
+    (everything ? [undefined] : [...names, ...selected.map(({ name }) => name)]).forEach((name) =>
+      removeStaleHolds(name),
+    );
   for (const name of everything ? abandonedTempFolders() : []) {
     const why = "the process that created it is dead";
     if (!dry) removeTempFolder(name);
@@ -79,16 +82,37 @@ export async function gcCommand(
   return done.some(({ outcome }) => outcome.startsWith("could not")) ? 1 : 0;
 }
 
+/** Judges a cluster again while holding it, because it may have been extended, or created anew, since the listing. */
+async function collect(name: string, interruption: Interruption): Promise<Outcome> {
+  const about = { kind: "cluster", name } as const;
+  try {
+    using _hold = holdCluster(name, "removal", { work: "gc" });
+    const cluster = (await inventory()).find((one) => one.name === name);
+    if (cluster === undefined) return { ...about, outcome: "removed", why: "it is already gone" };
+    const { remove: garbage, why } = judgeGarbage(withoutHolders(cluster), new Date());
+    if (!garbage) return { ...about, outcome: "stays", why };
+    return {
+      ...about,
+      outcome: (await remove(name, interruption)) ? "removed" : "could not be removed",
+      why,
+    };
+  } catch (error) {
+    if (!(error instanceof ClusterHeldError)) throw error;
+    return { ...about, outcome: "stays", why: holderReason(error.holder) };
+  }
+}
+
 async function undoDrills(name: string, dry: boolean): Promise<Outcome> {
   const about = { kind: "drill", name } as const;
   const why = "a drill was killed before it had undone its fault";
   if (dry) return { ...about, outcome: "would be undone", why };
-  return clearDrills(name).then(
-    (lines) => ({ ...about, outcome: "undone", why: `${why}; ${lines.join(", ")}` }),
-    (error: unknown) => ({
-      ...about,
-      outcome: "could not be undone",
-      why: `${why}; ${failureMessage(error)}`,
-    }),
-  );
+  try {
+    using _hold = holdCluster(name, "fault", { work: "gc" });
+    await requireOwnEngine(name);
+    return { ...about, outcome: "undone", why: `${why}; ${(await clearDrills(name)).join(", ")}` };
+  } catch (error) {
+    if (error instanceof ClusterHeldError)
+      return { ...about, outcome: "stays", why: holderReason(error.holder) };
+    return { ...about, outcome: "could not be undone", why: `${why}; ${failureMessage(error)}` };
+  }
 }

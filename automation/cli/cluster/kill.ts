@@ -9,6 +9,7 @@ import { downLines, downNodes } from "../../cluster/stopped-nodes";
 import { poll } from "../../drills/poll";
 import { withFaults } from "../../drills/with-faults";
 import { deployedPlan } from "../../inventory/deployed";
+import { holdCluster, requireHoldable } from "../../inventory/hold";
 import type { Interruption } from "../interruption";
 import { answer, rest, warn, working } from "../messages";
 
@@ -37,6 +38,7 @@ export async function killCommand(
   options: KillCommandOptions,
   { signal }: Interruption,
 ): Promise<number> {
+  requireHoldable(name, "fault");
   const plan = await deployedPlan(name);
   const { readiness } = plan;
   const marathons = plan.containers.filter(({ role }) => role === "marathon");
@@ -56,6 +58,8 @@ export async function killCommand(
         return 4;
       }
     }
+    // Hold the cluster only now, because the test may need to repair a node before its task can run.
+    using _hold = holdCluster(name, "fault", { work: `kill ${wanted}` });
     const leading = (): Promise<ReadinessNode | undefined> => leaderNow(readiness, links);
     const before = await leading();
     const node = wanted === "leader" ? before : readiness.nodes.find(({ key }) => key === wanted);

@@ -1,6 +1,6 @@
 import { addAbortListener } from "node:events";
 import { expectedFailure, failureMessage } from "../../../engine/failure";
-import { lockAndTakeDown } from "../../cluster/down";
+import { removeCluster } from "../../cluster/remove";
 import type { DownJob } from "../../worker/protocol";
 import type { Interruption } from "../interruption";
 import { rest, warn, working } from "../messages";
@@ -23,7 +23,7 @@ export async function removeHere(
     process.kill(process.pid, "SIGINT");
   });
   try {
-    const left = await lockAndTakeDown(job.name, working, job);
+    const left = await removeCluster(job.name, { ...job, onProgress: working });
     return left.length > 0 && interruption.signal.aborted ? undefined : left;
   } catch (error) {
     if (interruption.signal.aborted) return undefined;

@@ -5,6 +5,7 @@ import { proveReady } from "../../../readiness/prove";
 import { downLines, downNodes } from "../../cluster/stopped-nodes";
 import { clearDrills } from "../../drills/clear";
 import { deployedPlan } from "../../inventory/deployed";
+import { holdCluster } from "../../inventory/hold";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 
@@ -18,6 +19,7 @@ export async function startCommand(
   options: { readonly json?: boolean },
   { signal }: Interruption,
 ): Promise<number> {
+  using hold = holdCluster(name, "fault", { work: "start" });
   const { readiness, containers } = await deployedPlan(name);
   const keys = readiness.nodes.map(({ key }) => key);
   if (wanted !== undefined && !keys.includes(wanted))
@@ -49,6 +51,9 @@ export async function startCommand(
     }
     return { started: own.map(({ node }) => node.key), others: down.filter((one) => !own.includes(one)) };
   });
+
+  // Waiting for readiness changes nothing, so other commands may proceed.
+  hold.release();
 
   const did =
     started.length === 0 ? `${wanted ?? "every node"} runs already` : `started ${started.join(", ")}`;

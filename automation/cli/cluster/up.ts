@@ -20,7 +20,7 @@ import { reachCluster } from "../../cluster/connect";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { withVariables } from "../../matrix/cell/test-variables";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
-import { newOwnership } from "../../inventory/find-cluster";
+import { newOwnership } from "../../inventory/ownership";
 import { after } from "../../inventory/expiry";
 import { extendCluster } from "../../inventory/lease";
 import { located } from "../../inventory/host-addresses";

@@ -9,6 +9,7 @@ import { planChange } from "../../cluster/change";
 import { upgradeSteps } from "../../cluster/upgrade-steps";
 import { readRecord } from "../../inventory/cluster-record";
 import { deployedPlan, readDeployed } from "../../inventory/deployed";
+import { requireHoldable } from "../../inventory/hold";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
@@ -32,6 +33,7 @@ export async function upgradeCommand(
   interruption: Interruption,
 ): Promise<number> {
   requireNeverWarm(name);
+  if (!plan) requireHoldable(name, "update");
   const before = await deployedPlan(name);
   const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
   if (given === undefined) {

@@ -22,13 +22,13 @@ export async function makeHostsStack(
   let stack: Stack | undefined;
   try {
     const { makeHosts } = (await import(pathToFileURL(job.program).href)) as { makeHosts: MakeHosts };
+    recordPool(job.name, job.ownership);
     const opened = await openStack(
       job.name,
       async () => ({ ...(await makeHosts(job)) }),
       await withoutDeadAgent(),
     );
     stack = opened.stack;
-    recordPool(job.name, job.ownership);
     signal.throwIfAborted();
     await stack.up({
       signal,

@@ -1,7 +1,7 @@
 // Cleans up after a process that died while it had a temporary cluster (see guard.ts).
 import "../../system/one-pulumi";
 import { waitFor } from "../../../readiness/wait";
-import { lockAndTakeDown } from "../../cluster/down";
+import { removeCluster } from "../../cluster/remove";
 import { readRecord } from "../../inventory/cluster-record";
 import { readWarm } from "../../inventory/warm-record";
 import { ensureCaretaker } from "../../matrix/warm/caretaker";
@@ -29,7 +29,7 @@ async function main(name: string, out: string): Promise<void> {
 }
 
 async function isRemoved(name: string): Promise<boolean> {
-  const left = await lockAndTakeDown(name, () => undefined).catch(() => [name]);
+  const left = await removeCluster(name).catch(() => [name]);
   return left.length === 0;
 }
 

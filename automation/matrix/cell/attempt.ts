@@ -11,12 +11,11 @@ import type { Lease, WarmPool } from "../warm/pool";
 import { cellImages } from "./images";
 import { keptFiles } from "./kept-files";
 import { CellRecord, steadyClock } from "../results/timeline";
-import { takeDown } from "../../cluster/down";
+import { removeCluster } from "../../cluster/remove";
 import { listenToEngine, type Listening } from "../../evidence/engine-events";
 import { keepEvidence } from "../../evidence/keep";
 import { mergeByTime } from "../../evidence/story";
-import { cellExpiry } from "../../inventory/expiry";
-import { ownProcess } from "../../system/process-name";
+import { newOwnership } from "../../inventory/ownership";
 import type { CellBasics } from "../results/cell-basics";
 import { judgeCell } from "../results/verdicts";
 import type { CellResult } from "../../report/run-report";
@@ -64,8 +63,12 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
   const { cell, about, images, run, test, testImage, libmesos, folder, keep } = attempted;
   if (images === undefined) throw new Error(`${about.displayName} is to start without images`);
   const record = new CellRecord(steadyClock);
-  const expires = cellExpiry(cell.cluster, test, new Date());
-  const ownership = { run, cell: cell.displayName, expires, owner: ownProcess() };
+  const ownership = newOwnership(cell.cluster, {
+    kind: "process",
+    run,
+    cell: cell.displayName,
+    testSeconds: test.timeout,
+  });
   let outcome: CellOutcome;
   let lease: Lease | undefined;
   let engine: Listening | undefined;
@@ -214,6 +217,6 @@ async function workerOutcome(
   const up = { kind: "error" as const, message };
   const evidence = await keepEvidence({ plan, out: job.out }, up, undefined, secrets);
   record.progress("destroy", message);
-  const left = await takeDown(spec.name, () => undefined).catch((error: unknown) => [String(error)]);
+  const left = await removeCluster(spec.name).catch((error: unknown) => [String(error)]);
   return { ...untouched, up, evidence, left };
 }

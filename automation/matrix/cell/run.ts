@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { errorMessage } from "../../../engine/error-message";
 import type { BringUpResult } from "../../cluster/up";
-import { takeDown } from "../../cluster/down";
+import { removeCluster } from "../../cluster/remove";
 import type { TestEvidence } from "../../evidence/evidence";
 import { TestLines } from "../../evidence/test-lines";
 import { changeRecord, recordCluster } from "../../inventory/cluster-record";
@@ -117,7 +117,7 @@ export async function runCell(
     return { ...result, warm: true };
   }
   onProgress("destroy", "");
-  const left = await takeDown(spec.name, (text) => onProgress("destroy", text), stack);
+  const left = await removeCluster(spec.name, { onProgress: (text) => onProgress("destroy", text), stack });
   return { ...result, left, interrupted: signal.aborted };
 }
 

@@ -5,12 +5,14 @@ import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { failureMessage } from "../../../engine/failure";
 import { readRecord } from "../../inventory/cluster-record";
-import { readWarm, tryClaim, warmFolder, warmStatus } from "../../inventory/warm-record";
+import { ClusterHeldError, holdCluster, holdersOf } from "../../inventory/hold";
+import { readWarm } from "../../inventory/warm-record";
 import { LockedError, takeLock, type Lock } from "../../system/lock-file";
+import { warmFolder } from "../../system/paths";
 import { caretakerLock } from "./caretaker";
-import { removeClaimed } from "./claim";
 import { saveFailure } from "./failures";
 import { dueMaintenance } from "./policy";
+import { removeWarm } from "./remove-warm";
 import { resetCluster } from "./reset";
 
 const pollMilliseconds = 250;
@@ -45,28 +47,28 @@ function pendingMaintenance(name: string): ReturnType<typeof dueMaintenance> {
 }
 
 async function runDueMaintenance(name: string): Promise<void> {
-  const chore = warmStatus(name)?.claim === undefined ? pendingMaintenance(name) : undefined;
-  if (chore === undefined) return;
+  const chore = pendingMaintenance(name);
+  if (chore === undefined || holdersOf(name).length > 0) return;
   const slot = freeSlot();
   if (slot === undefined) return;
-  const claim = tryClaim(name, chore);
   try {
+    using _hold = holdCluster(name, chore, { work: "its caretaker" });
     // Check again that the reset or removal is still due, because a run may have used the cluster before this
-    // process locked it.
-    if (!("release" in claim) || pendingMaintenance(name) !== chore) return;
+    // process held it.
+    if (pendingMaintenance(name) !== chore) return;
     if (chore === "reset") {
       await resetCluster(name, { onProgress: () => undefined });
       return;
     }
-    const left = await removeClaimed(name);
+    const left = await removeWarm(name);
     if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
   } catch (error) {
+    if (error instanceof ClusterHeldError) return;
     const record = readWarm(name);
     if (record !== undefined && chore === "reset")
       saveFailure(record, `the reset of ${name} failed: ${failureMessage(error)}`);
     throw error;
   } finally {
-    if ("release" in claim) claim.release();
     slot.release();
   }
 }

@@ -3,8 +3,9 @@
 // state.
 import * as path from "node:path";
 import { startProgram } from "../../../engine/program";
-import { warmFolder, type WarmRecord } from "../../inventory/warm-record";
+import type { WarmRecord } from "../../inventory/warm-record";
 import { lockHolderOf } from "../../system/lock-file";
+import { warmFolder } from "../../system/paths";
 
 /**
  * Starts the warm cluster's caretaker (the background process that resets and removes it), unless one is

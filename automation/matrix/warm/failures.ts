@@ -3,7 +3,8 @@
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { warmFolder, type WarmRecord } from "../../inventory/warm-record";
+import type { WarmRecord } from "../../inventory/warm-record";
+import { warmFolder } from "../../system/paths";
 
 type Cell = Pick<WarmRecord, "folder" | "cell">;
 

@@ -6,26 +6,26 @@ import { overlaps } from "../../../plan/subnet-choice";
 import type { Progress } from "../../cluster/prove-again";
 import { NoSubnetError } from "../../cluster/subnet";
 import { localPlan } from "../../inventory/deployed";
-import { after, cellExpiry } from "../../inventory/expiry";
+import { after } from "../../inventory/expiry";
+import { holdCluster, holdWhenIdle, ignoreHeld, type Hold } from "../../inventory/hold";
+import { newOwnership } from "../../inventory/ownership";
 import {
   allWarm,
   changeWarm,
   forgetWarm,
   readWarm,
-  tryClaim,
   warmStatus,
   writeWarm,
   type WarmRecord,
 } from "../../inventory/warm-record";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
-import type { Lock } from "../../system/lock-file";
-import { cellName, newRunId } from "../../system/names";
+import { cellName } from "../../system/names";
 import type { CellOutcome } from "../../worker/protocol";
 import { cellMemory, containerMemory } from "../capacity";
 import { ensureCaretaker } from "./caretaker";
-import { claimWhenIdle, removeClaimed } from "./claim";
 import { takeFailure } from "./failures";
 import { evictionOrder } from "./policy";
+import { removeWarm } from "./remove-warm";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 
 /** Gives one cell exclusive use of a warm cluster until the cell calls `end`. */
@@ -96,7 +96,7 @@ export class WarmPool {
     const failure = takeFailure({ folder: this.#folder, cell: cell.displayName });
     if (failure !== undefined)
       this.options.onNote(`${cell.displayName} gets a new cluster, because ${failure}`);
-    // Plan new clusters one at a time, or two cells could claim the same free memory or subnet.
+    // Plan new clusters one at a time, or two cells could count on the same free memory or subnet.
     const created = this.#creating.then(() => this.#create(cell, planAs, progress));
     this.#creating = created.catch(() => undefined);
     return created;
@@ -106,10 +106,12 @@ export class WarmPool {
   close(): void {
     for (const name of this.#used) {
       if (readWarm(name)?.state !== "used") continue;
-      const claim = tryClaim(name, "reset");
-      if (!("release" in claim)) continue;
-      changeWarm(name, { resetAt: new Date().toISOString() });
-      claim.release();
+      try {
+        using _hold = holdCluster(name, "reset");
+        changeWarm(name, { resetAt: new Date().toISOString() });
+      } catch (error) {
+        ignoreHeld(error);
+      }
     }
   }
 
@@ -121,21 +123,21 @@ export class WarmPool {
   ): Promise<Lease | undefined> {
     const { name } = warm;
     const { signal, onProgress } = progress;
-    if (warmStatus(name)?.claim?.work === "test") return undefined;
+    if (warmStatus(name)?.claim?.purpose === "test") return undefined;
     const change = await matchingChange(name, planAs, cell.cluster.readyTimeout + this.options.test.timeout);
     // Keep a cluster that does not match if it belongs to another matrix file in this folder. The other file has a
     // cell with the same name, and will need the cluster again.
     if (change === undefined && !this.#isOwn(warm)) return undefined;
     const onWait = (): void => onProgress("ready", `waiting for the reset of ${name}`);
-    const claim = await claimWhenIdle(name, "test", { signal, onWait });
-    if (claim === undefined) return undefined;
+    const hold = await holdWhenIdle(name, "test", { signal, onWait }).catch(ignoreHeld);
+    if (hold === undefined) return undefined;
     let why = "its plan or images have changed, or it is about to expire";
     try {
       if (change !== undefined) {
         onProgress("ready", `checking the warm cluster ${name}`);
         const leader = await readyForTest(change.after, progress);
         changeWarm(name, { state: "in-use" });
-        return this.#leased(cell, change, leader, claim);
+        return this.#leased(cell, change, leader, hold);
       }
     } catch (error) {
       why = errorMessage(error);
@@ -144,10 +146,10 @@ export class WarmPool {
       signal.throwIfAborted();
       onProgress("create", `replacing the warm cluster ${name}: ${why.split("\n")[0] ?? ""}`);
       // If the removal is incomplete, the cluster's background process tries again.
-      await removeClaimed(name);
+      await removeWarm(name);
       return undefined;
     } finally {
-      claim.release();
+      hold.release();
     }
   }
 
@@ -159,10 +161,9 @@ export class WarmPool {
       if (!(await this.#evict(() => true, "memory", progress))) break;
     }
     // Give the cluster its own run id and no owning process, because it outlives this run.
-    const run = newRunId();
-    const name = cellName(matrix, displayName, run);
+    const ownership = newOwnership(cluster, { kind: "warm", cell: displayName, testSeconds: test.timeout });
+    const name = cellName(matrix, displayName, ownership.run);
     const now = new Date();
-    const ownership = { run, cell: displayName, expires: cellExpiry(cluster, test, now) };
     const range = cluster.target.kind === "local" ? cluster.target.subnet : undefined;
     const inRange = (warm: WarmRecord): boolean => {
       const subnet = subnetOf(warm.name);
@@ -174,8 +175,7 @@ export class WarmPool {
         throw error;
       });
     const change = await plan();
-    const claim = tryClaim(name, "test");
-    if (!("release" in claim)) throw new Error(`the new name ${name} is taken`);
+    const hold = holdCluster(name, "test");
     const record: WarmRecord = {
       ...{ schema: 1, name, engine: this.engine, folder: this.#folder, matrix, cell: displayName },
       ...{ memory: containerMemory(cluster), state: "in-use" },
@@ -184,22 +184,23 @@ export class WarmPool {
     writeWarm(record);
     // Start the background process before creating the cluster, so that it can clean up if this run is killed.
     ensureCaretaker(record);
-    return this.#leased(cell, change, undefined, claim);
+    return this.#leased(cell, change, undefined, hold);
   }
 
   /** Removes one idle cluster. @returns false if there was none to remove */
   async #evict(among: (warm: WarmRecord) => boolean, what: string, progress: Progress): Promise<boolean> {
     for (const { name } of evictionOrder(this.#idle().filter(among), (one) => this.#isOwn(one))) {
-      const claim = await claimWhenIdle(name, "removal", { ...progress, onWait: () => undefined });
-      if (claim === undefined) continue;
+      const waiting = { signal: progress.signal, onWait: () => undefined };
+      using hold = await holdWhenIdle(name, "removal", waiting).catch(ignoreHeld);
+      if (hold === undefined) continue;
       progress.onProgress("create", `removing the warm cluster ${name} to free its ${what}`);
-      const left = await removeClaimed(name).finally(() => claim.release());
+      const left = await removeWarm(name);
       if (left.length === 0) return true;
     }
     return false;
   }
 
-  #leased(cell: CellSpec, change: ClusterChange, leader: string | undefined, claim: Lock): Lease {
+  #leased(cell: CellSpec, change: ClusterChange, leader: string | undefined, hold: Hold): Lease {
     const { name } = change.after.spec;
     this.#running.set(name, cellMemory(cell.cluster));
     this.#used.add(name);
@@ -213,10 +214,10 @@ export class WarmPool {
         const times = { resetAt: after(now, resetDelay), idleUntil: expires < idle ? expires : idle };
         changeWarm(name, { state: "used", lastUsed: now.toISOString(), ...times });
       }
-      // Release the cluster's lock whatever the outcome. This is safe even if the cluster was not left ready for a
+      // Release the cluster whatever the outcome. This is safe even if the cluster was not left ready for a
       // reset, because no later cell will reuse such a cluster.
       this.#running.delete(name);
-      claim.release();
+      hold.release();
     };
     return { change, leader, end };
   }
@@ -226,7 +227,7 @@ export class WarmPool {
   }
 
   #idle(): WarmRecord[] {
-    return this.#all().filter(({ name }) => warmStatus(name)?.claim?.work !== "test");
+    return this.#all().filter(({ name }) => warmStatus(name)?.claim?.purpose !== "test");
   }
 
   #isOwn({ folder, matrix }: WarmRecord): boolean {

@@ -4,10 +4,9 @@ import { detachOthers } from "../../cluster/attached";
 import { forgetDrills } from "../../drills/journal";
 import { localPlan } from "../../inventory/deployed";
 import { removeLeftovers } from "../../inventory/engine-labels";
+import { holdCluster } from "../../inventory/hold";
 import { changeWarm } from "../../inventory/warm-record";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
-import { takeLock } from "../../system/lock-file";
-import { stackLock } from "../../system/paths";
 import { buildFrom, readBlueprint } from "./blueprint";
 import { awaitSignature, mountedFiles, type ClusterSignature } from "./signature";
 import { uploadArchives } from "./uploads";
@@ -19,49 +18,45 @@ export interface ResetOptions {
 
 /**
  * Resets a warm cluster to a clean state by removing its tasks, containers and volumes, as `down` does, and
- * creating them again. Only the network and the stack are kept. The caller must hold the cluster's lock.
+ * creating them again. Only the network and the stack are kept. The caller may already hold the cluster.
  * @returns the key of the leading master
  * @throws if any step fails; the cluster then stays in the state `resetting`, and is never used again
  */
 export async function resetCluster(name: string, options: ResetOptions): Promise<string> {
-  const lock = takeLock(stackLock(name), `reset ${name}`);
-  try {
-    changeWarm(name, { state: "resetting" });
-    const plan = localPlan(name);
-    if (plan === undefined) throw new Error("its plan is missing");
-    const mounted = mountedFiles(plan);
-    const files = await uploadArchives(plan);
+  using _hold = holdCluster(name, "reset", { nested: true });
+  changeWarm(name, { state: "resetting" });
+  const plan = localPlan(name);
+  if (plan === undefined) throw new Error("its plan is missing");
+  const mounted = mountedFiles(plan);
+  const files = await uploadArchives(plan);
 
-    endLeftoverProcesses(name);
-    await detachOthers(name, false, options.onProgress);
-    const left = await removeLeftovers(name, undefined, { keepNetwork: true });
-    if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
-    // Discard the journal of injected faults that a killed drill may have left behind. The faults ended with the
-    // old containers, so they must not be rolled back in the new ones.
-    forgetDrills(name);
+  endLeftoverProcesses(name);
+  await detachOthers(name, false, options.onProgress);
+  const left = await removeLeftovers(name, undefined, { keepNetwork: true });
+  if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
+  // Discard the journal of injected faults that a killed drill may have left behind. The faults ended with the
+  // old containers, so they must not be rolled back in the new ones.
+  forgetDrills(name);
 
-    options.signal?.throwIfAborted();
-    const blueprint = readBlueprint(name);
-    await buildFrom(blueprint, plan, files);
-    const proof = await proveReady(plan.readiness, options);
-    if (!("ready" in proof)) throw new Error(proof.message);
-    const sign = async (): Promise<ClusterSignature> => {
-      const signed = await awaitSignature(plan, options.signal, mounted);
-      // Check for extra frameworks. A reset keeps the cluster's addresses, so a scheduler that outlived its
-      // test can subscribe to the new master.
-      if (signed.frameworks > blueprint.frameworks)
-        throw new Error("a framework of an earlier test subscribed again\nmake the test stop its scheduler");
-      return signed;
-    };
-    // Check for a scheduler left over from the last test before deploying the apps. Such a scheduler could hold
-    // the offers that the apps need, and make their deployment time out.
-    if (plan.apps.length > 0) await sign();
-    const problem = await keepApps(plan, () => undefined);
-    const { signature, leader } = await sign();
-    if (problem !== undefined) throw new Error(problem);
-    changeWarm(name, { state: "ready", signature });
-    return leader;
-  } finally {
-    lock.release();
-  }
+  options.signal?.throwIfAborted();
+  const blueprint = readBlueprint(name);
+  await buildFrom(blueprint, plan, files);
+  const proof = await proveReady(plan.readiness, options);
+  if (!("ready" in proof)) throw new Error(proof.message);
+  const sign = async (): Promise<ClusterSignature> => {
+    const signed = await awaitSignature(plan, options.signal, mounted);
+    // Check for extra frameworks. A reset keeps the cluster's addresses, so a scheduler that outlived its
+    // test can subscribe to the new master.
+    if (signed.frameworks > blueprint.frameworks)
+      throw new Error("a framework of an earlier test subscribed again\nmake the test stop its scheduler");
+    return signed;
+  };
+  // Check for a scheduler left over from the last test before deploying the apps. Such a scheduler could hold
+  // the offers that the apps need, and make their deployment time out.
+  if (plan.apps.length > 0) await sign();
+  const problem = await keepApps(plan, () => undefined);
+  const { signature, leader } = await sign();
+  if (problem !== undefined) throw new Error(problem);
+  changeWarm(name, { state: "ready", signature });
+  return leader;
 }

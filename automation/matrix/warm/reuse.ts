@@ -42,8 +42,7 @@ export async function matchingChange(
 }
 
 /**
- * Verifies that a warm cluster is clean and ready, resetting it first if necessary. The caller must hold its
- * lock.
+ * Verifies that a warm cluster is clean and ready, resetting it first if necessary. The caller must hold it.
  * @returns the key of the leading master
  * @throws Error with the reason why the cluster cannot be used
  */

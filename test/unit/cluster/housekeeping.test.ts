@@ -11,7 +11,7 @@ import type { KnownCluster } from "../../../automation/inventory/known-clusters"
 import { LockedError, lockHolderOf, takeLock } from "../../../automation/system/lock-file";
 import { livenessOf, ownProcess, pidOf, type Liveness } from "../../../automation/system/process-name";
 import { abandonedTempFolders, removeTempFolder, tempFolder } from "../../../automation/system/temp-folders";
-import { stackLock } from "../../../automation/system/paths";
+import { locksFolder } from "../../../automation/system/paths";
 
 const now = new Date("2026-01-31T12:00:00.000Z");
 const past = "2026-01-31T11:59:59.000Z";
@@ -40,8 +40,17 @@ function known(change: Partial<KnownCluster>): KnownCluster {
 }
 
 /** A process on another machine that holds a lock. This machine cannot tell whether the process is alive. */
-const remoteHolder = { process: "4711.1@another-boot", pid: 4711, host: "ci-7", since: past, work: "run" };
-const unseenText = /process 4711 on ci-7, which cannot be seen.*\nif that process is gone, remove \S+\.lock$/;
+const remoteHolder = {
+  process: "4711.1@another-boot",
+  pid: 4711,
+  host: "ci-7",
+  since: past,
+  work: "run",
+  purpose: "test" as const,
+  file: "/a.lock",
+};
+const unseenText =
+  /process 4711 on ci-7, which cannot be seen.*\nif that process is gone, remove \/\S+\.(?:lock|test)$/;
 
 /** Returns the id of a process that has already exited. */
 function deadProcess(): string {
@@ -52,7 +61,15 @@ function deadProcess(): string {
 }
 
 describe("garbage collection of clusters", () => {
-  const worker = { process: ownProcess(), pid: 7, host: "h", since: past, work: "up a" };
+  const worker = {
+    process: ownProcess(),
+    pid: 7,
+    host: "h",
+    since: past,
+    work: "up a",
+    purpose: "update" as const,
+    file: "",
+  };
   const scenes: readonly (readonly [
     what: string,
     Partial<KnownCluster>,
@@ -245,8 +262,9 @@ describe("lock file", () => {
     process.env.XDG_STATE_HOME = folder;
     const interruption = new Interruption();
     try {
-      takeLock(stackLock("try"), "make the folder").release();
-      writeFileSync(stackLock("try"), JSON.stringify(remoteHolder));
+      const file = path.join(locksFolder(), "try.1.test");
+      takeLock(file, "make the folder").release();
+      writeFileSync(file, JSON.stringify(remoteHolder));
       await assert.rejects(downCommand("try", {}, interruption), unseenText);
     } finally {
       interruption.close();

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { Parser } from "tar";
-import { tryClaim, warmStatus, writeWarm, type WarmState } from "../../../automation/inventory/warm-record";
-import { claimWhenIdle } from "../../../automation/matrix/warm/claim";
+import { holdCluster } from "../../../automation/inventory/hold";
+import { warmStatus, writeWarm, type WarmState } from "../../../automation/inventory/warm-record";
 import { dueMaintenance, evictionOrder } from "../../../automation/matrix/warm/policy";
 import { uploadArchives } from "../../../automation/matrix/warm/uploads";
 import { htmlReport } from "../../../automation/report/formats/html";
@@ -65,32 +65,20 @@ describe("locking of reusable clusters", () => {
     const place = { engine: "", folder, matrix: "m", cell: "c" };
     writeWarm({ schema: 1, name: "a", ...place, memory: 1, state, lastUsed: past, idleUntil: future });
   };
-  const { signal } = new AbortController();
 
   it("marks a cluster as dirty if its lock is released during a test or a reset", () => {
     for (const [state, work] of [
       ["in-use", "test"],
       ["resetting", "reset"],
     ] as const) {
-      const claim = tryClaim("a", work);
-      assert.ok("release" in claim);
+      const hold = holdCluster("a", work);
       record(state);
       assert.equal(warmStatus("a")?.state, state);
-      claim.release();
+      hold.release();
       assert.equal(warmStatus("a")?.state, "dirty");
     }
     record("ready");
     assert.equal(warmStatus("a")?.state, "ready");
-  });
-
-  it("waits for a cluster that is being reset, but not for one that is running a test", async () => {
-    const reset = tryClaim("a", "reset");
-    assert.ok("release" in reset);
-    assert.ok(await claimWhenIdle("a", "test", { signal, onWait: () => reset.release() }));
-    assert.equal(
-      await claimWhenIdle("a", "test", { signal, onWait: () => assert.fail("waited") }),
-      undefined,
-    );
   });
 });
 

@@ -1,0 +1,50 @@
+import type { Stack } from "@pulumi/pulumi/automation";
+import { localHost } from "../../plan/host-choice";
+import { readRecord } from "../inventory/cluster-record";
+import { ClusterHeldError, holdCluster, removeStaleHolds } from "../inventory/hold";
+import { requireOwnEngine } from "../inventory/own-engine";
+import { changeWarm } from "../inventory/warm-record";
+import { forgetCluster, takeDown, type DownOptions, type OnProgress } from "./down";
+
+export interface RemoveOptions extends DownOptions {
+  readonly onProgress?: OnProgress;
+  /** The cluster's stack, if the caller has already opened it. */
+  readonly stack?: Stack | undefined;
+}
+
+/**
+ * Removes a cluster with all of its files. Every removal goes through this function. The caller, or the process that it
+ * works for, may already hold the cluster.
+ * @returns descriptions of what could not be removed
+ * @throws PreconditionError if the cluster is on another Docker engine
+ */
+export async function removeCluster(name: string, options: RemoveOptions = {}): Promise<string[]> {
+  try {
+    using _hold = holdCluster(name, "removal", { nested: true });
+    return await removeHeld(name, options);
+  } catch (error) {
+    if (error instanceof ClusterHeldError) return [`all of ${name}: ${error.message}`];
+    throw error;
+  }
+}
+
+/** Whether `--forget-host` gives up the Docker engine of a local cluster. */
+export function forgetsEngine(name: string, forget: readonly string[] = []): boolean {
+  return forget.length === 1 && forget[0] === localHost && readRecord(name)?.target === "local";
+}
+
+async function removeHeld(
+  name: string,
+  { onProgress = () => undefined, stack, ...options }: RemoveOptions,
+): Promise<string[]> {
+  if (forgetsEngine(name, options.forget)) {
+    await forgetCluster(name, stack);
+    return [];
+  }
+  await requireOwnEngine(name);
+  // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
+  changeWarm(name, { state: "resetting" });
+  const left = await takeDown(name, onProgress, stack, options);
+  removeStaleHolds(name);
+  return left;
+}

@@ -1,0 +1,104 @@
+// These tests use a fake docker client, because the commands must refuse before they change anything.
+// test/e2e/owner.test.ts runs the same commands against a real cluster.
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import { ownProcess } from "../../../automation/system/process-name";
+import { LABEL } from "../../../plan/labels";
+import { FakeDocker, inspected } from "../fake-docker";
+
+const expired = { run: "0a1b2c3d", expires: "2026-01-31T12:00:00.000Z" };
+const dead = ownProcess().replace(/\.\d+@/, ".1@");
+
+function stateFile(docker: FakeDocker, ...parts: string[]): string {
+  return path.join(docker.folder, "mesos-matrix", ...parts);
+}
+
+/** Records the cluster `c`, and returns the path of its record. */
+function record(docker: FakeDocker, more: object = {}): string {
+  docker.record("c");
+  const file = stateFile(docker, "stacks", "c", "cluster.json");
+  const plan = { cluster: "c", containers: [], hosts: [], apps: [], readiness: { nodes: [], hosts: [] } };
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), plan, ...more }));
+  return file;
+}
+
+function lock(file: string, work: string, holder = ownProcess()): void {
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, JSON.stringify({ process: holder, since: expired.expires, work }));
+}
+
+describe("commands on a cluster that is in a drill", () => {
+  for (const args of [
+    ["start", "c"],
+    ["kill", "c", "leader"],
+    ["kill", "c", "leader", "--when-task-runs"],
+    ["drill", "c", "agent-restarts"],
+    ["upgrade", "c", "--to", "1.11.0"],
+    ["down", "c"],
+  ])
+    it(`${args.join(" ")} names the process and its drill, and changes nothing`, async () => {
+      using docker = new FakeDocker("");
+      const file = record(docker);
+      lock(stateFile(docker, "locks", "c.1.fault"), "drill leader-dies");
+      const { stderr } = await docker.run(...args);
+      assert.match(
+        stderr,
+        new RegExp(`^c is in use by process ${process.pid} for a fault \\(drill leader-dies\\)`),
+      );
+      assert.ok(existsSync(file));
+    });
+
+  it("gc leaves it alone, although it has expired", async () => {
+    using docker = new FakeDocker("");
+    record(docker, { ownership: expired });
+    lock(stateFile(docker, "locks", "c.1.fault"), "drill leader-dies");
+    assert.match((await docker.run("gc")).stdout, /^c: stays: process \d+ is using it for a fault/);
+  });
+
+  it("gc deletes the locks that killed processes left, even if their cluster is gone", async () => {
+    using docker = new FakeDocker("");
+    lock(stateFile(docker, "locks", "c.1.removal"), "down", dead);
+    lock(stateFile(docker, "locks", "other.1.update"), "up");
+    await docker.run("gc");
+    assert.deepEqual(readdirSync(stateFile(docker, "locks")), ["other.1.update"]);
+  });
+});
+
+describe("commands on a cluster that is on another engine", () => {
+  const engine = "unix:///elsewhere/docker.sock";
+
+  it("down keeps the record and names the engine, unless told to forget it", async () => {
+    using docker = new FakeDocker("");
+    const file = record(docker, { engine });
+    const { stderr } = await docker.run("down", "c");
+    assert.match(stderr, /DOCKER_HOST=unix:\/\/\/elsewhere\/docker.sock/);
+    assert.ok(existsSync(file));
+    assert.match((await docker.run("down", "c", "--forget-host", "local")).stderr, /c is removed/);
+    assert.ok(!existsSync(path.dirname(file)));
+  });
+
+  it("gc keeps the record, although the cluster has expired", async () => {
+    using docker = new FakeDocker("");
+    const file = record(docker, { engine, ownership: expired });
+    assert.match((await docker.run("gc")).stdout, /^c: stays: it is on another Docker engine, unix:/);
+    assert.ok(existsSync(file));
+  });
+
+  for (const [run, removed] of [
+    ["0a1b2c3d", true],
+    ["ffffffff", false],
+  ] as const)
+    it(`down ${removed ? "accepts another address of the same engine" : "spares another run's cluster of the same name"}`, async () => {
+      using docker = new FakeDocker(`case "$*" in
+  *name=*) ;;
+  "container ls"*) [ -e "$0.gone" ] || echo c-master-1 ;;
+  "container rm"*) touch "$0.gone" ;;
+  ${inspected({ [LABEL.cluster]: "c", [LABEL.run]: run })}
+esac`);
+      const file = record(docker, { engine });
+      await docker.run("down", "c");
+      assert.equal(existsSync(path.join(docker.folder, "docker.gone")), removed);
+      assert.equal(existsSync(file), !removed);
+    });
+});
