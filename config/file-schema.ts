@@ -66,7 +66,7 @@ const testSchema = field(
         example: "false",
       }).optional(),
       framework: field(z.boolean(), {
-        wanted: "false if the test registers no framework, to turn off the hint about that",
+        wanted: "false if the test registers no framework, so that no hint, --strict or drill expects one",
         example: "false",
       }).optional(),
       upgrade: field(

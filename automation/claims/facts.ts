@@ -1,4 +1,6 @@
+import type { ClaimId } from "../../config/drills/drill-spec";
 import { findVersion } from "../../mesos/versions";
+import { type Earlier, isOwnFramework } from "../../plan/drills/earlier";
 import type { PerformedDrill } from "../../plan/drills/performed";
 import type { ReadinessNode } from "../../plan/types";
 import type { OperatorTask } from "../../readiness/operator-state";
@@ -30,33 +32,44 @@ export interface Facts {
   /** The ids of frameworks that use the scheduler driver, not the HTTP API. */
   readonly drivers: ReadonlySet<string>;
   readonly after: Aftermath;
+  /** The frameworks and tasks that the claims ignore, because they are not the test's. */
+  readonly earlier: Earlier;
+  readonly waive: readonly ClaimId[];
 }
 
 /** The result of one recovery check (a claim), either overall or for a single framework or task. */
-export type Finding = Pick<Claim, "outcome" | "message">;
+export type Finding = Pick<Claim, "outcome" | "message" | "blame">;
 
 export const passed = (message: string): Finding => ({ outcome: "passed", message });
 export const failed = (message: string): Finding => ({ outcome: "failed", message });
+/** A failure that the framework did not cause, as far as Mesos shows. */
+export const clusterFailed = (message: string): Finding => ({ outcome: "failed", message, blame: "cluster" });
 export const skipped = (message: string): Finding => ({ outcome: "skipped", message });
 
 /**
- * Returns the first failure message, followed by the number of further failures. Returns `otherwise` if there are
- * no failures.
+ * Combines findings into the most serious one, and counts the others of its kind. A failure of the cluster comes
+ * first, because it may have caused the framework's. Returns `otherwise` if there are no findings.
  */
-export function firstFailure(messages: readonly string[], otherwise: Finding): Finding {
-  const [first, ...others] = messages;
-  if (first === undefined) return otherwise;
-  return failed(others.length === 0 ? first : `${first} (and ${others.length} more)`);
+export function worstOf(findings: readonly Finding[], otherwise: Finding): Finding {
+  const rank = ({ outcome, blame }: Finding): number =>
+    blame === "cluster" ? 0 : ["failed", "skipped", "passed"].indexOf(outcome) + 1;
+  const [first = otherwise, ...others] = findings.toSorted((a, b) => rank(a) - rank(b));
+  const more = others.filter(({ outcome }) => outcome === first.outcome).length;
+  return more === 0 ? first : { ...first, message: `${first.message} (and ${more} more)` };
 }
 
-/** Returns the frameworks that were subscribed when the fault began, each with its full history. */
-export function drilledFrameworks({
-  before,
-  history,
-}: Pick<Facts, "before" | "history">): FrameworkHistory[] {
-  return [...history.frameworks.values()].filter(
-    ({ id }) => before.frameworks.get(id)?.changes.at(-1)?.state === "subscribed",
-  );
+/** Returns the test's own frameworks, each with its full history. */
+export function ownFrameworks({ history, earlier }: Pick<Facts, "history" | "earlier">): FrameworkHistory[] {
+  return [...history.frameworks.values()].filter(({ id }) => isOwnFramework(id, earlier));
+}
+
+/** Returns the test's own frameworks that were subscribed when the fault began. */
+export function drilledFrameworks(facts: Pick<Facts, "before" | "history" | "earlier">): FrameworkHistory[] {
+  return ownFrameworks(facts).filter(({ id }) => isSubscribed(facts.before.frameworks.get(id)));
+}
+
+export function isSubscribed(framework: FrameworkHistory | undefined): boolean {
+  return framework?.changes.at(-1)?.state === "subscribed";
 }
 
 /** Returns the node key of the agent that a task was launched on. */

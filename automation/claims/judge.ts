@@ -1,11 +1,13 @@
 import { recoveryChanges } from "../../mesos/changes/recovery";
 import type { ReadinessNode } from "../../plan/types";
+import { isAboutCluster } from "../report/claims";
 import type { Claim } from "../report/run-report";
 import { clip } from "../report/text";
-import { everyMaster, failed, type Facts, type Finding, passed, sinceFault, skipped } from "./facts";
+import { clusterFailed, everyMaster, type Facts, type Finding, passed, sinceFault, skipped } from "./facts";
 import { straysClaim } from "./strays";
 import { subscriptionClaim } from "./subscription";
-import { tasksClaim, updatesClaim } from "./tasks";
+import { tasksClaim } from "./tasks";
+import { updatesClaim } from "./updates";
 
 /** Checks all six claims of a drill. A claim is an assertion about recovery, such as "no task was lost". */
 export function judgeClaims(facts: Facts): Claim[] {
@@ -13,7 +15,7 @@ export function judgeClaims(facts: Facts): Claim[] {
     reportsRecovery(facts.nodes)
       ? judge(facts)
       : skipped("masters before Mesos 1.2 do not report enough to check this");
-  return [
+  const claims: Claim[] = [
     { id: "leader", title: "a master leads", ...leaderClaim(facts) },
     {
       id: "subscription",
@@ -25,6 +27,26 @@ export function judgeClaims(facts: Facts): Claim[] {
     { id: "strays", title: "no task runs without an owner", ...fromState(straysClaim) },
     { id: "whole", title: "the cluster is whole again", ...wholeClaim(facts) },
   ];
+  return claims.map((claim) => (facts.waive.includes(claim.id) ? waived(claim) : claim));
+}
+
+/** A waived claim counts neither as held nor as failed, but still reports what was observed. */
+function waived({ id, title, outcome, message }: Claim): Claim {
+  const result = { passed: "it held", failed: "it did not hold", skipped: "it was not checked" }[outcome];
+  return { id, title, outcome: "skipped", waived: true, message: `waived; ${result}: ${message}` };
+}
+
+/**
+ * Returns a failed claim that is worth waiting for, if there is one. After the test has ended, only the cluster can
+ * still recover.
+ */
+export function awaitedClaim(facts: Facts, testEnded: boolean): Claim | undefined {
+  // Wait for the cluster even if its claims are waived, because the other claims depend on it.
+  const waive = facts.waive.filter((id) => id !== "leader" && id !== "whole");
+  // Waiting cannot bring a lost task back.
+  return judgeClaims({ ...facts, waive }).find(
+    (claim) => claim.outcome === "failed" && claim.id !== "tasks" && (isAboutCluster(claim) || !testEnded),
+  );
 }
 
 /**
@@ -38,12 +60,16 @@ export function reportsRecovery(nodes: readonly ReadinessNode[]): boolean {
 function leaderClaim(facts: Facts): Finding {
   const { leader, at } = facts.after;
   if (leader === undefined)
-    return failed(
-      `no master leads ${sinceFault(at, facts)} after the fault began; this is not the framework's doing, so see the logs of the masters`,
+    return clusterFailed(
+      `no master was found to be the only leader ${sinceFault(at, facts)} after the fault began; see the logs of the masters`,
     );
   const last = facts.history.leaders.at(-1);
   const elected = facts.history.leaders.find(({ term }) => term === last?.term);
-  if (elected?.master !== leader) return passed(`${leader} leads`);
+  // Without the current leader's state, the other claims would be judged on that of a former leader.
+  if (elected?.master !== leader)
+    return reportsRecovery(facts.nodes)
+      ? clusterFailed(`${leader} leads, but has not answered GET_STATE; see its log`)
+      : passed(`${leader} leads`);
   return elected.term === facts.before.leaders.at(-1)?.term
     ? passed(`${leader} remained the leader`)
     : passed(`${leader} took over ${sinceFault(elected.at, facts)} after the fault began`);
@@ -52,6 +78,6 @@ function leaderClaim(facts: Facts): Finding {
 function wholeClaim({ after }: Facts): Finding {
   const [condition] = after.missing;
   if (condition !== undefined)
-    return failed(`timed out waiting until ${clip(condition, 120)}; this is not the framework's doing`);
+    return clusterFailed(`timed out waiting until ${clip(condition, 120)}; see the logs of the nodes`);
   return passed("every node is ready");
 }

@@ -1,5 +1,6 @@
+import { isOwnTask } from "../../plan/drills/earlier";
 import type { DrillResult, Lane } from "../report/run-report";
-import { agentOf, type Facts, shown } from "./facts";
+import { agentOf, type Facts, ownFrameworks, shown } from "./facts";
 import { isActive } from "./history";
 import { judgeClaims } from "./judge";
 
@@ -10,11 +11,9 @@ const limits = { frameworks: 6, tasks: 12, changes: 40 };
 export function drillResult(facts: Facts): DrillResult {
   const { drill, history, after } = facts;
   const leaders = history.leaders.map(({ at, master }) => ({ at, state: master ?? "none" }));
-  const frameworks = [...history.frameworks.values()].map(({ name, changes }) =>
-    lane("framework", shown(name), changes),
-  );
+  const frameworks = ownFrameworks(facts).map(({ name, changes }) => lane("framework", shown(name), changes));
   const tasks = [...history.tasks.values()]
-    .filter(({ changes }) => changes.some(({ state }) => isActive(state)))
+    .filter((task) => isOwnTask(task, facts.earlier) && task.changes.some(({ state }) => isActive(state)))
     // If there are too many tasks for the report, keep the lost tasks first, then the tasks with the most state
     // changes.
     .map((task, index) => ({

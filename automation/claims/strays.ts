@@ -1,61 +1,92 @@
 import { recoveryChanges } from "../../mesos/changes/recovery";
+import { isOwnFramework } from "../../plan/drills/earlier";
 import type { OperatorTask } from "../../readiness/operator-state";
-import { everyMaster, type Facts, type Finding, firstFailure, passed, shown, skipped } from "./facts";
-import { type History, type TaskHistory, taskKey } from "./history";
+import {
+  clusterFailed,
+  everyMaster,
+  type Facts,
+  failed,
+  type Finding,
+  isSubscribed,
+  passed,
+  shown,
+  skipped,
+  worstOf,
+} from "./facts";
+import { type TaskHistory, taskKey } from "./history";
 
 /** Checks the claim that every task running on an agent is still owned by a framework. */
 export function straysClaim(facts: Facts): Finding {
-  const running = [...facts.after.agentTasks].flatMap(([agent, tasks]) =>
-    tasks.filter(({ state }) => state === "TASK_RUNNING").map((task) => ({ agent, task })),
+  const { before, earlier, after, nodes } = facts;
+  // Ignore frameworks that an earlier test abandoned, because this drill is not to blame for their tasks.
+  const counts = (id: string): boolean =>
+    isOwnFramework(id, earlier) && (!before.frameworks.has(id) || isSubscribed(before.frameworks.get(id)));
+  const running = [...after.agentTasks].flatMap(([agent, tasks]) =>
+    tasks
+      .filter(({ state, framework_id }) => state === "TASK_RUNNING" && counts(framework_id.value))
+      .map((task) => ({ agent, task })),
   );
-  const strays = running.flatMap(({ agent, task }) => {
-    const why = strayReason(task, facts);
-    return why === undefined ? [] : [`task ${shown(task.task_id.value)} still runs on ${agent}, but ${why}`];
-  });
-  const silent = facts.nodes.find(({ role, key }) => role === "agent" && !facts.after.agentTasks.has(key));
-  return firstFailure(
-    strays,
-    silent === undefined
-      ? passed(
-          `the agents run ${running.length} ${running.length === 1 ? "task" : "tasks"}, and the drill orphaned none`,
-        )
-      : skipped(`${silent.key} did not answer GET_STATE`),
+  const silent = nodes.filter(({ role, key }) => role === "agent" && !after.agentTasks.has(key));
+  return worstOf(
+    [
+      ...running.flatMap(({ agent, task }) => doubtAbout(task, agent, facts) ?? []),
+      ...silent.map(({ key }) => skipped(`${key} did not answer GET_STATE`)),
+    ],
+    passed(
+      `the agents run ${running.length} ${running.length === 1 ? "task" : "tasks"} of the test, and none is orphaned or duplicated`,
+    ),
   );
 }
 
-function strayReason(running: OperatorTask, { before, history, nodes }: Facts): string | undefined {
-  const id = running.framework_id.value;
-  const framework = history.frameworks.get(id);
-  // Ignore frameworks that an earlier test abandoned, because this drill is not to blame for their tasks.
-  const abandoned =
-    before.frameworks.has(id) && before.frameworks.get(id)?.changes.at(-1)?.state !== "subscribed";
-  if (framework === undefined || abandoned) return undefined;
-  if (framework.changes.at(-1)?.state !== "subscribed")
-    return "no scheduler is subscribed under its framework id; subscribe with the old id, or tear that framework down";
+/** Returns a finding if the task has no owner, or may have none. */
+function doubtAbout(running: OperatorTask, agent: string, facts: Facts): Finding | undefined {
+  const { before, history, nodes } = facts;
+  const runs = `task ${shown(running.task_id.value)} still runs on ${agent}`;
+  const framework = history.frameworks.get(running.framework_id.value);
+  if (framework === undefined) return undefined;
+  if (framework.changes.at(-1)?.state === "removed")
+    return clusterFailed(`${runs}, although Mesos removed its framework; see the log of ${agent}`);
+  if (!isSubscribed(framework))
+    return failed(
+      `${runs}, but no scheduler is subscribed under its framework id; subscribe with the old id, or tear that framework down`,
+    );
   const key = taskKey(running);
   const task = history.tasks.get(key);
-  const earlier = before.tasks.get(key)?.changes.length ?? 0;
-  const loss = task?.changes.slice(earlier).find(({ lost }) => lost);
+  const loss = task?.changes.slice(before.tasks.get(key)?.changes.length ?? 0).find(({ lost }) => lost);
   if (task === undefined || loss === undefined) return undefined;
-  if (framework.partitionAware)
-    return isReplaced(task, loss.at, history)
-      ? "so does its replacement; kill one of the two when an unreachable task comes back"
-      : undefined;
-  return everyMaster(nodes, (version) => recoveryChanges.has("keepsReturningTasks", version))
-    ? "was reported as TASK_LOST; since Mesos 1.5 the framework itself must kill a lost task that comes back"
-    : "was reported as TASK_LOST; this Mesos should have killed it, so see the log of the leading master";
+  const mayReturn =
+    framework.partitionAware ||
+    everyMaster(nodes, (version) => recoveryChanges.has("keepsReturningTasks", version));
+  if (!mayReturn)
+    return clusterFailed(
+      `${runs} after ${loss.state}; Mesos before 1.5 should kill it, so see the log of the leading master`,
+    );
+
+  // Mesos has no notion of a replacement. A later task with the same name or id is taken as one. A later task with
+  // another name may equally be new work.
+  const siblings = [...history.tasks.values()].filter((other) => other.framework === task.framework);
+  const twins = siblings.filter(({ name, id }) => name === task.name || id === task.id);
+  const beside = ({ id }: TaskHistory): string =>
+    `${runs} after ${loss.state}, next to the later task ${shown(id)}`;
+  const replacement = surplusAmong(twins, loss.at);
+  if (replacement !== undefined)
+    return failed(
+      `${beside(replacement)} of the same ${replacement.name === task.name ? "name" : "id"}; kill one of the two, or waive "strays" if both are wanted`,
+    );
+  const other = surplusAmong(siblings, loss.at);
+  return other && skipped(`${beside(other)}, which has another name and may or may not be its replacement`);
 }
 
 /**
- * Whether a lost task was replaced. Mesos has no notion of a replacement, so this looks for a task of the
- * same name that started after the loss.
+ * Returns a task that started after a loss, if more of these tasks are alive now than just before the loss. Counting
+ * lets a framework choose which of several equal tasks to kill.
  */
-function isReplaced(task: TaskHistory, lostAt: number, { tasks }: History): boolean {
-  return [...tasks.values()].some(
-    ({ framework, name, changes }) =>
-      framework === task.framework &&
-      name === task.name &&
-      (changes[0]?.at ?? 0) >= lostAt &&
-      changes.at(-1)?.state === "TASK_RUNNING",
-  );
+function surplusAmong(tasks: readonly TaskHistory[], lostAt: number): TaskHistory | undefined {
+  const aliveBefore = (time: number): TaskHistory[] =>
+    tasks.filter(({ changes }) =>
+      /^TASK_(?:STAGING|STARTING|RUNNING)$/.test(changes.findLast(({ at }) => at < time)?.state ?? ""),
+    );
+  const alive = aliveBefore(Infinity);
+  if (alive.length <= aliveBefore(lostAt).length) return undefined;
+  return alive.find(({ changes }) => (changes[0]?.at ?? 0) >= lostAt);
 }

@@ -4,11 +4,11 @@ import {
   failed,
   type Facts,
   type Finding,
-  firstFailure,
   passed,
   shown,
   sinceFault,
   skipped,
+  worstOf,
 } from "./facts";
 import type { FrameworkChange, FrameworkHistory, History } from "./history";
 
@@ -18,15 +18,7 @@ const graceSeconds = 5;
 /** Checks the claim that every framework is subscribed under the same id as before the fault. */
 export function subscriptionClaim(facts: Facts): Finding {
   const findings = drilledFrameworks(facts).map((framework) => subscriptionOf(framework, facts));
-  const messages = (wanted: Finding["outcome"]): string[] =>
-    findings.filter(({ outcome }) => outcome === wanted).map(({ message }) => message);
-  const [held, ...more] = messages("passed");
-  return firstFailure(
-    messages("failed"),
-    held === undefined
-      ? skipped(messages("skipped")[0] ?? "no framework was subscribed when the fault began")
-      : passed(more.length === 0 ? held : `${held} (and ${more.length} more)`),
-  );
+  return worstOf(findings, skipped("no framework of the test was subscribed when the fault began"));
 }
 
 /** Whether the framework's state has changed since the fault began, or a new framework has replaced it. */
@@ -63,24 +55,23 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
   const replaced = hasSuccessor(framework, before, history);
   if (replaced && state === "removed" && !toreDown)
     return failed(
-      `${name} was removed and came back with a new id; ${longer}, and subscribe with the old id`,
+      `Mesos removed ${name}, and a framework of that name subscribed with a new id; ${longer}, and subscribe with the old id`,
     );
   if (replaced && (state === "disconnected" || cut))
     return failed(
-      `${name} subscribed again with a new id; keep the id from SUBSCRIBED and send it with every later SUBSCRIBE`,
+      `a framework named ${name} subscribed with a new id; keep the id from SUBSCRIBED and send it with every later SUBSCRIBE`,
     );
   const stay = "keep it running until the drill is over";
-  if (toreDown) return failed(`${name} tore itself down during the drill; ${stay}`);
-  if (state === "removed")
-    return failed(`${name} ended or crashed, and Mesos removed it; ${stay}, and ${longer}`);
+  if (toreDown) return failed(`${name} was torn down during the drill; ${stay}`);
+  if (state === "removed") return failed(`Mesos removed ${name} during the drill; ${stay}, and ${longer}`);
   if (state === "disconnected") {
     if (again !== undefined) return failed(`${name} subscribed again, but then disconnected; ${stay}`);
     const elected = term !== before.leaders.at(-1)?.term;
-    if (!elected && !cut) return failed(`${name} disconnected although its master stayed in charge; ${stay}`);
     if (facts.after.leader === undefined) return skipped("there is no leader to subscribe to");
+    if (!elected && !cut) return failed(`${name} disconnected although its master stayed in charge; ${stay}`);
     const remedy = drivers.has(framework.id)
       ? elected
-        ? "give its driver the zk:// address, so that it finds the new leader"
+        ? "keep its driver running with the zk:// address, so that it finds the new leader"
         : "start a new driver with the old id when the driver aborts"
       : "when the connection ends, find the leading master and send SUBSCRIBE with the old id";
     return failed(`${name} did not subscribe again; ${remedy}`);
@@ -88,14 +79,14 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
   if (!cut) return passed(`${name} stayed subscribed`);
   if (drivers.has(framework.id))
     return passed(
-      `${name} stayed subscribed; the scheduler driver gets no heartbeats, so it cannot notice the cut`,
+      `${name} stayed subscribed; the scheduler driver gets no heartbeats, so it need not subscribe again`,
     );
-  const seconds = Math.floor((Date.parse(drill.ended) - Date.parse(drill.started)) / 1000);
+  const seconds = Math.floor(drill.effectiveSeconds);
   const limit = heartbeats.timeoutSeconds;
   return seconds < limit + graceSeconds
-    ? passed(`${name} stayed subscribed; it need not notice a cut of ${seconds} s`)
+    ? passed(`${name} stayed subscribed; it need not subscribe again after a cut of ${seconds} s`)
     : failed(
-        `${name} did not notice that its connection was silent for ${seconds} s; subscribe again if no heartbeat arrives for ${limit} s`,
+        `${name} did not subscribe again after its connection was cut for ${seconds} s; close it and send SUBSCRIBE if no heartbeat arrives for ${limit} s`,
       );
 }
 

@@ -2,21 +2,23 @@ import { setTimeout as pause } from "node:timers/promises";
 import { withRemedy } from "../../config/problems/wording";
 import type { Asked } from "../../engine/authorized-get";
 import type { HostLinks } from "../../engine/hosts";
+import { PreconditionError } from "../../engine/precondition";
 import type { PerformedDrill } from "../../plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import { waitFor } from "../../readiness/wait";
-import { isAboutCluster } from "../report/claims";
 import type { DrillResult } from "../report/run-report";
 import { drilledFrameworks, type Facts } from "./facts";
 import { noHistory, withObservation, withNoResponse } from "./history";
-import { judgeClaims, reportsRecovery } from "./judge";
+import { awaitedClaim, reportsRecovery } from "./judge";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
 import { drillResult } from "./result";
 import { hasReacted } from "./subscription";
-import { acknowledgeMilliseconds } from "./tasks";
+import { acknowledgeMilliseconds } from "./updates";
 
 /** Records what the masters report. Recording starts just before a fault and ends when this object is disposed of. */
 export interface Watch extends AsyncDisposable {
+  /** Whether one of the test's frameworks was subscribed at the start. Undefined if the masters cannot report that. */
+  readonly hasFramework: boolean | undefined;
   /** Whether every HTTP API framework has either resubscribed (under any id) or finished. */
   readonly resubscribed: () => boolean;
   /**
@@ -48,6 +50,7 @@ const stableMilliseconds = acknowledgeMilliseconds + 1000;
 export async function watchCluster(
   plan: ReadinessPlan,
   links: HostLinks,
+  { earlier, waive }: Pick<Facts, "earlier" | "waive">,
   signal: AbortSignal,
 ): Promise<Watch> {
   const stop = new AbortController();
@@ -90,7 +93,7 @@ export async function watchCluster(
   if (ended !== "ready") {
     stop.abort();
     await loops;
-    throw new Error(
+    throw new PreconditionError(
       withRemedy(
         `no master answered GET_STATE within ${baselineSeconds} s, so no claim could be checked`,
         "check that the masters' credentials and ACLs allow the operator API",
@@ -100,14 +103,27 @@ export async function watchCluster(
   const before = history;
 
   return {
+    hasFramework:
+      masters.length === 0 ? undefined : drilledFrameworks({ before, history, earlier }).length > 0,
     resubscribed: () => {
-      const frameworks = drilledFrameworks({ before, history }).filter(({ id }) => drivers?.has(id) !== true);
+      const frameworks = drilledFrameworks({ before, history, earlier }).filter(
+        ({ id }) => drivers?.has(id) !== true,
+      );
       return frameworks.every((one) => hasReacted(one, before, history));
     },
     judge: (drill, options) => {
       const collectFacts = async (): Promise<Facts> => {
         const after = await observeAftermath(plan, links);
-        return { drill, nodes: plan.nodes, before, history, drivers: drivers ?? new Set(), after };
+        return {
+          drill,
+          nodes: plan.nodes,
+          before,
+          history,
+          drivers: drivers ?? new Set(),
+          after,
+          earlier,
+          waive,
+        };
       };
       return settle(collectFacts, options, signal);
     },
@@ -128,14 +144,7 @@ async function settle(
   const { value } = await waitFor(
     async () => {
       const facts = await collectFacts();
-      // Keep waiting only if a failed recovery check could still pass later. The check for lost tasks is excluded,
-      // because waiting cannot bring a lost task back.
-      const open = judgeClaims(facts).find(
-        (claim) =>
-          claim.outcome === "failed" &&
-          claim.id !== "tasks" &&
-          (isAboutCluster(claim) || testEnded?.aborted !== true),
-      );
+      const open = awaitedClaim(facts, testEnded?.aborted === true);
       if (open !== undefined && open.title !== reported) onProgress?.(`waiting until ${open.title}`);
       reported = open?.title;
       stableSince = open === undefined ? (stableSince ?? facts.after.at) : undefined;

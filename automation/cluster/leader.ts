@@ -10,13 +10,6 @@ export async function leaderNow(plan: ReadinessPlan, links: HostLinks): Promise<
   return judge(await observe({ ...plan, nodes: masters }, links)).leader;
 }
 
-/** Whether the leading master reports any running tasks. */
-export async function hasRunningTasks(plan: ReadinessPlan, links: HostLinks): Promise<boolean> {
-  const masters = plan.nodes.filter(({ role }) => role === "master");
-  const seen = await observe({ ...plan, nodes: masters }, links);
-  return seen.some(({ metrics }) => (metrics["master/tasks_running"] ?? 0) > 0);
-}
-
 /** The key of a running cluster's leading master. */
 export async function leaderOf(name: string): Promise<string | undefined> {
   const { readiness } = await deployedPlan(name);

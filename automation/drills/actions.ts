@@ -1,4 +1,4 @@
-import { docker } from "../../engine/docker";
+import { docker, DockerError } from "../../engine/docker";
 import { inspectContainers, listVolumes } from "../../engine/docker-queries";
 import { cleanAfterAgents } from "../../engine/host-cleanup";
 import { linkOf } from "../../engine/hosts";
@@ -70,7 +70,7 @@ async function erase(node: ReadinessNode, volume: string, site: FaultSite): Prom
   const volumes = await listVolumes({ label: [`${LABEL.cluster}=${site.cluster}`] }, { engine });
   const own = { ids: [node.container], volumes: volumes.filter(({ Name }) => Name === volume) };
   const [left] = await cleanAfterAgents(site.cluster, own, engine);
-  if (left !== undefined) throw new Error(`could not remove ${left}`);
+  if (left !== undefined) throw new DockerError(`could not remove ${left}`);
   await removeTaskContainers(volume, engine);
   const access = ["--network", "none", "--user", "0", "--volume", `${volume}:/work_dir`];
   const remove = ["--entrypoint", "rm", container?.Image ?? "", "-rf", "/work_dir/meta", "/work_dir/volumes"];

@@ -1,6 +1,7 @@
 import type { DrillName } from "../../config/drills/drill-spec";
 import type { HostLinks } from "../../engine/hosts";
 import { factsOfPlan, masterSessionSeconds } from "../../plan/drills/facts";
+import type { NodeFault } from "../../plan/drills/faults";
 import type { ClusterPlan, ReadinessNode } from "../../plan/types";
 import { observe } from "../../readiness/observe";
 import { leaderNow } from "../cluster/leader";
@@ -41,6 +42,7 @@ const marginSeconds = 50;
  * allows for one extra heartbeat, which may still get through with host networking.
  */
 const silenceSeconds = 100;
+const heartbeatSeconds = 15;
 
 /**
  * The minimum duration of a connection outage. A framework that uses the libmesos driver never notices the
@@ -90,10 +92,22 @@ export function effectOf(
         awaited: "the framework subscribes again",
         seconds: silenceSeconds,
         optional: true,
-        look: () => Promise.resolve(isOver() ? "no framework is left on a dead HTTP connection" : undefined),
+        look: () =>
+          Promise.resolve(
+            isOver() ? "no framework of the test is left on a dead HTTP connection" : undefined,
+          ),
       };
     }
   }
+}
+
+/**
+ * Returns how long faults that were held for `seconds` were certainly in effect. With host networking, the first
+ * heartbeat after a cut may still arrive.
+ */
+export function effectiveSeconds(faults: readonly Pick<NodeFault, "kind">[], seconds: number): number {
+  const leaks = faults.some(({ kind }) => kind === "deafen-sockets");
+  return Math.max(0, seconds - (leaks ? heartbeatSeconds : 0));
 }
 
 function newLeader(plan: ClusterPlan, links: HostLinks, before: ReadinessNode): Effect {

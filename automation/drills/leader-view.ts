@@ -1,4 +1,5 @@
 import type { HostLinks } from "../../engine/hosts";
+import type { Earlier, TaskId } from "../../plan/drills/earlier";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import { queryNode } from "../../readiness/ask";
 import { judge } from "../../readiness/judge";
@@ -11,8 +12,10 @@ export interface LeaderView {
   readonly agents: readonly { readonly id: string; readonly node: ReadinessNode }[];
   /** The ids of the connected frameworks. */
   readonly frameworks: readonly string[];
-  /** The running tasks. Each id includes the framework's id. */
-  readonly tasks: readonly { readonly id: string; readonly agent: string }[];
+  /** The running tasks. */
+  readonly tasks: readonly (TaskId & { readonly agent: string })[];
+  /** All frameworks and tasks, including disconnected frameworks and tasks that are not running yet. */
+  readonly present: Earlier;
 }
 
 /** The part of the master's `/state` that we read. */
@@ -37,8 +40,17 @@ export async function leaderView(plan: ReadinessPlan, links: HostLinks): Promise
     ).catch(() => undefined);
   // Fall back to /state.json, because Mesos versions before 0.25 do not have /state.
   const state = ((await ask("/state")) ?? (await ask("/state.json"))) as MasterState | undefined;
-  if (leader === undefined || state === undefined) return undefined;
-  const { slaves = [], frameworks = [] } = state;
+  return leader === undefined || state === undefined ? undefined : viewOf(plan, leader, state);
+}
+
+export function viewOf(
+  plan: Pick<ReadinessPlan, "nodes">,
+  leader: ReadinessNode,
+  { slaves = [], frameworks = [] }: MasterState,
+): LeaderView {
+  const tasks = frameworks.flatMap(({ id: framework, tasks = [] }) =>
+    tasks.map((task) => ({ ...task, framework })),
+  );
   return {
     leader,
     agents: plan.nodes
@@ -49,10 +61,12 @@ export async function leaderView(plan: ReadinessPlan, links: HostLinks): Promise
       )
       .filter(({ node }) => node.role === "agent"),
     frameworks: frameworks.filter(({ active }) => active).map(({ id }) => id),
-    tasks: frameworks.flatMap((framework) =>
-      (framework.tasks ?? [])
-        .filter((task) => task.state === "TASK_RUNNING")
-        .map((task) => ({ id: `${framework.id} ${task.id}`, agent: task.slave_id })),
-    ),
+    tasks: tasks
+      .filter(({ state }) => state === "TASK_RUNNING")
+      .map(({ framework, id, slave_id }) => ({ framework, id, agent: slave_id })),
+    present: {
+      frameworks: frameworks.map(({ id }) => id),
+      tasks: tasks.map(({ framework, id }) => ({ framework, id })),
+    },
   };
 }

@@ -1,10 +1,13 @@
 import type { DrillMoment } from "../../config/drills/drill-spec";
+import { type Earlier, isOwnFramework, isOwnTask } from "../../plan/drills/earlier";
 import type { LeaderView } from "./leader-view";
 
-/**
- * The ids of the frameworks and tasks that existed before the test started, such as Marathon and its apps.
- */
-export type Earlier = ReadonlySet<string>;
+/** Describes which frameworks and tasks are the test's. */
+export interface Subject {
+  readonly earlier: Earlier;
+  /** Whether the drill is only meaningful while a framework of the test is subscribed. */
+  readonly needsFramework: boolean;
+}
 
 /**
  * Message fragments for each drill trigger. They complete the sentences "waiting until ..." and "the drill
@@ -13,30 +16,41 @@ export type Earlier = ReadonlySet<string>;
 export const momentTexts: Readonly<
   Record<DrillMoment, { readonly awaited: string; readonly missed: string }>
 > = {
-  task: { awaited: "a task runs", missed: "no task was seen running" },
-  framework: { awaited: "a framework subscribes", missed: "no framework subscribed" },
-  now: { awaited: "a master leads and an agent is registered", missed: "the cluster was not ready" },
+  task: { awaited: "a task runs", missed: "no task of the test was seen running" },
+  framework: { awaited: "a framework subscribes", missed: "no framework of the test was seen subscribed" },
+  now: { awaited: "a master leads and an agent is registered", missed: "the test had already ended" },
 };
 
-export function presentIds(view: LeaderView | undefined): Earlier {
-  return new Set([...(view?.frameworks ?? []), ...(view?.tasks.map(({ id }) => id) ?? [])]);
+/** The reason for a missed drill if the cluster, not the test, is to blame. */
+export const clusterNotReady = "no leading master with a registered agent answered";
+
+export function isMomentReached(when: DrillMoment, view: LeaderView, subject: Subject): boolean {
+  if (view.agents.length === 0) return false;
+  if (when === "task") return ownTasks(view, subject).length > 0;
+  return when === "now" || hasOwnFramework(view, subject);
 }
 
-export function isMomentReached(when: DrillMoment, view: LeaderView, earlier: Earlier): boolean {
-  if (view.agents.length === 0) return false;
-  if (when === "task") return view.tasks.some(({ id }) => !earlier.has(id));
-  return when === "now" || view.frameworks.some((id) => !earlier.has(id));
+export function hasOwnFramework({ frameworks }: LeaderView, { earlier }: Subject): boolean {
+  return frameworks.some((id) => isOwnFramework(id, earlier));
+}
+
+/**
+ * Returns the test's running tasks. If the test has a framework, only that framework's tasks count, because a new
+ * task of Marathon may be a restarted app, or the scheduler itself before it has subscribed.
+ */
+function ownTasks({ tasks }: LeaderView, { earlier, needsFramework }: Subject): LeaderView["tasks"] {
+  return tasks.filter((task) =>
+    needsFramework ? isOwnFramework(task.framework, earlier) : isOwnTask(task, earlier),
+  );
 }
 
 /**
  * Picks the agent that runs the most tasks started by the test. If the test has no running tasks, all tasks are
  * counted instead. Ties go to the first agent in the plan.
  */
-export function busiestAgent(
-  { agents, tasks }: LeaderView,
-  earlier: Earlier,
-): LeaderView["agents"][number] | undefined {
-  const own = tasks.filter(({ id }) => !earlier.has(id));
+export function busiestAgent(view: LeaderView, subject: Subject): LeaderView["agents"][number] | undefined {
+  const { agents, tasks } = view;
+  const own = ownTasks(view, subject);
   const count = (id: string): number =>
     (own.length > 0 ? own : tasks).filter(({ agent }) => agent === id).length;
   return agents.toSorted((a, b) => count(b.id) - count(a.id))[0];

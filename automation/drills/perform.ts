@@ -1,25 +1,31 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { DrillSpec } from "../../config/drills/drill-spec";
+import { PreconditionError } from "../../engine/precondition";
 import { faultsOf } from "../../plan/drills/faults";
 import { faultText, undoText } from "../../plan/drills/wording";
 import type { ClusterPlan } from "../../plan/types";
 import { watchCluster } from "../claims/watch";
 import type { DrillOutcome } from "../worker/protocol";
-import { type Effect, effectOf } from "./effects";
+import { readEarlier } from "./earlier";
+import { type Effect, effectiveSeconds, effectOf } from "./effects";
 import { type LeaderView, leaderView } from "./leader-view";
-import { busiestAgent, type Earlier, isMomentReached, momentTexts } from "./moment";
+import {
+  busiestAgent,
+  clusterNotReady,
+  hasOwnFramework,
+  isMomentReached,
+  momentTexts,
+  type Subject,
+} from "./moment";
 import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
-import { withFaults } from "./with-faults";
+import { asPrecondition, withFaults } from "./with-faults";
 
-export interface PerformOptions {
+export interface PerformOptions extends Pick<Subject, "needsFramework"> {
   /** Aborting this signal undoes the fault and rejects the drill's promise. */
   readonly signal: AbortSignal;
   /** A signal that aborts when the test exits. The fault is then undone early, but recovery is still checked. */
   readonly testEnded: AbortSignal;
-  readonly earlier: Earlier;
-  /** Whether the drill is only meaningful while a framework is subscribed. */
-  readonly needsFramework: boolean;
   /** How many seconds to wait for the drill's trigger, such as a running task. */
   readonly momentSeconds: number;
   /** Called with a description of each completed step. */
@@ -44,36 +50,52 @@ export async function performDrill(
   site: FaultSite,
   options: PerformOptions,
 ): Promise<DrillOutcome> {
-  const { signal, testEnded, earlier, onStep, onWaiting } = options;
+  const { signal, testEnded, needsFramework, onStep, onWaiting } = options;
   const { name } = drill;
   const { links } = site;
   const stop = AbortSignal.any([signal, testEnded]);
-  const view = await awaitMoment(plan, drill, site, { ...options, signal: stop });
+  const subject = { earlier: readEarlier(plan.cluster), needsFramework };
+  const view = await awaitMoment(plan, drill, site, { ...options, ...subject, signal: stop });
   signal.throwIfAborted();
   if (typeof view === "string") return { name, missed: view };
-  if (view.frameworks.length === 0 && (options.needsFramework || name === "connection-cut"))
-    return { name, missed: "no framework was subscribed at its moment" };
-  const agent = busiestAgent(view, earlier);
+  const agent = busiestAgent(view, subject);
   if (agent === undefined) throw new Error("a drill's moment has come without an agent");
 
-  await using watch = await watchCluster(plan.readiness, links, signal);
+  await using watch = await watchCluster(
+    plan.readiness,
+    links,
+    { ...subject, waive: drill.waive ?? [] },
+    signal,
+  );
+  // Prefer the state on which the claims are based, because the framework may have left since the moment.
+  const hasFramework = watch.hasFramework ?? hasOwnFramework(view, subject);
+  if (needsFramework ? !hasFramework : name === "connection-cut" && view.frameworks.length === 0)
+    return { name, missed: "no framework of the test was subscribed at its moment" };
   const { leader } = view;
-  const connections = name === "connection-cut" ? await findConnections(plan, leader, site) : [];
+  const connections =
+    name === "connection-cut"
+      ? await findConnections(plan, leader, site).catch(asPrecondition(plan.cluster))
+      : [];
   signal.throwIfAborted();
   if (name === "connection-cut" && connections.length === 0)
-    return { name, missed: "the leader had no connection to a framework" };
+    throw new PreconditionError(
+      `${leader.key} has no connection from outside the cluster to cut\nrun the scheduler outside the cluster's nodes`,
+    );
   const faults = faultsOf(name, plan, { leader, agent: agent.node, connections });
   const started = new Date().toISOString();
-  const ineffective = await withFaults(faults, { ...site, hosts: plan.hosts }, async () => {
+  const { ineffective, seconds } = await withFaults(faults, { ...site, hosts: plan.hosts }, async () => {
+    const injected = performance.now();
     for (const fault of faults) onStep(faultText(fault));
     const effect = effectOf(name, { plan, links, leader, agent, resubscribed: watch.resubscribed });
-    return hold(drill, effect, { ...options, signal: stop });
+    const ineffective = await hold(drill, effect, { ...options, signal: stop });
+    return { ineffective, seconds: (performance.now() - injected) / 1000 };
   });
   const performed = {
     name,
     targets: faults.map(({ node }) => node.key),
     started,
     ended: new Date().toISOString(),
+    effectiveSeconds: effectiveSeconds(faults, seconds),
   };
   for (const fault of faults) onStep(undoText(fault));
   signal.throwIfAborted();
@@ -93,25 +115,29 @@ async function awaitMoment(
   { readiness }: ClusterPlan,
   { when, after }: DrillSpec,
   { links }: FaultSite,
-  { signal, earlier, momentSeconds, onWaiting }: PerformOptions,
+  options: PerformOptions & Subject,
 ): Promise<LeaderView | string> {
+  const { signal, momentSeconds, onWaiting } = options;
+  let wasReady = true;
   const viewWhen = (moment: DrillSpec["when"], seconds: number): Promise<LeaderView | undefined> =>
     poll(
       async () => {
         const view = await leaderView(readiness, links);
-        return view !== undefined && isMomentReached(moment, view, earlier) ? view : undefined;
+        wasReady = view !== undefined && isMomentReached("now", view, options);
+        return view !== undefined && isMomentReached(moment, view, options) ? view : undefined;
       },
       seconds,
       signal,
     );
+  // A framework can neither subscribe nor run a task in a cluster that is not ready.
+  const because = (reason: string): string => (wasReady ? reason : clusterNotReady);
   onWaiting(`waiting until ${momentTexts[when].awaited}`);
   const first = await viewWhen(when, momentSeconds);
-  if (first === undefined) return momentTexts[when].missed;
+  if (first === undefined) return because(momentTexts[when].missed);
   if (after === 0) return first;
   onWaiting(`waiting ${after} s before the fault`);
   await pause(after * 1000, undefined, { signal }).catch(() => undefined);
-  const view = await viewWhen("now", leaderSeconds);
-  return view ?? (signal.aborted ? `its delay of ${after} s had not passed` : momentTexts.now.missed);
+  return (await viewWhen("now", leaderSeconds)) ?? because(`its delay of ${after} s had not passed`);
 }
 
 /**

@@ -11,6 +11,7 @@ import type { ImageOptions } from "../images/registry/look-up";
 import { drillToolsImage } from "../images/sources/drill-tools";
 import { clearDrills } from "./clear";
 import type { FaultSite } from "./network-tools";
+import { asPrecondition } from "./with-faults";
 
 /**
  * Performs a drill's slow setup steps in advance, so that the fault can be injected promptly.
@@ -29,7 +30,11 @@ export async function prepareSite(
   const down = await downNodes(plan.readiness, links);
   if (down.length > 0) throw new PreconditionError(downLines(cluster, down).join("\n"));
   const needed = needsNetworkTools(drill.name, plan.network !== undefined);
-  return { cluster, links, tools: needed ? await toolsOnHosts(plan, links, options) : {} };
+  return {
+    cluster,
+    links,
+    tools: needed ? await toolsOnHosts(plan, links, options).catch(asPrecondition(cluster)) : {},
+  };
 }
 
 async function toolsOnHosts(

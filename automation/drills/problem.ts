@@ -1,5 +1,6 @@
 import { failedClaims, isAboutCluster } from "../report/claims";
 import type { DrillOutcome } from "../worker/protocol";
+import { clusterNotReady } from "./moment";
 
 /** Why a drill did not pass. */
 export interface DrillProblem {
@@ -22,7 +23,11 @@ export function drillProblem({
 }: DrillOutcome): DrillProblem | undefined {
   if (error !== undefined)
     return { of: "drill", reason: `the drill ${name} could not be performed: ${error}` };
-  if (missed !== undefined) return { of: "framework", reason: `the drill ${name} never began: ${missed}` };
+  if (missed !== undefined)
+    return {
+      of: missed === clusterNotReady ? "cluster" : "framework",
+      reason: `the drill ${name} never began: ${missed}`,
+    };
   const failed = result === undefined ? [] : failedClaims(result);
   const ofCluster = [
     ...(ineffective === undefined ? [] : [`the drill ${name} ${ineffective}`]),

@@ -28,7 +28,6 @@ export function drillCluster(
     performDrill(plan, drill, site, {
       ...options,
       testEnded,
-      earlier: new Set(),
       needsFramework: false,
       momentSeconds,
     }),

@@ -1,8 +1,9 @@
 import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
+import { DockerError } from "../../engine/docker";
 import { failureMessage } from "../../engine/failure";
-import { PreconditionError } from "../../engine/precondition";
+import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import { startProgram } from "../../engine/program";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { HostPlan } from "../../plan/types";
@@ -15,7 +16,7 @@ import type { FaultSite } from "./network-tools";
  * Injects faults, keeps them active while `hold` runs, and always undoes them afterwards. If this process is
  * killed, a watchdog process undoes them. If the watchdog is killed too, `gc` finds them in the journal and undoes
  * them.
- * @throws PreconditionError if the faults cannot be undone
+ * @throws PreconditionError if the faults cannot be injected or undone
  */
 export async function withFaults<T>(
   faults: readonly NodeFault[],
@@ -26,7 +27,7 @@ export async function withFaults<T>(
   const file = writeEntry({ cluster, tools, hosts, faults });
   const dismissWatchdog = startWatchdog(file);
   try {
-    for (const fault of faults) await cause(fault, site);
+    for (const fault of faults) await cause(fault, site).catch(asPrecondition(cluster));
     return await hold();
   } finally {
     await undoAll(faults, site).catch((error: unknown) => {
@@ -38,6 +39,17 @@ export async function withFaults<T>(
     rmSync(file, { force: true });
     dismissWatchdog();
   }
+}
+
+/** Returns an error handler that reports Docker's refusal of a fault as a limit of the machine (exit code 3). */
+export function asPrecondition(cluster: string): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof DockerError) || isPrecondition(error)) throw error;
+    throw new PreconditionError(
+      `Docker could not cause the fault in ${cluster}: ${failureMessage(error)}\nsee docs/drills.md for what each fault needs`,
+      { cause: error },
+    );
+  };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { ClusterSpec } from "../../config/spec";
+import type { ClusterSpec, RegistrySpec } from "../../config/spec";
 import { nameRule } from "../../config/fields/name";
 import type { Ownership } from "../../plan/inputs";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
@@ -40,6 +40,8 @@ export interface ClusterRecord {
   readonly hostsFrom: string | undefined;
   /** The arguments of the `up` command that created the cluster. Absent if it was created in another way. */
   readonly given?: GivenCluster | undefined;
+  /** The cluster's registry. Its login names the variable or file that holds the password, never the password. */
+  readonly registry?: RegistrySpec | undefined;
 }
 
 /** The last plan that the CLI tried to apply. */
@@ -88,7 +90,12 @@ export function recordCluster({ spec, ownership, plan }: PreparedCluster, engine
     applied: false,
     hostsFrom: spec.target.kind === "ssh" ? spec.target.hostsFrom : undefined,
     given: before?.given,
+    registry: spec.registry && withoutPassword(spec.registry),
   });
+}
+
+function withoutPassword({ address, login }: RegistrySpec): RegistrySpec {
+  return { address, login: login !== undefined && "value" in login.password.secret ? undefined : login };
 }
 
 /** Records machines that are about to be created for a run's clusters. */

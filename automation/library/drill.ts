@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { buildDrill, drillInput, drillSchema } from "../../config/drills/drill-schema";
-import type { DrillMoment, DrillName, DrillSpec } from "../../config/drills/drill-spec";
+import type { ClaimId, DrillMoment, DrillName, DrillSpec } from "../../config/drills/drill-spec";
 import { ConfigError } from "../../config/problems/problem";
 import { checkSchema } from "../../config/problems/schema-check";
 import { readSource } from "../../config/yaml/source";
@@ -20,6 +20,8 @@ export type DrillConfig =
       readonly after?: string;
       readonly for?: string;
       readonly recovery?: string;
+      /** The ids of the claims that must not fail the drill. */
+      readonly waive?: readonly ClaimId[];
     };
 
 /** Thrown if a drill (a fault injection) was never triggered, or one of its recovery checks failed. */

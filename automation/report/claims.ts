@@ -1,4 +1,4 @@
-import type { Claim, DrillResult, TestCase } from "./run-report";
+import type { CellResult, Claim, DrillResult, TestCase } from "./run-report";
 import { duration } from "./text";
 
 /** The symbol for each outcome of a claim (a recovery check in a drill). */
@@ -8,9 +8,23 @@ export const claimMarks: Readonly<Record<Claim["outcome"], string>> = {
   skipped: "–",
 };
 
-/** Whether the cluster, rather than the framework, is to blame if this recovery check fails. */
-export function isAboutCluster({ id }: Claim): boolean {
-  return id === "leader" || id === "whole";
+/**
+ * Whether the cluster, rather than the framework, is to blame if this recovery check fails. The ids are needed for
+ * reports from earlier releases, which have no `blame`.
+ */
+export function isAboutCluster({ id, blame }: Claim): boolean {
+  return blame === "cluster" || id === "leader" || id === "whole";
+}
+
+/** Returns the word that is shown for a claim's outcome. */
+export function outcomeWord({ outcome, waived }: Claim): Claim["outcome"] | "waived" {
+  return waived === true ? "waived" : outcome;
+}
+
+/** Builds a note for each claim that a run's drills waived. */
+export function waivers(cells: readonly CellResult[]): string[] {
+  const waived = cells.flatMap(({ drill }) => drill?.claims.filter((claim) => claim.waived) ?? []);
+  return [...new Set(waived.map(({ id, title }) => `the claim ${id} is waived: "${title}"`))];
 }
 
 export function failedClaims({ claims }: DrillResult): Claim[] {
@@ -24,9 +38,9 @@ export function drillSummary({ name, targets, seconds }: DrillResult): string {
 
 /** Counts a drill's recovery checks by outcome, such as `5 claims held, 1 skipped`. */
 export function claimCounts({ claims }: DrillResult): string {
-  const count = (wanted: Claim["outcome"]): number =>
-    claims.filter(({ outcome }) => outcome === wanted).length;
-  const others = (["failed", "skipped"] as const).flatMap((one) =>
+  const count = (wanted: ReturnType<typeof outcomeWord>): number =>
+    claims.filter((claim) => outcomeWord(claim) === wanted).length;
+  const others = (["failed", "waived", "skipped"] as const).flatMap((one) =>
     count(one) === 0 ? [] : [`${count(one)} ${one}`],
   );
   return [`${count("passed")} of ${claims.length} claims held`, ...others].join(", ");
@@ -42,13 +56,14 @@ export function claimLines({ claims }: DrillResult): string[] {
 
 export function claimCases({ name, claims }: DrillResult): TestCase[] {
   const suite = `drill ${name}`;
-  return claims.map(({ title, outcome, message }) => ({
+  return claims.map((claim) => ({
     suite,
     classname: suite,
-    name: title,
-    outcome,
+    name: claim.title,
+    // In JUnit reports, a failure points to the framework and an error to its environment.
+    outcome: claim.outcome === "failed" && isAboutCluster(claim) ? "error" : claim.outcome,
     seconds: 0,
-    message,
-    detail: message,
+    message: claim.message,
+    detail: claim.message,
   }));
 }

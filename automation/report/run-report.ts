@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { claimIds } from "../../config/drills/drill-spec";
 
 /** The report format's version. Increment it when an older reader would misread a report. */
 export const reportSchema = 1;
@@ -87,10 +88,15 @@ const tests = z.strictObject({
 });
 
 const claim = z.strictObject({
-  id: z.enum(["leader", "subscription", "tasks", "updates", "strays", "whole"]),
+  id: z.enum(claimIds),
   title: z.string(),
   outcome: z.enum(["passed", "failed", "skipped"]),
   message: z.string().describe("one sentence: what was observed and, after a failure, what to do"),
+  blame: z
+    .literal("cluster")
+    .optional()
+    .describe("present if it failed because of the cluster, not the framework"),
+  waived: z.literal(true).optional().describe("present if the user waived it; its outcome is then skipped"),
 });
 
 const lane = z.strictObject({

@@ -1,4 +1,5 @@
 import { ALLOWED } from "../../config/compatibility/rule";
+import { waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
 
 /** How a cell is labelled in a report: by its verdict, unless it passed but may not have been tested. */
@@ -83,6 +84,7 @@ export function remarks(
       ? [`not in this report: ${total - cells.length} of the run's ${counted(total)}`]
       : []),
     ...allowed(cells),
+    ...waivers(cells),
     ...unexplained(cells),
     ...possiblyUntested(report),
     ...unused(cells),

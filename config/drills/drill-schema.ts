@@ -4,7 +4,14 @@ import { notOneOf } from "../fields/field-rules";
 import { durationSchema } from "../fields/field-schemas";
 import type { Finding, Rule } from "../problems/fault";
 import { field, withRule } from "../problems/hints";
-import { drillMoments, drillNames, type DrillMoment, type DrillName, type DrillSpec } from "./drill-spec";
+import {
+  claimIds,
+  drillMoments,
+  drillNames,
+  type DrillMoment,
+  type DrillName,
+  type DrillSpec,
+} from "./drill-spec";
 
 const defaultRecovery = 90;
 
@@ -21,6 +28,25 @@ const nameSchema = field(
   { wanted: "the name of a drill", example: "leader-dies", editor: { enum: drillNames } },
 );
 
+/** Checks that `id` is the id of a claim. */
+export const claimIdRule: Rule<string> = choiceRule(claimIds, "the id of a claim");
+
+const waiveSchema = field(
+  z.array(
+    field(withRule(z.string(), claimIdRule), {
+      wanted: "the id of a claim",
+      example: "strays",
+      editor: { enum: claimIds },
+    }),
+  ),
+  {
+    wanted: "a list of claims that must not fail the drill",
+    example: "[strays]",
+    remedyFor: (value) =>
+      typeof value === "string" && claimIdRule(value) === undefined ? `[${value}]` : undefined,
+  },
+);
+
 /** The schema for `test.drill`. The drill's name is optional, because it may come from the `drill` axis. */
 export const drillSchema = field(
   z.union([
@@ -35,6 +61,7 @@ export const drillSchema = field(
       after: durationSchema("5s").optional(),
       for: durationSchema("20s").optional(),
       recovery: durationSchema("90s").optional(),
+      waive: waiveSchema.optional(),
     }),
   ]),
   {
@@ -54,12 +81,14 @@ export function drillInput(written: z.output<typeof drillSchema> | undefined): D
 
 /** Fills in the default settings of a validated drill. */
 export function buildDrill(name: string, input: DrillInput): DrillSpec {
+  const waive = claimIds.filter((id) => input.waive?.includes(id));
   return {
     name: name as DrillName,
     when: (input.when ?? "task") as DrillMoment,
     after: parseDuration(input.after ?? "") ?? 0,
     for: parseDuration(input.for ?? ""),
     recovery: parseDuration(input.recovery ?? "") ?? defaultRecovery,
+    ...(waive.length === 0 ? {} : { waive }),
   };
 }
 

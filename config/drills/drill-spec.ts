@@ -19,6 +19,11 @@ export const drillMoments = ["task", "framework", "now"] as const;
 
 export type DrillMoment = (typeof drillMoments)[number];
 
+/** The ids of the claims that every drill checks. They appear in reports and in users' config files. */
+export const claimIds = ["leader", "subscription", "tasks", "updates", "strays", "whole"] as const;
+
+export type ClaimId = (typeof claimIds)[number];
+
 /** The validated settings of a drill, which injects a fault while a test runs. All times are in seconds. */
 export interface DrillSpec {
   readonly name: DrillName;
@@ -29,4 +34,6 @@ export interface DrillSpec {
   readonly for: number | undefined;
   /** How long the cluster and its frameworks get to recover once the fault is undone. */
   readonly recovery: number;
+  /** The claims that cannot fail the drill. Absent if there are none, so that older fingerprints still match. */
+  readonly waive?: readonly ClaimId[];
 }

@@ -9,4 +9,9 @@ export interface PerformedDrill {
   readonly started: string;
   /** The time at which the fault was completely undone, in ISO format. */
   readonly ended: string;
+  /**
+   * How long the fault was certainly in effect. This excludes the time that it took to inject and undo the fault,
+   * which can be several seconds on a busy machine.
+   */
+  readonly effectiveSeconds: number;
 }

@@ -30,13 +30,13 @@ const cases = [
     what: "runs no task",
     command: ["true"],
     test: { drill: "agent-lost" },
-    reason: /^the drill agent-lost never began: no task was seen running$/,
+    reason: /^the drill agent-lost never began: no task of the test was seen running$/,
   },
   {
     what: "has no framework yet",
     command: ["sh", "-c", 'until [ -e "$MESOS_MATRIX_OUT/drilled" ]; do sleep 0.1; done'],
     test: { drill: { name: "agent-lost", when: "now" } },
-    reason: /^the drill agent-lost never began: no framework was subscribed/,
+    reason: /^the drill agent-lost never began: no framework of the test was subscribed/,
   },
 ];
 

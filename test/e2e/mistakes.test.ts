@@ -29,25 +29,32 @@ const mistakes: Record<string, { drill: string; fails: Record<string, RegExp> }>
   "new-framework-id": {
     drill: "leader-dies",
     fails: {
-      subscription: new RegExp(`^${sample} subscribed again with a new id; keep the id from SUBSCRIBED`),
+      subscription: new RegExp(
+        `^a framework named ${sample} subscribed with a new id; keep the id from SUBSCRIBED`,
+      ),
       strays: abandoned,
     },
   },
   "no-heartbeat-timeout": {
     drill: "connection-cut",
-    fails: { subscription: new RegExp(`^${sample} did not notice .* if no heartbeat arrives for 75 s$`) },
+    fails: {
+      subscription: new RegExp(
+        `^${sample} did not subscribe again after .* if no heartbeat arrives for 75 s$`,
+      ),
+    },
   },
   "no-kill": {
     drill: "agent-partitioned",
     fails: {
-      strays: /^task hello-\d\.1 still runs on agent-\d, but so does its replacement; kill one of the two/,
+      strays:
+        /^task hello-\d\.1 still runs on agent-\d after TASK_UNREACHABLE, next to the later task hello-\d\.2 of the same name; kill one of the two/,
     },
   },
   "no-acknowledgement": {
     drill: "agent-partitioned",
     fails: {
       updates: new RegExp(
-        `^${sample} has not acknowledged TASK_\\w+ of task hello-\\d\\.1; send ACKNOWLEDGE`,
+        `^Mesos still waits for ${sample} to acknowledge TASK_\\w+ of task hello-\\d\\.1; send ACKNOWLEDGE`,
       ),
     },
   },

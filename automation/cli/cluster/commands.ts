@@ -1,5 +1,5 @@
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
-import { drillMoments, drillNames } from "../../../config/drills/drill-spec";
+import { claimIds, drillMoments, drillNames } from "../../../config/drills/drill-spec";
 import {
   type Act,
   checkedName,
@@ -204,7 +204,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     )
     .argument("<name>", "name of the cluster")
     .argument("<node>", "leader for the leading master, or a node such as agent-1")
-    .option("--when-task-runs", "first wait until a task runs on the cluster")
+    .option("--when-task-runs", "first wait until a task runs; during a test, one that it started")
     .addOption(json)
     .action((name: string, node: string, options: KillCommandOptions) =>
       act(async (i) => (await import("./kill.js")).killCommand(checkedName(name), node, options, i)),
@@ -222,6 +222,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--after <time>", "delay between that moment and the fault, such as 5s", durationText)
     .option("--for <time>", "how long the fault lasts (default: until it has had its effect)", durationText)
     .option("--recovery <time>", "how long to wait for the claims to hold (default: 90s)", durationText)
+    .addOption(new Option("--waive <claim...>", "claims that must not fail the drill").choices(claimIds))
     .addOption(json)
     .action((name: string, drill: string, options: DrillCommandOptions) =>
       act(async (i) => (await import("./drill.js")).drillCommand(checkedName(name), drill, options, i)),

@@ -1,6 +1,7 @@
 import { buildDrill, type DrillInput } from "../../../config/drills/drill-schema";
 import { momentTexts } from "../../drills/moment";
 import { drillProblem } from "../../drills/problem";
+import { recordedRegistry } from "../../drills/registry";
 import { drillCluster, momentSeconds } from "../../drills/running-cluster";
 import { deployedPlan } from "../../inventory/deployed";
 import { claimCounts, claimLines, drillSummary } from "../../report/claims";
@@ -28,6 +29,7 @@ export async function drillCommand(
   const outcome = await drillCluster(plan, drill, {
     signal: interruption.signal,
     say,
+    registry: recordedRegistry(cluster),
     onStep: (text) => {
       interruption.cleaning = () => "undoing the drill";
       say(text);
@@ -46,8 +48,8 @@ export async function drillCommand(
     { cluster, passed: problem === undefined, reason, drill: result ?? null },
     lines.join("\n"),
   );
-  if (missed !== undefined)
+  if (missed !== undefined && problem?.of === "framework")
     warn(`${reason}\nstart your framework within ${momentSeconds} s of this command, or add --when now`);
-  else if (outcome.ineffective !== undefined) warn(`${reason}\nsee mesos-matrix logs ${cluster}`);
+  else if ((missed ?? outcome.ineffective) !== undefined) warn(`${reason}\nsee mesos-matrix logs ${cluster}`);
   return problem === undefined ? 0 : problem.of === "cluster" ? 4 : 5;
 }

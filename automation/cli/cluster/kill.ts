@@ -4,8 +4,11 @@ import { PreconditionError } from "../../../engine/precondition";
 import { marathonFailover } from "../../../mesos/services/marathon-exit-codes";
 import { marathonSessionSeconds } from "../../../plan/marathon-session";
 import type { ReadinessNode } from "../../../plan/types";
-import { leaderNow, hasRunningTasks, unknownNode } from "../../cluster/leader";
+import { leaderNow, unknownNode } from "../../cluster/leader";
 import { downLines, downNodes } from "../../cluster/stopped-nodes";
+import { readEarlier } from "../../drills/earlier";
+import { leaderView } from "../../drills/leader-view";
+import { isMomentReached } from "../../drills/moment";
 import { poll } from "../../drills/poll";
 import { withFaults } from "../../drills/with-faults";
 import { deployedPlan } from "../../inventory/deployed";
@@ -45,9 +48,13 @@ export async function killCommand(
   const masters = readiness.nodes.filter(({ role }) => role === "master");
   return withHosts(readiness.hosts, async (links) => {
     if (options.whenTaskRuns === true) {
+      const subject = { earlier: readEarlier(name), needsFramework: false };
       working(`waiting until a task runs on ${name}`);
       const runs = await poll(
-        async () => (await hasRunningTasks(readiness, links)) || undefined,
+        async () => {
+          const view = await leaderView(readiness, links);
+          return view !== undefined && isMomentReached("task", view, subject) ? view : undefined;
+        },
         taskSeconds,
         signal,
       );

@@ -10,6 +10,7 @@ import { reachCluster } from "../../cluster/connect";
 import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
 import { engineFacts } from "../../cluster/engine-review";
 import { prepareLibmesos } from "../../cluster/libmesos";
+import { recordEarlier } from "../../drills/earlier";
 import { listenToEngine } from "../../evidence/engine-events";
 import { located } from "../../inventory/host-addresses";
 import { removeTempFolder, tempFolder } from "../../system/temp-folders";
@@ -123,7 +124,8 @@ async function lendReady<Result>(
 ): Promise<Result> {
   const cluster = held.change.after;
   const { spec, plan, ownership } = cluster;
-  return reachCluster(
+  using _earlier = await recordEarlier(plan, { isFresh: true, signal: options.signal });
+  return await reachCluster(
     located(plan),
     async ({ endpoints, lost }) => {
       if (endpoints === undefined)

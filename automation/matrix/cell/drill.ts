@@ -1,8 +1,6 @@
 import { once } from "node:events";
 import type { DrillSpec } from "../../../config/drills/drill-spec";
 import { failureMessage } from "../../../engine/failure";
-import { leaderView } from "../../drills/leader-view";
-import { presentIds } from "../../drills/moment";
 import { performDrill } from "../../drills/perform";
 import { withSite } from "../../drills/running-cluster";
 import { registryOf } from "../../images/registry/look-up";
@@ -36,11 +34,10 @@ export async function drillDuringTest(
       try {
         const registry = registryOf(change.after.spec.registry);
         const outcome = await withSite(plan, drill, { signal, say, registry }, async (site) => {
-          const earlier = presentIds(await leaderView(plan.readiness, site.links));
           prepared.abort();
           await aborted(AbortSignal.any([begun.signal, testEnded]));
           const needsFramework = test.framework !== false;
-          const options = { signal, testEnded, earlier, needsFramework, onStep: step, onWaiting: say };
+          const options = { signal, testEnded, needsFramework, onStep: step, onWaiting: say };
           // Give the drill no timeout, because the test's timeout already limits it.
           return performDrill(plan, drill, site, { ...options, momentSeconds: Infinity });
         }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));

@@ -6,6 +6,7 @@ import { packageRoot } from "../../system/paths";
 import { runChild } from "../../system/child-process";
 import { testEnvironment } from "../../cluster/endpoints";
 import { reachCluster, type Reached } from "../../cluster/connect";
+import { recordEarlier } from "../../drills/earlier";
 import { withProxyBypass } from "../../cluster/proxy-bypass";
 import { observeContact } from "../../cluster/contact";
 import { located } from "../../inventory/host-addresses";
@@ -39,7 +40,8 @@ const pause = 200;
  * @param secrets strings to redact from the saved output
  */
 export async function runTest(job: CellJob, options: TestOptions): Promise<TestOutcome> {
-  return reachCluster(
+  using _earlier = await recordEarlier(job.change.after.plan, { isFresh: true, signal: options.signal });
+  return await reachCluster(
     job.change.after.plan,
     (reached) => testAt(reached, job, options),
     options.signal,

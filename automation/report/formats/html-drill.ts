@@ -1,4 +1,4 @@
-import { claimCounts, claimMarks, drillSummary } from "../claims";
+import { claimCounts, claimMarks, drillSummary, outcomeWord } from "../claims";
 import type { CellResult, DrillResult, Lane } from "../run-report";
 import { marks, needsReason } from "../summary";
 import { duration, oneLine } from "../text";
@@ -18,8 +18,8 @@ export function claimList(cell: CellResult): Markup {
   const { drill } = cell;
   if (drill === undefined) return markup``;
   const items = drill.claims.map(
-    ({ title, outcome, message }) =>
-      markup`<li class="v-${outcome}"><span class="word"><span aria-hidden="true">${claimMarks[outcome]}</span> ${outcome}</span><span>${oneLine(title, longestName)}<span class="seen">${oneLine(message, longestMessage)}</span></span></li>\n`,
+    (claim) =>
+      markup`<li class="v-${claim.outcome}"><span class="word"><span aria-hidden="true">${claimMarks[claim.outcome]}</span> ${outcomeWord(claim)}</span><span>${oneLine(claim.title, longestName)}<span class="seen">${oneLine(claim.message, longestMessage)}</span></span></li>\n`,
   );
   return markup`<h4>Drill</h4>
 <p class="message">${oneLine(drillSummary(drill), longestName)}: ${claimCounts(drill)} (<a href="#drill-${anchor(cell)}">timeline</a>)</p>

@@ -38,7 +38,10 @@ describe("the cluster health check after a drill", () => {
   it("blames the cluster, not the framework, if the leader or a node is missing", () => {
     const after = { leader: undefined, missing: ["agent-2 is registered"] };
     const steps = elected({ frameworks: [away] });
-    assert.match(verdict("leader", "leader-dies", steps, { after }), /^failed: no master leads 6\.0 s after/);
+    assert.match(
+      verdict("leader", "leader-dies", steps, { after }),
+      /^failed: no master .* leader 6\.0 s after/,
+    );
     assert.match(
       verdict("whole", "leader-dies", steps, { after }),
       /^failed: .* until agent-2 is registered/,
@@ -85,19 +88,19 @@ describe("the framework subscription check after a drill", () => {
     );
     assert.match(
       after({}, ["f1"]),
-      /^failed: web did not subscribe again; give its driver the zk:\/\/ address/,
+      /^failed: web did not subscribe again; keep its driver running with the zk:\/\/ address/,
     );
   });
 
   it("fails if the framework resubscribes with a new id", () => {
     assert.match(
       after({ frameworks: [away, framework({ id: "f2" })] }),
-      /^failed: web subscribed again with a new id/,
+      /^failed: a framework named web subscribed with a new id/,
     );
     assert.match(after({ frameworks: [web, framework({ id: "f2" })] }), /^passed/);
     assert.match(
       cut({ frameworks: [web, framework({ id: "f2" })] }, 20),
-      /^failed: web subscribed again with a new id/,
+      /^failed: a framework named web subscribed with a new id/,
     );
   });
 
@@ -121,8 +124,11 @@ describe("the framework subscription check after a drill", () => {
         { second: 3, removed: [one] },
       ]);
     };
-    assert.match(ending(0), /^failed: web ended or crashed, .* set a failover_timeout longer than its 0 s$/);
-    assert.match(ending(60), /^failed: web tore itself down during the drill; keep it running/);
+    assert.match(
+      ending(0),
+      /^failed: Mesos removed web during the drill; .* set a failover_timeout longer than its 0 s$/,
+    );
+    assert.match(ending(60), /^failed: web was torn down during the drill; keep it running/);
   });
 
   it("reports that the framework disconnected if its scheduler exits", () => {
@@ -138,11 +144,14 @@ describe("the framework subscription check after a drill", () => {
     );
   });
 
-  it("expects an HTTP framework to notice a dead connection after five missed heartbeats", () => {
-    assert.match(cut({}, 79), /^passed: web stayed subscribed; it need not notice a cut of 79 s/);
+  it("expects an HTTP framework to subscribe again after five missed heartbeats", () => {
+    assert.match(
+      cut({}, 79),
+      /^passed: web stayed subscribed; it need not subscribe again after a cut of 79 s/,
+    );
     assert.match(
       cut({}, 80),
-      /^failed: web did not notice .* silent for 80 s; .* no heartbeat arrives for 75 s$/,
+      /^failed: web did not subscribe again after its connection was cut for 80 s; .* no heartbeat arrives for 75 s$/,
     );
     assert.match(cut({}, 80, ["f1"]), /^passed: .* driver gets no heartbeats/);
     assert.match(
@@ -171,7 +180,7 @@ describe("the lost task check after a drill", () => {
   it("expects tasks to survive an agent restart only if the framework checkpoints", () => {
     assert.match(
       verdict("tasks", "agent-restarts", losing({}, "LOST")),
-      /^failed: task a\.1 became TASK_LOST; .* agent-1$/,
+      /^failed: task a\.1 became TASK_LOST; see the log of agent-1 /,
     );
     assert.match(
       verdict("tasks", "agent-restarts", losing({ checkpoint: false }, "LOST")),
@@ -207,7 +216,10 @@ describe("the lost task check after a drill", () => {
       { ...baseline, tasks: [task("a.1", "STAGING")] },
       { second: 3, master: "master-2" },
     ];
-    assert.equal(verdict("tasks", "leader-dies", steps), "skipped: no task was running when the fault began");
+    assert.equal(
+      verdict("tasks", "leader-dies", steps),
+      "skipped: no task of the test was running when the fault began",
+    );
   });
 
   it("uses the task state reported by the agent if the new leader has no record of the task", () => {
@@ -239,7 +251,7 @@ describe("the status update acknowledgement check after a drill", () => {
   it("fails if the framework has not acknowledged a terminal or superseded update", () => {
     assert.match(
       since(2, task("a.1", "FINISHED")),
-      /^failed: web has not acknowledged TASK_FINISHED of task a\.1; send ACKNOWLEDGE/,
+      /^failed: Mesos still waits for web to acknowledge TASK_FINISHED of task a\.1; send ACKNOWLEDGE/,
     );
     assert.match(
       since(2, task("a.1", "RUNNING", 1, { status_update_state: "TASK_STARTING" })),
@@ -269,13 +281,53 @@ describe("the orphaned task check after a drill", () => {
     assert.match(partition(true, [task("a.2", "RUNNING", 2)]), /^passed/);
     assert.match(
       partition(true, [task("a.1"), task("a.2", "RUNNING", 2)]),
-      /^failed: task a\.1 still runs on agent-1, but so does its replacement/,
+      /^failed: task a\.1 still runs on agent-1 after TASK_UNREACHABLE, next to the later task a\.2 of the same name; kill one/,
     );
   });
 
-  it("expects the framework to kill a task that reappears after a partition (Mesos 1.5+)", () => {
-    assert.match(partition(false, [task("a.1")], "1.5.0"), /^failed: .* the framework itself must kill/);
-    assert.match(partition(false, [task("a.1")], "1.4.3"), /^failed: .* this Mesos should have killed it/);
+  it("lets a framework take back a lost task that it has not replaced (Mesos 1.5+)", () => {
+    assert.match(partition(false, [task("a.1")], "1.5.0"), /^passed/);
+    assert.match(
+      partition(false, [task("a.1"), task("a.2", "RUNNING", 2)], "1.5.0"),
+      /^failed: .* kill one of the two/,
+    );
+    assert.match(partition(false, [task("a.1")], "1.4.3"), /^failed: .* Mesos before 1\.5 should kill it/);
+  });
+
+  it("counts a replacement that is still starting, but not one that has ended or is being killed", () => {
+    assert.match(partition(false, [task("a.1"), task("a.2", "STAGING", 2)]), /^failed/);
+    for (const state of ["KILLING", "KILLED", "FINISHED"])
+      assert.match(partition(false, [task("a.1"), task("a.2", state, 2)]), /^passed/);
+  });
+
+  it("recognizes a replacement that reuses the task's id on another agent", () => {
+    assert.match(
+      partition(true, [task("a.1"), task("a.1", "RUNNING", 2, { name: "b" })]),
+      /^failed: .* of the same id;/,
+    );
+  });
+
+  it("does not guess whether a later task with another name is a replacement", () => {
+    assert.match(
+      partition(false, [task("a.1"), task("b.1", "RUNNING", 2)]),
+      /^skipped: .* b\.1, which has another name/,
+    );
+  });
+
+  it("lets a framework choose which of several equal tasks to kill", () => {
+    const both = [task("a.1"), task("a.2")];
+    const ending = (...tasks: ReturnType<typeof task>[]) =>
+      verdict("strays", "agent-partitioned", [
+        { ...baseline, tasks: both },
+        {
+          second: 4,
+          frameworks: [web],
+          unreachable: both.map((one) => ({ ...one, state: "TASK_UNREACHABLE" })),
+        },
+        { ...baseline, second: 9, tasks: [...tasks, task("a.3", "RUNNING", 2)] },
+      ]);
+    assert.match(ending(task("a.2")), /^passed/);
+    assert.match(ending(...both), /^failed: .* \(and 1 more\)$/);
   });
 
   it("ignores a framework's tasks if the agent has shut that framework down", () => {

@@ -3,6 +3,7 @@ import { type History, noHistory, withObservation, withNoResponse } from "../../
 import { judgeClaims } from "../../../automation/claims/judge";
 import type { Claim } from "../../../automation/report/run-report";
 import type { DrillName } from "../../../config/drills/drill-spec";
+import { nothingEarlier } from "../../../plan/drills/earlier";
 import type { ReadinessNode } from "../../../plan/types";
 import type { OperatorFramework, OperatorTask } from "../../../readiness/operator-state";
 
@@ -52,7 +53,8 @@ export interface Step {
   readonly completed?: readonly OperatorTask[];
 }
 
-interface Options {
+interface Options extends Partial<Pick<Facts, "earlier" | "waive">> {
+  readonly effectiveSeconds?: number;
   readonly version?: string;
   readonly seconds?: number;
   readonly drivers?: readonly string[];
@@ -64,7 +66,7 @@ interface Options {
  * a negative time describe the cluster before the fault. Each agent reports the tasks listed in the last step.
  */
 export function scene(name: DrillName, steps: readonly Step[], options: Options = {}): Facts {
-  const { version = "1.11.0", seconds = 5, drivers = [] } = options;
+  const { version = "1.11.0", seconds = 5, drivers = [], earlier = nothingEarlier, waive = [] } = options;
   const last = steps.at(-1);
   const on = (agent: number) => (last?.tasks ?? []).filter(({ agent_id }) => agent_id?.value === `S${agent}`);
   const node = (role: "master" | "agent", n: number): ReadinessNode => ({
@@ -77,11 +79,14 @@ export function scene(name: DrillName, steps: readonly Step[], options: Options 
       targets: [name.startsWith("agent") ? "agent-1" : "master-1"],
       started: new Date(at(0)).toISOString(),
       ended: new Date(at(seconds)).toISOString(),
+      effectiveSeconds: options.effectiveSeconds ?? seconds,
     },
     nodes: [node("master", 1), node("master", 2), node("agent", 1), node("agent", 2)],
     before: steps.filter(({ second }) => second < 0).reduce(play, noHistory),
     history: steps.reduce(play, noHistory),
     drivers: new Set(drivers),
+    earlier,
+    waive,
     after: {
       at: at(Math.max(seconds, last?.second ?? 0) + 1),
       leader: last?.master ?? "master-1",

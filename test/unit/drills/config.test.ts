@@ -32,6 +32,19 @@ describe("drill config in a matrix file", () => {
     assert.equal(new Set(cells.map((cell) => fingerprint(cell, test))).size, 8);
   });
 
+  it("waives claims for every drill on an axis, and changes the fingerprint only if it waives any", () => {
+    const waiving = (ids: string) =>
+      matrix(withAxis(three, "{ drill: [agent-lost, leader-dies] }", `, drill: { waive: ${ids} }`));
+    const { cells, test } = waiving("[strays, Updates, strays]");
+    assert.deepEqual(
+      cells.map(({ drill }) => drill?.waive?.join()),
+      ["updates,strays", "updates,strays"],
+    );
+    const [plain] = matrix(withAxis(three, "{ drill: [agent-lost] }")).cells;
+    assert.notEqual(fingerprint(cells[0]!, test), fingerprint(plain!, test));
+    assert.equal(fingerprint(waiving("[]").cells[0]!, test), fingerprint(plain!, test));
+  });
+
   it("accepts a matrix that excludes the cells in which the drill cannot run", () => {
     const axes = "{ masters.count: [1, 3], drill: [leader-dies] }\nexclude: [{ masters.count: 1 }]";
     assert.equal(matrix(withAxis(apache, axes)).cells.length, 1);
@@ -98,6 +111,18 @@ describe("drill config in a matrix file", () => {
       withKey(three, "drill: { name: agent-lost, for: «20 }"),
       /must be a time with its unit/,
       /20s/,
+    ],
+    [
+      "a waiver for an unknown claim",
+      withKey(three, "drill: { name: agent-lost, waive: [tasks, «orphans] }"),
+      /is not the id of a claim/,
+      /leader, subscription, tasks, updates, strays,? or whole/,
+    ],
+    [
+      "a waiver that is not a list",
+      withKey(three, "drill: { name: agent-lost, waive: «strays }"),
+      /a list of claims/,
+      /\[strays\]/,
     ],
     ["a drill without a name", withKey(three, "«drill: { for: 5s }"), /has no name/, /axis called drill/],
     ["a list of drills", withKey(three, "drill: «[agent-lost, leader-dies]"), /a list/, /axes:/],

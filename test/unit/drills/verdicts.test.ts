@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { clusterNotReady } from "../../../automation/drills/moment";
 import { judgeCell } from "../../../automation/matrix/results/verdicts";
 import type { Claim, DrillResult } from "../../../automation/report/run-report";
 import { type DrillOutcome, untouched } from "../../../automation/worker/protocol";
@@ -33,6 +34,13 @@ describe("a matrix cell that runs a drill", () => {
     assert.equal(
       verdictFor({ missed: "no task ran" }),
       "failed 5 the drill leader-dies never began: no task ran",
+    );
+  });
+
+  it("blames the cluster if the drill never began because no master led", () => {
+    assert.match(
+      verdictFor({ missed: clusterNotReady }, 1),
+      /^not-ready 4 .* never began: no leading master/,
     );
   });
 

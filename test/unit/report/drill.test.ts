@@ -5,17 +5,22 @@ import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
+import type { ClaimId } from "../../../config/drills/drill-spec";
 import { framework, scene, task } from "../claims/scene";
 import { placedCell, runReport } from "./fixtures";
 
-function drilled(index: number, connected: boolean) {
+function drilled(index: number, connected: boolean, waive: readonly ClaimId[] = []) {
   const tasks = [task("a.1")];
   const drill = drillResult(
-    scene("leader-dies", [
-      { second: -1, frameworks: [framework()], tasks },
-      { second: 0, silent: true },
-      { second: 9, master: "master-2", frameworks: [framework({}, { connected })], tasks },
-    ]),
+    scene(
+      "leader-dies",
+      [
+        { second: -1, frameworks: [framework()], tasks },
+        { second: 0, silent: true },
+        { second: 9, master: "master-2", frameworks: [framework({}, { connected })], tasks },
+      ],
+      { waive },
+    ),
   );
   return {
     ...placedCell({ drill: `d${index}` }, index, connected ? "passed" : "failed", connected ? "" : "why"),
@@ -51,6 +56,39 @@ describe("drill reporting", () => {
     assert.match(
       verdictTable(report),
       /drill=d0 .* 6 of 6 claims held\n.*\n {2}✗ no task runs without an owner\n/s,
+    );
+  });
+
+  it("shows a waived claim in the summary and in every format", () => {
+    const waiving = runReport([drilled(0, true, ["strays"]), drilled(1, false, ["strays"])]);
+    assert.deepEqual(runReportSchema.parse(waiving), waiving);
+    for (const format of [verdictTable, markdownReport, htmlReport, junitReport])
+      assert.equal(format(waiving).match(/the claim strays is waived/g)?.length, 1, format.name);
+    assert.match(verdictTable(waiving), /drill=d0 .* 5 of 6 claims held, 1 waived\n/);
+    assert.match(
+      markdownReport(waiving),
+      /without an owner\n +waived; it did not hold: task a\.1 still runs/,
+    );
+    assert.match(htmlReport(waiving), /<\/span> waived<\/span><span>no task runs without an owner/);
+    assert.match(
+      junitReport(waiving),
+      /name="no task runs without an owner"[^>]*><skipped message="waived; it held: /,
+    );
+    assert.doesNotMatch(verdictTable(report), /waived/);
+  });
+
+  it("reports a claim that the cluster broke as a JUnit error", () => {
+    const steps = [
+      { second: -1, frameworks: [framework()], tasks: [task("a.1")] },
+      { second: 3, frameworks: [framework()], completed: [task("a.1", "LOST")] },
+    ];
+    const cell = {
+      ...placedCell({}, 0, "not-ready", "why"),
+      drill: drillResult(scene("agent-restarts", steps)),
+    };
+    assert.match(
+      junitReport(runReport([cell])),
+      /name="no task that should have survived is lost"[^>]*><error /,
     );
   });
 

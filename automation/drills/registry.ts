@@ -1,0 +1,18 @@
+import { isPrecondition } from "../../engine/precondition";
+import type { Registry } from "../images/registry/login";
+import { registryOf } from "../images/registry/look-up";
+import { readRecord } from "../inventory/cluster-record";
+
+/**
+ * Returns the registry that a running cluster was created with. The login is left out if its password is not
+ * available in this shell, because most drills pull nothing, and Docker may have a login of its own.
+ */
+export function recordedRegistry(cluster: string): Registry | undefined {
+  const spec = readRecord(cluster)?.registry;
+  try {
+    return registryOf(spec);
+  } catch (error) {
+    if (spec === undefined || !isPrecondition(error)) throw error;
+    return { address: spec.address, login: undefined };
+  }
+}
