@@ -1,5 +1,5 @@
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
-import type { TestOutcome, UpOutcome } from "../worker/protocol";
+import type { EngineStop, TestOutcome, UpOutcome } from "../worker/protocol";
 
 /** One line that a container or a test wrote. */
 export interface LogLine {
@@ -140,6 +140,9 @@ export interface Evidence {
   readonly nodes: readonly NodeEvidence[];
   readonly tasks: readonly TaskOutput[];
   readonly engine: readonly EngineEvent[];
+  readonly engineStop?: EngineStop | undefined;
+  /** The name of the folder in which the evidence is saved. Defaults to the cluster's name. */
+  readonly folder?: string;
 }
 
 /** Normalises a timestamp to millisecond precision, so that timestamps sort as strings. */

@@ -7,7 +7,7 @@ import { inspectContainers } from "../../engine/docker-queries";
 import type { DockerContainer } from "../../engine/docker-types";
 import { getAsUser, type Asked } from "../../engine/authorized-get";
 import { linkOf, withHosts, type HostLink, type HostLinks } from "../../engine/hosts";
-import type { UpOutcome } from "../worker/protocol";
+import type { EngineStop, UpOutcome } from "../worker/protocol";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {
   moment,
@@ -32,6 +32,7 @@ const treeSeconds = 10;
 export interface EvidenceSource {
   readonly plan: ClusterPlan;
   readonly out: string;
+  readonly engineStop?: EngineStop | undefined;
 }
 
 /** The collected evidence, together with the raw responses that are saved as files. */
@@ -48,7 +49,7 @@ export interface Gathered {
 
 /** Collects evidence about a failed cell from the engines, containers, Mesos and ZooKeeper. */
 export async function gather(
-  { plan, out }: EvidenceSource,
+  { plan, out, engineStop }: EvidenceSource,
   up: UpOutcome,
   test: TestEvidence | undefined,
 ): Promise<Gathered> {
@@ -84,7 +85,7 @@ export async function gather(
   const { inspected, answers, warnings, remembered, tasks } = found;
   const engine = [...readEngineEvents(path.join(out, engineEventsFile)), ...remembered];
   return {
-    evidence: { plan, up, test, nodes: nodes.flat(), tasks, engine },
+    evidence: { plan, up, test, nodes: nodes.flat(), tasks, engine, engineStop, folder: path.basename(out) },
     inspected,
     answers,
     zookeeper,

@@ -22,6 +22,8 @@ export interface CellJob {
   /** The upgrade to perform while the test runs, if any. */
   readonly upgrade?: ClusterUpgrade;
   readonly drill?: DrillSpec | undefined;
+  /** Identifies the local engine's current start, so that the worker can detect a restart. */
+  readonly engineStart?: string | undefined;
 }
 
 /** An upgrade of a running cluster to another release. */
@@ -117,7 +119,14 @@ export interface CellOutcome {
   readonly upgrade?: UpgradeOutcome;
   /** Absent if the cell has no drill, or its test never started. */
   readonly drill?: DrillOutcome & { readonly steps: readonly CellEvent[] };
+  /** Set if a Docker engine stopped under the cluster. */
+  readonly engineStop?: EngineStop | undefined;
 }
+
+/** The local engine no longer responds or has restarted, or the engine on a host cannot be reached. */
+export type EngineStop =
+  | { readonly kind: "stopped" | "restarted" }
+  | { readonly kind: "host"; readonly why: string };
 
 /** The outcome of a drill. Exactly one of `result`, `missed` and `error` is set. */
 export interface DrillOutcome {

@@ -51,13 +51,34 @@ export class OwnEngine {
       ...(socket === undefined ? {} : { DOCKER_HOST: address }),
     });
     await Promise.race([once(holder.stdout, "data"), once(holder, "exit")]);
-    const deadline = Date.now() + startSeconds * 1000;
-    while (holder.exitCode === null && Date.now() < deadline) {
-      if ((await engine.run(["docker", "version"])).code === 0) return engine;
-      await pause(200);
-    }
+    if (await engine.#becomesReady()) return engine;
     await engine[Symbol.asyncDispose]();
     throw new Error(`the engine did not start:\n${log}`);
+  }
+
+  /** Shuts Docker down as a service manager would, and waits until it has exited. */
+  stopDocker(): Promise<void> {
+    return this.#send("stop");
+  }
+
+  /** Starts Docker again after `stopDocker`, and waits until it responds. */
+  async startDocker(): Promise<void> {
+    await this.#send("start");
+    if (!(await this.#becomesReady())) throw new Error("the engine did not start again");
+  }
+
+  async #send(command: "stop" | "start"): Promise<void> {
+    this.holder.stdin.write(`${command}\n`);
+    await Promise.race([once(this.holder.stdout, "data"), once(this.holder, "exit")]);
+  }
+
+  async #becomesReady(): Promise<boolean> {
+    const deadline = Date.now() + startSeconds * 1000;
+    while (this.holder.exitCode === null && Date.now() < deadline) {
+      if ((await this.run(["docker", "version"])).code === 0) return true;
+      await pause(200);
+    }
+    return false;
   }
 
   /** Runs a program in the engine's namespaces, with the environment of a user's shell. */

@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import * as path from "node:path";
 import { htmlReport } from "../../report/formats/html";
 import { readReport } from "../../matrix/results/run-folder";
 import { jsonReport } from "../../report/formats/json";
@@ -12,7 +14,7 @@ import { widthOf } from "../wrap";
 type ReportFormat = (typeof reportFormats)[number];
 
 const renderers: Readonly<Record<ReportFormat, (report: RunReport, limit: number) => string>> = {
-  table: (report: RunReport) => `${verdictTable(report, widthOf(process.stdout))}\n`,
+  table: (report: RunReport) => `${verdictTable(report, widthOf(process.stdout), existsSync)}\n`,
   json: jsonReport,
   junit: junitReport,
   markdown: (report: RunReport, limit: number) => markdownReport(report, limit),
@@ -28,7 +30,10 @@ export interface ReportCommandOptions {
 
 /** `mesos-matrix report DIR`: prints a run's report again from its `report.json`. */
 export function reportCommand(folder: string, options: ReportCommandOptions): number {
-  printReport(readReport(folder), options);
+  const report = readReport(folder);
+  // The folder may have been moved since the run, for example by downloading it from a CI job.
+  const isTable = options.format === "table" && options.json !== true;
+  printReport(isTable ? { ...report, out: path.resolve(folder) } : report, options);
   return 0;
 }
 

@@ -1,6 +1,7 @@
 import type { Evidence } from "../evidence";
 import type { Cause } from "./cause";
 import { clusterCauses } from "./cluster";
+import { engineStopped } from "./engine";
 import { despiteFailovers } from "./marathon";
 import { endCauses, startCauses } from "./start";
 import { testCauses } from "./test";
@@ -12,6 +13,7 @@ import type { LikelyCause } from "../../worker/protocol";
  * those that only look at exit codes.
  */
 export const causes: readonly Cause[] = [
+  engineStopped,
   ...startCauses,
   ...clusterCauses,
   ...endCauses.map(despiteFailovers),
@@ -35,6 +37,6 @@ export function likelyCause(gathered: Evidence): LikelyCause {
   }
   return {
     id: unknownCause,
-    text: `not known\n  read test.log and story.txt in ${evidence.plan.cluster}/, or run again with --keep on-failure and inspect the cluster`,
+    text: `not known\n  read test.log and story.txt in ${evidence.folder ?? evidence.plan.cluster}/, or run again with --keep on-failure and inspect the cluster`,
   };
 }

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, renameSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
+import { failureMessage } from "../../../engine/failure";
 import { noteLine } from "../../../config/compatibility/review";
 import type { CellSpec, ClusterSpec, TestSpec } from "../../../config/spec";
 import { upgradedCluster } from "../../../config/test-upgrade";
@@ -13,6 +14,7 @@ import { keptFiles } from "./kept-files";
 import { CellRecord, steadyClock } from "../results/timeline";
 import { removeCluster } from "../../cluster/remove";
 import { listenToEngine, type Listening } from "../../evidence/engine-events";
+import { engineStartOf, findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
 import { keepEvidence } from "../../evidence/keep";
 import { mergeByTime } from "../../evidence/story";
 import { newOwnership } from "../../inventory/ownership";
@@ -113,6 +115,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
         warm,
         ...upgrade,
         drill: cell.drill,
+        engineStart: await engineStartOf(change.after.plan),
       },
       secrets,
       record,
@@ -215,8 +218,11 @@ async function workerOutcome(
   if (end.killed) return { ...untouched, up: { kind: "ready" }, interrupted: true };
   const message = `the cell's process ended unexpectedly (${end.died})\nsee ${log}`;
   const up = { kind: "error" as const, message };
-  const evidence = await keepEvidence({ plan, out: job.out }, up, undefined, secrets);
-  record.progress("destroy", message);
-  const left = await removeCluster(spec.name).catch((error: unknown) => [String(error)]);
-  return { ...untouched, up, evidence, left };
+  const engineStop = await findEngineStop(plan, job.engineStart);
+  const evidence = await keepEvidence({ plan, out: job.out, engineStop }, up, undefined, secrets);
+  record.progress("destroy", engineStop === undefined ? message : "");
+  const left = await removeCluster(spec.name).catch((error: unknown) => [
+    engineStop === undefined ? failureMessage(error) : leftOnStoppedEngine(spec.name),
+  ]);
+  return { ...untouched, up, evidence, engineStop, left };
 }

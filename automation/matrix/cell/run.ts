@@ -1,7 +1,8 @@
 import { mkdirSync } from "node:fs";
-import { errorMessage } from "../../../engine/error-message";
+import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { BringUpResult } from "../../cluster/up";
 import { removeCluster } from "../../cluster/remove";
+import { findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
 import type { TestEvidence } from "../../evidence/evidence";
 import { TestLines } from "../../evidence/test-lines";
 import { changeRecord, recordCluster } from "../../inventory/cluster-record";
@@ -70,7 +71,8 @@ export async function runCell(
         },
       });
     } catch (error) {
-      failure = { kind: "error", message: errorMessage(error) };
+      const kind = expectedFailure(error)?.kind === "precondition" ? "precondition" : "error";
+      failure = { kind, message: failureMessage(error) };
     }
     const ended = new Date().toISOString();
     upgraded = await upgrade?.end();
@@ -80,16 +82,21 @@ export async function runCell(
   }
   const end = failure ?? up;
   const passed = outcome?.code === 0 && !outcome.timedOut && upgraded?.over !== false && drillPassed(drilled);
+  const engineStop =
+    passed || signal.aborted || up.kind === "precondition"
+      ? undefined
+      : await findEngineStop(plan, job.engineStart);
   const evidence =
-    passed || end.kind === "precondition"
+    passed || up.kind === "precondition"
       ? undefined
       : await (
           await import("../../evidence/keep.js")
-        ).keepEvidence({ plan, out: job.out }, end, test, secrets);
+        ).keepEvidence({ plan, out: job.out, engineStop }, end, test, secrets);
   const result = {
     up: end.kind === "ready" ? end : { ...end, message: redact(end.message, secrets) },
     test: outcome,
     evidence,
+    engineStop,
     left: [],
     interrupted: signal.aborted,
     kept: false,
@@ -100,14 +107,14 @@ export async function runCell(
   if (signal.reason === runnerDiedReason) return result;
   // Collect no logs after Ctrl-C: an interrupted cell has not failed, and the user wants it removed
   // quickly.
-  if (!signal.aborted && (passed ? job.keep.passed : job.keep.failed)) {
+  if (!signal.aborted && engineStop?.kind !== "stopped" && (passed ? job.keep.passed : job.keep.failed)) {
     const plain = Object.entries(job.test.env).flatMap(([name, value]) =>
       typeof value === "string" ? [[name, value] as const] : [],
     );
     await keepCluster(spec.name, Object.fromEntries(plain));
     return { ...result, kept: true };
   }
-  if (job.warm !== undefined && up.kind === "ready") {
+  if (job.warm !== undefined && up.kind === "ready" && engineStop === undefined) {
     if (job.upgrade !== undefined) {
       // Record the pre-upgrade plan as applied, because resetting the warm cluster recreates the original
       // containers.
@@ -117,8 +124,17 @@ export async function runCell(
     return { ...result, warm: true };
   }
   onProgress("destroy", "");
-  const left = await removeCluster(spec.name, { onProgress: (text) => onProgress("destroy", text), stack });
-  return { ...result, left, interrupted: signal.aborted };
+  try {
+    const left = await removeCluster(spec.name, { onProgress: (text) => onProgress("destroy", text), stack });
+    const late = passed && left.length > 0 ? await findEngineStop(plan, job.engineStart) : undefined;
+    return { ...result, engineStop: engineStop ?? late, left, interrupted: signal.aborted };
+  } catch (error) {
+    const stop = engineStop ?? (await findEngineStop(plan, job.engineStart));
+    if (stop === undefined) throw error;
+    // A test that failed while the engine still ran keeps its own verdict.
+    const left = [leftOnStoppedEngine(spec.name)];
+    return { ...result, engineStop: passed ? stop : engineStop, left, interrupted: signal.aborted };
+  }
 }
 
 /**

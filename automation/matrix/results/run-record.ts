@@ -98,7 +98,11 @@ export class RunRecord {
       this.#warnings.length = 0;
     } catch (error) {
       const reason = errorMessage(error);
-      this.#warnings.splice(0, 1, `the reports in ${this.out} are not complete: ${reason}`);
+      this.#warnings.splice(
+        0,
+        1,
+        `the reports in ${this.out} are not complete: ${reason}\n  free some space there, or name another folder with --out`,
+      );
     }
   }
 

@@ -1,7 +1,7 @@
 import { noteLine } from "../../../config/compatibility/review";
 import type { RuleNote } from "../../../config/spec";
 import { drillProblem } from "../../drills/problem";
-import type { CellOutcome, DrillOutcome, UpgradeOutcome } from "../../worker/protocol";
+import type { CellOutcome, DrillOutcome, EngineStop, UpgradeOutcome } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { badCases, badTests } from "../../report/summary";
 
@@ -18,9 +18,16 @@ export function judgeCell(outcome: CellOutcome, testTimeout: number): Judged {
   return judged.verdict === "passed" ? { verdict: "error", reason, exitCode: 1 } : { ...judged, reason };
 }
 
+const engineReasons: Readonly<Record<EngineStop["kind"], string>> = {
+  stopped: "the Docker engine stopped while the cell ran",
+  restarted: "the Docker engine restarted while the cell ran",
+  host: "the Docker engine on a host became unreachable while the cell ran",
+};
+
 function judgeWork(outcome: CellOutcome, testTimeout: number): Judged {
   const { up, test } = outcome;
   if (outcome.interrupted) return { verdict: "interrupted", reason: "interrupted", exitCode: 130 };
+  if (outcome.engineStop !== undefined) return judgeMissing(engineReasons[outcome.engineStop.kind]);
   if (up.kind === "not-ready") return { verdict: "not-ready", reason: up.message, exitCode: 4 };
   if (up.kind !== "ready") {
     const machine = up.kind === "precondition" || up.kind === "locked";

@@ -17,8 +17,13 @@ import {
 /**
  * Renders the verdict table with one line per cell, followed by the reasons for any failures and a summary.
  * @param columns the maximum line width; the default fits any terminal
+ * @param exists whether a path exists; one that does not is left out
  */
-export function verdictTable(report: RunReport, columns = 80): string {
+export function verdictTable(
+  report: RunReport,
+  columns = 80,
+  exists: (path: string) => boolean = () => true,
+): string {
   const { cells, out, started, ended } = report;
   const width = (of: (cell: CellResult) => string): number => Math.max(0, ...cells.map((c) => of(c).length));
   const names = width((c) => c.displayName);
@@ -47,7 +52,7 @@ export function verdictTable(report: RunReport, columns = 80): string {
         .split("\n")
         .map((l) => `  ${l}`),
       ...(cell.drill?.claims ?? []).map(({ outcome, title }) => `  ${claimMarks[outcome]} ${title}`),
-      ...(cell.evidence.length > 0 ? [`  logs: ${out}/${cell.name}`] : []),
+      ...(cell.evidence.length > 0 && exists(`${out}/${cell.name}`) ? [`  logs: ${out}/${cell.name}`] : []),
     ]);
   const seconds = Math.round((Date.parse(ended) - Date.parse(started)) / 1000);
   const time = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
@@ -58,7 +63,7 @@ export function verdictTable(report: RunReport, columns = 80): string {
     "",
     cells.length === 0 ? headline(report) : `${headline(report)} ${wasStopped ? "after" : "in"} ${time}`,
     ...remarks(report, keptClusterLines),
-    `report: ${out}/report.html`,
+    ...(exists(`${out}/report.html`) ? [`report: ${out}/report.html`] : []),
   ]
     .map(printableLines)
     .join("\n");
