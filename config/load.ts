@@ -9,7 +9,8 @@ import {
   realpathSync,
   statSync,
 } from "node:fs";
-import { basename, dirname } from "node:path";
+import { basename, dirname, resolve } from "node:path";
+import { withFilesAfterBuild, withoutUnbuiltFiles } from "./build-outputs";
 import { withResourceFiles } from "./fields/resource-files";
 import { withAppFiles } from "./services/app-files";
 import { parseCluster, stemOf } from "./cluster-file";
@@ -49,7 +50,12 @@ export interface StackFile extends Omit<StackOptions, "key"> {
 
 /** Reads and validates a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
 export function loadMatrixFile(path: string): MatrixSpec {
-  return matrixWithFiles(parseMatrix(readText(path), path), diskFiles(path), path);
+  return withDiskFiles(parseMatrix(readText(path), path), path);
+}
+
+/** Resolves the files that the matrix in the file `path` names, for a run. */
+export function withDiskFiles(written: MatrixSpec, path: string): MatrixSpec {
+  return withFilesAfterBuild(written, (matrix) => matrixWithFiles(matrix, diskFiles(path), path));
 }
 
 /** Reads and validates a `kind: Cluster` file. Throws a ConfigError that lists every problem. */
@@ -65,10 +71,34 @@ export type AnyFile =
 
 /**
  * Reads and validates a Cluster file, a Matrix file or a `Pulumi.<stack>.yaml`. Stack secrets are not decrypted. Throws
- * a ConfigError that lists every problem.
+ * a ConfigError that lists every problem. If a matrix has a `test.build`, a missing file only gets a note.
  */
 export function loadAnyFile(path: string): AnyFile {
-  return parseAny(readText(path), path);
+  const config = parseWithoutFiles(readText(path), path);
+  return config.kind === "Matrix" && config.matrix.test.build !== undefined
+    ? { kind: "Matrix", matrix: withExistingFiles(config.matrix, path) }
+    : withNamedFiles(config, diskFiles(path), path);
+}
+
+function withExistingFiles(written: MatrixSpec, path: string): MatrixSpec {
+  const disk = diskFiles(path);
+  const missing = new Set<string>();
+  const locate: Locate = (file) => {
+    const found = disk.locate(file);
+    if (!existsSync(found)) missing.add(file);
+    return found;
+  };
+  const isMissing = (file: string): boolean => !existsSync(locate(file));
+  const inspect: PathInspector = (file) => disk.inspect(file) ?? { real: resolve(file), kind: "file" };
+  const cells = written.cells.map((cell) => ({
+    ...cell,
+    cluster: withoutUnbuiltFiles(cell.cluster, isMissing),
+  }));
+  const matrix = matrixWithFiles({ ...written, cells }, { ...disk, locate, inspect }, path);
+  const notes = [...missing].map(
+    (file) => `${printable(file)} does not exist yet; run checks it after test.build`,
+  );
+  return { ...matrix, notes: [...(matrix.notes ?? []), ...notes] };
 }
 
 /**

@@ -346,6 +346,11 @@ export interface MatrixSpec {
   readonly test: TestSpec;
   /** Notes about versions that were skipped because they have no image. There is one note per version range. */
   readonly notes?: readonly string[];
+  /**
+   * Reads and checks the matrix's files again. Set if it has a `test.build`, which may create or change them.
+   * @throws ConfigError
+   */
+  readonly afterBuild?: (matrix: MatrixSpec) => MatrixSpec;
 }
 
 /** Google Cloud machines, created for one cluster or for all cells of a run. */

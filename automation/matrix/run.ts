@@ -2,7 +2,8 @@ import { errorMessage } from "../../engine/error-message";
 import { LABEL } from "../../plan/labels";
 import { addAbortListener } from "node:events";
 import * as path from "node:path";
-import type { CellSpec, MatrixSpec } from "../../config/spec";
+import { ConfigError } from "../../config/problems/problem";
+import type { CellSpec, MatrixSpec, TestSpec } from "../../config/spec";
 import type { PlanInputs } from "../../plan/inputs";
 import { reviewCellsForLocalEngine } from "../cluster/engine-review";
 import { steadyClock } from "./results/timeline";
@@ -23,7 +24,7 @@ import { longestFirst, type Timings } from "./order";
 import { hostsProgram, makePools, onPool, removePools, type Pool } from "./machines";
 import { prepareCells, type Preparation, type Prepared } from "./preparation";
 import { cellMemory, machineCapacity } from "./capacity";
-import { chooseCells, type Selection } from "./selection";
+import { chooseCells, type ChosenCell, type Selection } from "./selection";
 import { defaultIdleTimeout } from "./warm/policy";
 import { WarmPool } from "./warm/pool";
 import { buildTest } from "./test-build";
@@ -87,7 +88,7 @@ export interface RunOptions {
 /**
  * Runs the cells of a matrix, each in its own process and stack. Reports are always written to `<out>/<run>/`,
  * even if the run fails or is interrupted.
- * @throws ConfigError if no cell is selected
+ * @throws ConfigError if no cell is selected, or a file is missing or invalid after `test.build`
  * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
  */
 export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
@@ -118,8 +119,7 @@ async function runChosen(
   } = options;
   const { signal = never(), giveUp = never(), superseded = never(), first } = options;
   const { total, run, out } = about;
-  const chosen = about.cells.map((one) => ({ ...one, about: basicsOf(one.cell, one.index, matrix, run) }));
-  const abouts = chosen.map(({ about }) => about);
+  const abouts = about.cells.map(({ cell, index }) => basicsOf(cell, index, matrix, run));
   const { earlier = options.select?.failedIn?.cells ?? [] } = options;
   const record = new RunRecord(
     { run, matrix: matrix.name, out, cells: abouts, total, strict, earlier },
@@ -128,30 +128,34 @@ async function runChosen(
   const say = (text: string): void => onEvent({ kind: "images", text });
   let subnets = Infinity;
   let warm: WarmPool | undefined;
-  const prepare = async (): Promise<readonly [Preparation, readonly (typeof chosen)[number][]]> => {
+  const prepare = async (): Promise<readonly [Preparation, readonly ReadyCell[], TestSpec]> => {
+    for (const text of matrix.notes ?? []) onEvent({ kind: "note", text });
+    const how = { say, signal, refresh: options.refreshImages === true };
+    await buildTest(matrix.test, out, how);
+    const { test, chosen } = afterBuild(matrix, about.cells, run);
     const here = await reviewCellsForLocalEngine(chosen);
-    for (const text of [...(matrix.notes ?? []), ...cellNotes(here.map(({ cell }) => cell))])
-      onEvent({ kind: "note", text });
+    for (const text of cellNotes(here.map(({ cell }) => cell))) onEvent({ kind: "note", text });
     // Take the target from the first cell that will run, because all cells have the same target.
     const target = here.find(({ cell }) => cell.refused.length === 0)?.cell.cluster.target;
     if (options.reuse === true && target?.kind === "local") {
       const { idleTimeout = defaultIdleTimeout } = options;
       const freeMemory = machineCapacity("auto").memory;
       const onNote = (text: string): void => onEvent({ kind: "note", text });
-      warm = await WarmPool.open({ matrix: matrix.name, test: matrix.test, idleTimeout, freeMemory, onNote });
+      warm = await WarmPool.open({ matrix: matrix.name, test, idleTimeout, freeMemory, onNote });
     } else if (options.reuse === true && target !== undefined)
       onEvent({
         kind: "note",
         text: "only clusters on this machine can be reused; every cell gets a new one",
       });
     subnets = await subnetCapacity(target, warm?.idleSubnets());
-    const how = { say, signal, refresh: options.refreshImages === true };
-    await buildTest(matrix.test, out, how);
-    return [await prepareCells({ run, test: matrix.test, cells: here }, how), here];
+    return [await prepareCells({ run, test, cells: here }, how), here, test];
   };
-  const [prepared, cells] = await prepare().catch((error: unknown) => {
+  const [prepared, cells, test] = await prepare().catch((error: unknown) => {
     const reason = errorMessage(error);
-    record.abandon(`not started: ${reason}`, isPrecondition(error) ? 3 : 1);
+    record.abandon(
+      `not started: ${reason}`,
+      isPrecondition(error) ? 3 : error instanceof ConfigError ? 2 : 1,
+    );
     throw error;
   });
   record.imagesReady();
@@ -197,7 +201,7 @@ async function runChosen(
         about,
         images,
         run,
-        test: matrix.test,
+        test,
         testImage: prepared.testImage,
         libmesos: prepared.libmesos.get(about.index),
         folder,
@@ -257,6 +261,25 @@ function keepForAttempt(keep: NonNullable<RunOptions["keep"]>, lastAttempt: bool
 /** A signal that is never aborted. */
 function never(): AbortSignal {
   return new AbortController().signal;
+}
+
+interface ReadyCell extends ChosenCell {
+  readonly about: CellBasics;
+}
+
+/** Reads the files of the test and the chosen cells again, because the build may have created or changed them. */
+function afterBuild(
+  matrix: MatrixSpec,
+  cells: readonly ChosenCell[],
+  run: string,
+): { readonly test: TestSpec; readonly chosen: readonly ReadyCell[] } {
+  const before = { ...matrix, cells: cells.map(({ cell }) => cell) };
+  const built = matrix.afterBuild?.(before) ?? before;
+  const chosen = cells.map(({ cell: unbuilt, index }, i) => {
+    const cell = built.cells[i] ?? unbuilt;
+    return { cell, index, about: basicsOf(cell, index, built, run) };
+  });
+  return { test: built.test, chosen };
 }
 
 function basicsOf(cell: CellSpec, index: number, matrix: MatrixSpec, run: string): CellBasics {

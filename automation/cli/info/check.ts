@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { noteLine, refusedCell, reviewCluster } from "../../../config/compatibility/review";
 import { loadAnyFile } from "../../../config/load";
 import type { ClusterSpec, MatrixSpec } from "../../../config/spec";
@@ -7,7 +8,7 @@ import { count } from "../../../plan/changes/wording";
 import { answer } from "../messages";
 import { readContents } from "../../system/secrets";
 import { clusterNotes, matrixNotes } from "../../../plan/notes";
-import { contentsOf } from "../../../plan/contents";
+import { contentsOf, type Content } from "../../../plan/contents";
 
 /**
  * `mesos-matrix check FILE`: reports every problem in a file, or summarises the file if it is valid. Exits with
@@ -19,7 +20,10 @@ export function checkCommand(file: string, options: { readonly json?: boolean })
   // Also read the files that Mesos flags refer to, because `up` and `run` would fail if one were unreadable.
   const clusters =
     found.kind === "Cluster" ? [found.cluster] : found.matrix.cells.map((cell) => cell.cluster);
-  readContents(clusters.flatMap(contentsOf).filter(({ secret }) => !secret));
+  const hasBuild = found.kind === "Matrix" && found.matrix.test.build !== undefined;
+  const isUnbuilt = ({ source }: Content): boolean =>
+    hasBuild && "file" in source && !existsSync(source.file);
+  readContents(clusters.flatMap(contentsOf).filter((content) => !content.secret && !isUnbuilt(content)));
   const [value, lines] =
     found.kind === "Cluster"
       ? [clusterJson(found.cluster), clusterLines(found.cluster)]

@@ -1,3 +1,4 @@
+import { withDiskFiles } from "../../../config/load";
 import { matrixAt, agreeExceptOn } from "../../../config/matrix-of-one-version";
 import { ConfigError } from "../../../config/problems/problem";
 import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../config/spec";
@@ -79,7 +80,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
       const cell = matrix?.cells.find((one) => agreeExceptOn(one, chosen.cell, axis));
       return matrix === undefined || cell === undefined
         ? "the file has no such cell"
-        : { ...matrix, name: searchName(matrix.name), cells: [cell] };
+        : withDiskFiles({ ...matrix, name: searchName(matrix.name), cells: [cell] }, file);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       return error.message;

@@ -46,7 +46,9 @@ export function earlierVerdict(
 ): Tested | undefined {
   const found = reports.flatMap(({ run, out, cells }) =>
     cells
-      .filter((cell) => prints.includes(cell.fingerprint) && isConclusive(cell.verdict))
+      .filter(
+        (cell) => prints.includes(cell.fingerprint) && cell.untested !== true && isConclusive(cell.verdict),
+      )
       .map((cell) => ({ run, out, cell })),
   );
   const [newest] = found;
@@ -68,7 +70,8 @@ export function testedCell(
   const { verdict, reason, cause, evidence, name } = cell;
   return {
     version,
-    verdict,
+    // A cell that may not have been tested says nothing about its version.
+    verdict: cell.untested === true ? "skipped" : verdict,
     reason,
     cause: cause === null || cause.id === unknownCause ? null : cause.text,
     logs: evidence.length > 0 ? `${out}/${name}` : null,
