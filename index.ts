@@ -27,7 +27,7 @@ export = async (): Promise<object> => {
       cell: stack,
       expires: config.get("expires") ?? (await plannedExpiry(spec)),
     });
-    return await declareCluster(after);
+    return await declareCluster(after, false, {});
   } catch (error) {
     // Report expected failures without a stack trace, which would only obscure the message for the user.
     const expected = expectedFailure(error);

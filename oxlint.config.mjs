@@ -31,8 +31,29 @@ const processes = {
   message: "Call runProgram or startProgram: only engine/program.ts starts processes.",
 };
 
+// One module holds a cluster, and one function removes it.
+const removing = {
+  regex: "(^|/)(down|removal|engine-labels|stack-folder)(\\.js)?$",
+  importNames: ["takeDown", "forgetCluster", "removeEverywhere", "removeLeftovers", "forgetStack"],
+  message: "Call removeCluster: only automation/cluster/remove.ts removes a cluster.",
+};
+const locking = {
+  regex: "/lock-file(\\.js)?$",
+  importNames: ["takeLock", "waitForLock"],
+  message: "Call holdCluster: only automation/inventory/hold.ts locks a cluster.",
+};
+const expiring = {
+  regex: "/expiry(\\.js)?$",
+  importNames: ["cellExpiry"],
+  message:
+    "Call newOwnership: only automation/inventory/ownership.ts decides how long a temporary cluster lives.",
+};
+const owning = [removing, locking, expiring];
+const restricted = [...planning, ...reading, ...owning, processes];
+const allowing = (...patterns) => restricted.filter((pattern) => !patterns.includes(pattern));
+
 // A later override replaces the patterns of an earlier override, so each must list every pattern that applies.
-const never = (files, patterns, reserved = [...planning, ...reading, processes]) => ({
+const never = (files, patterns, reserved = restricted) => ({
   files: [files].flat(),
   rules: { "no-restricted-imports": ["error", { patterns: [...patterns, ...reserved] }] },
 });
@@ -170,13 +191,26 @@ export default defineConfig({
     never("engine/program.ts", from("engine", rooms.slice(4)), []),
     never("index.ts", []),
     never("automation/cluster/*.ts", [...inside("cluster"), ...planningNextDoor]),
-    never("automation/cluster/change.ts", inside("cluster"), [...reading, processes]),
+    never("automation/cluster/change.ts", inside("cluster"), allowing(...planning)),
+    // The steps of a removal. A reset removes a held cluster's containers in the same way.
+    never(
+      "automation/cluster/{remove,down,removal}.ts",
+      [...inside("cluster"), ...planningNextDoor],
+      allowing(removing),
+    ),
+    never("automation/matrix/warm/reset.ts", inside("matrix"), allowing(removing)),
+    never("automation/inventory/ownership.ts", inside("inventory"), allowing(expiring)),
+    never("automation/inventory/{hold,earlier-locks,login-files}.ts", inside("inventory"), allowing(locking)),
+    // These lock something other than a cluster: an image build, a run's folder, and the caretakers' slots.
+    never("automation/images/one-builder.ts", inside("images"), allowing(locking)),
+    never("automation/matrix/{run,warm/caretaker-main}.ts", inside("matrix"), allowing(locking)),
     // These files may read the state directly. They need resource names, providers and the volume labels that hold a
     // stack's expiry time. These exist even if the stack has no plan yet.
-    never("automation/inventory/{deployed,planned-expiry,resource-history}.ts", inside("inventory"), [
-      ...planning,
-      processes,
-    ]),
+    never(
+      "automation/inventory/{deployed,planned-expiry,resource-history}.ts",
+      inside("inventory"),
+      allowing(...reading),
+    ),
     never(
       "packages/simulator/{src,bench}/**/*.ts",
       from("the simulator", [...rooms.slice(1), "bridge", "docker-proxy"]),

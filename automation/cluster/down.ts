@@ -1,6 +1,7 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { isPool, readRecord } from "../inventory/cluster-record";
 import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
+import { removeUnusedLoginFiles } from "../inventory/login-files";
 import { forgetWarm } from "../inventory/warm-record";
 import { forgetHosts, removeEverywhere } from "./removal";
 import { lockFolder, project } from "../pulumi/backend";
@@ -84,6 +85,7 @@ export async function forgetCluster(name: string, known: Stack | undefined): Pro
   releaseSubnet(name);
   // A stack in another kind of backend can be deleted only through Pulumi.
   const stack = known ?? (lockFolder(name) === undefined ? await readableStack(name) : undefined);
+  removeUnusedLoginFiles();
   await forgetStack(name, stack);
   forgetWarm(name);
 }

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { MesosCluster, type MesosClusterArgs } from "../../components/mesos-cluster";
 import type { GcpHosts, PoolHost } from "../../components/hosts/gcp-hosts";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
@@ -8,6 +8,8 @@ import { declareMachines, type MachineOptions } from "../hosts/gcp/machines";
 import { registryOf } from "../images/registry/look-up";
 import { readContents } from "../system/secrets";
 import { connections } from "../hosts/provider-connections";
+import { withKeyRemoval } from "../hosts/key-removal";
+import { usesCopiedKey } from "../inventory/login-files";
 import { recordHosts } from "../inventory/host-record";
 import { contentsOf } from "../../plan/contents";
 
@@ -28,19 +30,33 @@ export interface ClusterOutputs {
   readonly hosts?: pulumi.Output<PoolHost[]>;
 }
 
+/** Marks a cluster of the user's own stack, which `pulumi destroy` removes instead of `down`. */
+export interface InOwnStack {
+  /** The component that the cluster's resources belong to, if it exists already. */
+  readonly parent?: pulumi.Resource | undefined;
+}
+
 /**
  * Builds the arguments of `new MesosCluster(name, ...)` for a prepared cluster.
  * @param given the machines for the gcp target, if the caller has created them
  */
-export async function clusterArgs(prepared: PreparedCluster, given?: GcpHosts): Promise<MesosClusterArgs> {
+export async function clusterArgs(
+  prepared: PreparedCluster,
+  given?: GcpHosts,
+  own?: InOwnStack,
+): Promise<MesosClusterArgs> {
   const { spec, plan } = prepared;
   const made = given ?? (await machinesOf(prepared));
   // Do not record the hosts of a gcp target here, because their addresses are unknown until they are created.
-  if (spec.target.kind !== "gcp") recordHosts(plan);
+  if (spec.target.kind !== "gcp" && !pulumi.runtime.isDryRun()) recordHosts(plan);
+  const contents = readContents(contentsOf(spec));
+  const hosts = made === undefined ? await connections(plan) : gcpConnections(spec.name, made);
+  const hasKeys =
+    made !== undefined || plan.hosts.some((host) => host.kind === "ssh" && usesCopiedKey(host.login));
   return {
     plan,
-    ...readContents(contentsOf(spec)),
-    hosts: made === undefined ? await connections(plan) : gcpConnections(spec.name, made),
+    ...contents,
+    hosts: own !== undefined && hasKeys ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
     delivery: {
       program: path.join(__dirname, "..", "images", "deliver-main.js"),
       registry: registryOf(spec.registry),
@@ -52,10 +68,14 @@ export async function clusterArgs(prepared: PreparedCluster, given?: GcpHosts): 
  * Declares the cluster's resources. Call this from a Pulumi program.
  * @param isNew true if none of the resources exists yet; the flag is passed to helper programs in `newClusterVariable`
  */
-export async function declareCluster(prepared: PreparedCluster, isNew = false): Promise<ClusterOutputs> {
+export async function declareCluster(
+  prepared: PreparedCluster,
+  isNew = false,
+  own?: InOwnStack,
+): Promise<ClusterOutputs> {
   const { spec } = prepared;
   const made = await machinesOf(prepared);
-  const cluster = new MesosCluster(spec.name, { ...(await clusterArgs(prepared, made)), isNew });
+  const cluster = new MesosCluster(spec.name, { ...(await clusterArgs(prepared, made, own)), isNew });
   return {
     mesos: spec.masters.version,
     leader: cluster.leader,

@@ -3,6 +3,7 @@ import { withHosts } from "../../engine/hosts";
 import type { ClusterPlan } from "../../plan/types";
 import type { Registry } from "../images/registry/login";
 import { holdCluster } from "../inventory/hold";
+import { requireOwnEngine } from "../inventory/own-engine";
 import type { DrillOutcome } from "../worker/protocol";
 import type { FaultSite } from "./network-tools";
 import { performDrill, type PerformOptions } from "./perform";
@@ -46,6 +47,7 @@ export async function withSite<T>(
   work: (site: FaultSite) => Promise<T>,
 ): Promise<T> {
   using _hold = holdCluster(plan.cluster, "fault", { work: `drill ${drill.name}` });
+  await requireOwnEngine(plan.cluster);
   return await withHosts(
     plan.hosts,
     async (links) => work(await prepareSite(plan, drill, links, { signal, say, registry, refresh: false })),

@@ -1,10 +1,8 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import * as path from "node:path";
 import { z } from "zod";
 import type { SshHostSpec } from "../../config/spec";
 import { buildHost } from "../../config/targets/target";
 import { hostSchema } from "../../config/targets/target-schema";
-import { stateDir } from "../system/paths";
+import { writeLoginFile } from "../inventory/login-files";
 import { PreconditionError } from "../../engine/precondition";
 
 /** The schema of a stack's `hosts` output. Each host may include the private key that the stack generated. */
@@ -43,9 +41,5 @@ export async function poolHosts(stack: string): Promise<SshHostSpec[]> {
  * user can read the file.
  */
 export function keyFile(stack: string, index: number, key: string): string {
-  const folder = path.join(stateDir(), "keys");
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const file = path.join(folder, `${stack}-${index + 1}`);
-  writeFileSync(file, key.endsWith("\n") ? key : `${key}\n`, { mode: 0o600 });
-  return file;
+  return writeLoginFile("keys", `${stack}-${index + 1}`, key.endsWith("\n") ? key : `${key}\n`);
 }

@@ -1,10 +1,8 @@
 import { createHash } from "node:crypto";
-import { mkdirSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { SshHostSpec, SshLogin } from "../../config/spec";
-import { stateDir } from "../system/paths";
-import { replaceFile } from "../system/replace-file";
+import { writeLoginFile } from "../inventory/login-files";
 
 /**
  * Makes an ssh login usable from any process on this machine, by making its paths absolute and writing its
@@ -35,10 +33,5 @@ function absolute(file: string): string {
 function pinned({ address, port }: SshLogin, hostKey: string): string {
   const line = `${port === 22 ? address : `[${address}]:${port}`} ${hostKey}\n`;
   const name = createHash("sha256").update(line).digest("hex").slice(0, 16);
-  const folder = path.join(stateDir(), "known_hosts");
-  mkdirSync(folder, { recursive: true });
-  const file = path.join(folder, name);
-  // Replace the file atomically, because other cells may be using it right now.
-  replaceFile(file, line);
-  return file;
+  return writeLoginFile("known_hosts", name, line);
 }

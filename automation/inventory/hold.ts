@@ -8,10 +8,10 @@ import { nameRule } from "../../config/fields/name";
 import { PreconditionError } from "../../engine/precondition";
 import {
   holderText,
-  LockedError,
   lockHolderOf,
   removeIfStale,
   takeLock,
+  waitForLock,
   type Lock,
 } from "../system/lock-file";
 import { locksFolder, warmFolder } from "../system/paths";
@@ -49,9 +49,6 @@ export class ClusterHeldError extends PreconditionError {
   }
 }
 
-/** How long to wait for the gate, in milliseconds. A process has it only while it compares a few small files. */
-const gateWait = 15_000;
-
 let parent: string | undefined;
 
 /** Lets a worker's nested holds overlap those of the process that started it. */
@@ -68,30 +65,27 @@ export function holdCluster(
   purpose: Purpose,
   { work = "", nested = false }: HoldOptions = {},
 ): Hold {
-  const gate = takeGate(name);
-  try {
-    const holders = holdersOf(name);
-    refuseIfExcluded(name, purpose, holders, nested);
-    const earlier = lockOutEarlierRelease(name, purpose);
-    // An earlier release does not pass the gate, so it may have taken its lock just now.
-    if (
-      earlier !== undefined &&
-      "purpose" in earlier &&
-      !holders.some((one) => one.process === earlier.process)
-    )
-      refuseIfExcluded(name, purpose, [...holders, earlier], nested);
-    const own = takeLock(
-      path.join(locksFolder(), `${name}.${randomBytes(4).toString("hex")}.${purpose}`),
-      work,
-    );
-    const release = (): void => {
-      if (earlier !== undefined && "release" in earlier) earlier.release();
-      own.release();
-    };
-    return { release, [Symbol.dispose]: release };
-  } finally {
-    gate.release();
-  }
+  // The gate makes checking the holders and joining them one step.
+  using _gate = waitForLock(path.join(locksFolder(), `${name}.gate`), `about to hold ${name}`);
+  const holders = holdersOf(name);
+  refuseIfExcluded(name, purpose, holders, nested);
+  const earlier = lockOutEarlierRelease(name, purpose);
+  // An earlier release does not pass the gate, so it may have taken its lock just now.
+  if (
+    earlier !== undefined &&
+    "purpose" in earlier &&
+    !holders.some((one) => one.process === earlier.process)
+  )
+    refuseIfExcluded(name, purpose, [...holders, earlier], nested);
+  const own = takeLock(
+    path.join(locksFolder(), `${name}.${randomBytes(4).toString("hex")}.${purpose}`),
+    work,
+  );
+  const release = (): void => {
+    if (earlier !== undefined && "release" in earlier) earlier.release();
+    own.release();
+  };
+  return { release, [Symbol.dispose]: release };
 }
 
 /**
@@ -169,21 +163,6 @@ function refuseIfExcluded(name: string, purpose: Purpose, holders: readonly Hold
 function endsSoon({ purpose, process }: Holder): boolean {
   // A process on another machine may have died long ago.
   return ["reset", "removal", "extension"].includes(purpose) && livenessOf(process) !== "elsewhere";
-}
-
-/** Takes the lock that makes checking the holders and joining them one step. */
-function takeGate(name: string): Lock {
-  const started = performance.now();
-  for (;;) {
-    try {
-      return takeLock(path.join(locksFolder(), `${name}.gate`), "about to hold it");
-    } catch (error) {
-      if (!(error instanceof LockedError)) throw error;
-      if (performance.now() - started > gateWait)
-        throw new PreconditionError(`${name} is in use: ${error.message}`, { cause: error });
-    }
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
-  }
 }
 
 function lockFiles(folder: string, name: string | undefined): string[] {

@@ -3,6 +3,7 @@ import * as path from "node:path";
 import type { ClusterPlan, SshHostPlan } from "../../plan/types";
 import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
+import { endReservations } from "./login-files";
 
 /** A cluster's host, as recorded on this machine. */
 export interface RecordedHost extends SshHostPlan {
@@ -41,6 +42,7 @@ function keep(cluster: string, hosts: readonly RecordedHost[]): void {
   const earlier = recordedHosts(cluster).filter(({ ip }) => hosts.every((host) => host.ip !== ip));
   mkdirSync(path.dirname(fileOf(cluster)), { recursive: true });
   replaceFile(fileOf(cluster), JSON.stringify([...hosts, ...earlier]));
+  endReservations(hosts.map(({ login }) => login));
 }
 
 /** Returns the recorded hosts of a cluster, or an empty list for a local cluster. */

@@ -58,7 +58,7 @@ async function prepare(
   const { adoptUnprefixed, ownProvider } = await resourceHistory(spec.name);
   const machines = await machinesOf(after, { adoptUnprefixed, parent });
   return {
-    ...(await clusterArgs(after, machines)),
+    ...(await clusterArgs(after, machines, { parent })),
     adoptUnprefixed,
     acceptsProvider: !ownProvider,
   };

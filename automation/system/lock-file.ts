@@ -1,5 +1,6 @@
 import { rmSync } from "node:fs";
 import * as os from "node:os";
+import { PreconditionError } from "../../engine/precondition";
 import { launchScript } from "./launch";
 import { livenessOf, isFromAnotherBoot, ownProcess, pidOf } from "./process-name";
 
@@ -55,6 +56,28 @@ export function takeLock(file: string, work: string): Lock {
       if (lockText(file) === text) rmSync(file, { force: true });
     },
   };
+}
+
+/** How many milliseconds `waitForLock` waits. */
+const longestWait = 15_000;
+
+/**
+ * Takes a lock that every process holds only for a few file operations, and blocks until it is free.
+ * @throws PreconditionError if the holder is stuck, or died on another machine
+ */
+export function waitForLock(file: string, work: string): Disposable {
+  const started = performance.now();
+  for (;;) {
+    try {
+      const lock = takeLock(file, work);
+      return { [Symbol.dispose]: () => lock.release() };
+    } catch (error) {
+      if (!(error instanceof LockedError)) throw error;
+      if (performance.now() - started > longestWait)
+        throw new PreconditionError(error.message, { cause: error });
+    }
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
+  }
 }
 
 /** The current holder, or undefined if the lock is free or stale. */

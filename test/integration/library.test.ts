@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
 import { takeDown } from "../../automation/cluster/down";
+import { recordedHosts } from "../../automation/inventory/host-record";
 import { MesosCluster } from "../../automation/library/program";
 import { openStack } from "../../automation/pulumi/stack";
 import { labelled, uniqueName } from "../e2e/harness";
@@ -131,7 +132,10 @@ needsLab.describe("MesosCluster with a remote machine", () => {
     );
     assert.ok(!clear.includes(privateKey.split("\n")[1] ?? ""));
     await stack.preview({ expectNoChanges: true });
+    const keys = names.map((own) => recordedHosts(own)[0]?.login.identity ?? "");
+    assert.deepEqual(keys.map(existsSync), [true, true]);
     await stack.destroy();
     assert.equal(await lab.host(1).must("docker", "ps", "--all", "--quiet"), "");
+    assert.deepEqual([keys.map(existsSync), names.flatMap(recordedHosts)], [[false, false], []]);
   });
 });

@@ -4,6 +4,7 @@ import { abandonedEntries } from "../../drills/journal";
 import { holderReason, judgeGarbage, withoutHolders } from "../../inventory/garbage";
 import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../inventory/hold";
 import { inventory } from "../../inventory/known-clusters";
+import { removeUnusedLoginFiles } from "../../inventory/login-files";
 import { requireOwnEngine } from "../../inventory/own-engine";
 import { abandonedTempFolders, removeTempFolder } from "../../system/temp-folders";
 import { remove } from "./down";
@@ -68,10 +69,10 @@ export async function gcCommand(
     } else if (dry) tell({ kind: "cluster", name, outcome: "would be removed", why });
     else tell(await collect(name, interruption));
   }
-  if (!dry)
-    (everything ? [undefined] : [...names, ...selected.map(({ name }) => name)]).forEach((name) =>
-      removeStaleHolds(name),
-    );
+  if (!dry && everything) {
+    removeStaleHolds();
+    removeUnusedLoginFiles();
+  } else if (!dry) for (const name of [...names, ...selected.map(({ name }) => name)]) removeStaleHolds(name);
   for (const name of everything ? abandonedTempFolders() : []) {
     const why = "the process that created it is dead";
     if (!dry) removeTempFolder(name);

@@ -13,6 +13,7 @@ import { poll } from "../../drills/poll";
 import { withFaults } from "../../drills/with-faults";
 import { deployedPlan } from "../../inventory/deployed";
 import { holdCluster, requireHoldable } from "../../inventory/hold";
+import { requireOwnEngine } from "../../inventory/own-engine";
 import type { Interruption } from "../interruption";
 import { answer, rest, warn, working } from "../messages";
 
@@ -42,6 +43,7 @@ export async function killCommand(
   { signal }: Interruption,
 ): Promise<number> {
   requireHoldable(name, "fault");
+  await requireOwnEngine(name);
   const plan = await deployedPlan(name);
   const { readiness } = plan;
   const marathons = plan.containers.filter(({ role }) => role === "marathon");

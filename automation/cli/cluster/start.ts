@@ -6,6 +6,7 @@ import { downLines, downNodes } from "../../cluster/stopped-nodes";
 import { clearDrills } from "../../drills/clear";
 import { deployedPlan } from "../../inventory/deployed";
 import { holdCluster } from "../../inventory/hold";
+import { requireOwnEngine } from "../../inventory/own-engine";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 
@@ -20,6 +21,7 @@ export async function startCommand(
   { signal }: Interruption,
 ): Promise<number> {
   using hold = holdCluster(name, "fault", { work: "start" });
+  await requireOwnEngine(name);
   const { readiness, containers } = await deployedPlan(name);
   const keys = readiness.nodes.map(({ key }) => key);
   if (wanted !== undefined && !keys.includes(wanted))

@@ -7,6 +7,7 @@ import { failureLines, proveByTasks } from "../../../readiness/ready-task/prove"
 import { findDownNodes, downLines, downLinesNow } from "../../cluster/stopped-nodes";
 import { findEndpoints } from "../../cluster/endpoints";
 import { deployedPlan } from "../../inventory/deployed";
+import { requireOwnEngine } from "../../inventory/own-engine";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { readyText } from "./ready-text";
@@ -25,6 +26,7 @@ export async function statusCommand(
   options: StatusCommandOptions,
   { signal }: Interruption,
 ): Promise<number> {
+  await requireOwnEngine(name);
   const { readiness, containers } = await deployedPlan(name);
   const mesos = mesosKind(containers);
   const { seen, failures } = await withHosts(readiness.hosts, async (links) => {
@@ -87,6 +89,7 @@ export async function waitCommand(
   { timeout, json }: { readonly timeout?: number; readonly json?: boolean },
   { signal }: Interruption,
 ): Promise<number> {
+  await requireOwnEngine(name);
   const plan = await deployedPlan(name);
   const { readiness } = plan;
   const proof = await proveReady(

@@ -10,6 +10,7 @@ import { upgradeSteps } from "../../cluster/upgrade-steps";
 import { readRecord } from "../../inventory/cluster-record";
 import { deployedPlan, readDeployed } from "../../inventory/deployed";
 import { requireHoldable } from "../../inventory/hold";
+import { requireOwnEngine } from "../../inventory/own-engine";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import type { Interruption } from "../interruption";
 import { print, say } from "../messages";
@@ -34,6 +35,7 @@ export async function upgradeCommand(
 ): Promise<number> {
   requireNeverWarm(name);
   if (!plan) requireHoldable(name, "update");
+  await requireOwnEngine(name);
   const before = await deployedPlan(name);
   const given = file === undefined ? readRecord(name)?.given : { file, image: undefined };
   if (given === undefined) {

@@ -1,10 +1,8 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { HostConnection } from "../../../components/hosts/connection";
 import type { GcpHosts, MadeHost } from "../../../components/hosts/gcp-hosts";
 import type { SshLogin } from "../../../config/spec";
-import { stateDir } from "../../system/paths";
+import { writeLoginFile } from "../../inventory/login-files";
 import { sshConnection } from "../provider-connections";
 import { recordMadeHost } from "../../inventory/host-record";
 import { usableLogin } from "../logins";
@@ -51,7 +49,7 @@ function loginOf(
   { name, address, port, user, hostKey, privateAddress, until }: MadeHost,
   privateKey: pulumi.Output<string>,
 ): pulumi.Output<SshLogin> {
-  const identity = pulumi.unsecret(privateKey.apply((text) => keyFile(cluster, text)));
+  const identity = pulumi.unsecret(privateKey.apply((text) => writeLoginFile("keys", cluster, text)));
   return pulumi.all([address, hostKey, identity, until]).apply(([at, pinned, file, end]) => {
     const login = usableLogin({
       name,
@@ -61,15 +59,8 @@ function loginOf(
     });
     // Record the machine's address for `logs`, `connect` and `ls`. The plan does not include the address,
     // because the plan was written before the machine existed.
-    recordMadeHost(cluster, { kind: "ssh", key: name, ip: privateAddress, login }, end);
+    if (!pulumi.runtime.isDryRun())
+      recordMadeHost(cluster, { kind: "ssh", key: name, ip: privateAddress, login }, end);
     return login;
   });
-}
-
-function keyFile(cluster: string, text: string): string {
-  const folder = path.join(stateDir(), "keys");
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const file = path.join(folder, cluster);
-  writeFileSync(file, text, { mode: 0o600 });
-  return file;
 }

@@ -78,6 +78,21 @@ describe("commands on a cluster that is on another engine", () => {
     assert.ok(!existsSync(path.dirname(file)));
   });
 
+  for (const args of [
+    ["status"],
+    ["wait"],
+    ["start"],
+    ["kill", "leader"],
+    ["drill", "agent-restarts"],
+    ["extend", "--ttl", "1h"],
+    ["upgrade", "--to", "1.11.0"],
+  ])
+    it(`${args.join(" ")} names that engine instead of reporting missing nodes`, async () => {
+      using docker = new FakeDocker("");
+      record(docker, { engine });
+      assert.match((await docker.run(...args.toSpliced(1, 0, "c"))).stderr, /^c is on the Docker engine/);
+    });
+
   it("gc keeps the record, although the cluster has expired", async () => {
     using docker = new FakeDocker("");
     const file = record(docker, { engine, ownership: expired });

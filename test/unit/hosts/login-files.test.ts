@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import { keyFile } from "../../../automation/hosts/hosts-of-stack";
+import { usableLogin } from "../../../automation/hosts/logins";
+import { recordHosts } from "../../../automation/inventory/host-record";
+import { withEnv } from "../../integration/with-env";
+import { FakeDocker } from "../fake-docker";
+
+/** Plans a host as `hostsFrom` does, and records it for the given clusters. */
+function recordHost(...clusters: string[]): string[] {
+  const given = {
+    address: "127.0.0.1",
+    port: 22,
+    user: "u",
+    hostKey: "ssh-ed25519 AAAA",
+    knownHosts: undefined,
+  };
+  const identity = keyFile("pool", 0, "planted");
+  const login = usableLogin({
+    name: "h1",
+    login: { ...given, identity },
+    privateAddress: undefined,
+    roles: [],
+  });
+  for (const cluster of clusters)
+    recordHosts({ cluster, hosts: [{ kind: "ssh", key: "h1", ip: "127.0.0.1", login }] });
+  return [identity, login.knownHosts ?? ""];
+}
+
+function inProcess(script: string): void {
+  const module = JSON.stringify(require.resolve("../../../automation/hosts/hosts-of-stack"));
+  spawnSync(process.execPath, ["-e", `const { keyFile } = require(${module}); ${script}`], {
+    stdio: "inherit",
+  });
+}
+
+describe("our copies of ssh keys", () => {
+  let docker: FakeDocker;
+  let env: Disposable;
+  const keys = (): string[] => readdirSync(path.join(docker.folder, "mesos-matrix", "keys"));
+  beforeEach(() => {
+    docker = new FakeDocker("");
+    env = withEnv({ XDG_STATE_HOME: docker.folder });
+  });
+  afterEach(() => {
+    env[Symbol.dispose]();
+    docker[Symbol.dispose]();
+  });
+
+  it("are private, and are deleted with the last cluster that uses them", async () => {
+    const files = recordHost("a", "b");
+    const [key = ""] = files;
+    assert.deepEqual([readFileSync(key, "utf8"), statSync(key).mode & 0o777], ["planted\n", 0o600]);
+    for (const [cluster, stay] of [
+      ["a", true],
+      ["b", false],
+    ] as const) {
+      docker.record(cluster);
+      assert.match((await docker.run("down", cluster, "--forget-host", "h1")).stderr, /is removed/);
+      assert.deepEqual(files.map(existsSync), [stay, stay]);
+    }
+  });
+
+  it("survive gc while a process is still planning with them", async () => {
+    const files = recordHost();
+    await docker.run("gc");
+    assert.deepEqual(files.map(existsSync), [true, true]);
+  });
+
+  it("do not outlive a process that only planned, as a preview does", () => {
+    inProcess('keyFile("pool", 0, "planted")');
+    assert.deepEqual(keys(), []);
+  });
+
+  it("are deleted by gc if that process was killed, or an earlier release left them", async () => {
+    inProcess('keyFile("pool", 0, "planted"); process.kill(process.pid, "SIGKILL")');
+    mkdirSync(path.join(docker.folder, "mesos-matrix", "hosts"));
+    writeFileSync(path.join(docker.folder, "mesos-matrix", "keys", "earlier"), "planted");
+    await docker.run("gc", "--dry-run");
+    assert.ok(keys().includes("pool-1"));
+    await docker.run("gc");
+    assert.deepEqual(keys(), []);
+  });
+});
