@@ -11,8 +11,8 @@ import { cli, row, specOf, text } from "./common";
  * Planning is measured at every size. Clusters of up to AGENTS agents (default 50) are also started with real
  * Mesos, and matrices of up to CELLS cells (default 24) are run with the simulator.
  */
-const maxAgents = Number(process.argv[3] ?? 50);
-const maxCells = Number(process.argv[4] ?? 24);
+const maxAgents = Number(process.argv[2] ?? 50);
+const maxCells = Number(process.argv[3] ?? 24);
 const clusters = [10, 50, 200];
 const matrices = [8, 24, 100];
 

@@ -5,7 +5,7 @@ import { planned } from "../automation/cli/info/plan";
 import { parseMatrix } from "../config/matrix";
 
 /**
- * `npm run bench:plan [-- RUNS]` measures the time to read, validate and plan a matrix of 200 cells with 12
+ * `npm run bench -- plan [RUNS]` measures the time to read, validate and plan a matrix of 200 cells with 12
  * containers each. It prints the median of several runs in one process. As a reference for the machine's speed, it also
  * times how long the flag table takes to parse.
  */

@@ -1,4 +1,14 @@
 // @ts-check
-// `npm run bench [-- --help]`: see main.ts. `npm run bench -- growth [AGENTS] [CELLS]`: see growth.ts.
+// `npm run bench [-- --help]`: see main.ts. `npm run bench -- NAME [ARGUMENTS]` runs one of the programs below.
 "use strict";
-require("../launch/start").launch(process.argv[2] === "growth" ? "bench/growth.js" : "bench/main.js");
+const programs = new Map([
+  ["failover", "bench/failover.js"],
+  ["growth", "bench/growth.js"],
+  ["plan", "bench/plan.js"],
+  ["simulator", "packages/simulator/bench/main.js"],
+  ["soak", "bench/soak.js"],
+]);
+
+const program = programs.get(process.argv[2] ?? "");
+if (program !== undefined) process.argv.splice(2, 1);
+require("../launch/start").launch(program ?? "bench/main.js");

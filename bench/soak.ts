@@ -7,7 +7,7 @@ import { verdictTable } from "../automation/report/formats/table";
 import { workerProgram } from "../automation/system/leftover-processes";
 
 /**
- * `npm run soak -- [CELLS] [CONCURRENCY]` runs many cells (40 by default, 8 at a time) and prints the memory
+ * `npm run bench -- soak [CELLS] [CONCURRENCY]` runs many cells (40 by default, 8 at a time) and prints the memory
  * use of the runner and of each cell's processes. It fails if a cell fails, if a typical cell exceeds its
  * memory limit, or if the runner's memory grows by more than 10% and 20 MiB between the first and the last
  * third of the run.

@@ -9,8 +9,13 @@ const { spawn } = require("node:child_process");
 /**
  * Runs a command, without a shell, and waits for it to exit.
  * @param {string[]} argv
- * @param {{cwd?: string, env?: NodeJS.ProcessEnv, timeout?: number, show?: boolean}} [options]
- *   timeout is in seconds (default 60); show passes the output through instead of capturing it.
+ * @param {object} [options]
+ * @param {string} [options.cwd]
+ * @param {NodeJS.ProcessEnv} [options.env]
+ * @param {number} [options.timeout] in seconds (default 60)
+ * @param {boolean} [options.show] passes the output through instead of capturing it
+ * @param {boolean} [options.tee] also copies the captured output to stderr as it arrives
+ * @param {AbortSignal} [options.signal] runs the command in a process group of its own, which gets SIGTERM on abort
  * @returns {Promise<Ended>}
  */
 function run(argv, options = {}) {
@@ -22,12 +27,19 @@ function run(argv, options = {}) {
       cwd: options.cwd,
       env: { ...process.env, ...options.env },
       stdio: ["ignore", output, output],
+      detached: options.signal !== undefined,
     });
+    const stop = () => child.pid !== undefined && process.kill(-child.pid, "SIGTERM");
+    options.signal?.addEventListener("abort", stop);
+    if (options.signal?.aborted) stop();
     let stdout = "";
     let stderr = "";
     let late = false;
     child.stdout?.setEncoding("utf8").on("data", (data) => (stdout += data));
     child.stderr?.setEncoding("utf8").on("data", (data) => (stderr += data));
+    if (options.tee)
+      for (const stream of [child.stdout, child.stderr])
+        stream?.on("data", (data) => process.stderr.write(data));
     const timer = setTimeout(() => {
       late = true;
       child.kill("SIGKILL");
@@ -36,6 +48,7 @@ function run(argv, options = {}) {
     let pipes;
     child.on("exit", () => {
       clearTimeout(timer);
+      options.signal?.removeEventListener("abort", stop);
       // Close the pipes after a second, because a background process started by the command could hold them open
       // forever.
       pipes = setTimeout(() => {

@@ -3,7 +3,6 @@
 "use strict";
 const path = require("node:path");
 const { root, cacheDir } = require("../../launch/layout");
-const { run } = require("../../launch/run");
 const { pythonPath, pythonPresent, makePython } = require("./python");
 
 const folder = path.join(root, "images", "mesos", "tasks");
@@ -18,8 +17,11 @@ const requirements = path.join(folder, "requirements-dev.txt");
 const checkersPresent = () => pythonPresent(pythonPath("checkers", requirements));
 const provideCheckers = () => makePython(pythonPath("checkers", requirements), requirements, "mypy");
 
-/** @returns {Promise<{passed: number, failed: number, reasons: string[], output: string}>} */
-async function checkTaskPrograms() {
+/**
+ * @param {import("./test-jobs").Context["run"]} run
+ * @returns {Promise<{passed: number, failed: number, reasons: string[], output: string}>}
+ */
+async function checkTaskPrograms(run) {
   const python = path.join(pythonPath("checkers", requirements), "bin", "python3");
   const checks = [
     ["-m", "ruff", "format", "--check", "."],

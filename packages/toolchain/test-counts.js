@@ -31,4 +31,19 @@ function skippedLines({ skipped = [] }) {
     .map(({ reason, count }) => `${count} ${count === 1 ? "test" : "tests"}: ${reason}`);
 }
 
-module.exports = { total, countsLine, skippedLines };
+/**
+ * Reads the counts from the last line of totals that a script printed: its own, Mocha's, or that of `mesos-matrix run`.
+ * A script without totals counts as one test, and a failed script as at least one failure.
+ * @param {string} output @param {boolean} succeeded @returns {Counts}
+ */
+function countsIn(output, succeeded) {
+  const totals =
+    /^(\d+) passed, (\d+) failed|^(\d+) of (\d+) cells passed|^ {2}(\d+) passing.*(?:\n {2}(\d+) failing)?/gm;
+  const last = [...output.matchAll(totals)].at(-1);
+  if (last === undefined) return succeeded ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 };
+  const passed = Number(last[1] ?? last[3] ?? last[5]);
+  const failed = last[4] === undefined ? Number(last[2] ?? last[6] ?? 0) : Number(last[4]) - passed;
+  return { passed, failed: succeeded ? failed : Math.max(failed, 1) };
+}
+
+module.exports = { countsIn, total, countsLine, skippedLines };

@@ -8,13 +8,11 @@ const { countsLine } = require("./test-counts");
 
 /**
  * @typedef {object} Job
- * @property {string} phase
+ * @property {string} suite
  * @property {string} name
  * @property {number} cores how many cores it keeps busy; less than one if it often waits
  * @property {() => Promise<Counts & {output?: string}>} work
  * @property {boolean} [compiled] whether it needs the compiled sources
- * @property {string[]} [uses] the exclusive resources that it needs
- * @property {boolean} [alone] whether it runs after all others have finished
  * @property {boolean} [setUp] whether it is a setup job
  * @property {boolean} [needsSetUp] whether it waits for the setup jobs, and is dropped if one fails
  */
@@ -23,10 +21,10 @@ const { countsLine } = require("./test-counts");
  * Runs the jobs, starting each as soon as there is capacity for it. A job's output is printed when it finishes.
  * @param {Job[]} jobs
  * @param {{cores: number, most?: number, compile: Promise<boolean>, ended: (job: Job, counts: Counts) =>
- * void, print?: (text: string) => void}} options
- * most: the maximum number of concurrent jobs; compile: whether compilation succeeded
+ * void, signal: AbortSignal, print?: (text: string) => void}} options
+ * most: the maximum number of concurrent jobs; compile: whether compilation succeeded; signal: drops the waiting jobs
  */
-async function runJobs(jobs, { cores, most = Infinity, compile, ended, print = console.error }) {
+async function runJobs(jobs, { cores, most = Infinity, compile, ended, signal, print = console.error }) {
   /** @type {Map<Job, {since: number, end: Promise<void>}>} */
   const running = new Map();
   const waiting = new Set(jobs);
@@ -39,27 +37,23 @@ async function runJobs(jobs, { cores, most = Infinity, compile, ended, print = c
   const fits = (/** @type {Job} */ job) => {
     if (job.compiled && !compiles) return false;
     if (job.needsSetUp && [...running.keys(), ...waiting].some(({ setUp }) => setUp)) return false;
-    if (running.size === 0) return !job.alone || [...waiting].every((other) => other.alone);
-    const others = [...running.keys()];
-    const busy = others.reduce((sum, other) => sum + other.cores, compiles === undefined ? 1 : 0);
-    const shared = others.some((other) => other.uses?.some((thing) => job.uses?.includes(thing)));
-    return (
-      running.size < most &&
-      !job.alone &&
-      !others.some((other) => other.alone) &&
-      !shared &&
-      busy + job.cores <= cores
+    const busy = [...running.keys()].reduce(
+      (sum, other) => sum + other.cores,
+      compiles === undefined ? 1 : 0,
     );
+    return running.size === 0 || (running.size < most && busy + job.cores <= cores);
   };
   const begin = async (/** @type {Job} */ job) => {
     const started = Date.now();
     const { output = "", ...counts } = await job.work();
+    running.delete(job);
+    // A job that was stopped has no result.
+    if (signal.aborted) return;
     const seconds = Math.round((Date.now() - started) / 1000);
     print(`\n== ${job.name}: ${countsLine(counts)}, ${seconds} s`);
     if (output.trim() !== "") print(output.trimEnd());
     ended(job, counts);
     if (job.setUp && counts.failed > 0) for (const one of waiting) if (one.needsSetUp) waiting.delete(one);
-    running.delete(job);
   };
 
   const ticker = timers.setInterval(() => {
@@ -70,6 +64,7 @@ async function runJobs(jobs, { cores, most = Infinity, compile, ended, print = c
   if (jobs.length === 1) timers.clearInterval(ticker);
   try {
     while (waiting.size > 0 || running.size > 0) {
+      if (signal.aborted) waiting.clear();
       if (compiles === false) for (const job of waiting) if (job.compiled) waiting.delete(job);
       for (let next; (next = [...waiting].find(fits)) !== undefined;) {
         waiting.delete(next);

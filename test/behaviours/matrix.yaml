@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/matrix.json
 # Tests the fetcher, checks and executors of `image: apache` from a framework's point of view. Run it with
-# `npm run test:behaviours`.
+# `npm run test:release behaviours`.
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: behaviours

@@ -8,6 +8,7 @@ const fenced = /^```(\w*)\n([^]*?)^```$/gm;
 export const pages = [
   "README.md",
   "CONTRIBUTING.md",
+  "test/README.md",
   ...readdirSync(path.join(packageRoot, "docs"))
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`),

@@ -6,7 +6,7 @@ const folder = path.join(root, "examples", "frameworks");
 
 /**
  * These tests run each framework as its developers would: in its own folder, with its own matrix file. To
- * test every framework on every release, use `npm run test:frameworks`.
+ * test every framework on every release, use `npm run test:release frameworks`.
  */
 describe("an example framework", function () {
   this.timeout(900_000);

@@ -7,6 +7,7 @@ import type { ImageOptions } from "../../automation/images/registry/look-up";
 import { apacheImage } from "../../automation/images/sources/apache/apache";
 import { packageRoot } from "../../automation/system/paths";
 import { docker } from "../../engine/docker";
+import { record } from "../ledger";
 
 export const root = packageRoot;
 
@@ -112,7 +113,7 @@ export function cli(args: readonly string[], options?: Parameters<typeof start>[
 
 /** A temporary folder that is removed at the end of the scope. */
 export class Scratch {
-  readonly path = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
+  readonly path = record("folders", mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-")));
 
   /** Writes a file, and returns its path. */
   file(name: string, text: string): string {
@@ -128,7 +129,7 @@ export class Scratch {
 
 /** Appends a random suffix, so that no other test uses the same name. */
 export function uniqueName(prefix: string): string {
-  return `${prefix}-${randomBytes(3).toString("hex")}`;
+  return record("names", `${prefix}-${randomBytes(3).toString("hex")}`);
 }
 
 /** Lists the names of all containers, networks and volumes that match a label filter. */

@@ -8,10 +8,13 @@ import type { LabHost } from "../lab/host";
 import { finish } from "../lab/run";
 import { needsLab } from "../needs-root";
 import { cli, patient, Scratch, start, uniqueName } from "./harness";
+import { inOrder } from "../in-order";
+import { until } from "../integration/until";
 
 needsLab.describe("mesos-matrix on SSH hosts", function () {
   // Use the same timeout as the commands in these tests.
   this.timeout(600_000);
+  inOrder(this);
   let lab: Lab;
   let scratch: Scratch;
   const name = uniqueName("hosts");
@@ -117,9 +120,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     const connected = start(["bin/mesos-matrix", "connect", name], { seconds: 300 });
     let printed = "";
     connected.child.stdout?.on("data", (chunk: Buffer) => (printed += chunk.toString()));
-    const deadline = performance.now() + 120_000;
-    while (!printed.includes("Ctrl-C closes") && performance.now() < deadline)
-      await new Promise((r) => setTimeout(r, 100));
+    await until("the tunnels are open", () => printed.includes("Ctrl-C closes") || undefined, 120);
     const page = /master-1 +(http:\S+) +\(in the cluster: (\S+)\)/.exec(printed);
     assert.ok(page, printed);
     assert.equal((await fetch(`${page[1] ?? ""}/health`)).status, 200);
@@ -178,9 +179,8 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     const record = JSON.parse(readFileSync(file, "utf8")) as { ownership: object };
     const ownership = { ...record.ownership, expires: "2026-01-01T00:00:00.000Z" };
     writeFileSync(file, JSON.stringify({ ...record, ownership }));
-    // Look only for this cluster's line, because gc may also report leftovers from other tests.
-    const { stdout } = await cli(["gc"], { seconds: 600 });
-    assert.ok(stdout.includes(`${name}: removed: it expired at 2026-01-01T00:00:00.000Z\n`), stdout);
+    const { stdout } = await cli(["gc", name], { seconds: 600 });
+    assert.equal(stdout, `${name}: removed: it expired at 2026-01-01T00:00:00.000Z\n`);
     assert.deepEqual(await traces(), []);
   });
 

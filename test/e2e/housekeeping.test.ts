@@ -180,7 +180,7 @@ describe("mesos-matrix housekeeping", function () {
       assert.equal(longer.stdout, `${cell} lives until ${until}\n`);
       const same = await cli(["extend", endless, "--ttl", "1h"], { env });
       assert.equal(same.stdout, `${endless} never expires: it runs until you remove it\n`);
-      const { stdout } = await cli(["gc", "--dry-run"], { env });
+      const { stdout } = await cli(["gc", "--dry-run", cell, endless], { env });
       assert.match(stdout, new RegExp(`^${cell}: stays: it lives until ${until}$`, "m"));
       assert.match(stdout, new RegExp(`^${endless}: stays: it has no expiry date$`, "m"));
     } finally {
@@ -212,7 +212,7 @@ describe("mesos-matrix housekeeping", function () {
       assert.match(dry.stdout, new RegExp(`^${name}: would be removed`, "m"));
     assert.equal((await labelled(`mesos-matrix.cluster=${expired}`)).length, 3, "nothing is removed yet");
 
-    const { code, stdout, stderr } = await cli(["gc"], { env });
+    const { code, stdout, stderr } = await cli(["gc", live, expired, ownerless, foreign, other], { env });
     assert.equal(code, 0, stderr);
     assert.match(stdout, new RegExp(`^${expired}: removed: it expired at 2020-01-01`, "m"));
     assert.match(stdout, new RegExp(`^${ownerless}: removed: its runner, process \\d+, is dead`, "m"));

@@ -15,18 +15,16 @@ const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 describe("an interrupted mesos-matrix run", function () {
   it("stops immediately on a second Ctrl-C", async () => {
     using scratch = new Scratch();
-    // The test command ignores the first signal, which keeps the cluster alive until the second signal.
-    const file = scratch.file(
-      "m.yaml",
-      matrixFile({ command: ["sh", "-c", "trap '' INT TERM; echo ignoring; sleep 100"] }),
-    );
-    const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json", "--verbose"]);
-    await running.sees(/ignoring$/m);
+    const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
+    const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);
+    await running.sees(/: test$/m);
+    // Freeze the worker, so that it cannot remove the cluster however late the second signal comes.
+    const worker = workerOf((await clustersIn(scratch.path))[0] ?? "");
+    assert.ok(worker);
+    process.kill(worker, "SIGSTOP");
     running.child.kill("SIGINT");
     await running.sees(/interrupted: removing 1 cluster;/);
-    // Pause between the signals, because two signals in quick succession are treated as a single Ctrl-C that
-    // a parent process also forwarded.
-    running.child.kill("SIGINT");
+    // Signals within 0.3 s count as one Ctrl-C, and nothing shows when that time is over.
     await pause(500);
     running.child.kill("SIGINT");
     const { code, stdout, stderr } = await running.ended;

@@ -175,8 +175,7 @@ test: { command: [node, ${test}], timeout: 5m }
       assert.deepEqual(lines(), ["made h1", "made h2"]);
       assert.equal((await ofRun()).length, 2, "the machines, and the cell on them");
       await eventually("gc to delete the abandoned machines", 60, async () => {
-        // Ignore gc's output, because it may also report leftovers from other tests.
-        await cli(["gc"], { seconds: 300 });
+        await cli(["gc", "--run", lastRun], { seconds: 300 });
         return lines().length === 4 ? true : undefined;
       });
       assert.deepEqual(lines(), allEvents);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { simulatorImage } from "../../automation/images/sources/simulator";
 import { removeLeftovers } from "../../automation/inventory/engine-labels";
@@ -9,12 +9,14 @@ import { docker } from "../../engine/docker";
 import { eventually } from "../integration/mesos";
 import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
+import { inOrder } from "../in-order";
 
 const up = ["--mesos", "1.11.0", "--image", "apache"];
 
 describe("mesos-matrix under adverse conditions", function () {
   it("rejects an invalid cluster name without changing anything", async () => {
     const witness = path.join(stateDir(), "stacks");
+    mkdirSync(witness, { recursive: true });
     for (const verb of ["env", "down", "logs"]) {
       for (const name of ["..", ".", "", "../../x", "A b"]) {
         const { code, stderr } = await cli([verb, name]);
@@ -25,11 +27,12 @@ describe("mesos-matrix under adverse conditions", function () {
     assert.ok(existsSync(witness));
   });
 
-  describe("with a single cluster", () => {
+  describe("with a single cluster", function () {
+    inOrder(this);
     const name = uniqueName("two");
     after(async () => {
       await cli(["down", name]);
-      // Remove the Docker resources directly as well, because `npm run faults` runs this test with a
+      // Remove the Docker resources directly as well, because the suite `faults` runs this test with a
       // deliberately broken `down`.
       await removeLeftovers(name);
     });

@@ -24,22 +24,6 @@ const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const framework = ["node", "examples/node-framework/main.js"];
 
 describe("mesos-matrix run", function () {
-  it("runs the quickstart matrix successfully on real Mesos", async () => {
-    const { code, stdout, stderr } = await cli(["run", "examples/quickstart.yaml"]);
-    assert.equal(code, 0, stderr + stdout);
-    for (const version of ["1.4.3", "1.8.1", "1.11.0-rc1"]) {
-      assert.match(stdout, new RegExp(`^✓ +mesos=${version.replaceAll(".", "\\.")} +passed`, "m"));
-    }
-    assert.match(stdout, /3 of 3 cells passed/);
-    assert.match(stdout, /^Mesos 1\.11\.0-rc1, the same commit as 1\.11\.0, /m);
-    assert.doesNotMatch(stdout, /simulator/);
-    const run = /runs\/([0-9a-f]+)/.exec(stdout)?.[1] ?? "";
-    assert.notEqual(run, "");
-    assert.deepEqual(await objectsOfRun(run), []);
-    const ls = await cli(["ls", "--json"]);
-    assert.equal((JSON.parse(ls.stdout) as { run: string }[]).filter((c) => c.run === run).length, 0);
-  });
-
   it("fails a cell whose agents cannot launch tasks", async () => {
     using scratch = new Scratch();
     // Use the simulator, because a real agent cannot be made to fail this way.
@@ -114,19 +98,6 @@ describe("mesos-matrix run", function () {
     } finally {
       await docker(["network", "rm", `${unrelated}-net`]);
     }
-  });
-
-  it("removes everything if Ctrl-C is pressed while a cluster is being created", async () => {
-    using scratch = new Scratch();
-    const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
-    const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path, "--json"]);
-    await running.sees(/: create$/m);
-    running.child.kill("SIGINT");
-    const { code, stdout, stderr } = await running.ended;
-    assert.equal(code, 130, stderr);
-    const report = reportOf(stdout);
-    assert.equal(report.cells[0]?.verdict, "interrupted");
-    assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
   it('leaves a cluster that "down" can still remove if the run is killed with SIGKILL', async () => {

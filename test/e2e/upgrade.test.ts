@@ -13,9 +13,11 @@ import { eventually } from "../integration/mesos";
 import { cli, clustersIn, quietOptions, Scratch, start, uniqueName } from "./harness";
 import { SteadyFramework } from "./steady-framework";
 import { ZookeeperWriter } from "./zookeeper-writer";
+import { inOrder } from "../in-order";
 
 describe("a real Mesos cluster with running tasks", function () {
   this.timeout(900_000);
+  inOrder(this);
   const name = uniqueName("upgrade");
   const scratch = new Scratch();
   let framework: SteadyFramework | undefined;
@@ -162,7 +164,7 @@ describe("a real Mesos cluster with running tasks", function () {
     }
   });
 
-  it("loses no tasks or data when the number of masters and ZooKeeper servers changes @long", async () => {
+  it("loses no tasks or data when the number of masters and ZooKeeper servers changes", async () => {
     const steady = framework;
     assert.ok(steady);
     const server = (await deployedPlan(name)).containers.find(({ role }) => role === "zookeeper");
@@ -188,7 +190,7 @@ describe("a real Mesos cluster with running tasks", function () {
     assert.deepEqual(await writer.lost(), []);
   });
 
-  it("cannot be resized while a ZooKeeper server needed for the quorum is down @long", async () => {
+  it("cannot be resized while a ZooKeeper server needed for the quorum is down", async () => {
     await docker(["stop", "--time", "1", `${name}-zookeeper-2`]);
     const up = await cli(["up", cluster("1.4.3", { masters: 1, servers: 1 })], { seconds: 300 });
     assert.equal(up.code, 3, up.stderr);
@@ -220,7 +222,8 @@ describe("a node that never started", () => {
   });
 });
 
-describe("a test that runs during an upgrade", () => {
+describe("a test that runs during an upgrade", function () {
+  inOrder(this);
   const scratch = new Scratch();
   const out = path.join(scratch.path, "runs");
   after(async () => {

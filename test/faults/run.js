@@ -9,6 +9,7 @@ const os = require("node:os");
 const path = require("node:path");
 const { root, nodeBinary } = require("../../launch/layout");
 const { run } = require("../../launch/run");
+const { countsIn, total } = require("../../packages/toolchain/test-counts");
 
 /** @typedef {{what: string, file: string, text: string, fault: string, noticedBy: string, grep?: string}} Fault */
 
@@ -31,16 +32,22 @@ function copyTree(copy) {
  */
 async function test(copy, faults) {
   const files = [...new Set(faults.map(({ noticedBy }) => noticedBy))];
-  const phases = new Set(files.map((file) => file.split("/")[1]));
   const grep = faults[0]?.grep;
-  const argv = [
-    ...[nodeBinary(), "packages/toolchain/test.js", "--only", [...phases].join()],
-    ...["--file", `^(${files.join("|")})$`, ...(grep === undefined ? [] : ["--grep", grep])],
-  ];
-  const { stdout, stderr } = await run(argv, { cwd: copy, timeout: 1800 });
-  const [, passed, failed] = /(\d+) passed, (\d+) failed/.exec(stdout) ?? [];
-  // The `types` phase only appears in the summary if it failed.
-  return { compiles: !/^ {2}types: /m.test(stderr), passed: Number(passed), failed: Number(failed), stderr };
+  const filters = ["--file", `^(${files.join("|")})$`, ...(grep === undefined ? [] : ["--grep", grep])];
+  // Only the commands that CI runs may catch a fault.
+  const commands = new Set(
+    files.map((file) => (/^test\/(unit|components|quick)\//.test(file) ? "test" : "test:full")),
+  );
+  const counts = [];
+  let stderr = "";
+  for (const command of commands) {
+    const argv = [nodeBinary(), "packages/toolchain/test.js", command, ...filters];
+    const ended = await run(argv, { cwd: copy, timeout: 1800 });
+    counts.push(countsIn(ended.stdout, ended.code === 0));
+    stderr += ended.stderr;
+  }
+  // The suite `types` only appears in the summary if it failed.
+  return { compiles: !/^ {2}types: /m.test(stderr), ...total(counts), stderr };
 }
 
 /**
@@ -89,7 +96,7 @@ async function main() {
       const label = `${fault.file}: ${fault.what}`;
       console.log(wrong === undefined ? `✓ ${label}` : `✗ ${label}: ${wrong}`);
     }
-    console.log(`${faults.length - missed} of ${faults.length} faults were noticed`);
+    console.log(`${faults.length - missed} passed, ${missed} failed`);
     return missed === 0 && faults.length > 0 ? 0 : 1;
   } finally {
     fs.rmSync(copy, { recursive: true, force: true });

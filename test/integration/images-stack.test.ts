@@ -7,8 +7,10 @@ import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
 import { addressOf } from "./mesos";
 import { LocalRegistry } from "./registry";
 import { TestStack } from "./stack";
+import { inOrder } from "../in-order";
 
 describe("a stack with images from a registry @long", function () {
+  inOrder(this);
   const stack = new TestStack();
   let registry: LocalRegistry;
   const createdImages: string[] = [];

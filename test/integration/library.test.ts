@@ -4,7 +4,6 @@ import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
-import { takeDown } from "../../automation/cluster/down";
 import { recordedHosts } from "../../automation/inventory/host-record";
 import { MesosCluster } from "../../automation/library/program";
 import { openStack } from "../../automation/pulumi/stack";
@@ -12,58 +11,7 @@ import { labelled, uniqueName } from "../e2e/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
-
-const settings = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" } as const;
-
-interface Resource {
-  readonly urn: string;
-  readonly type: string;
-  readonly provider?: string;
-  readonly outputs?: Readonly<Record<string, unknown>>;
-}
-
-async function resourcesOf(stack: Stack): Promise<Resource[]> {
-  return ((await stack.exportStack()).deployment as { resources: Resource[] }).resources;
-}
-
-async function remove(stack: Stack | undefined, ...clusters: string[]): Promise<void> {
-  await stack?.destroy();
-  for (const name of clusters) assert.deepEqual(await takeDown(name, () => undefined), []);
-}
-
-describe("MesosCluster in a user's Pulumi program", () => {
-  const name = uniqueName("lib-own");
-  let stack: Stack | undefined;
-  after(() => remove(stack, name));
-
-  it("becomes ready before the resources that depend on it are created", async () => {
-    ({ stack } = await openStack(name, () => {
-      const providers = [new docker.Provider("mine")];
-      const cluster = new MesosCluster("ci", { ...settings, name }, { providers });
-      // This command uses none of the cluster's outputs, so only `dependsOn` makes it wait.
-      new command.local.Command(
-        "after",
-        { create: `docker ps --quiet --filter label=mesos-matrix.cluster=${name} | wc -l` },
-        { dependsOn: [cluster] },
-      );
-      return Promise.resolve({
-        agent: cluster.containers["agent-1"]?.name,
-        master: cluster.masterUrls["master-1"],
-      });
-    }));
-    await stack.up();
-    const resources = await resourcesOf(stack);
-    const providers = resources
-      .filter(({ type }) => type.startsWith("docker:"))
-      .map(({ provider }) => provider?.split("::").at(-2));
-    assert.deepEqual(providers, Array(7).fill("mine"));
-    assert.equal(String(resources.find(({ urn }) => urn.endsWith("::after"))?.outputs?.stdout).trim(), "3");
-    const { agent, master } = resources[0]?.outputs ?? {};
-    assert.equal(agent, `${name}-agent-1`);
-    assert.equal((await fetch(`${String(master)}/health`)).status, 200);
-    await stack.preview({ expectNoChanges: true });
-  });
-});
+import { remove, resourcesOf, settings } from "./library-stack";
 
 needsLab.describe("MesosCluster with a remote machine", () => {
   const name = uniqueName("lib-hosts");

@@ -5,7 +5,12 @@ import { until } from "./until";
 export interface MasterState {
   readonly version: string;
   readonly pid: string;
-  readonly slaves: readonly { readonly id: string; readonly hostname: string; readonly active: boolean }[];
+  readonly slaves: readonly {
+    readonly id: string;
+    readonly hostname: string;
+    readonly active: boolean;
+    readonly version: string;
+  }[];
 }
 
 /** Returns a container's `host:port` on its Docker network. */

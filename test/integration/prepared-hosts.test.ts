@@ -4,10 +4,12 @@ import { Lab } from "../lab/lab";
 import { closedPorts, listeners, listeningPorts, openPorts } from "../lab/ports";
 import { needsLab } from "../needs-root";
 import { changes, TestStack } from "./stack";
+import { inOrder } from "../in-order";
 
 const control = 8099;
 
 needsLab.describe("pulumi up on unprepared hosts @long", function () {
+  inOrder(this);
   const stack = new TestStack();
   let lab: Lab;
 

@@ -1,4 +1,4 @@
-// `npm run test:current [-- PART ...]` clones HEAD onto an emulated host with the newest Docker. It then runs
+// `npm run test:release -- current [-- PART ...]` clones HEAD onto an emulated host with the newest Docker. It then runs
 // the project's commands there as a non-root user with a clean environment.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -20,10 +20,10 @@ const releases = ["1.4.3", "1.8.1", "1.11.0"];
 const parts: Readonly<Record<string, Part>> = {
   start: { script: "npm start", expected: [/^3 of 3 cells passed/m, /^3 of 3 cells ran a real Mesos/m] },
   releases: {
-    script: `npm run test:releases -- ${releases.map((release) => `--only mesos=${release}`).join(" ")}`,
+    script: `npm run test:release -- releases -- ${releases.map((release) => `--only mesos=${release}`).join(" ")} 2>&1`,
     expected: releases.map((release) => new RegExp(`^\\| ${release} \\|( ✓ \\|)+$`, "m")),
   },
-  images: { script: "npm run test:images", expected: [] },
+  images: { script: "npm run test:release images", expected: [] },
 };
 
 async function main(args: readonly string[]): Promise<number> {

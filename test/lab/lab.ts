@@ -95,7 +95,7 @@ function reserve(): LabNetwork {
 }
 
 /** Removes labs whose process was killed. */
-function sweep(): void {
+export function sweep(): void {
   mkdirSync(home, { recursive: true });
   for (const name of readdirSync(home)) {
     const folder = path.join(home, name);

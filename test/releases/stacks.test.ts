@@ -1,5 +1,5 @@
 // These tests create real stacks with an earlier release, and then update them with the current code. Run
-// them with `npm run test:released-stacks`. They need the git history.
+// them with `npm run test:release released-stacks`. They need the git history.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The conversion of real images is tested separately, by `npm run test:old-images`.
+// The conversion of real images is tested separately, by `npm run test:release old-images`.
 import assert from "node:assert/strict";
 import { proxySettings } from "../../../automation/images/proxy/settings";
 import { unavailable } from "../../../automation/images/registry/failures";

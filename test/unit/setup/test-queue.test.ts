@@ -7,12 +7,10 @@ interface Counts {
   readonly failed: number;
 }
 interface Job {
-  readonly phase: string;
+  readonly suite: string;
   readonly name: string;
   readonly cores: number;
   readonly compiled?: boolean;
-  readonly uses?: readonly string[];
-  readonly alone?: boolean;
   readonly setUp?: boolean;
   readonly needsSetUp?: boolean;
   readonly work: () => Promise<Counts>;
@@ -25,6 +23,7 @@ const { runJobs } = load("packages/toolchain/test-queue.js") as {
       most?: number;
       compile: Promise<boolean>;
       ended: (job: Job, counts: Counts) => void;
+      signal: AbortSignal;
       print: () => void;
     },
   ) => Promise<void>;
@@ -35,15 +34,17 @@ describe("test job queue", () => {
   /** Maps each job to the jobs that ran at the same time. The keys are in the order in which the jobs started. */
   let overlaps: Map<string, string[]>;
   let ended: string[];
+  let interruption: AbortController;
 
   beforeEach(() => {
     running = new Set();
     overlaps = new Map();
     ended = [];
+    interruption = new AbortController();
   });
 
   const job = (name: string, settings: Partial<Job> = {}): Job => ({
-    ...{ phase: "p", name, cores: 0.5 },
+    ...{ suite: "s", name, cores: 0.5 },
     ...settings,
     work: async () => {
       overlaps.set(name, [...running]);
@@ -56,7 +57,7 @@ describe("test job queue", () => {
   });
   const run = (jobs: readonly Job[], compile = Promise.resolve(true), most = 4): Promise<void> =>
     runJobs(jobs, {
-      ...{ cores: 2, most, compile },
+      ...{ cores: 2, most, compile, signal: interruption.signal },
       ended: ({ name }) => ended.push(name),
       print: () => undefined,
     });
@@ -83,23 +84,11 @@ describe("test job queue", () => {
     assert.deepEqual([...overlaps.keys()], ["lint", "a", "b", "unit"]);
   });
 
-  it("never runs two jobs at the same time if they use the same resource", async () => {
-    const uses = ["garbage"];
-    await run([job("a", { uses }), job("b", { uses }), job("c")]);
-    assert.deepEqual([...overlaps.keys()], ["a", "c", "b"]);
-    assert.ok(!overlaps.get("a")?.includes("b"));
-  });
-
-  it("runs jobs that need exclusive use of the machine last, one at a time", async () => {
-    await run([job("x", { alone: true }), job("y", { alone: true }), job("a")]);
-    assert.deepEqual(
-      [...overlaps],
-      [
-        ["a", []],
-        ["x", []],
-        ["y", []],
-      ],
-    );
+  it("waits for the running job after an interruption, and neither reports it nor starts another", async () => {
+    const finished = run([job("a"), job("b")], undefined, 1);
+    interruption.abort();
+    await finished;
+    assert.deepEqual([[...overlaps.keys()], [...running], ended], [["a"], [], []]);
   });
 
   it("starts the tests that depend on the setup job only after that job has succeeded", async () => {

@@ -2,10 +2,12 @@ import assert from "node:assert/strict";
 import { typeAndName } from "../../plan/logical-names";
 import { docker } from "../../engine/docker";
 import { cli, labelled, Scratch, vendorMesos } from "../e2e/harness";
-import { addressOf, leadingState } from "./mesos";
-import { subscribeOnce } from "./scheduler-client";
-import { changes, TestStack } from "./stack";
-import { readNode, writeNode } from "./zookeeper-client";
+import { addressOf, leadingState } from "../integration/mesos";
+import { subscribeOnce } from "../integration/scheduler-client";
+import { changes, TestStack } from "../integration/stack";
+import { readNode, writeNode } from "../integration/zookeeper-client";
+import { withImages } from "./images";
+import { inOrder } from "../in-order";
 
 const cluster = async (version: string, agents: number): Promise<Record<string, unknown>> => ({
   mesos: await vendorMesos(version),
@@ -15,6 +17,7 @@ const cluster = async (version: string, agents: number): Promise<Record<string, 
 });
 
 describe("pulumi up", function () {
+  inOrder(this);
   const stack = new TestStack();
   const ids = async (): Promise<Record<string, string>> => {
     const filter = ["--filter", `label=mesos-matrix.cluster=${stack.name}`];
@@ -29,6 +32,7 @@ describe("pulumi up", function () {
   };
   const master = (): Promise<string> => addressOf(`${stack.name}-master-1`, 5050);
 
+  withImages();
   before(async () => {
     stack.configure(await cluster("1.4.3", 2));
     await stack.init();

@@ -3,12 +3,18 @@ import { statSync } from "node:fs";
 import * as path from "node:path";
 import { stateDir } from "../../automation/system/paths";
 import { docker } from "../../engine/docker";
-import { cli, labelled, Scratch, uniqueName } from "./harness";
+import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
+import { withImages } from "./images";
+import { addressOf, leadingState } from "../integration/mesos";
+import { inOrder } from "../in-order";
 
 const up = ["--mesos", "1.8.1", "--image", "apache"];
 
 describe("mesos-matrix with a local cluster", function () {
+  inOrder(this);
   const name = uniqueName("cl");
+  withImages();
+  after(() => cli(["down", name]));
 
   it("starts a cluster without a config file", async () => {
     const { code, stdout, stderr } = await cli(["up", ...up, "--name", name]);
@@ -83,9 +89,34 @@ describe("mesos-matrix with a local cluster", function () {
     assert.match(none.stderr, /write leader, or one of agent-1, master-1, zookeeper-1/);
   });
 
+  it("previews no change for the running version, and an upgrade for a newer one", async () => {
+    using scratch = new Scratch();
+    const preview = (version: string) => {
+      const cluster = { mesos: { version, image: "apache" } };
+      const file = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+      return cli(["preview", scratch.file("cluster.yaml", file), "--detailed-exitcode"]);
+    };
+    const same = await preview("1.8.1");
+    assert.equal(same.code, 0, same.stdout + same.stderr);
+    assert.match(same.stdout, /against what is deployed: no change$/m);
+    const newer = await preview("1.11.0");
+    assert.equal(newer.code, 10, newer.stdout + newer.stderr);
+    assert.match(newer.stdout, /1\.8\.1 -> 1\.11\.0/);
+  });
+
+  it("upgrades Mesos inside the same containers", async () => {
+    const ids = () => docker(["ps", "--quiet", "--filter", `label=mesos-matrix.cluster=${name}`]);
+    const before = await ids();
+    const { code, stderr } = await cli(["upgrade", name, "--to", "1.11.0"]);
+    assert.equal(code, 0, stderr);
+    assert.equal(await ids(), before);
+    const state = await leadingState([await addressOf(`${name}-master-1`, 5050)]);
+    assert.deepEqual([state?.version, state?.slaves.map(({ version }) => version)], ["1.11.0", ["1.11.0"]]);
+  });
+
   it("lists the cluster and then removes all its resources", async () => {
     const ls = await cli(["ls"]);
-    assert.match(ls.stdout, new RegExp(`^${name} +1\\.8\\.1 real +3/3 `, "m"));
+    assert.match(ls.stdout, new RegExp(`^${name} +1\\.11\\.0 real +3/3 `, "m"));
     const down = await cli(["down", name]);
     assert.equal(down.code, 0, down.stderr);
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
@@ -104,56 +135,5 @@ describe("mesos-matrix with a local cluster", function () {
     const env = await cli(["env", name]);
     assert.equal(env.code, 3);
     assert.match(env.stderr, new RegExp(`there is no cluster ${name}`));
-  });
-
-  it("explains why a cluster did not become ready", async () => {
-    using scratch = new Scratch();
-    const other = uniqueName("cl");
-    const masters = { flags: { acls: { secret: { env: "BROKEN" } } } };
-    const file = scratch.file(
-      "c.yaml",
-      JSON.stringify({
-        apiVersion: "mesos-matrix/v1",
-        kind: "Cluster",
-        name: other,
-        cluster: { mesos: { version: "1.11.0", image: "apache" }, masters },
-      }),
-    );
-    const env = { BROKEN: '{"run_tasks": "no rule"}' };
-    const failed = await cli(["up", file], { env });
-    assert.equal(failed.code, 4, failed.stderr);
-    assert.equal(failed.stderr.match(/missing:$/gm)?.length, 1, failed.stderr);
-    assert.deepEqual(await labelled(`mesos-matrix.cluster=${other}`), []);
-    const [, , suggested = ""] = /to keep it for inspection: (\S+) (.*)$/m.exec(failed.stderr) ?? [];
-    assert.equal(suggested, `up ${file} --keep`);
-    try {
-      const kept = await cli(suggested.split(" "), { env });
-      assert.equal(kept.code, 4, kept.stderr);
-      assert.match(kept.stderr, new RegExp(`to remove it: \\S+ down ${other}$`, "m"));
-      assert.equal((await cli(["logs", other, "master-1"])).code, 0);
-    } finally {
-      assert.equal((await cli(["down", other])).code, 0);
-    }
-  });
-
-  it("runs a command against a temporary cluster and returns the command's exit code", async () => {
-    using scratch = new Scratch();
-    const other = uniqueName("cl");
-    const file = scratch.file(
-      "c.yaml",
-      JSON.stringify({
-        apiVersion: "mesos-matrix/v1",
-        kind: "Cluster",
-        name: other,
-        cluster: { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" },
-      }),
-    );
-    const script = 'echo "$MESOS_MATRIX_MESOS_VERSION at $MESOS_MATRIX_MASTER"; exit 42';
-    // Arguments after `--` go to the user's command, even if they look like options.
-    const command = ["env", "--unset=NOTHING", "sh", "-c", script];
-    const { code, stdout, stderr } = await cli(["up", file, "--mesos", "1.4.3", "--", ...command]);
-    assert.equal(code, 42, stderr);
-    assert.match(stdout, /^1\.4\.3 at [\d.]+:5050$/m);
-    assert.deepEqual(await labelled(`mesos-matrix.cluster=${other}`), []);
   });
 });

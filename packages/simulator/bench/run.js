@@ -1,4 +1,0 @@
-// @ts-check
-// `npm run bench:simulator [-- VERSION AGENTS]`: see main.ts.
-"use strict";
-require("../../../launch/start").launch("packages/simulator/bench/main.js");

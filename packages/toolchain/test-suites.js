@@ -1,0 +1,228 @@
+// @ts-check
+// Every test suite, and the command that runs it. test/README.md describes them for people.
+"use strict";
+const { checkTaskPrograms } = require("./task-programs");
+const { tool, check, script, inParts, fileByFile, goTests } = require("./test-jobs");
+
+/**
+ * @typedef {object} Suite
+ * @property {string} about
+ * @property {(context: import("./test-jobs").Context) => import("./test-jobs").Job[]} jobs
+ * @property {boolean} [mocha] whether --file and --grep apply to it
+ * @property {string[][]} [setUp] the arguments of each call of setup.js that it needs
+ * @property {number} [minutes] how long it took on two quiet cores, after its set-up
+ */
+
+/** What `npm start` sets up. */
+const product = [/** @type {string[]} */ ([])];
+const forTests = [["--tests"]];
+const only = (/** @type {string} */ steps) => [["--only", steps]];
+
+/** Leak warnings are suppressed because some libraries and objects are deliberately never freed. */
+const cppcheck = [
+  ...[
+    "cppcheck",
+    "--quiet",
+    "--error-exitcode=1",
+    "--enable=warning,portability,performance",
+    "--library=posix",
+  ],
+  ...["--suppress=leakReturnValNotUsed", "--suppress=resourceLeak:images/mesos/stand-in.c"],
+  ...["-DJNIEXPORT=", "-DJNICALL=", "-DElfW(type)=Elf64_##type", "images"],
+];
+
+const simulator = "packages/simulator/test";
+
+/**
+ * A suite of Mocha files that use Docker.
+ * @param {string} about @param {string} place @param {string[][]} [setUp] @returns {Suite}
+ */
+const dockerSuite = (about, place, setUp = forTests) => ({
+  about,
+  mocha: true,
+  setUp,
+  jobs: (context) => fileByFile(context, [place]),
+});
+
+/** @param {string} about @param {string[]} argv @param {string[][]} [setUp] @returns {Suite} */
+const scriptSuite = (about, argv, setUp = product) => ({
+  about,
+  setUp,
+  jobs: (context) => script(context, ...argv),
+});
+
+/** @type {Record<string, Suite>} */
+const checks = {
+  format: {
+    about: "formatting",
+    jobs: (context) => [check(context, "format", tool("oxfmt/bin/oxfmt", "--check"))],
+  },
+  types: {
+    about: "the type checker, on all TypeScript and JavaScript",
+    jobs: (context) => [
+      // This check needs the compiled sources, because the examples import the package's type declarations.
+      check(context, "types of the tools", tool("typescript-native/bin/tsc", "-p", "packages/toolchain"), {
+        compiled: true,
+      }),
+      // The master's web page runs in browsers, so it has its own tsconfig.
+      check(context, "types of the page", tool("typescript-native/bin/tsc", "-p", "images/mesos/page")),
+    ],
+  },
+  lint: {
+    about: "the linter, on all TypeScript and JavaScript",
+    // Linting needs the compiled sources, because examples/library imports the package's type declarations.
+    jobs: (context) => [
+      check(context, "lint", tool("oxlint/bin/oxlint", "--config", "oxlint.config.mjs"), { compiled: true }),
+    ],
+  },
+  unit: { about: "tests without Docker", mocha: true, jobs: (context) => inParts(context, ["test/unit"]) },
+};
+
+/** @type {Record<string, Suite>} */
+const quick = {
+  ...checks,
+  components: {
+    about: "the components, on Pulumi's mocks",
+    mocha: true,
+    jobs: (context) => inParts(context, ["test/components"]),
+  },
+  mesos: dockerSuite("the main uses, once each, on real Mesos", "test/quick", product),
+};
+
+/** @type {Record<string, Suite>} */
+const full = {
+  e2e: dockerSuite("the commands, on real Docker, Pulumi and Mesos", "test/e2e"),
+  integration: dockerSuite("single parts, on real Docker, ssh and Pulumi", "test/integration"),
+  "task-programs": {
+    about: "tests and linters of the Python and C++ in our images",
+    setUp: forTests,
+    jobs: (context) => [
+      { name: "task programs", cores: 1, needsSetUp: true, work: () => checkTaskPrograms(context.run) },
+      check(context, "lint of C and C++", cppcheck, { needsSetUp: true }),
+    ],
+  },
+  "command-plugin": {
+    about: "our stand-in for Pulumi's command plugin",
+    setUp: forTests,
+    jobs: (context) => [goTests(context, "packages/toolchain/resource-command")],
+  },
+  simulator: {
+    about: "the simulator's unit tests, and its answers next to real Mesos",
+    mocha: true,
+    setUp: forTests,
+    jobs: (context) => [
+      ...inParts(context, [`${simulator}/unit`]),
+      ...fileByFile(
+        context,
+        ["answers", "tasks"].map((name) => `${simulator}/against-real/${name}.test.ts`),
+      ),
+    ],
+  },
+};
+
+const gcp = (/** @type {string[]} */ ...files) => [
+  ...["node", "dist/test/gcp/run.js"],
+  ...files.map((name) => `dist/test/gcp/${name}.test.js`),
+];
+
+/** @type {Record<string, Suite>} */
+const release = {
+  long: {
+    about: "the tests tagged @long: host failures, isolators, JVM frameworks",
+    mocha: true,
+    setUp: forTests,
+    jobs: (context) => fileByFile(context, ["test/e2e", "test/integration"], { long: true }),
+  },
+  releases: scriptSuite("tasks, restarts and failover on all 14 releases", [
+    "node",
+    "test/releases/table.js",
+  ]),
+  candidates: scriptSuite("the sample framework on the 14 real candidates", [
+    "bin/mesos-matrix",
+    "run",
+    "test/releases/candidates.yaml",
+  ]),
+  behaviours: scriptSuite("our fetcher and executors, on 1.4.3 and 1.11.0", [
+    "bin/mesos-matrix",
+    "run",
+    "test/behaviours/matrix.yaml",
+  ]),
+  libmesos: scriptSuite(
+    "the JNI library, with the driver of each release",
+    ["sh", "-c", 'cd test/libmesos && ./build.sh && ../../bin/mesos-matrix run matrix.yaml "$@"', "sh"],
+    forTests,
+  ),
+  frameworks: scriptSuite("the example frameworks on each release", ["node", "test/releases/frameworks.js"]),
+  "framework-drills": scriptSuite("three example frameworks in every drill", [
+    "node",
+    "test/releases/framework-drills.js",
+  ]),
+  drills: dockerSuite("every drill ten times, on 1.4.3, and on ssh hosts", "test/drills"),
+  warm: scriptSuite(
+    "50 tests in a row on the same warm clusters",
+    ["node", "dist/test/warm/rounds.js"],
+    forTests,
+  ),
+  "build-tools": dockerSuite("init and run with Maven, sbt, tox, Go, Cargo and npm", "test/build-tools", [
+    ...product,
+    ...only("build-tools"),
+  ]),
+  images: dockerSuite(
+    "every kind of image builds and runs",
+    "test/images",
+    only("engine,base-image,mesos-dns"),
+  ),
+  "old-images": dockerSuite("schema 1 images, also on engines that refuse them", "test/old-images", [
+    ...forTests,
+    ...only("lab-testing"),
+  ]),
+  install: dockerSuite("installing from git with npm 11 and 12", "test/install", product),
+  "released-stacks": dockerSuite("updating real clusters that a released commit created", "test/releases"),
+  current: scriptSuite(
+    "a fresh clone on the newest Docker, without root",
+    ["node", "dist/test/lab/current-run.js"],
+    only("engine,pulumi,base-image,mesos-dns,lab-testing"),
+  ),
+  gcp: {
+    ...scriptSuite(
+      "Google Cloud, against a local API",
+      gcp("project", "clusters", "programs"),
+      only("engine,pulumi,base-image,lab-base,gcp-provider,gcp-image"),
+    ),
+    minutes: 17,
+  },
+  "gcp-boot": scriptSuite(
+    "the startup script of a Google machine, in QEMU",
+    gcp("boot"),
+    only("lab-base,gcp-image,gcp-boot"),
+  ),
+  "simulator-all": {
+    about: "the rest of the simulator's tests, next to every real release",
+    mocha: true,
+    setUp: forTests,
+    jobs: (context) => [
+      ...inParts(context, [`${simulator}/random`]),
+      ...fileByFile(context, [`${simulator}/integration`, `${simulator}/against-real`], {
+        env: { RELEASES: "all" },
+      }),
+    ],
+  },
+  explore: {
+    about: "the property-based tests, with ten new seeds",
+    mocha: true,
+    jobs: (context) =>
+      Array.from({ length: 10 }, () =>
+        inParts(context, ["test/unit", `${simulator}/unit`, `${simulator}/random`], { env: { SEED: "new" } }),
+      ).flat(),
+  },
+  faults: scriptSuite(
+    "the tests catch each fault in test/faults/faults.json",
+    ["node", "test/faults/run.js"],
+    forTests,
+  ),
+};
+
+/** The suites of each npm script. @type {Record<string, Record<string, Suite>>} */
+const commands = { check: checks, test: quick, "test:full": full, "test:release": release };
+
+module.exports = { commands };

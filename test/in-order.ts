@@ -1,0 +1,23 @@
+import type { Suite, Test } from "mocha";
+
+/**
+ * Declares that each test of a suite builds on the ones before it. If `--grep` leaves some of those out, they run
+ * first, so that every test also passes alone. No test may depend on one that is tagged as long.
+ */
+export function inOrder(suite: Suite): void {
+  const done = new Set<Test>();
+  suite.beforeEach("run the earlier tests that were not selected", async function () {
+    const current = this.currentTest!;
+    const earlier =
+      current.parent === suite ? suite.tests.slice(0, suite.tests.indexOf(current)) : suite.tests;
+    const missing = earlier.filter(
+      (test) => !done.has(test) && !test.pending && !test.title.endsWith("@long"),
+    );
+    this.timeout(suite.timeout() * (missing.length + 1));
+    for (const test of missing) {
+      done.add(test);
+      await (test.fn as () => unknown).call(this);
+    }
+    done.add(current);
+  });
+}

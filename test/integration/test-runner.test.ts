@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { globSync, readdirSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
+import { docker } from "../../engine/docker";
+import { labelled, Scratch, start, uniqueName } from "../e2e/harness";
+import { eventually } from "./mesos";
+
+describe("the test runner", () => {
+  for (const [signal, title] of [
+    ["SIGINT", "runs the quickstart matrix"],
+    ["SIGTERM", "starts a cluster without a config file"],
+  ] as const) {
+    it(`stops its tests and removes only their clusters on ${signal}`, async () => {
+      using scratch = new Scratch();
+      const other = uniqueName("bystander");
+      const argv = ["node_modules/.bin/node", "packages/toolchain/test.js", "test", "mesos", "--grep", title];
+      // Without the variable, this runner does not join the run that it is part of.
+      const runner = start(argv, { env: { MM_TEST_RUN: "", TMPDIR: scratch.path } });
+      await docker(["volume", "create", "--label", `mesos-matrix.cluster=${other}`, other]);
+      try {
+        const cluster = await eventually("a container of the test's cluster", 200, async () => {
+          const [stack] = globSync("*/state/mesos-matrix/stacks/*", { cwd: scratch.path });
+          const name = path.basename(stack ?? "none");
+          return (await labelled(`mesos-matrix.cluster=${name}`)).includes(`${name}-master-1`)
+            ? name
+            : undefined;
+        });
+        assert.notDeepEqual(processesWith(`TMPDIR=${scratch.path}`), []);
+        runner.child.kill(signal);
+        const { code, stdout, stderr } = await runner.ended;
+        assert.deepEqual({ code, stdout }, { code: 130, stdout: "" }, stderr);
+        assert.deepEqual(await labelled(`mesos-matrix.cluster=${cluster}`), []);
+        assert.deepEqual([...processesWith(`TMPDIR=${scratch.path}`), ...leftoverProcessesOf(cluster)], []);
+        assert.deepEqual(await labelled(`mesos-matrix.cluster=${other}`), [other]);
+      } finally {
+        runner.child.kill(signal);
+        await runner.ended;
+        await docker(["volume", "rm", other]);
+      }
+    });
+  }
+});
+
+/** Returns the command line of every process that has this entry in its environment. */
+function processesWith(entry: string): string[] {
+  return readdirSync("/proc").flatMap((pid) => {
+    try {
+      const found = readFileSync(`/proc/${pid}/environ`, "utf8").split("\0").includes(entry);
+      return found ? [readFileSync(`/proc/${pid}/cmdline`, "utf8")] : [];
+    } catch {
+      return [];
+    }
+  });
+}
