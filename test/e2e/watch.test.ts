@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, renameSync } from "node:fs";
+import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
+import { until } from "../integration/until";
 import { Project } from "../warm/project";
 import { patient, type Running } from "./harness";
+import { matrixFile } from "./matrix-file";
 
 const settings = { test: { framework: false }, cluster: { masters: { flags: patient } } };
 
@@ -9,12 +14,9 @@ const settings = { test: { framework: false }, cluster: { masters: { flags: pati
 const idle = (running: Running, n: number): Promise<void> =>
   running.sees(new RegExp(`(?:^watching for changes[^]*?){${n}}`, "m"));
 
-/** Stops the watch command, and returns the report of each run. */
-async function rounds(running: Running): Promise<{ reports: RunReport[]; stderr: string }> {
+async function stop(running: Running): Promise<void> {
   running.child.kill("SIGINT");
-  const { code, stdout, stderr } = await running.ended;
-  assert.equal(code, 130, stderr);
-  return { reports: stdout.split(/(?<=^\}\n)/m).map((text) => JSON.parse(text) as RunReport), stderr };
+  await running.ended;
 }
 
 const summary = ({ cells }: RunReport): string[] =>
@@ -22,68 +24,84 @@ const summary = ({ cells }: RunReport): string[] =>
 
 describe("run --watch", function () {
   this.timeout(900_000);
-  it("reruns the failed cells first when the user saves a file", async () => {
+  it("tests every save of a session on warm clusters, and rests otherwise", async () => {
     await using project = new Project();
-    const script = 'date >"log-$$"; date >>ignored; ! grep -qx "$MESOS_MATRIX_MESOS_VERSION" broken';
-    project.write({ ...settings, versions: ["1.8.1", "1.11.0"], command: ["sh", "-c", script] });
-    project.scratch.file(".gitignore", "ignored\n");
-    project.scratch.file("ignored", "");
-    project.scratch.file("broken", "1.11.0\n");
-    const running = project.start(
-      "run",
-      "matrix.yaml",
-      "--watch",
-      "--json",
-      "--out",
-      "runs",
-      "--concurrency",
-      "1",
-    );
-    await idle(running, 1);
-    project.scratch.file("broken", "");
-    await idle(running, 2);
-    const { reports, stderr } = await rounds(running);
-    assert.deepEqual(reports.map(summary), [
-      ["passed on a new cluster", "failed on a new cluster"],
-      ["passed on a warm cluster", "passed on a warm cluster"],
-    ]);
-    assert.deepEqual(stderr.match(/^changed: .*|^\S+(?=: test$)/gm), [
-      ...["mesos=1.8.1", "mesos=1.11.0"],
-      "changed: broken",
-      ...["mesos=1.11.0", "mesos=1.8.1"],
-    ]);
-    assert.match(stderr, /^ignoring log-\d+, log-\d+, which the test seems to write/m);
-  });
+    const { scratch } = project;
+    // Save by renaming, so that a stall between truncating and writing a file cannot cause an extra round.
+    const save = (name: string, text: string): void =>
+      renameSync(scratch.file(`${name}~`, text), path.join(scratch.path, name));
+    const saveMatrix = (matrix: Parameters<typeof matrixFile>[0]): void =>
+      save("matrix.yaml", matrixFile(matrix));
+    save(".gitignore", "broken\nignored\ntarget\n");
+    save("broken", "1.11.0\n");
+    execFileSync("sh", ["-c", "git init --quiet && git add --force broken"], { cwd: scratch.path });
+    saveMatrix({ ...settings, command: ["sleep", "600"], test: { ...settings.test, timeout: "10m" } });
+    const options = ["--watch", "--json", "--out", "runs", "--concurrency", "1"];
+    const running = project.start("run", "matrix.yaml", ...options);
+    await using _ = { [Symbol.asyncDispose]: () => stop(running) };
 
-  it("replaces only the affected clusters when the matrix file is edited @long", async () => {
-    await using project = new Project();
-    const both = { ...settings, versions: ["1.8.1", "1.11.0"], command: ["echo"] };
-    project.write({ ...settings, command: ["true"] });
-    const running = project.start("run", "matrix.yaml", "--watch", "--json");
-    await idle(running, 1);
-    project.scratch.file("matrix.yaml", "kind: [");
-    await idle(running, 2);
-    project.write(both);
-    await idle(running, 3);
-    project.write({ ...both, cluster: { ...settings.cluster, agents: [{ resources: "cpus:2;mem:512" }] } });
-    await idle(running, 4);
-    const { reports, stderr } = await rounds(running);
-    assert.match(stderr, /^matrix\.yaml:1:\d+/m);
-    assert.deepEqual(reports.map(summary), [
-      ["passed on a new cluster"],
-      ["passed on a new cluster", "passed on a warm cluster"],
-      ["passed on a new cluster", "passed on a new cluster"],
-    ]);
-    assert.equal(project.clusters().length, 2);
-  });
-
-  it("cancels a running test when a file is saved again @long", async () => {
-    await using project = new Project();
-    project.write({ ...settings, command: ["sleep", "600"], test: { ...settings.test, timeout: "10m" } });
-    const running = project.start("run", "matrix.yaml", "--watch", "--json");
+    // Editing the matrix cancels the running test, and only the new cell gets a new cluster.
     await running.sees(/: test$/m);
-    project.write({ ...settings, command: ["true"] });
+    const script = 'date >>ignored; ! grep -qx "$MESOS_MATRIX_MESOS_VERSION" broken';
+    saveMatrix({ ...settings, versions: ["1.8.1", "1.11.0"], command: ["sh", "-c", script] });
     await idle(running, 1);
-    assert.deepEqual((await rounds(running)).reports.map(summary), [["passed on a warm cluster"]]);
+
+    // The file is ignored but tracked. The cell that failed starts first.
+    save("broken", "");
+    await idle(running, 2);
+
+    save("matrix.yaml", "kind: [");
+    await idle(running, 3);
+
+    // The cluster is replaced by one that writes to the project, and that mounts the build's output.
+    const logs = path.join(scratch.path, "logs");
+    for (const name of ["logs", "target"]) mkdirSync(path.join(scratch.path, name));
+    const mounts = [
+      { source: "logs", target: "/logs", readOnly: false },
+      { source: "target", target: "/target" },
+    ];
+    saveMatrix({
+      command: ["sh", "-c", '[ ! -e litter ] || date >"log-$$"'],
+      test: { ...settings.test, build: ["sh", "-c", "date +%N >target/built"] },
+      cluster: { masters: { flags: { ...patient, log_dir: "/logs" }, mounts } },
+    });
+    await idle(running, 4);
+    const startups = (): number => readdirSync(logs).filter((name) => name.includes(".log.INFO.")).length;
+    await until("the reset restarts the master", () => startups() > 1 || undefined, 180);
+
+    // From now on, the test creates another file in every round.
+    save("litter", "");
+    await idle(running, 5);
+
+    await stop(running);
+    const { code, stdout, stderr } = await running.ended;
+    assert.equal(code, 130, stderr);
+    const story = /^changed: .*|^\S+(?=: test$)|^matrix\.yaml:1|^.*out of date.*|^.* is a writable mount/gm;
+    const littering = ["mesos=1.11.0", "this round may be out of date: log-N changed", "changed: log-N"];
+    assert.deepEqual(stderr.replaceAll(/log-\d+/g, "log-N").match(story), [
+      ...["mesos=1.11.0", "this round may be out of date: matrix.yaml changed"],
+      ...["changed: matrix.yaml", "mesos=1.8.1", "mesos=1.11.0"],
+      ...["changed: broken", "mesos=1.11.0", "mesos=1.8.1"],
+      ...[
+        "changed: matrix.yaml",
+        "matrix.yaml:1",
+        "nothing was tested, so the verdicts above are out of date",
+      ],
+      ...["changed: matrix.yaml", "logs is a writable mount", "mesos=1.11.0"],
+      ...["changed: litter", ...littering, ...littering],
+      ...["mesos=1.11.0", "the verdicts above may be out of date: log-N changed"],
+    ]);
+    const reports = stdout.split(/(?<=^\}\n)/m).map((text) => JSON.parse(text) as RunReport);
+    assert.deepEqual(reports.map(summary), [
+      ["passed on a new cluster", "failed on a warm cluster"],
+      ["passed on a warm cluster", "passed on a warm cluster"],
+      ["passed on a new cluster"],
+      ...Array<string[]>(3).fill(["passed on a warm cluster"]),
+    ]);
+    assert.equal(
+      project.clusters().length,
+      2,
+      "the removed cell's cluster stays, and the replaced one does not",
+    );
   });
 });

@@ -1,9 +1,11 @@
 import * as path from "node:path";
 import { loadMatrixFile } from "../../../config/load";
+import type { MatrixSpec } from "../../../config/spec";
 import { expectedFailure } from "../../../engine/failure";
+import type { RunEvent } from "../../matrix/events";
 import type { RunOptions } from "../../matrix/run";
 import { chooseCells } from "../../matrix/selection";
-import { watchProject } from "../../matrix/watch/project-files";
+import { type ProjectListeners, ProjectWatcher } from "../../matrix/watch/project-files";
 import { type Round, WatchSession } from "../../matrix/watch/session";
 import type { CellResult } from "../../report/run-report";
 import type { Interruption } from "../interruption";
@@ -12,6 +14,7 @@ import type { ViewOptions } from "../progress/choose";
 import { warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { keysHint, listenToKeys } from "./watch-keys";
+import { gapNote, listed, notRunNote, outdatedNote, untestedNote } from "./watch-messages";
 import { watchedRun } from "./watched-run";
 
 /** The options of `mesos-matrix run --watch`. */
@@ -21,17 +24,52 @@ export interface WatchCommand {
   readonly options: ViewOptions & { readonly json?: boolean };
 }
 
-const maxNamed = 3;
-
 /** `mesos-matrix run --watch FILE`: runs the matrix on warm clusters, and reruns it whenever a file changes. */
 export async function watchCommand(command: WatchCommand, interruption: Interruption): Promise<number> {
   const matrixFile = path.resolve(command.file);
-  const session = new WatchSession(matrixFile);
+  const hint = process.stdin.isTTY ? keysHint : "Ctrl-C: quit";
   const broken = new AbortController();
-  const watcher = await watchProject(
+  // Changes before the first round need no listener, because that round tests them.
+  let onChanges: ProjectListeners["onChanges"] = () => undefined;
+  const watcher = await ProjectWatcher.open(
     { folder: process.cwd(), matrixFile, out: command.work.out },
-    { onChanges: (changes) => session.filesChanged(changes), onError: (error) => broken.abort(error) },
+    {
+      onChanges: (changes) => onChanges(changes),
+      onGap: (gap) => warn(gapNote(gap)),
+      onError: (error) => broken.abort(error),
+    },
   );
+  let { refreshImages = false } = command.work;
+  const latest = new Map<string | undefined, CellResult>();
+  const onEvent = ({ kind }: RunEvent): void => {
+    if (kind !== "started") return;
+    watcher.flush();
+    session.isBuilding = false;
+  };
+  const attempt = async (round: Round): Promise<readonly CellResult[]> => {
+    const work = { ...command.work, refreshImages, onEvent };
+    refreshImages = false;
+    blankLine(command.options);
+    // Print this even with --quiet, because it marks the verdicts above as old.
+    if (round.changed.length > 0) warn(`changed: ${listed(round.changed)}`);
+    await watcher.followMatrix();
+    const matrix = loadMatrixFile(command.file);
+    session.isBuilding = matrix.test.build !== undefined;
+    return runRound(matrix, { ...command, work }, round, hint, interruption);
+  };
+  const session: WatchSession = new WatchSession(matrixFile, (file) => watcher.ownerOf(file), {
+    async run(round) {
+      const results = await attempt(round).catch(reportExpected);
+      if (results === undefined && latest.size > 0) warn(notRunNote);
+      for (const result of results ?? []) latest.set(result.cluster, result);
+      await watcher.settle();
+      return results;
+    },
+    onOutdated: (files) => interruption.say(outdatedNote(files)),
+    onUntested: (files) => warn(untestedNote(files, watcher)),
+    onIdle: () => say(`watching for changes (${hint})`),
+  });
+  onChanges = (changes) => session.filesChanged(changes);
   let code = 130;
   const restoreTerminal = process.stdin.isTTY
     ? listenToKeys(process.stdin, (action) => {
@@ -40,24 +78,8 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
         else session.request(action);
       })
     : undefined;
-  const hint = restoreTerminal === undefined ? "Ctrl-C: quit" : keysHint;
-  let { refreshImages = false } = command.work;
-  const latest = new Map<string | undefined, CellResult>();
-  const run = async (round: Round): Promise<readonly CellResult[]> => {
-    const work = { ...command.work, refreshImages };
-    refreshImages = false;
-    const results = await runRound({ ...command, work }, round, hint, interruption).catch(reportExpected);
-    for (const result of results) latest.set(result.cluster, result);
-    await watcher.settle();
-    return results;
-  };
-  const onIdle = (outputs: readonly string[]): void => {
-    if (outputs.length > 0)
-      say(`ignoring ${listed(outputs)}, which the test seems to write\n  add such files to .gitignore`);
-    say(`watching for changes (${hint})`);
-  };
   try {
-    await session.loop({ run, onIdle }, AbortSignal.any([interruption.signal, broken.signal]));
+    await session.loop(AbortSignal.any([interruption.signal, broken.signal]));
   } finally {
     restoreTerminal?.();
     watcher.close();
@@ -68,17 +90,12 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
 }
 
 async function runRound(
-  { file, work, options }: WatchCommand,
-  { cells, changed, failed, superseded }: Round,
+  whole: MatrixSpec,
+  { work, options }: WatchCommand,
+  { cells, failed, superseded }: Round,
   hint: string,
   interruption: Interruption,
 ): Promise<readonly CellResult[]> {
-  const blankLine = (): void => {
-    if (options.logFormat !== "json") say("");
-  };
-  blankLine();
-  if (changed.length > 0) say(`changed: ${listed(changed)}`);
-  const whole = loadMatrixFile(file);
   const selected = chooseCells(whole, work.select ?? {}).cells.map(({ cell }) => cell);
   const wanted = selected.filter(({ displayName }) => cells === "all" || failed.has(displayName));
   if (wanted.length === 0) {
@@ -92,7 +109,7 @@ async function runRound(
     interruption,
   );
   if (!superseded.aborted || interruption.signal.aborted) {
-    blankLine();
+    blankLine(options);
     printReport(report, options);
   }
   return report.cells;
@@ -102,15 +119,13 @@ async function runRound(
  * Reports a config error or a failed build without leaving watch mode, because the user's next edit may fix the
  * problem.
  */
-function reportExpected(error: unknown): [] {
+function reportExpected(error: unknown): undefined {
   const expected = expectedFailure(error);
   if (expected === undefined) throw error;
   warn(expected.message);
-  return [];
+  return undefined;
 }
 
-/** Formats a list of files, such as `src/a.ts, src/b.ts, src/c.ts and 4 more`. */
-function listed(files: readonly string[]): string {
-  const names = files.slice(0, maxNamed).map((file) => path.relative(".", file));
-  return names.join(", ") + (files.length > maxNamed ? ` and ${files.length - maxNamed} more` : "");
+function blankLine({ logFormat }: ViewOptions): void {
+  if (logFormat !== "json") say("");
 }

@@ -33,6 +33,7 @@ export async function watchedRun(
         if (event.kind === "phase") clusters.add(event.cell);
         if (event.kind === "finished") clusters.delete(event.result.displayName);
         view.show(event);
+        work.onEvent?.(event);
       },
     });
   } finally {

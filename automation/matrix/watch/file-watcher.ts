@@ -1,6 +1,5 @@
-import { type FSWatcher, lstatSync, readdirSync, type Stats, watch } from "node:fs";
+import { type FSWatcher, lstatSync, readdirSync, type Stats, statSync, watch } from "node:fs";
 import * as path from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { PreconditionError } from "../../../engine/precondition";
 import { type IgnoreRules, isIgnored, withOwnRules } from "./ignore-rules";
 
@@ -8,13 +7,19 @@ export interface FileChange {
   /** An absolute path. */
   readonly file: string;
   readonly kind: "created" | "modified" | "deleted";
+  /** The nearest folder above the file that already existed when watching began. */
+  readonly area: string;
+  /** Whether the ignore rules match the file or a folder above it. */
+  readonly ignored: boolean;
 }
 
 export interface WatcherOptions {
   /** The ignore rules that the watched folder inherits. */
   readonly rules: IgnoreRules;
-  /** Returns true for files and folders to skip even though no ignore rule matches them. */
-  readonly skips: (file: string, stats: Stats) => boolean;
+  /** Whether the watched folder itself is ignored. */
+  readonly ignored?: boolean;
+  /** Chooses the files and folders to watch. It is not asked about the content of a folder that it rejects. */
+  readonly selects: (file: string, stats: Stats, ignored: boolean) => boolean;
   readonly onChanges: (changes: readonly FileChange[]) => void;
   /** Called if the folder can no longer be watched completely. */
   readonly onError: (error: unknown) => void;
@@ -22,19 +27,46 @@ export interface WatcherOptions {
   readonly maxFiles?: number;
 }
 
+/** What the entries of a folder inherit from it. */
+interface Parent {
+  readonly rules: IgnoreRules;
+  readonly ignored: boolean;
+  readonly area: string;
+  /** The paths of its watched entries, so that a rescan takes time only in proportion to the folder's size. */
+  readonly entries: Set<string>;
+}
+
 /** Milliseconds over which events are collected, because an editor saves a file in several steps. */
-const batchTime = 100;
+export const batchTime = 100;
 
 /**
- * Watches a folder tree, without following symbolic links. Each folder has its own watcher, because Node's
+ * Linux queues 16,384 events by default and drops the rest, and Node does not report that. After a batch of this
+ * many events, some may be missing.
+ */
+const burst = 10_000;
+
+/** Returns a text that changes whenever the file is written, replaced or made executable. */
+export function versionOf({ ino, size, mtimeMs, mode }: Stats): string {
+  return `${ino} ${size} ${mtimeMs} ${mode & 0o100}`;
+}
+
+export function kindOfChange(before: string | undefined, after: string | undefined): FileChange["kind"] {
+  if (before === undefined) return "created";
+  return after === undefined ? "deleted" : "modified";
+}
+
+/**
+ * Watches a folder tree, without following the symbolic links in it. Each folder has its own watcher, because Node's
  * recursive mode on Linux watches every file, even in ignored folders. Events only trigger a rescan: changes are
  * detected by comparing each file with its previous state.
  */
 export class FileWatcher {
-  /** Each file's inode, size and modification time. */
   readonly #files = new Map<string, string>();
-  readonly #folders = new Map<string, { readonly watcher: FSWatcher; readonly rules: IgnoreRules }>();
+  readonly #folders = new Map<string, Parent & { readonly watcher: FSWatcher }>();
   readonly #dirty = new Set<string>();
+  readonly #above: Parent;
+  #isFirstScan = true;
+  #events = 0;
   #timer: NodeJS.Timeout | undefined;
 
   /** @throws PreconditionError if the tree is too large to watch */
@@ -42,93 +74,77 @@ export class FileWatcher {
     private readonly root: string,
     private readonly options: WatcherOptions,
   ) {
+    this.#above = { rules: options.rules, ignored: options.ignored === true, area: root, entries: new Set() };
     try {
-      this.#scan(root, new Map());
+      this.rescanSilently(root);
     } catch (error) {
       this.close();
       throw error;
     }
+    this.#isFirstScan = false;
   }
 
-  /** Resolves once all changes made before this call have been reported. */
-  async settle(): Promise<void> {
-    await pause(batchTime);
-    this.#report();
-  }
-
-  close(): void {
-    clearTimeout(this.#timer);
-    this.#dirty.clear();
-    this.#forget(this.root);
-  }
-
-  #mark(file: string): void {
+  /** Schedules a rescan of a file or folder. */
+  mark(file: string): void {
     // If a .gitignore changed, rescan its whole folder, because the new rules may affect any file in it.
     this.#dirty.add(path.basename(file) === ".gitignore" ? path.dirname(file) : file);
-    this.#timer ??= setTimeout(() => this.#report(), batchTime);
+    this.#timer ??= setTimeout(() => this.flush(), batchTime);
   }
 
-  #report(): void {
+  /** Reports the changes for which events have arrived, without waiting for more. */
+  flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    const dirty = [...this.#dirty].sort();
+    const dirty = this.#events >= burst ? [this.root] : [...this.#dirty].sort();
     this.#dirty.clear();
+    this.#events = 0;
     try {
-      const changes = dirty.flatMap((file) => this.#rescan(file));
+      const changes: FileChange[] = [];
+      for (const file of dirty) this.#rescan(file, changes);
       if (changes.length > 0) this.options.onChanges(changes);
     } catch (error) {
       this.options.onError(error);
     }
   }
 
-  #rescan(place: string): FileChange[] {
-    const before = this.#forget(place);
-    const after = new Map<string, string>();
-    this.#scan(place, after);
-    return [...new Set([...before.keys(), ...after.keys()])]
-      .filter((file) => before.get(file) !== after.get(file))
-      .map((file) => ({
-        file,
-        kind: before.has(file) ? (after.has(file) ? "modified" : "deleted") : "created",
-      }));
+  /**
+   * Applies a new selection to a file or folder, without reporting the files that appear or disappear.
+   * @throws PreconditionError if the tree is now too large to watch
+   */
+  rescanSilently(place: string): void {
+    this.#rescan(place, []);
   }
 
-  /** Stops watching a file or folder tree, and returns the last known state of its files. */
-  #forget(place: string): Map<string, string> {
-    const isInside = (file: string): boolean => file === place || file.startsWith(path.join(place, path.sep));
-    const known = new Map<string, string>();
-    const isFolder = this.#folders.has(place);
-    for (const file of isFolder ? [...this.#files.keys()].filter(isInside) : [place]) {
-      const version = this.#files.get(file);
-      if (version !== undefined) known.set(file, version);
-      this.#files.delete(file);
-    }
-    for (const folder of isFolder ? [...this.#folders.keys()].filter(isInside) : []) {
-      this.#folders.get(folder)?.watcher.close();
-      this.#folders.delete(folder);
-    }
-    return known;
+  close(): void {
+    clearTimeout(this.#timer);
+    this.#dirty.clear();
+    for (const { watcher } of this.#folders.values()) watcher.close();
+    this.#folders.clear();
   }
 
-  #scan(place: string, found: Map<string, string>): void {
-    const { skips, maxFiles = 100_000 } = this.options;
+  #rescan(place: string, changes: FileChange[]): void {
+    const parent = place === this.root ? this.#above : this.#folders.get(path.dirname(place));
+    if (parent !== undefined) this.#scan(place, parent, changes, true);
+  }
+
+  #scan(place: string, parent: Parent, changes: FileChange[], mayExist: boolean): void {
     const isRoot = place === this.root;
-    const inherited = isRoot ? this.options.rules : this.#folders.get(path.dirname(place))?.rules;
-    const stats = ifReadable(() => lstatSync(place));
-    if (inherited === undefined || stats === undefined) return;
-    if (!isRoot && (isIgnored(inherited, place, stats.isDirectory()) || skips(place, stats))) return;
-    if (stats.isDirectory()) {
-      // Start watching before listing the folder, so that a file created between the two steps is not missed.
-      const watcher = ifReadable(() => this.#watch(place));
-      if (watcher === undefined) return;
-      this.#folders.set(place, { watcher, rules: withOwnRules(inherited, place) });
-      for (const name of ifReadable(() => readdirSync(place)) ?? [])
-        this.#scan(path.join(place, name), found);
-      return;
-    }
-    const version = `${stats.ino} ${stats.size} ${stats.mtimeMs}`;
-    this.#files.set(place, version);
-    found.set(place, version);
+    const stat = isRoot ? statSync : lstatSync;
+    const found = mayExist ? ifReadable(() => stat(place, { throwIfNoEntry: false })) : undefined;
+    const ignored =
+      parent.ignored || (!isRoot && isIgnored(parent.rules, place, found?.isDirectory() === true));
+    const stats = found && (isRoot || this.options.selects(place, found, ignored)) ? found : undefined;
+    if (stats === undefined) parent.entries.delete(place);
+    else parent.entries.add(place);
+    const isFolder = stats?.isDirectory() === true;
+    this.#scanFolder(place, { ...parent, ignored }, changes, isFolder);
+    const before = this.#files.get(place);
+    const after = stats === undefined || isFolder ? undefined : versionOf(stats);
+    if (before === after) return;
+    if (after === undefined) this.#files.delete(place);
+    else this.#files.set(place, after);
+    changes.push({ file: place, kind: kindOfChange(before, after), area: parent.area, ignored });
+    const { maxFiles = 100_000 } = this.options;
     if (this.#files.size > maxFiles) {
       throw new PreconditionError(
         `${this.root} has more than ${maxFiles} files to watch\nrun this in your project's folder, and add generated files to .gitignore`,
@@ -136,9 +152,34 @@ export class FileWatcher {
     }
   }
 
+  #scanFolder(place: string, parent: Parent, changes: FileChange[], exists: boolean): void {
+    const known = this.#folders.get(place);
+    if (known === undefined && !exists) return;
+    // Start watching before listing the folder, so that a file created between the two steps is not missed.
+    const watcher = exists ? ifReadable(() => this.#watch(place)) : undefined;
+    // The old watcher may belong to a deleted folder of the same name.
+    known?.watcher.close();
+    const folder: Parent = {
+      rules: exists ? withOwnRules(parent.rules, place) : parent.rules,
+      ignored: parent.ignored,
+      area: known?.area ?? (this.#isFirstScan ? place : parent.area),
+      entries: new Set(),
+    };
+    if (watcher === undefined) this.#folders.delete(place);
+    else this.#folders.set(place, { ...folder, watcher });
+    const names = watcher === undefined ? [] : (ifReadable(() => readdirSync(place)) ?? []);
+    const present = new Set(names.map((name) => path.join(place, name)));
+    for (const entry of known?.entries ?? [])
+      if (!present.has(entry)) this.#scan(entry, folder, changes, false);
+    for (const entry of present) this.#scan(entry, folder, changes, true);
+  }
+
   #watch(folder: string): FSWatcher {
     try {
-      const watcher = watch(folder, (_, name) => this.#mark(path.join(folder, name ?? "")));
+      const watcher = watch(folder, (_, name) => {
+        this.#events++;
+        this.mark(path.join(folder, name ?? ""));
+      });
       return watcher.on("error", this.options.onError);
     } catch (error) {
       if (!["ENOSPC", "EMFILE"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
@@ -155,12 +196,12 @@ export class FileWatcher {
  * Runs `read`, and returns undefined if the file was just removed or belongs to another user. Files written by
  * containers often have another owner.
  */
-function ifReadable<T>(read: () => T): T | undefined {
+export function ifReadable<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException;
-    if (["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ENAMETOOLONG"].includes(code)) return undefined;
+    if (["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ENAMETOOLONG", "ELOOP"].includes(code)) return undefined;
     throw error;
   }
 }

@@ -8,20 +8,27 @@ import { runProgram } from "../../../engine/program";
 export type IgnoreRules = readonly { readonly base: string; readonly patterns: Ignore }[];
 
 /**
- * Patterns that are always ignored: version control, installed packages, our own folder, and editors'
+ * Patterns that are ignored in every project: version control, installed packages, caches, our own folder, and editors'
  * temporary files.
  */
 const builtIn = [
   ...[".git", ".hg", ".svn", "node_modules", ".mesos-matrix", ".idea", ".DS_Store"],
+  ...["__pycache__", ".pytest_cache", ".tox", ".gradle"],
   ...["*~", ".*.sw?", "4913", ".#*", "\\#*#", "*___jb_tmp___", "*___jb_old___"],
 ];
 
+const builtInPatterns = parsed(builtIn.join("\n"));
+
+export function hasBuiltInName(file: string): boolean {
+  return builtInPatterns.ignores(path.basename(file));
+}
+
 /**
  * Returns the ignore rules that a folder inherits: the built-in rules, and git's rules from outside the
- * folder.
+ * folder. `ignored` says whether git ignores the folder itself.
  */
-export async function inheritedRules(folder: string): Promise<IgnoreRules> {
-  const own = [{ base: folder, patterns: parsed(builtIn.join("\n")) }];
+export async function inheritedRules(folder: string): Promise<{ rules: IgnoreRules; ignored: boolean }> {
+  const own = [{ base: folder, patterns: builtInPatterns }];
   const parents = foldersUpToRepository(folder);
   const top = parents.at(-1) ?? folder;
   const rules = [
@@ -31,7 +38,8 @@ export async function inheritedRules(folder: string): Promise<IgnoreRules> {
   ];
   // Use only the built-in rules if git ignores the project's folder, because the project is then not really part
   // of the repository.
-  return isIgnored(rules, folder, true) ? own : [...rules, ...own];
+  const ignored = isIgnored(rules, folder, true);
+  return { rules: ignored ? own : [...rules, ...own], ignored };
 }
 
 /** Adds a folder's own `.gitignore` to the rules that it inherits. */
@@ -51,7 +59,7 @@ export function isIgnored(rules: IgnoreRules, file: string, isFolder: boolean): 
 /**
  * Lists the folder and its parents, up to the root of its git repository. Empty if it is not in a repository.
  */
-function foldersUpToRepository(folder: string): string[] {
+export function foldersUpToRepository(folder: string): string[] {
   const folders = [folder];
   for (let at = folder; !existsSync(path.join(at, ".git")); folders.push(at)) {
     if (at === path.dirname(at)) return [];

@@ -1,8 +1,16 @@
-import { fstatSync, type Stats, unwatchFile, watchFile } from "node:fs";
+import { fstatSync, type Stats } from "node:fs";
 import * as path from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { inspectPath } from "../../../config/load";
+import { PreconditionError } from "../../../engine/precondition";
 import { cacheDir, stateDir } from "../../system/paths";
-import { FileWatcher, type WatcherOptions } from "./file-watcher";
+import type { Change, Owner } from "./change-filter";
+import { batchTime, type FileChange, FileWatcher } from "./file-watcher";
 import { inheritedRules } from "./ignore-rules";
+import { isInside, type NamedPaths, namedPaths } from "./named-paths";
+import { Poller } from "./poller";
+import { indexFile, trackedFiles } from "./tracked-files";
+import { hasMoreFilesThan, isInScope, planScope, type Scope } from "./watch-scope";
 
 /** The locations that watch mode needs, as absolute paths. */
 export interface Project {
@@ -12,33 +20,203 @@ export interface Project {
   readonly out: string;
 }
 
+export interface ProjectListeners {
+  readonly onChanges: (changes: readonly Change[]) => void;
+  /** Called once for each part of the project whose changes will go unnoticed. */
+  readonly onGap: (gap: Gap) => void;
+  /** Called if the project can no longer be watched completely. */
+  readonly onError: (error: unknown) => void;
+}
+
+export type Gap =
+  | { readonly kind: "writable" | "huge"; readonly place: string }
+  | { readonly kind: "git" | "too-large"; readonly place: string; readonly reason: string };
+
+/** In a named folder with more files, such as a mounted data set, the ignore rules apply as usual. */
+export const maxInputFiles = 20_000;
+
 /** Matches the files and folders that runs create in the `--out` folder. The user's own files may be there too. */
 const runOutputName = /^(?:[0-9a-f]{8}$|\.lock)/;
 
-/**
- * Watches a project's folder and its matrix file, except for files that git ignores or that mesos-matrix
- * writes.
- * @throws PreconditionError if the folder is too large to watch
- */
-export async function watchProject(
-  { folder, matrixFile, out }: Project,
-  listeners: Pick<WatcherOptions, "onChanges" | "onError">,
-): Promise<Pick<FileWatcher, "settle" | "close">> {
-  const ours = [matrixFile, stateDir(), cacheDir()];
-  const redirected = [fstatSync(1), fstatSync(2)];
-  const skips = (file: string, { dev, ino }: Stats): boolean =>
-    ours.includes(file) ||
-    (path.dirname(file) === out && runOutputName.test(path.basename(file))) ||
-    redirected.some((output) => output.dev === dev && output.ino === ino);
-  const watcher = new FileWatcher(folder, { rules: await inheritedRules(folder), skips, ...listeners });
-  // Poll the matrix file, which works even if it is ignored, outside the folder, or a symbolic link.
-  const onMatrix = (): void => listeners.onChanges([{ file: matrixFile, kind: "modified" }]);
-  watchFile(matrixFile, { interval: 200 }, onMatrix);
-  return {
-    settle: () => watcher.settle(),
-    close() {
-      unwatchFile(matrixFile, onMatrix);
+/** Watches a project's folder, its matrix file, and the files and folders that the matrix file names. */
+export class ProjectWatcher {
+  readonly #poller = new Poller((file, kind, isFolder) => this.#polledChanged(file, kind, isFolder));
+  /** The watchers of the project's folder and of named folders outside it, by their root. */
+  readonly #trees = new Map<string, FileWatcher>();
+  readonly #gaps = new Set<string>();
+  readonly #huge = new Map<string, boolean>();
+  readonly #ours = [stateDir(), cacheDir()];
+  readonly #redirected = [fstatSync(1), fstatSync(2)];
+  #named: NamedPaths = { inputs: [], early: [], clusterWrites: [], testWrites: [] };
+  #scope: Scope;
+  #tracked: ReadonlySet<string> = new Set();
+  #askingGit = Promise.resolve();
+
+  private constructor(
+    private readonly project: Project,
+    private readonly index: string,
+    private readonly listeners: ProjectListeners,
+  ) {
+    this.#scope = this.#planned();
+  }
+
+  /** @throws PreconditionError if the project's folder is too large to watch */
+  static async open(project: Project, listeners: ProjectListeners): Promise<ProjectWatcher> {
+    const watcher = new ProjectWatcher(project, await indexFile(project.folder), listeners);
+    try {
+      await watcher.#askGit();
+      await watcher.#watchTree(project.folder);
+      await watcher.followMatrix();
+    } catch (error) {
       watcher.close();
-    },
-  };
+      throw error;
+    }
+    return watcher;
+  }
+
+  ownerOf(file: string): Owner {
+    const { files, clusterWrites } = this.#scope;
+    if (files.has(file)) return "user";
+    if (!this.#tracked.has(file)) return "unknown";
+    return clusterWrites.some((mount) => isInside(file, mount)) ? "shared" : "user";
+  }
+
+  /** Whether a file is watched whatever the ignore rules say, because the matrix names it or its folder. */
+  isNamed(file: string): boolean {
+    const { files, folders } = this.#scope;
+    return files.has(file) || folders.some((folder) => isInside(file, folder));
+  }
+
+  /**
+   * Watches what the matrix file names now. Call it before a round reads anything, because changes to the paths that
+   * it adds or removes are not reported. If the file is invalid, the previous paths stay.
+   */
+  async followMatrix(): Promise<void> {
+    const before = this.#scope;
+    const scope = this.#planned();
+    this.#scope = scope;
+    const [old, now] = [new Set(specialPaths(before)), new Set(specialPaths(scope))];
+    const affected = [...old, ...now].filter((place) => old.has(place) !== now.has(place));
+    for (const [root, tree] of this.#trees) {
+      if (root !== this.project.folder && !scope.outside.includes(root)) this.#closeTree(root);
+      else for (const place of affected) tree.rescanSilently(isInside(root, place) ? root : place);
+    }
+    for (const root of scope.outside) {
+      if (this.#trees.has(root) || this.#gaps.has(`too-large ${root}`)) continue;
+      await this.#watchTree(root).catch((error: unknown) => this.#giveUp(root, error));
+    }
+    const { folder } = this.project;
+    for (const place of scope.writable.filter((one) => isInside(one, folder) || isInside(folder, one)))
+      this.#reportGap({ kind: "writable", place });
+  }
+
+  /** Reports the changes that are known by now, without waiting. */
+  flush(): void {
+    this.#poller.check();
+    for (const tree of this.#trees.values()) tree.flush();
+  }
+
+  /** Resolves once all changes made before this call have been reported. */
+  async settle(): Promise<void> {
+    await pause(batchTime);
+    this.#poller.check();
+    await this.#askingGit;
+    this.flush();
+  }
+
+  close(): void {
+    this.#poller.close();
+    for (const root of this.#trees.keys()) this.#closeTree(root);
+  }
+
+  #planned(): Scope {
+    this.#named = namedPaths(this.project.matrixFile, this.project.folder) ?? this.#named;
+    const scope = planScope(this.project, this.#named, inspectPath, (folder) => this.#isHuge(folder));
+    this.#poller.poll([this.index, ...scope.polled]);
+    return scope;
+  }
+
+  #isHuge(folder: string): boolean {
+    const isHuge = this.#huge.get(folder) ?? hasMoreFilesThan(maxInputFiles, folder);
+    this.#huge.set(folder, isHuge);
+    if (isHuge) this.#reportGap({ kind: "huge", place: folder });
+    return isHuge;
+  }
+
+  async #watchTree(root: string): Promise<void> {
+    const isProject = root === this.project.folder;
+    const real = inspectPath(root)?.real ?? root;
+    const { rules, ignored } = await inheritedRules(root);
+    const tree = new FileWatcher(root, {
+      rules,
+      ignored: ignored && !isProject,
+      selects: (file, stats, isIgnored) =>
+        this.#selects(real === root ? file : real + file.slice(root.length), stats, isIgnored),
+      onChanges: (changes) => this.listeners.onChanges(changes.map((change) => this.#described(change))),
+      onError: (error) => (isProject ? this.listeners.onError(error) : this.#giveUp(root, error)),
+    });
+    this.#trees.set(root, tree);
+  }
+
+  #selects(file: string, { dev, ino }: Stats, ignored: boolean): boolean {
+    const { folder, out } = this.project;
+    // These have a watcher of their own.
+    if (file === folder || this.#scope.files.has(file)) return false;
+    if (this.#redirected.some((output) => output.dev === dev && output.ino === ino)) return false;
+    if (this.#ours.includes(file)) return false;
+    if (isInside(file, folder) && this.#tracked.has(file)) return true;
+    if (path.dirname(file) === out && runOutputName.test(path.basename(file))) return false;
+    return isInScope(this.#scope, file, ignored);
+  }
+
+  #described({ ignored, ...change }: FileChange): Change {
+    const mayBeBuilt = ignored && !this.#tracked.has(change.file) && !this.#scope.early.has(change.file);
+    return { ...change, mayBeBuilt };
+  }
+
+  #polledChanged(file: string, kind: FileChange["kind"], isFolder: boolean): void {
+    if (file === this.index) {
+      this.#askingGit = this.#askingGit.then(() => this.#askGit()).catch(this.listeners.onError);
+      return;
+    }
+    // A watcher does not notice if its root is replaced.
+    if (isFolder) this.#trees.get(file)?.mark(file);
+    // Changes inside a folder are reported by a watcher.
+    if (isFolder && kind === "modified") return;
+    this.listeners.onChanges([this.#described({ file, kind, area: file, ignored: true })]);
+  }
+
+  async #askGit(): Promise<void> {
+    const { folder } = this.project;
+    const { paths, problem } = await trackedFiles(folder);
+    if (problem !== undefined) return this.#reportGap({ kind: "git", place: folder, reason: problem });
+    const before = this.#tracked;
+    this.#tracked = paths;
+    const tree = this.#trees.get(folder);
+    for (const file of paths) if (!before.has(file)) tree?.mark(file);
+    for (const file of before) if (!paths.has(file)) tree?.mark(file);
+  }
+
+  /** A mount can be far larger than the project, and that must not end watch mode. */
+  #giveUp(root: string, error: unknown): void {
+    if (!(error instanceof PreconditionError)) return this.listeners.onError(error);
+    this.#closeTree(root);
+    this.#reportGap({ kind: "too-large", place: root, reason: error.message.replace(/\n.*/s, "") });
+  }
+
+  #closeTree(root: string): void {
+    this.#trees.get(root)?.close();
+    this.#trees.delete(root);
+  }
+
+  #reportGap(gap: Gap): void {
+    const key = `${gap.kind} ${gap.place}`;
+    if (!this.#gaps.has(key)) this.listeners.onGap(gap);
+    this.#gaps.add(key);
+  }
+}
+
+/** Lists the paths that a scope treats differently from the rest of the project. */
+function specialPaths({ files, folders, leading, writable }: Scope): string[] {
+  return [...files, ...folders, ...leading, ...writable];
 }

@@ -1,7 +1,6 @@
 import type { CellResult } from "../../report/run-report";
 import { mayRunAgain } from "../results/verdicts";
-import { ChangeFilter } from "./change-filter";
-import type { FileChange } from "./file-watcher";
+import { type Change, ChangeFilter, type Owner } from "./change-filter";
 
 /** One run of the matrix in a watch session. */
 export interface Round {
@@ -14,90 +13,122 @@ export interface Round {
   readonly superseded: AbortSignal;
 }
 
+type Result = Pick<CellResult, "displayName" | "verdict">;
+
 export interface SessionSteps {
   /**
-   * Runs the matrix once and resolves with the results. Before resolving, it waits until the watcher has
-   * reported all file changes that the run caused.
+   * Runs the matrix once and resolves with the results, or with undefined if an error kept it from running. Before
+   * resolving, it waits until the watcher has reported all file changes that the run caused.
    */
-  readonly run: (round: Round) => Promise<readonly Pick<CellResult, "displayName" | "verdict">[]>;
-  /**
-   * Called when there is nothing left to run. Receives the files that were identified as test output since the
-   * previous call.
-   */
-  readonly onIdle: (outputs: readonly string[]) => void;
+  readonly run: (round: Round) => Promise<readonly Result[] | undefined>;
+  /** Called at most once per round, when files change under it. */
+  readonly onOutdated: (files: readonly string[]) => void;
+  /** Called with files that are newer than the last verdicts, but that get no round because rounds keep changing them. */
+  readonly onUntested: (files: readonly string[]) => void;
+  /** Called when there is nothing left to run. */
+  readonly onIdle: () => void;
 }
-
-/** For this many milliseconds after a run, a pipe such as `tee` may still be writing our output to a file. */
-const pipeDelay = 1000;
 
 /** Decides when to rerun a watched matrix, and which cells to include. Only one round runs at a time. */
 export class WatchSession {
+  /** Set while `test.build` may be running. The cells start afterwards, so they see what it writes. */
+  isBuilding = false;
   readonly #filter: ChangeFilter;
   readonly #failed = new Set<string>();
   readonly #changed = new Set<string>();
-  readonly #outputs = new Set<string>();
   #next: Round["cells"] | undefined = "all";
-  #current: AbortController | undefined;
+  #current: { readonly stop: AbortController; isOutdated: boolean } | undefined;
+  /** Whether the last round could not run, so that even the cells that passed have not seen the latest files. */
+  #isBehind = false;
   #idleSince = 0;
   #wake = (): void => undefined;
 
-  constructor(matrixFile: string) {
-    this.#filter = new ChangeFilter([matrixFile]);
+  /** @param now a clock in milliseconds */
+  constructor(
+    matrixFile: string,
+    ownerOf: (file: string) => Owner,
+    private readonly steps: SessionSteps,
+    private readonly now: () => number = () => performance.now(),
+  ) {
+    this.#filter = new ChangeFilter([matrixFile], ownerOf);
   }
 
   /** Requests another run. A request for all cells also cancels the run in progress. */
   request(cells: Round["cells"]): void {
-    if (cells === "all") this.#current?.abort();
-    this.#queue(cells);
-  }
-
-  filesChanged(changes: readonly FileChange[]): void {
-    const idle = performance.now() - this.#idleSince < pipeDelay ? "just-after" : "idle";
-    for (const change of changes) {
-      const meaning = this.#filter.judge(change, this.#current === undefined ? idle : "during");
-      if (meaning === "output" && change.kind !== "deleted") this.#outputs.add(change.file);
-      if (meaning === "output" || meaning === "nothing") continue;
-      this.#changed.add(change.file);
-      if (meaning === "edit") this.request("all");
-      else this.#queue("all");
-    }
-  }
-
-  /** Runs rounds until the signal aborts. The first round starts immediately. */
-  async loop({ run, onIdle }: SessionSteps, signal: AbortSignal): Promise<void> {
-    signal.addEventListener("abort", () => this.#wake(), { once: true });
-    while (!signal.aborted) {
-      const cells = this.#next;
-      if (cells === undefined) {
-        const woken = new Promise<void>((resolve) => (this.#wake = resolve));
-        this.#idleSince = performance.now();
-        onIdle(drained(this.#outputs));
-        await woken;
-        continue;
-      }
-      this.#next = undefined;
-      this.#current = new AbortController();
-      this.#filter.nextRun();
-      const round = { cells, changed: drained(this.#changed), failed: new Set(this.#failed) };
-      const results = await run({ ...round, superseded: this.#current.signal });
-      this.#current = undefined;
-      for (const result of results.filter(
-        ({ verdict }) => verdict !== "skipped" && verdict !== "interrupted",
-      )) {
-        if (mayRunAgain(result)) this.#failed.add(result.displayName);
-        else this.#failed.delete(result.displayName);
-      }
-    }
-  }
-
-  #queue(cells: Round["cells"]): void {
+    if (cells === "all") this.#current?.stop.abort();
     if (this.#next !== "all") this.#next = cells;
     this.#wake();
   }
-}
 
-function drained(files: Set<string>): string[] {
-  const all = [...files];
-  files.clear();
-  return all;
+  filesChanged(changes: readonly Change[]): void {
+    const round = this.#current;
+    if (round === undefined) return this.#changedBetweenRounds(changes);
+    const outdating: string[] = [];
+    for (const change of changes.filter(({ mayBeBuilt }) => !(mayBeBuilt && this.isBuilding))) {
+      const meaning = this.#filter.duringRound(change);
+      if (meaning === "cancel") this.request("all");
+      if (meaning !== "nothing") outdating.push(change.file);
+    }
+    if (outdating.length === 0 || round.isOutdated) return;
+    round.isOutdated = true;
+    this.steps.onOutdated(outdating);
+  }
+
+  /** Runs rounds until the signal aborts. The first round starts immediately. */
+  async loop(signal: AbortSignal): Promise<void> {
+    signal.addEventListener("abort", () => this.#wake(), { once: true });
+    while (!signal.aborted) {
+      if (this.#next === undefined) await this.#rest();
+      else await this.#runRound(this.#isBehind ? "all" : this.#next);
+    }
+  }
+
+  async #rest(): Promise<void> {
+    const woken = new Promise<void>((resolve) => (this.#wake = resolve));
+    this.#idleSince = this.now();
+    this.steps.onIdle();
+    await woken;
+    this.#filter.endRest();
+  }
+
+  async #runRound(cells: Round["cells"]): Promise<void> {
+    const stop = new AbortController();
+    const round = {
+      cells,
+      changed: [...this.#changed],
+      failed: new Set(this.#failed),
+      superseded: stop.signal,
+    };
+    this.#next = undefined;
+    this.#changed.clear();
+    this.#current = { stop, isOutdated: false };
+    const results = await this.steps.run(round);
+    this.#current = undefined;
+    this.isBuilding = false;
+    this.#isBehind = results === undefined;
+    const judged = (results ?? []).filter(
+      ({ verdict }) => verdict !== "skipped" && verdict !== "interrupted",
+    );
+    for (const result of judged) {
+      if (mayRunAgain(result)) this.#failed.add(result.displayName);
+      else this.#failed.delete(result.displayName);
+    }
+    const end = judged.length > 0 ? "complete" : "failed";
+    const { retest, untested } = this.#filter.endRound(stop.signal.aborted ? "cancelled" : end);
+    this.#retest(retest);
+    if (untested.length > 0 && retest.length === 0 && !stop.signal.aborted) this.steps.onUntested(untested);
+  }
+
+  #changedBetweenRounds(changes: readonly Change[]): void {
+    const rested = this.now() - this.#idleSince;
+    const files = { retest: [] as string[], untested: [] as string[], nothing: [] as string[] };
+    for (const change of changes) files[this.#filter.betweenRounds(change, rested)].push(change.file);
+    this.#retest(files.retest);
+    if (files.untested.length > 0 && files.retest.length === 0) this.steps.onUntested(files.untested);
+  }
+
+  #retest(files: readonly string[]): void {
+    for (const file of files) this.#changed.add(file);
+    if (files.length > 0) this.request("all");
+  }
 }

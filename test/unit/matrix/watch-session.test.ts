@@ -1,48 +1,107 @@
 import assert from "node:assert/strict";
-import { setImmediate as settled } from "node:timers/promises";
-import type { FileChange } from "../../../automation/matrix/watch/file-watcher";
+import { rmSync } from "node:fs";
+import { untestedNote } from "../../../automation/cli/matrix/watch-messages";
+import { ProjectWatcher } from "../../../automation/matrix/watch/project-files";
 import { type Round, WatchSession } from "../../../automation/matrix/watch/session";
 import type { Verdict } from "../../../automation/report/run-report";
-import { Scratch } from "../../e2e/harness";
+import { until } from "../../integration/until";
+import { WatchedFolder } from "./watched-folder";
 
-/**
- * A test harness for watch mode. On each run it calls the `test` callback, which may change files and
- * return the verdict of each cell.
- */
-class Watched {
-  readonly session = new WatchSession("matrix.yaml");
+type Verdicts = Readonly<Record<string, Verdict>>;
+
+/** Plays round number `n`. It may change files and return the verdicts, or "error" if the round cannot run. */
+type Play = (n: number) => Verdicts | "error" | void | Promise<void>;
+
+/** Watch mode on real files, with a callback in place of the clusters and their tests. */
+class Watched extends WatchedFolder {
   readonly rounds: Round[] = [];
-  readonly outputs: string[] = [];
+  /** The files that were reported as newer than the verdicts, since the last round began. */
+  untested: string[] = [];
+  readonly outdated: string[][] = [];
+  /** The session's clock, in milliseconds. */
+  now = 0;
+  session!: WatchSession;
+  watcher!: ProjectWatcher;
+  #isIdle = false;
+  #ended: Promise<void> | undefined;
   readonly #stop = new AbortController();
 
-  constructor(test: (watched: Watched, n: number) => Readonly<Record<string, Verdict>> | undefined) {
-    const run = (round: Round) => {
-      // Stop after 30 rounds, so that an endless loop fails the test instead of hanging it.
-      if (this.rounds.push(round) === 30) this.#stop.abort();
-      const verdicts = Object.entries(test(this, this.rounds.length) ?? {});
-      return Promise.resolve(verdicts.map(([displayName, verdict]) => ({ displayName, verdict })));
+  constructor() {
+    super();
+    this.matrix("matrix.yaml");
+  }
+
+  /** Starts watching, and returns the number of rounds before the first rest. */
+  async start(play: Play = () => undefined): Promise<number> {
+    const matrixFile = this.at("matrix.yaml");
+    this.watcher = await ProjectWatcher.open(
+      { folder: this.path, matrixFile, out: this.at("out") },
+      {
+        onChanges: (changes) => this.session.filesChanged(changes),
+        onGap: () => undefined,
+        onError: (error) => assert.ifError(error),
+      },
+    );
+    const names = (files: readonly string[]): string[] => files.map((file) => this.nameOf(file));
+    const run = async (round: Round) => {
+      this.#isIdle = false;
+      this.untested = [];
+      const n = this.rounds.push({ ...round, changed: names(round.changed) });
+      // Stop after 20 rounds, so that an endless loop fails the test instead of hanging it.
+      if (n === 20) this.#stop.abort();
+      const verdicts = (await play(n)) ?? { cell: "passed" };
+      await this.watcher.settle();
+      if (verdicts === "error") return undefined;
+      return Object.entries(verdicts).map(([displayName, verdict]) => ({ displayName, verdict }));
     };
-    void this.session.loop({ run, onIdle: (outputs) => this.outputs.push(...outputs) }, this.#stop.signal);
+    this.session = new WatchSession(
+      matrixFile,
+      (file) => this.watcher.ownerOf(file),
+      {
+        run,
+        onOutdated: (files) => this.outdated.push(names(files)),
+        onUntested: (files) => this.untested.push(...names(files)),
+        onIdle: () => (this.#isIdle = true),
+      },
+      () => this.now,
+    );
+    this.#ended = this.session.loop(this.#stop.signal);
+    return this.rest();
   }
 
-  change(file: string, kind: FileChange["kind"] = "modified"): undefined {
-    this.session.filesChanged([{ file, kind }]);
-  }
-
-  /** Waits until the session is idle, and returns how many rounds have run. */
-  async count(): Promise<number> {
-    await settled();
+  /** Waits until the session rests, and returns how many rounds have run. */
+  async rest(): Promise<number> {
+    await this.watcher.settle();
+    await new Promise(setImmediate);
+    await until("the session rests", () => this.#isIdle || this.#stop.signal.aborted || undefined, 60, 5);
     return this.rounds.length;
+  }
+
+  get cancelled(): boolean[] {
+    return this.rounds.map(({ superseded }) => superseded.aborted);
+  }
+
+  /** The advice for the untested files. */
+  get advice(): string {
+    const files = this.untested.map((name) => this.at(name));
+    return untestedNote(files, this.watcher);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop.abort();
+    await this.#ended;
+    this.watcher.close();
+    this[Symbol.dispose]();
   }
 }
 
 describe("WatchSession", () => {
   it("runs the tests immediately, and again after each batch of saved files", async () => {
-    const watched = new Watched(() => undefined);
-    assert.equal(await watched.count(), 1);
-    for (const file of ["a", "b"]) watched.change(file);
-    assert.equal(await watched.count(), 2);
-    assert.deepEqual(watched.rounds[1]?.changed, ["a", "b"]);
+    await using project = new Watched();
+    assert.equal(await project.start(), 1);
+    for (const file of ["a", "b"]) project.save(file);
+    assert.equal(await project.rest(), 2);
+    assert.deepEqual(project.rounds[1]?.changed, ["a", "b"]);
   });
 
   it("remembers a failed cell until it passes", async () => {
@@ -50,70 +109,223 @@ describe("WatchSession", () => {
       { a: "failed", b: "not-ready", c: "passed", d: "refused" },
       { a: "interrupted", b: "passed", c: "skipped" },
     ] as const;
-    const watched = new Watched((_, n) => verdicts[n - 1]);
+    await using project = new Watched();
+    await project.start((n) => verdicts[n - 1]);
     for (const cells of ["failed", "all"] as const) {
-      await watched.count();
-      watched.session.request(cells);
+      project.session.request(cells);
+      await project.rest();
     }
-    await watched.count();
     assert.deepEqual(
-      watched.rounds.map(({ cells, failed }) => [cells, ...failed]),
+      project.rounds.map(({ cells, failed }) => [cells, ...failed]),
       [["all"], ["failed", "a", "b"], ["all", "a"]],
     );
   });
 
-  it("does not run again for files that the test creates and deletes", async () => {
-    const watched = new Watched((self, n) => {
-      self.change(`log-${n}`, "created");
-      self.change(`log-${n - 1}`, "deleted");
-      self.change(`log-${n}`);
-      return undefined;
+  it("runs all cells instead of the failed ones if the last save could not be tested", async () => {
+    await using project = new Watched();
+    await project.start((n) => (n === 2 ? "error" : undefined));
+    project.save("source");
+    await project.rest();
+    project.session.request("failed");
+    await project.rest();
+    assert.equal(project.rounds[2]?.cells, "all");
+  });
+
+  describe("when the user works during a round", () => {
+    it("tests the last save of a tracked file that is saved in four rounds in a row", async () => {
+      await using project = new Watched();
+      project.commit("source");
+      assert.equal(await project.start((n) => (n <= 4 ? project.save("source") : undefined)), 5);
+      assert.deepEqual([project.untested, project.outdated.length], [[], 4]);
     });
-    assert.equal(await watched.count(), 1);
-    assert.deepEqual(watched.outputs, ["log-1"]);
+
+    it("tests the last save in a project without git", async () => {
+      await using project = new Watched();
+      project.save("source");
+      assert.equal(await project.start((n) => (n <= 2 ? project.save("source") : undefined)), 3);
+      assert.deepEqual(project.untested, []);
+    });
+
+    it("tests a new file, even if the test keeps creating files elsewhere", async () => {
+      await using project = new Watched();
+      project.save("src/old");
+      await project.start((n) => {
+        project.save(`run-${n}/log`);
+        if (n === 3) project.save("src/package/new");
+      });
+      assert.deepEqual([project.rounds.length, project.rounds[3]?.changed], [4, ["src/package/new"]]);
+    });
+
+    it("treats a file as the user's once it is added to git", async () => {
+      await using project = new Watched();
+      const rounds = await project.start((n) => {
+        if (n <= 4) project.save("source");
+        if (n === 3) project.commit("source");
+      });
+      assert.deepEqual([rounds, project.untested], [5, []]);
+    });
+
+    it("cancels the round when another branch is checked out", async () => {
+      await using project = new Watched();
+      project.commit("source");
+      project.git("branch", "old");
+      project.save("source");
+      project.commit("source", "added");
+      await project.start((n) => void (n === 2 && project.git("checkout", "--quiet", "old")));
+      project.session.request("all");
+      await project.rest();
+      assert.deepEqual(project.cancelled, [false, true, false]);
+      assert.deepEqual(project.rounds[2]?.changed, ["added", "source"]);
+    });
+
+    it("cancels the current run each time the user saves a file", async () => {
+      await using project = new Watched();
+      // In the fifth run, simulate a formatter that rewrites the file without changing its content.
+      await project.start((n) => (n === 1 ? undefined : project.write("source", `${Math.min(n, 4)}`)));
+      project.save("source");
+      await project.rest();
+      assert.deepEqual(project.cancelled, [false, true, true, true, false]);
+    });
+
+    it("runs again if a change is undone within the round, because the test may have seen it", async () => {
+      await using project = new Watched();
+      await project.start(async (n) => {
+        if (n !== 2) return;
+        project.write("source", "stashed");
+        await project.watcher.settle();
+        project.write("source", "mine");
+      });
+      project.write("source", "mine");
+      assert.equal(await project.rest(), 3);
+    });
   });
 
-  it("ignores a file that the test itself keeps rewriting, after one extra run", async () => {
-    const watched = new Watched((self) => self.change("results"));
-    assert.equal(await watched.count(), 2);
-    assert.equal(watched.rounds[0]?.superseded.aborted, false);
-    // Simulate a write just after the run ends, as happens when the output is piped to `tee results`.
-    watched.change("results");
-    watched.change("source");
-    assert.equal(await watched.count(), 3);
-    assert.deepEqual([watched.outputs, watched.rounds[2]?.changed], [["results"], ["source"]]);
+  describe("when the test writes to the project", () => {
+    it("does not run again for a temporary file", async () => {
+      await using project = new Watched();
+      const rounds = await project.start(async () => {
+        project.save("temporary");
+        await project.watcher.settle();
+        rmSync(project.at("temporary"));
+      });
+      assert.deepEqual([rounds, project.untested], [1, []]);
+    });
+
+    it("comes to rest if every round creates another file, and names it after every round", async () => {
+      await using project = new Watched();
+      assert.equal(await project.start((n) => project.save(`log-${n}`)), 3);
+      assert.match(project.advice, /out of date: .*log-3 changed[^]*add it to \.gitignore/);
+      project.save("source");
+      assert.deepEqual([await project.rest(), project.untested], [4, ["log-4"]]);
+    });
+
+    it("comes to rest if a tracked file is rewritten, without cancelling or advising .gitignore", async () => {
+      await using project = new Watched();
+      project.commit("version");
+      assert.equal(await project.start(() => project.save("version")), 5);
+      assert.deepEqual([project.untested, project.cancelled.includes(true)], [["version"], false]);
+      assert.doesNotMatch(project.advice, /gitignore/);
+      project.save("source");
+      assert.deepEqual([await project.rest(), project.untested], [6, ["version"]]);
+    });
+
+    it("comes to rest if a failing build rewrites a tracked file", async () => {
+      await using project = new Watched();
+      project.commit("version");
+      const rounds = await project.start(() => {
+        project.save("version");
+        return "error";
+      });
+      assert.equal(rounds, 5);
+    });
+
+    it("rests without a warning if a generator always ends with the same content", async () => {
+      await using project = new Watched();
+      project.commit("generated");
+      const rounds = await project.start(async () => {
+        project.write("generated", "");
+        await project.watcher.settle();
+        project.write("generated", "code");
+      });
+      assert.deepEqual([rounds, project.untested], [3, []]);
+    });
+
+    it("comes to rest if the test starts to change a file that the user has edited", async () => {
+      await using project = new Watched();
+      await project.start((n) => (n === 1 ? undefined : project.save("source")));
+      project.save("source");
+      assert.deepEqual([await project.rest(), project.untested], [11, ["source"]]);
+    });
+
+    it("comes to rest if the rounds take turns in changing two files", async () => {
+      await using project = new Watched();
+      for (const name of ["0", "1"]) project.save(name);
+      assert.deepEqual([await project.start((n) => project.save(`${n % 2}`)), project.untested], [10, ["0"]]);
+    });
+
+    it("ignores output that a pipe writes just after the round, but not a later save", async () => {
+      await using project = new Watched();
+      assert.equal(await project.start((n) => (n <= 3 ? project.save("results") : undefined)), 3);
+      project.save("results");
+      assert.equal(await project.rest(), 3);
+      project.now += 1000;
+      project.save("results");
+      assert.deepEqual([await project.rest(), project.untested], [4, []]);
+    });
+
+    it("watches a file again once a round no longer modifies it", async () => {
+      await using project = new Watched();
+      await project.start((n) => ([1, 2, 3, 5].includes(n) ? project.save("source") : undefined));
+      for (const rounds of [4, 6]) {
+        project.session.request("all");
+        assert.equal(await project.rest(), rounds);
+      }
+    });
+
+    it("does not run again for a mounted file that the build writes, but for a source saved meanwhile", async () => {
+      await using project = new Watched();
+      project.write(".gitignore", "target\n");
+      project.commit("src/a");
+      const mounts = ["target/a.jar", "target/libs", "src"].map((source, i) => ({
+        source,
+        target: `/m${i}`,
+      }));
+      project.matrix("matrix.yaml", { cluster: { masters: { mounts } } });
+      const rounds = await project.start((n) => {
+        project.session.isBuilding = true;
+        for (const name of ["target/a.jar", "target/libs/b.jar"]) project.write(name, `${n}`);
+        if (n === 1) project.save("src/a");
+      });
+      assert.deepEqual([rounds, project.rounds[1]?.changed, project.untested], [2, ["src/a"], []]);
+      project.save("target/libs/b.jar");
+      assert.equal(await project.rest(), 3);
+    });
   });
 
-  it("watches an ignored file again once a test run no longer modifies it", async () => {
-    const watched = new Watched((self, n) => ([1, 2, 4].includes(n) ? self.change("source") : undefined));
-    for (const rounds of [2, 3]) {
-      assert.equal(await watched.count(), rounds);
-      watched.session.request("all");
+  describe("with a tracked file in a writable mount", () => {
+    /** Changes the file after each of six rounds, and returns the number of rounds. */
+    async function changeAfterRounds(project: Watched, delay: number): Promise<number> {
+      project.commit("logs/latest");
+      const mounts = [{ source: "logs", target: "/logs", readOnly: false }];
+      project.matrix("matrix.yaml", { cluster: { masters: { mounts } } });
+      await project.start();
+      for (let i = 0; i < 6; i++) {
+        project.now += delay;
+        project.save("logs/latest");
+        await project.rest();
+      }
+      return project.rounds.length;
     }
-    assert.equal(await watched.count(), 5);
-  });
 
-  it("cancels the current run each time the user saves a file", async () => {
-    using scratch = new Scratch();
-    const save = (self: Watched, n: number): undefined => self.change(scratch.file("source", `${n}`));
-    // In the fifth run, simulate a formatter that rewrites the file without changing its content.
-    const watched = new Watched((self, n) => (n === 1 ? undefined : save(self, Math.min(n, 4))));
-    await watched.count();
-    save(watched, 0);
-    await watched.count();
-    assert.deepEqual(
-      watched.rounds.map(({ superseded }) => superseded.aborted),
-      [false, true, true, true, false],
-    );
-  });
+    it("comes to rest if the reset of the cluster keeps changing it", async () => {
+      await using project = new Watched();
+      assert.deepEqual([await changeAfterRounds(project, 5000), project.untested], [5, ["logs/latest"]]);
+      assert.match(project.advice, /if the cluster writes it/);
+    });
 
-  it("does not loop forever if the test keeps changing a file that the user has edited", async () => {
-    using scratch = new Scratch();
-    const watched = new Watched((self, n) =>
-      n === 1 ? undefined : self.change(scratch.file("source", `${n}`)),
-    );
-    await watched.count();
-    watched.change(scratch.file("source", "by hand"));
-    assert.equal(await watched.count(), 11);
+    it("tests every save that comes long after the reset", async () => {
+      await using project = new Watched();
+      assert.deepEqual([await changeAfterRounds(project, 60_000), project.untested], [7, []]);
+    });
   });
 });

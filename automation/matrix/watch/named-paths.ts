@@ -1,0 +1,90 @@
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+import { locatedMounts, locatedValues, locatorFor, withLocatedFiles } from "../../../config/files-beside";
+import { inspectPath, readConfigText } from "../../../config/load";
+import { parseMatrix } from "../../../config/matrix";
+import { ConfigError } from "../../../config/problems/problem";
+import type { ClusterSpec, MatrixSpec, MountSpec } from "../../../config/spec";
+
+/** The files and folders that a matrix file names, as absolute paths. They need not exist. */
+export interface NamedPaths {
+  /** What a round reads: apps, flag files, secrets, read-only mounts, the sources of images, and scripts. */
+  readonly inputs: readonly string[];
+  /** The inputs that are read before `test.build` ends, and so cannot be its output. */
+  readonly early: readonly string[];
+  /** The sources of the cluster's writable mounts. The cluster also writes to them between rounds. */
+  readonly clusterWrites: readonly string[];
+  /** The sources of the test's writable mounts. */
+  readonly testWrites: readonly string[];
+}
+
+/**
+ * Lists the paths in a matrix file without opening them, so that a missing or broken file is watched too. Returns
+ * undefined if the matrix file itself is invalid.
+ * @param folder the working directory
+ */
+export function namedPaths(matrixFile: string, folder: string): NamedPaths | undefined {
+  const matrix = parsed(matrixFile);
+  if (matrix === undefined) return undefined;
+  const absolute = (name: string): string => path.resolve(folder, name);
+  const beside = locatorFor(path.dirname(matrixFile), existsSync);
+  const named = new Set<string>();
+  const locate = (name: string): string => {
+    const file = absolute(beside(name));
+    if (name !== "") named.add(file);
+    // A missing file may be created in either of the two places in which it is looked up.
+    if (!existsSync(file)) named.add(path.resolve(path.dirname(matrixFile), name));
+    return file;
+  };
+  const clusters = matrix.cells.map(({ cluster }) => withLocatedFiles(cluster, locate));
+  const { env, mounts = [], command, build = [] } = matrix.test;
+  locatedValues(env, locate);
+  const testWrites = writable(locatedMounts(mounts, locate));
+  const clusterWrites = writable(clusters.flatMap(localMounts));
+  // A missing mount stays, because creating it fixes an error.
+  for (const source of [...testWrites, ...clusterWrites]) if (existsSync(source)) named.delete(source);
+  const early = [...clusters.flatMap(inlinedFiles), ...scripts(build, folder)];
+  const inputs = [...new Set([...named, ...early, ...scripts(command, folder)])];
+  return { inputs, early, clusterWrites, testWrites };
+}
+
+/** Whether a path is the folder itself or lies below it. */
+export function isInside(file: string, folder: string): boolean {
+  return file === folder || file.startsWith(folder.endsWith(path.sep) ? folder : folder + path.sep);
+}
+
+function parsed(matrixFile: string): MatrixSpec | undefined {
+  try {
+    return parseMatrix(readConfigText(matrixFile), matrixFile);
+  } catch (error) {
+    if (error instanceof ConfigError) return undefined;
+    throw error;
+  }
+}
+
+function localMounts({ target, masters, agents }: ClusterSpec): MountSpec[] {
+  return target.kind === "local" ? [masters, ...agents].flatMap(({ mounts = [] }) => mounts) : [];
+}
+
+function writable(mounts: readonly MountSpec[]): string[] {
+  return [...new Set(mounts.filter(({ readOnly }) => !readOnly).map(({ source }) => source))];
+}
+
+function inlinedFiles({ apps, agents }: ClusterSpec): string[] {
+  return [
+    ...apps.flatMap((app) => ("file" in app ? [app.file] : [])),
+    ...agents.flatMap(({ resources = "" }) => /^file:\/\/(.+)$/.exec(resources)?.[1] ?? []),
+  ];
+}
+
+/**
+ * Finds the files among a command's program and arguments. Arguments inside the project are left to the ignore rules,
+ * because they may be where the command writes its results.
+ */
+function scripts(argv: readonly string[], folder: string): string[] {
+  return argv.flatMap((argument, i) => {
+    const file = path.resolve(folder, argument);
+    const isCandidate = argument.includes("/") && (i === 0 || !isInside(file, folder));
+    return isCandidate && inspectPath(file)?.kind === "file" ? [file] : [];
+  });
+}
