@@ -1,6 +1,7 @@
 // @ts-check
 // Launches a program from dist/, after compiling any changes and setting up the environment.
 "use strict";
+const fs = require("node:fs");
 const path = require("node:path");
 const { enableCompileCache } = require("node:module");
 const { ensureBuilt, CompileError } = require("./build");
@@ -17,7 +18,30 @@ const infoFlags = ["-h", "--help", "-V", "--version"];
  */
 function needsPulumi(args) {
   const own = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
-  return !withoutPulumi.includes(own[0] ?? "help") && !own.some((word) => infoFlags.includes(word));
+  if (own.some((word) => infoFlags.includes(word))) return false;
+  if (own.find((word) => !word.startsWith("-")) === "preview") return previewsDeployed(own);
+  return !withoutPulumi.includes(own[0] ?? "help");
+}
+
+/**
+ * Whether `preview` compares with the deployed cluster, which is the default for anything but a matrix.
+ * @param {string[]} args
+ */
+function previewsDeployed(args) {
+  const split = args.flatMap((word) => (word.startsWith("--against=") ? word.split(/=(.*)/s, 2) : [word]));
+  const at = split.lastIndexOf("--against");
+  return at < 0 ? !args.some(isMatrixFile) : split[at + 1] === "deployed";
+}
+
+/** @param {string} file */
+function isMatrixFile(file) {
+  try {
+    return (
+      fs.statSync(file).isFile() && /\bkind["']?\s*:\s*["']?Matrix\b/.test(fs.readFileSync(file, "utf8"))
+    );
+  } catch {
+    return false;
+  }
 }
 
 /** @param {string} entry path below dist/ */

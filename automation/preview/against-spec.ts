@@ -1,20 +1,28 @@
+import { withLocatedFiles } from "../../config/files-beside";
 import { reviewCluster } from "../../config/compatibility/review";
 import type { ClusterSpec } from "../../config/spec";
 import { changesBetween, emptyPlan } from "../../plan/changes/changes";
+import type { Change } from "../../plan/changes/types";
+import type { PlanInputs } from "../../plan/inputs";
+import type { ClusterPlan, UploadPlan } from "../../plan/types";
 import { planCluster } from "../../plan/cluster";
 import { withLivingContainers } from "../../plan/living-containers";
 import { unresolvedInputs } from "../../plan/sample-inputs";
 import { overlaps } from "../../plan/subnet-choice";
 import type { ClusterComparison } from "./against-deployed";
+import type { FileChange } from "./file-changes";
+import { usesOfCluster } from "./named-files";
 
 /**
  * Compares two configs without querying Docker, a registry or Pulumi. The result includes a note that says what
  * could not be checked.
  * @param before the earlier config, or undefined if there was none
+ * @param files the files whose contents differ between the two
  */
 export function againstSpec(
   before: ClusterSpec | undefined,
   after: ClusterSpec,
+  files: readonly FileChange[] = [],
 ): Omit<ClusterComparison, "against" | "doubts"> {
   const [was, is] = [subnetOf(before), subnetOf(after)];
   const moves = was !== undefined && is !== undefined && !overlaps(was, is);
@@ -25,7 +33,18 @@ export function againstSpec(
   const old =
     before === undefined
       ? emptyPlan(plan)
-      : planCluster({ ...before, name: after.name }, { ...unresolvedInputs(before), ...network });
+      : withEarlierUploads(
+          planCluster(
+            { ...before, name: after.name },
+            {
+              ...unresolvedInputs(before),
+              ownership: inputs.ownership,
+              images: earlierImages(before, after, files),
+              ...network,
+            },
+          ),
+          files,
+        );
   const subnetRemarks =
     before === undefined || is === undefined || is === was
       ? []
@@ -40,16 +59,80 @@ export function againstSpec(
         ];
   const { changes, steps } = changesBetween(old, withLivingContainers(plan, old));
   return {
-    changes,
+    changes: [...renaming(before?.name ?? after.name, after.name), ...withFileChanges(changes, files)],
     steps,
     review: reviewCluster(after),
     pulumi: undefined,
     remarks: [
       ...renamed,
       ...subnetRemarks,
-      "this compares two configs only: moved tags, the contents of files and secrets, and the deployed cluster are not checked",
+      "this compares two configs only: moved tags, secrets in variables and the deployed cluster are not checked",
     ],
   };
+}
+
+function renaming(was: string, is: string): Change[] {
+  if (was === is) return [];
+  const reasons = [{ what: `${was} -> ${is}`, key: "name" }];
+  const consequences = [
+    { about: "endpoints", text: "a second cluster is created, with its own addresses" } as const,
+  ];
+  return [{ subject: "name", reasons, touched: [], consequences, dangers: [] }];
+}
+
+/**
+ * Names the earlier images so that they equal the later ones exactly if their contents do. An image that is built from
+ * files does not depend on where those files are.
+ */
+function earlierImages(
+  before: ClusterSpec,
+  after: ClusterSpec,
+  files: readonly FileChange[],
+): PlanInputs["images"] {
+  const images = { ...unresolvedInputs(before).images };
+  const later = new Map(usesOfCluster(after).map(({ id, source }) => [id, source]));
+  for (const { id, owner, kind, source } of usesOfCluster(before)) {
+    const now = later.get(id);
+    if (kind !== "image" || /\.twin\.|\.recipe$/.test(id)) continue;
+    if (now === undefined || !("path" in now) || !("path" in source)) continue;
+    const hasChanged = files.some((file) => file.kind === "image" && file.owner === owner);
+    const name = hasChanged ? `${source.path} (earlier contents)` : now.path;
+    const image = unresolvedInputs(withLocatedFiles(before, () => name)).images[owner];
+    if (image !== undefined) images[owner] = image;
+  }
+  return images;
+}
+
+/** Renames the uploads whose contents changed, because a plan has only their names. */
+function withEarlierUploads(plan: ClusterPlan, files: readonly FileChange[]): ClusterPlan {
+  const changed = new Set(files.map(({ id }) => id));
+  const earlier = (upload: UploadPlan): UploadPlan => {
+    const name = "file" in upload ? upload.file : "secret" in upload ? upload.secret : undefined;
+    return name !== undefined && changed.has(name) ? { path: upload.path, file: `earlier ${name}` } : upload;
+  };
+  const containers = plan.containers.map((one) => ({ ...one, uploads: one.uploads.map(earlier) }));
+  return { ...plan, containers };
+}
+
+/** Names the changed files among the reasons. A change inside a mount touches no container, so it may be a new entry. */
+function withFileChanges(changes: readonly Change[], files: readonly FileChange[]): Change[] {
+  const owners = new Set(files.map(({ owner }) => owner));
+  for (const { subject } of changes) owners.delete(subject);
+  const untouched = [...owners].map((subject): Change => ({
+    subject,
+    reasons: [],
+    touched: [],
+    consequences: [],
+    dangers: [],
+  }));
+  return [...changes, ...untouched].map((change) => {
+    const own = files.filter(({ owner }) => owner === change.subject);
+    const distinct = new Map(own.map(({ what, key }) => [`${key} ${what}`, { what, key }]));
+    const reasons = [...change.reasons, ...distinct.values()];
+    if (change.touched.length > 0 || own.every(({ kind }) => kind !== "mount")) return { ...change, reasons };
+    const text = "the containers stay, and their mounts show the new files";
+    return { ...change, reasons, consequences: [...change.consequences, { about: "data", text }] };
+  });
 }
 
 function subnetOf(spec: ClusterSpec | undefined): string | undefined {

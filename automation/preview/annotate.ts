@@ -3,7 +3,8 @@ import { readSource, type Source } from "../../config/yaml/source";
 import { valueAt } from "../../config/problems/document-part";
 import { type ConfigError, problemText } from "../../config/problems/problem";
 import { stackKey, stackOf } from "../../config/load";
-import type { Annotation } from "./report";
+import { baselineNotes, headline } from "./formats/summary";
+import { type Annotation, isEmpty, type PreviewReport } from "./report";
 
 /** A message that refers to a key in the cluster's config, such as `masters.count`. */
 export interface Remark {
@@ -13,20 +14,42 @@ export interface Remark {
 }
 
 /**
- * Converts messages about config keys to annotations on the corresponding lines of the file. A message is
- * dropped if neither its key nor any parent key appears in the file.
+ * Converts messages about config keys to annotations on the corresponding lines of the file. If neither its key
+ * nor any parent key appears in the file, a warning goes on the first line, and a notice is dropped.
  */
 export function annotate(text: string, file: string, remarks: readonly Remark[]): Annotation[] {
   const source = readSource(text, file);
   const prefix: Path = stackOf(file) === undefined ? ["cluster"] : ["config", stackKey];
   return remarks.flatMap(({ key, level, message }): Annotation[] => {
     const path = written(source, prefix, pathOf(key));
-    if (path === undefined) return [];
+    if (path === undefined)
+      return level === "notice" ? [] : [{ file, line: 1, level, message: `${key}: ${message}` }];
     const [problem] = source.problems([{ path, at: "key", message: "", cure: "" }]);
     return problem === undefined
       ? []
       : [{ file, line: problem.place.line, level, message: `${key}: ${message}` }];
   });
+}
+
+/**
+ * Adds the findings that belong to no key, on the file's first line. Without them, a report with changes could have no
+ * annotations, which reads as "no change".
+ */
+export function withFileAnnotations(report: PreviewReport): PreviewReport {
+  const { subject: file, doubts, matrix, annotations } = report;
+  const at =
+    (level: Annotation["level"]) =>
+    (message: string): Annotation => ({ file, line: 1, level, message });
+  const summary = annotations.length > 0 || isEmpty(report) ? [] : [headline(report)];
+  const reasons = new Set(matrix?.cells.flatMap(({ why }) => why));
+  return {
+    ...report,
+    annotations: [
+      ...doubts.map((doubt) => `incomplete information: ${doubt}`).map(at("warning")),
+      ...annotations,
+      ...[...summary, ...baselineNotes(report), ...reasons].map(at("notice")),
+    ],
+  };
 }
 
 /** Converts config problems to annotations. */
@@ -41,13 +64,14 @@ export function annotateProblems({ problems }: ConfigError): Annotation[] {
 
 /**
  * Finds the key at `path` in the file, or else its nearest existing parent. Paths are relative to `prefix`. A
- * missing `version` or `image` key falls back to the `mesos` key.
+ * missing `version` or `image` key falls back to the `mesos` key, and a missing flag to the cluster's `flags`.
  */
 function written(source: Source, prefix: Path, path: Path): Path | undefined {
   const last = path.at(-1);
   const common = last === "version" || last === "image" ? [["mesos", last], ["mesos"]] : [];
+  const flag = path.at(-2) === "flags" ? [path.slice(-2)] : [];
   const shorter = path.map((_, i) => path.slice(0, path.length - i));
-  return [path, ...common, ...shorter]
+  return [path, ...common, ...flag, ...shorter]
     .map((candidate) => [...prefix, ...candidate])
     .find((candidate) => candidate.length > prefix.length && valueAt(source.value, candidate) !== undefined);
 }

@@ -4,17 +4,26 @@ import { isMapping } from "../../config/problems/document-part";
 import { same } from "../../plan/changes/same";
 import { list } from "../../plan/changes/wording";
 import { clip } from "../report/text";
+import type { FileChange } from "./file-changes";
 import type { CellChange, MatrixPreview } from "./report";
 
+/** The files whose contents changed, by the name of the cell that uses them. */
+export type MatrixFileChanges = ReadonlyMap<string, readonly FileChange[]>;
+
 /** Compares the cells of two matrices. `before` is undefined for a new matrix. */
-export function compareMatrices(before: MatrixSpec | undefined, after: MatrixSpec): MatrixPreview {
+export function compareMatrices(
+  before: MatrixSpec | undefined,
+  after: MatrixSpec,
+  files?: MatrixFileChanges,
+): MatrixPreview {
   const olds = new Map(before?.cells.map((cell) => [cell.displayName, cell]));
   const test = before === undefined ? [] : changedValues(before.test, after.test, "test");
   const names = new Set(after.cells.map(({ displayName }) => displayName));
   const cells = [
     ...after.cells.flatMap((cell): CellChange[] => {
       const old = olds.get(cell.displayName);
-      return old === undefined ? [added(cell)] : changed(old, cell, test);
+      const contents = new Set(files?.get(cell.displayName)?.map(({ what }) => what));
+      return old === undefined ? [added(cell)] : changed(old, cell, test, [...contents]);
     }),
     ...(before?.cells ?? [])
       .filter(({ displayName }) => !names.has(displayName))
@@ -35,8 +44,14 @@ function added(cell: CellSpec): CellChange {
 /**
  * Compares two versions of a cell.
  * @param test the changes to the test, which all cells share
+ * @param contents the changes inside the files that the cell uses
  */
-function changed(old: CellSpec, now: CellSpec, test: readonly string[]): CellChange[] {
+function changed(
+  old: CellSpec,
+  now: CellSpec,
+  test: readonly string[],
+  contents: readonly string[],
+): CellChange[] {
   const cell = now.displayName;
   const [was, is] = [old.refused.map(noteLine), now.refused.map(noteLine)];
   if (is.length > 0 && was.length === 0) return [{ cell, change: "refused", why: is }];
@@ -44,9 +59,13 @@ function changed(old: CellSpec, now: CellSpec, test: readonly string[]): CellCha
     return [{ cell, change: "no longer refused", why: was.map((line) => `until now: ${line}`) }];
   }
   // Ignore the cluster name: a run generates one for each cell.
-  const other = [...changedValues({ ...old.cluster, name: "" }, { ...now.cluster, name: "" }), ...test];
-  if (other.length === 0) return [];
-  return [{ cell, change: "changed", why: [list(other)] }];
+  const other = [
+    ...changedValues({ ...old.cluster, name: "" }, { ...now.cluster, name: "" }),
+    ...changedValues(old.drill, now.drill, "drill"),
+    ...test,
+  ];
+  const why = [...(other.length === 0 ? [] : [list(other)]), ...contents];
+  return why.length === 0 ? [] : [{ cell, change: "changed", why }];
 }
 
 /** Lists changed values with their paths: `masters.count 1 -> 3`. */

@@ -1,18 +1,18 @@
-import { existsSync } from "node:fs";
 import { type AnyFile, parseAny, readConfigText } from "../../config/load";
+import { stemOf } from "../../config/cluster-file";
 import { noteLine } from "../../config/compatibility/review";
 import { ConfigError, formatProblem } from "../../config/problems/problem";
-import type { ClusterSpec, MatrixSpec } from "../../config/spec";
+import type { ClusterSpec } from "../../config/spec";
 import { dangersOf } from "../../plan/changes/dangers";
 import type { Change } from "../../plan/changes/types";
 import { flagNotes } from "../../plan/containers/user-flags";
 import { billingNotes } from "../../plan/notes";
-import { againstDeployed, type ClusterComparison } from "./against-deployed";
+import type { ClusterComparison } from "./against-deployed";
+import { readVersions, type Versions } from "./against-earlier";
 import { againstSpec } from "./against-spec";
 import { compareMatrices } from "./matrix";
-import { annotate, annotateProblems, type Remark } from "./annotate";
+import { annotate, annotateProblems, type Remark, withFileAnnotations } from "./annotate";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
-import { fileAt } from "./revision";
 
 export interface PreviewRequest {
   /** The config: a cluster file, a matrix file or `Pulumi.<stack>.yaml`. */
@@ -45,9 +45,12 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   try {
     const text = readConfigText(file);
     const after = parseAny(text, file);
-    return after.kind === "Matrix"
-      ? await previewMatrix(after.matrix, request)
-      : await previewCluster(after.cluster, text, request);
+    const report =
+      after.kind === "Cluster" && (request.against ?? deployed) === deployed
+        ? await previewDeployed(after.cluster, request)
+        : await previewEarlier(after, request);
+    const annotations = report.cluster === undefined ? [] : annotate(text, file, remarksOf(report.cluster));
+    return withFileAnnotations({ ...report, annotations });
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     return {
@@ -71,67 +74,55 @@ function emptyReport(subject: string, against: string): PreviewReport {
   };
 }
 
-async function previewMatrix(after: MatrixSpec, { file, against }: PreviewRequest): Promise<PreviewReport> {
-  const earlier = await earlierFile(against ?? "HEAD", file);
-  const before = earlier.found?.kind === "Matrix" ? earlier.found.matrix : undefined;
+async function previewDeployed(spec: ClusterSpec, request: PreviewRequest): Promise<PreviewReport> {
+  // Import this lazily, because it loads Pulumi's SDK, which the other baselines do not need.
+  const { againstDeployed } = await import("./against-deployed.js");
+  const compared = await againstDeployed(spec, request);
   return {
-    ...emptyReport(file, earlier.name),
-    doubts: earlier.doubts,
-    matrix: compareMatrices(before, after),
-  };
-}
-
-async function previewCluster(
-  spec: ClusterSpec,
-  text: string,
-  request: PreviewRequest,
-): Promise<PreviewReport> {
-  const { file, against = deployed } = request;
-  const compared =
-    against === deployed ? await againstDeployed(spec, request) : await comparedWith(spec, against, file);
-  const cluster = clusterPreview(spec, compared, request.yes);
-  return {
-    ...emptyReport(file, compared.against),
+    ...emptyReport(request.file, compared.against),
     doubts: compared.doubts,
-    cluster,
-    annotations: annotate(text, file, remarksOf(cluster)),
+    cluster: clusterPreview(spec, compared, request.yes),
   };
 }
 
-async function comparedWith(spec: ClusterSpec, against: string, file: string): Promise<ClusterComparison> {
-  const earlier = await earlierFile(against, file);
-  const before = earlier.found?.kind === "Cluster" ? earlier.found.cluster : undefined;
-  return { ...againstSpec(before, spec), against: earlier.name, doubts: earlier.doubts };
+async function previewEarlier(config: AnyFile, request: PreviewRequest): Promise<PreviewReport> {
+  const { file, against = "HEAD", yes, signal } = request;
+  const versions = await readVersions(file, config, against, signal);
+  const { before, after, doubts, movedFrom, notCompared } = versions;
+  const report = {
+    ...emptyReport(file, versions.against),
+    doubts,
+    ...(before === "unreadable" ? { unreadable: { confirmed: yes } } : {}),
+    ...(movedFrom === undefined ? {} : { movedFrom }),
+    ...(notCompared.length === 0 ? {} : { notCompared }),
+  };
+  if (after.kind === "Cluster")
+    return {
+      ...report,
+      cluster: clusterPreview(after.cluster, compareClusters(after.cluster, versions), yes),
+    };
+  const old = typeof before === "object" && before.kind === "Matrix" ? before.matrix : undefined;
+  const matrix = compareMatrices(old, after.matrix, versions.matrixFiles);
+  return { ...report, matrix: before === "unreadable" ? { ...matrix, cells: [] } : matrix };
 }
 
-interface Earlier {
-  readonly found: AnyFile | undefined;
-  readonly name: string;
-  readonly doubts: readonly string[];
-}
+type Compared = Omit<ClusterComparison, "against" | "doubts">;
 
-/**
- * Loads the config to compare with. If `against` is an existing file, that file is loaded. Otherwise, `against` is
- * treated as a git revision, and `file` is read from that revision.
- */
-async function earlierFile(against: string, file: string): Promise<Earlier> {
-  const isFile = existsSync(against);
-  const { text, name } = isFile
-    ? { text: readConfigText(against), name: against }
-    : await fileAt(against, file);
-  if (text === undefined) return { found: undefined, name, doubts: [] };
-  try {
-    return { found: parseAny(text, isFile ? against : file, `${name}:${file}`), name, doubts: [] };
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    const doubts = error.problems.map(
-      (problem) => `the config in ${name} has a problem: ${formatProblem(problem)}`,
-    );
-    return { found: undefined, name, doubts };
+function compareClusters(spec: ClusterSpec, { against, before, kind, clusterFiles }: Versions): Compared {
+  const old = typeof before === "object" && before.kind === "Cluster" ? before.cluster : undefined;
+  // A copy such as old.yaml gets its default name from its file name, but still describes the same cluster.
+  const isCopy = kind === "file" && old?.name === stemOf(against);
+  const compared = againstSpec(isCopy ? { ...old, name: spec.name } : old, spec, clusterFiles);
+  if (before === "unreadable") return { ...compared, changes: [], steps: [] };
+  if (old === undefined) {
+    // The cluster may run already, from a file that we did not find.
+    const consequences = [{ about: "tasks", text: "unknown, if this cluster already runs" } as const];
+    return { ...compared, changes: compared.changes.map((change) => ({ ...change, consequences })) };
   }
+  return compared;
 }
 
-function clusterPreview(spec: ClusterSpec, compared: ClusterComparison, yes: boolean): ClusterPreview {
+function clusterPreview(spec: ClusterSpec, compared: Compared, yes: boolean): ClusterPreview {
   const { changes, review } = compared;
   return {
     name: spec.name,

@@ -15,6 +15,12 @@ export interface PreviewReport {
   readonly against: string;
   /** Reasons why the previous state of the cluster could not be fully determined. */
   readonly doubts: readonly string[];
+  /** Set if the earlier config cannot be read. The report then lists no changes, and any danger is possible. */
+  readonly unreadable?: { readonly confirmed: boolean };
+  /** The config's path in the baseline, if it has moved since. */
+  readonly movedFrom?: string;
+  /** The paths that the config names, but that have no earlier version to compare with. Each has its reason. */
+  readonly notCompared?: readonly string[];
   /** The formatted config problems. If there are any, the report lists no changes. */
   readonly problems: readonly string[];
   /** Set if the config describes a cluster. */
@@ -73,10 +79,11 @@ export function isEmpty({ cluster, matrix, doubts, problems }: PreviewReport): b
 
 /**
  * Returns a preview's exit code: 2 for an invalid config, and otherwise 0. If `detailed` is set, returns 10
- * when there are changes and 11 when a risky change has not been confirmed.
+ * when there are changes and 11 when a risky change has not been confirmed, or cannot be ruled out.
  */
 export function previewExitCode(report: PreviewReport, detailed: boolean): number {
   if (report.problems.length > 0) return 2;
   if (!detailed || isEmpty(report)) return 0;
+  if (report.cluster !== undefined && report.unreadable?.confirmed === false) return 11;
   return report.cluster?.dangers.some(({ confirmed }) => !confirmed) === true ? 11 : 10;
 }

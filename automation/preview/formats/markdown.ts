@@ -6,7 +6,7 @@ import { code, codeBlock } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";
 import type { PulumiOperation } from "../pulumi";
 import type { ClusterPreview, MatrixPreview, PreviewReport } from "../report";
-import { headline, signs } from "./summary";
+import { baselineNotes, headline, signs } from "./summary";
 
 /** How many changes are shown expanded. Any further changes are collapsed. */
 const openChanges = 20;
@@ -24,6 +24,10 @@ export function markdownPreview(report: PreviewReport, limit = commentLimit): st
     `## mesos-matrix: ${word(headline(report))}`,
     "",
     ...report.doubts.flatMap((doubt) => [`> ❓ incomplete information: ${word(doubt)}`, ""]),
+    ...fit(
+      baselineNotes(report).map((note) => `> ${word(note)}\n`),
+      limit / 10,
+    ),
   ].join("\n");
   const parts = partsOf(report);
   const tail = parts.tail.join("");

@@ -15,12 +15,28 @@ export function headline(report: PreviewReport): string {
   const { subject, against, cluster, matrix, problems } = report;
   if (problems.length > 0) return `${subject}: ${count(problems.length, "problem")}`;
   const about = `${subject} against ${against}`;
-  if (isEmpty(report)) return `${about}: no change`;
+  if (report.unreadable !== undefined)
+    return `${about}: cannot be compared${cluster === undefined ? "" : ", so tasks or data may be lost"}`;
+  if ((cluster?.changes.length ?? 0) + (matrix?.cells.length ?? 0) === 0) {
+    const skipped = report.notCompared?.length ?? 0;
+    if (!isEmpty(report)) return `${about}: changes cannot be ruled out`;
+    return skipped === 0
+      ? `${about}: no change`
+      : `${about}: the same, except for ${count(skipped, "path")} not compared`;
+  }
   if (matrix !== undefined) return `${about}: ${matrixSummary(matrix.cells.map(({ change }) => change))}`;
   const changes = cluster?.changes ?? [];
   const dangerous = changes.filter(({ dangers }) => dangers.length > 0).length;
   const marked = dangerous === 0 ? "" : `, ${dangerous === changes.length ? "all" : dangerous} dangerous`;
   return `${about}: ${count(changes.length, "change")}${marked}`;
+}
+
+/** What a reader must know about the baseline, one line each. The lines may contain user input. */
+export function baselineNotes({ movedFrom, notCompared = [] }: PreviewReport): string[] {
+  return [
+    ...(movedFrom === undefined ? [] : [`moved from ${movedFrom}`]),
+    ...notCompared.map((path) => `not compared: ${path}`),
+  ];
 }
 
 function matrixSummary(changes: readonly string[]): string {

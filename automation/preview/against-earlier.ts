@@ -1,0 +1,107 @@
+import type { AnyFile } from "../../config/load";
+import { ConfigError, formatProblem } from "../../config/problems/problem";
+import type { MatrixSpec } from "../../config/spec";
+import { type Baseline, openBaseline } from "./baseline";
+import { type FileChange, FileComparison } from "./file-changes";
+import { UnreadableError } from "./files/file-tree";
+import type { MatrixFileChanges } from "./matrix";
+import { usesOfCluster, usesOfTest } from "./named-files";
+import { type LoadedSide, loadSide, shownPath } from "./side";
+
+/** A config and its earlier version, each read from its own files. */
+export interface Versions {
+  readonly against: string;
+  readonly kind: Baseline["kind"];
+  /** `absent` if the baseline has no such config. */
+  readonly before: AnyFile | "absent" | "unreadable";
+  readonly after: AnyFile;
+  /** The config's earlier path, if it has moved. */
+  readonly movedFrom?: string | undefined;
+  /** The files of a cluster whose contents changed. */
+  readonly clusterFiles?: readonly FileChange[];
+  readonly matrixFiles?: MatrixFileChanges;
+  readonly doubts: readonly string[];
+  readonly notCompared: readonly string[];
+}
+
+/**
+ * Reads a config from the work tree and from a git revision or another file, and compares the files that it names.
+ * @param config the config as loaded from disk, which shows that it is valid
+ */
+export async function readVersions(
+  file: string,
+  config: AnyFile,
+  against: string,
+  signal: AbortSignal,
+): Promise<Versions> {
+  const baseline = await openBaseline(against, file, config, signal);
+  const { name, kind, before, after } = baseline;
+  const now = await loadSide(after, file);
+  const known = { against: name, kind, after: now.config, notCompared: [] };
+  const absent = (what: string): Versions => ({
+    ...known,
+    before: "absent",
+    doubts: [`${what}, so everything is shown as new`],
+  });
+  if (before === undefined) return absent(`${file} does not exist in ${name}`);
+
+  const earlierPath = shownPath(before, before.file);
+  let old: LoadedSide;
+  try {
+    old = await loadSide(before, kind === "revision" ? earlierPath : name);
+  } catch (error) {
+    return { ...known, before: "unreadable", doubts: whyUnreadable(error, name) };
+  }
+  if (old.config.kind !== config.kind) return absent(`the config in ${name} is a ${old.config.kind}`);
+
+  const files = new FileComparison(before, after, kind === "revision" ? "not in git" : "used by both sides");
+  files.noteShared(old.inlined, now.inlined);
+  const changes = await fileChanges(old.config, now.config, files);
+  if (kind === "revision") await files.checkConversions();
+  const hasMoved = kind !== "file" && earlierPath !== shownPath(after, after.file);
+  return {
+    ...known,
+    ...changes,
+    before: old.config,
+    movedFrom: hasMoved ? earlierPath : undefined,
+    doubts: [...files.doubts],
+    notCompared: [...files.notCompared].sort(),
+  };
+}
+
+function whyUnreadable(error: unknown, name: string): string[] {
+  if (error instanceof UnreadableError) return [`the config in ${name} cannot be read: ${error.message}`];
+  if (!(error instanceof ConfigError)) throw error;
+  return error.problems.map((problem) => `the config in ${name} has a problem: ${formatProblem(problem)}`);
+}
+
+async function fileChanges(
+  old: AnyFile,
+  now: AnyFile,
+  files: FileComparison,
+): Promise<Pick<Versions, "clusterFiles" | "matrixFiles">> {
+  if (old.kind === "Matrix" && now.kind === "Matrix")
+    return { matrixFiles: await matrixFiles(old.matrix, now.matrix, files) };
+  if (old.kind === "Cluster" && now.kind === "Cluster")
+    return { clusterFiles: await files.changes(usesOfCluster(old.cluster), usesOfCluster(now.cluster)) };
+  return {};
+}
+
+async function matrixFiles(
+  old: MatrixSpec,
+  now: MatrixSpec,
+  files: FileComparison,
+): Promise<MatrixFileChanges> {
+  const ofTest = await files.changes(usesOfTest(old.test), usesOfTest(now.test));
+  const olds = new Map(old.cells.map(({ displayName, cluster }) => [displayName, cluster]));
+  const byCell = new Map<string, FileChange[]>();
+  for (const { displayName, cluster } of now.cells) {
+    const was = olds.get(displayName);
+    if (was === undefined) continue;
+    byCell.set(displayName, [
+      ...(await files.changes(usesOfCluster(was), usesOfCluster(cluster))),
+      ...ofTest,
+    ]);
+  }
+  return byCell;
+}

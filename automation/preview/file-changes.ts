@@ -1,0 +1,135 @@
+import * as path from "node:path";
+import { list } from "../../plan/changes/wording";
+import { type Entry, type Found, isInside, type Listing, UnreadableError } from "./files/file-tree";
+import type { FileUse } from "./named-files";
+import { absolutePath, shownPath, type Side } from "./side";
+
+/** A use whose contents differ between the two sides. */
+export interface FileChange extends Pick<FileUse, "id" | "owner" | "key" | "kind"> {
+  /** What differs, such as `conf: a.json changed`. It names files, and never shows their contents. */
+  readonly what: string;
+}
+
+/** Compares the contents of the files that two configs use. Each pair of paths is read once, however many cells use it. */
+export class FileComparison {
+  /** The paths whose contents could not be compared, each with the reason. */
+  readonly notCompared = new Set<string>();
+  readonly doubts = new Set<string>();
+  /** The real paths that were compared. */
+  readonly compared = new Set<string>();
+  readonly #differences = new Map<string, string | undefined>();
+
+  /** @param whyShared why a path can be the same file on both sides */
+  constructor(
+    private readonly before: Side,
+    private readonly after: Side,
+    private readonly whyShared: string,
+  ) {}
+
+  /** Uses that exist on only one side are left out, because the specs already differ there. */
+  async changes(before: readonly FileUse[], after: readonly FileUse[]): Promise<FileChange[]> {
+    const olds = new Map(before.map(({ id, source }) => [id, source]));
+    const changes: FileChange[] = [];
+    for (const { source, ...use } of after) {
+      const old = olds.get(use.id);
+      const what = old === undefined ? undefined : await this.#difference(old, source, use.kind);
+      if (what !== undefined) changes.push({ ...use, what });
+    }
+    // Do not report a Dockerfile again if its context is already reported.
+    return changes.filter(
+      ({ id }) =>
+        !id.endsWith(".recipe") || changes.every((other) => other.id !== id.replace(/recipe$/, "context")),
+    );
+  }
+
+  /** Records the files that both sides read from the same place on disk. */
+  noteShared(old: readonly Found[], now: readonly Found[]): void {
+    for (const { real, onDisk } of old) {
+      if (onDisk && now.some((found) => found.real === real))
+        this.notCompared.add(`${shownPath(this.after, real)} (${this.whyShared})`);
+    }
+  }
+
+  async #difference(
+    old: FileUse["source"],
+    now: FileUse["source"],
+    kind: FileUse["kind"],
+  ): Promise<string | undefined> {
+    if ("secret" in old || "secret" in now)
+      return JSON.stringify(old) === JSON.stringify(now) ? undefined : "the secret or its source changed";
+    // An upload always gets the same permissions.
+    const withModes = kind !== "upload";
+    const key = JSON.stringify([old.path, now.path, withModes]);
+    if (!this.#differences.has(key)) {
+      const found = await this.#contents(old.path, now.path, withModes).catch((error: unknown) => {
+        if (!(error instanceof UnreadableError)) throw error;
+        this.doubts.add(`${now.path} cannot be compared: ${error.message}`);
+        return "may have changed";
+      });
+      const name = old.path === now.path ? now.path : `${old.path} -> ${now.path}`;
+      this.#differences.set(key, found === undefined ? undefined : `${name}: ${found}`);
+    }
+    return this.#differences.get(key);
+  }
+
+  async #contents(was: string, is: string, withModes: boolean): Promise<string | undefined> {
+    const { before, after } = this;
+    const old = await before.tree.find(absolutePath(before, was));
+    const now = await after.tree.find(absolutePath(after, is));
+    if (old === undefined && now === undefined) {
+      this.notCompared.add(`${is} (missing on both sides)`);
+      return was === is ? undefined : "may have changed";
+    }
+    if (old === undefined || now === undefined) return old === undefined ? "added" : "removed";
+    if (old.onDisk && old.real === now.real) {
+      this.noteShared([old], [now]);
+      return undefined;
+    }
+    this.compared.add(now.real);
+    return summary(await before.tree.list(old), await after.tree.list(now), withModes);
+  }
+
+  /**
+   * Records a doubt if git's rules for converting the compared files have changed. The same object in git can then
+   * become a different file in a checkout.
+   */
+  async checkConversions(): Promise<void> {
+    const folders = new Set<string>();
+    for (const real of this.compared) {
+      for (let at = real; at !== this.after.top && isInside(this.after.top, at); at = path.dirname(at))
+        folders.add(path.dirname(at));
+    }
+    for (const folder of folders) {
+      const file = path.join(folder, ".gitattributes");
+      if ((await conversions(this.before, file)) === (await conversions(this.after, file))) continue;
+      const shown = shownPath(this.after, file);
+      this.doubts.add(
+        `${shown} has new rules for line endings or filters, which may change the cluster's files`,
+      );
+    }
+  }
+}
+
+async function conversions({ tree }: Side, file: string): Promise<string> {
+  const found = await tree.find(file).catch(() => undefined);
+  const text = found === undefined ? "" : await tree.read(found).catch(() => "");
+  const converts = /^[^#].*\s[-!]?(?:text|eol|crlf|binary|ident|filter|working-tree-encoding)\b/;
+  return text
+    .split(/\r?\n/)
+    .filter((line) => converts.test(line))
+    .join("\n");
+}
+
+/** Describes how two listings differ, or returns undefined if they are equal. */
+function summary(old: Listing, now: Listing, withModes: boolean): string | undefined {
+  const describe = (was: Entry | undefined, is: Entry | undefined): string | undefined => {
+    if (was === undefined || is === undefined) return was === undefined ? "added" : "removed";
+    if (was.id !== is.id) return "changed";
+    return withModes && was.mode !== is.mode ? "changed its mode" : undefined;
+  };
+  const differing = [...new Set([...old.keys(), ...now.keys()])].sort().flatMap((name) => {
+    const how = describe(old.get(name), now.get(name));
+    return how === undefined ? [] : [`${name} ${how}`.trimStart()];
+  });
+  return differing.length === 0 ? undefined : list(differing, 4);
+}

@@ -1,0 +1,95 @@
+import { lstatSync, type Stats } from "node:fs";
+import * as path from "node:path";
+import { diskTree, type Entry, fileMode, type FileTree, isInside, linkEntry, modes } from "./file-tree";
+import { checkoutOf, type Git, isCheckout } from "./git";
+
+/**
+ * The work tree as `git add --all` would commit it: with untracked files, without ignored ones, and with line endings
+ * converted. That makes it comparable with a revision.
+ */
+export function workTree(top: Git): FileTree {
+  const disk = diskTree(top.signal);
+  return {
+    ...disk,
+    list: async (found) => {
+      const { real } = found;
+      const listing = isInside(top.folder, real) ? await listed(gitFor(top, real), real) : undefined;
+      return listing === undefined || listing.size === 0 ? disk.list(found) : listing;
+    },
+  };
+}
+
+/** Whether git tracks or would add a path, or anything below it. */
+export async function isVersioned(top: Git, file: string): Promise<boolean> {
+  const git = gitFor(top, path.dirname(file));
+  return (await git.bytes([...listFiles, "--", pathspec(git, file)])).length > 0;
+}
+
+const listFiles = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+
+/** Selects the innermost repository that contains a path. */
+function gitFor(top: Git, file: string): Git {
+  const checkout = checkoutOf(file) ?? top.folder;
+  return checkout === top.folder || !isInside(top.folder, checkout) ? top : top.nested(checkout);
+}
+
+function pathspec(git: Git, file: string): string {
+  return path.relative(git.folder, file) || ".";
+}
+
+/** Lists a path. Ids come from the index, so only modified and untracked files are read. */
+async function listed(git: Git, root: string): Promise<Map<string, Entry>> {
+  const records = await git.records([...listFiles, "--modified", "--stage", "-v", "--", pathspec(git, root)]);
+  const listing = new Map<string, Entry>();
+  const changed = new Set<string>();
+  for (const record of records) {
+    const [, tag = "?", mode = "", id = "", name = record.slice(2)] =
+      /^([^?]) (\d+) (\w+) \d\t(.*)$/s.exec(record) ?? [];
+    const file = path.resolve(git.folder, name);
+    // H is a file that matches the index, unless it is listed again as C. S is outside a sparse checkout.
+    const matches = tag === "H" || (tag.toUpperCase() === "S" && statOf(file) === undefined);
+    if (mode === modes.submodule ? !isCheckout(file) : matches)
+      listing.set(path.relative(root, file), { mode, id });
+    else changed.add(file);
+  }
+  for (const file of changed) listing.delete(path.relative(root, file));
+  for (const [file, entry] of await entriesOnDisk(git, [...changed]))
+    listing.set(path.relative(root, file), entry);
+  return listing;
+}
+
+async function entriesOnDisk(git: Git, files: readonly string[]): Promise<Map<string, Entry>> {
+  const entries = new Map<string, Entry>();
+  const regular: [file: string, mode: string][] = [];
+  let algorithm: string | undefined;
+  for (const file of files) {
+    const stat = statOf(file);
+    if (stat?.isFile() === true) regular.push([file, fileMode(stat.mode)]);
+    else if (stat?.isSymbolicLink() === true) {
+      algorithm ??= await git.text(["rev-parse", "--show-object-format"]);
+      entries.set(file, await linkEntry(file, algorithm));
+    } else if (isCheckout(file)) {
+      for (const [name, entry] of await listed(git.nested(file), file))
+        entries.set(path.join(file, name), entry);
+    }
+  }
+  if (regular.length === 0) return entries;
+  const input = regular.map(([file]) => `${quoted(path.relative(git.folder, file))}\n`).join("");
+  const ids = (await git.text(["hash-object", "--stdin-paths"], input)).split("\n");
+  for (const [i, [file, mode]] of regular.entries()) entries.set(file, { mode, id: ids[i] ?? "" });
+  return entries;
+}
+
+/** Inspects a path without following a final link. Returns undefined if it is missing or inaccessible. */
+export function statOf(file: string): Stats | undefined {
+  try {
+    return lstatSync(file);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Quotes a path for `--stdin-paths`, which has no `-z`. */
+function quoted(file: string): string {
+  return `"${file.replace(/["\\]/g, "\\$&").replaceAll("\n", "\\n")}"`;
+}

@@ -1,0 +1,89 @@
+import * as path from "node:path";
+import type { ClusterSpec, MountSpec, TestSpec } from "../../config/spec";
+import { type Content, contentsOf, secretVariables } from "../../plan/contents";
+import type { Source } from "../images/sources/user-image";
+import { isUrl } from "./side";
+
+/** One use of a local file, a folder or a secret, whose contents are not part of the spec. */
+export interface FileUse {
+  /** Identifies the use on both sides of a preview. For an upload, this is the name that the plan gives it. */
+  readonly id: string;
+  /** The config section, such as `agents[0]`. */
+  readonly owner: string;
+  /** The config key, such as `agents[0].mounts`. */
+  readonly key: string;
+  readonly kind: "upload" | "mount" | "image";
+  /** The path, or the description of a secret that is not in a file. The description must never be printed. */
+  readonly source: { readonly path: string } | { readonly secret: string };
+}
+
+/** Lists the flag files, secrets, mounts and image sources of a cluster. */
+export function usesOfCluster(spec: ClusterSpec): FileUse[] {
+  const { masters, agents, zookeeper, marathon, mesosDns, loadBalancer } = spec;
+  const nodes = [
+    ["masters", masters] as const,
+    ...agents.map((group, g) => [`agents[${g}]`, group] as const),
+  ];
+  const services = Object.entries({ zookeeper, marathon, mesosDns, loadBalancer });
+  return [
+    ...contentsOf(spec).map(uploadUse),
+    // On other targets, a mount's source is a path on the hosts.
+    ...(spec.target.kind === "local" ? nodes.flatMap(([owner, { mounts }]) => mountUses(owner, mounts)) : []),
+    ...nodes.flatMap(([owner, { image, twin }]) => [
+      ...imageUses(owner, "image", image),
+      ...imageUses(owner, "twin", twin?.image),
+    ]),
+    ...services.flatMap(([owner, service]) => imageUses(owner, "image", service?.image)),
+  ];
+}
+
+export function usesOfTest({ env, mounts }: TestSpec): FileUse[] {
+  return [...secretVariables(env, "test").map(uploadUse), ...mountUses("test", mounts)];
+}
+
+function uploadUse({ name, source }: Content): FileUse {
+  const from = "secret" in source ? source.secret : source;
+  return {
+    id: name,
+    owner: name.slice(0, name.indexOf(".")),
+    key: name,
+    kind: "upload",
+    source: "file" in from ? { path: from.file } : { secret: JSON.stringify(from) },
+  };
+}
+
+function mountUses(owner: string, mounts: readonly MountSpec[] = []): FileUse[] {
+  const key = `${owner}.mounts`;
+  return mounts.map(({ source, target }) => ({
+    id: `${key} ${target}`,
+    owner,
+    key,
+    kind: "mount",
+    source: { path: source },
+  }));
+}
+
+function imageUses(owner: string, role: string, image: Source | undefined): FileUse[] {
+  const {
+    file,
+    context,
+    folder,
+    key,
+    dockerfile = "Dockerfile",
+  } = (image ?? {}) as Record<string, string | undefined>;
+  // The Dockerfile is listed separately, because it may be a link, or be outside the context.
+  const recipe = context === undefined ? undefined : path.join(context, dockerfile);
+  return Object.entries({ file, context, folder, key, recipe }).flatMap(([field, value]): FileUse[] =>
+    value === undefined || isUrl(value)
+      ? []
+      : [
+          {
+            id: `${owner}.${role}.${field}`,
+            owner,
+            key: `${owner}.image`,
+            kind: "image",
+            source: { path: value },
+          },
+        ],
+  );
+}

@@ -1,0 +1,129 @@
+import * as path from "node:path";
+import { locatedMounts, locatedValues, type Locate, withLocatedFiles } from "../../config/files-beside";
+import { isResourceFile } from "../../config/fields/resources";
+import { type AnyFile, parseWithoutFiles, stackKey, stackOf, withNamedFiles } from "../../config/load";
+import { isMapping, valueAt } from "../../config/problems/document-part";
+import type { ClusterSpec } from "../../config/spec";
+import { readSource } from "../../config/yaml/source";
+import { type FileTree, type Found, isInside, UnreadableError } from "./files/file-tree";
+
+/** A config, and the files among which it is read. All paths are absolute. */
+export interface Side {
+  readonly tree: FileTree;
+  readonly file: string;
+  /** The folder in which a relative path is looked up if it is not next to the config. */
+  readonly cwd: string;
+  /** The top of the checkout. */
+  readonly top: string;
+}
+
+export interface LoadedSide {
+  /** The config, with its paths as `shownPath` writes them. */
+  readonly config: AnyFile;
+  /** The app and resource files whose contents are part of `config`. */
+  readonly inlined: readonly Found[];
+}
+
+/**
+ * Reads a config and everything that it inlines from one side. Mounts are not checked, so that a folder that was
+ * missing does not hide the other changes.
+ * @param shown the config's name in messages
+ * @throws ConfigError if the config is invalid, and UnreadableError if it inlines a file that cannot be read
+ */
+export async function loadSide(side: Side, shown: string): Promise<LoadedSide> {
+  const inlined: Found[] = [];
+  const read = async (file: string): Promise<string> => {
+    const found = await side.tree.find(file);
+    if (found === undefined) throw new UnreadableError(`${shownPath(side, file)} does not exist there`);
+    if (file !== side.file) inlined.push(found);
+    // Line endings depend on the checkout, and mean nothing in YAML or JSON.
+    return (await side.tree.read(found)).replaceAll("\r\n", "\n");
+  };
+  const text = await read(side.file);
+  const written = parseWithoutFiles(text, side.file, shown, ciphertexts(text, side.file));
+
+  const places = new Map<string, string>();
+  withPaths(written, (file) => (places.set(file, file), file));
+  for (const file of places.keys()) places.set(file, await placeOf(side, file));
+  const locate: Locate = (file) => places.get(file) ?? file;
+  const texts = new Map<string, string>();
+  for (const file of new Set(clustersOf(written).flatMap(inlinedFiles).map(locate)))
+    texts.set(file, await read(file));
+
+  const config = withNamedFiles(
+    written,
+    { locate, read: (file) => texts.get(file) ?? "", inspect: () => ({ real: side.file, kind: "folder" }) },
+    shown,
+  );
+  return { config: withPaths(config, (file) => shownPath(side, file)), inlined };
+}
+
+/** Writes a path inside the checkout relative to the working directory, so that it is the same in every checkout. */
+export function shownPath({ top, cwd }: Side, file: string): string {
+  if (!isInside(top, file)) return file;
+  return path.relative(isInside(top, cwd) ? cwd : top, file) || ".";
+}
+
+/** The inverse of `shownPath`. */
+export function absolutePath({ top, cwd }: Side, shown: string): string {
+  return path.resolve(isInside(top, cwd) ? cwd : top, shown);
+}
+
+/** Applies the rule of `locatorFor` to a side's own files. */
+async function placeOf({ tree, file: config, cwd }: Side, file: string): Promise<string> {
+  if (isUrl(file)) return file;
+  if (path.isAbsolute(file)) return path.resolve(file);
+  const near = path.resolve(path.dirname(config), file);
+  const exists = await tree.find(near).then(Boolean, (error: unknown) => {
+    // Assume that a path in an unavailable submodule exists. Comparing it reports the reason.
+    if (error instanceof UnreadableError) return true;
+    throw error;
+  });
+  return exists ? near : path.resolve(cwd, file);
+}
+
+/** Whether a value that may name a file, such as Clusterd's key, is a URL instead. */
+export function isUrl(file: string): boolean {
+  return /^https?:\/\//.test(file);
+}
+
+function clustersOf(config: AnyFile): ClusterSpec[] {
+  return config.kind === "Cluster" ? [config.cluster] : config.matrix.cells.map(({ cluster }) => cluster);
+}
+
+function inlinedFiles({ apps, agents }: ClusterSpec): string[] {
+  return [
+    ...apps.flatMap((app) => ("file" in app ? [app.file] : [])),
+    ...agents.flatMap(({ resources = "" }) =>
+      isResourceFile(resources) ? [resources.slice("file://".length)] : [],
+    ),
+  ];
+}
+
+function withPaths(config: AnyFile, locate: Locate): AnyFile {
+  if (config.kind === "Cluster") return { ...config, cluster: withLocatedFiles(config.cluster, locate) };
+  const { cells, test } = config.matrix;
+  const mounts = test.mounts === undefined ? {} : { mounts: locatedMounts(test.mounts, locate) };
+  const matrix = {
+    ...config.matrix,
+    cells: cells.map((cell) => ({ ...cell, cluster: withLocatedFiles(cell.cluster, locate) })),
+    test: { ...test, env: locatedValues(test.env, locate), ...mounts },
+  };
+  return { ...config, matrix };
+}
+
+/**
+ * Returns a stack's cluster with each ciphertext in the place of its secret. Only Pulumi can decrypt them, but a
+ * secret cannot change without its ciphertext.
+ */
+function ciphertexts(text: string, file: string): unknown {
+  const open = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(open);
+    if (!isMapping(value)) return value;
+    if (typeof value.secure === "string") return value.secure;
+    return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, open(child)]));
+  };
+  return stackOf(file) === undefined
+    ? undefined
+    : open(valueAt(readSource(text, file).value, ["config", stackKey]));
+}
