@@ -140,6 +140,8 @@ export interface Evidence {
   readonly nodes: readonly NodeEvidence[];
   readonly tasks: readonly TaskOutput[];
   readonly engine: readonly EngineEvent[];
+  /** The last lines of the `*.log` files that the test wrote. */
+  readonly testLogs?: readonly { readonly file: string; readonly lines: readonly string[] }[];
   readonly engineStop?: EngineStop | undefined;
   /** The name of the folder in which the evidence is saved. Defaults to the cluster's name. */
   readonly folder?: string;

@@ -2,11 +2,13 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../engine/error-message";
 import { redact } from "../../engine/redact";
+import { readableLine } from "../report/text";
 import { unknownCause } from "../report/summary";
 import type { CellEvent } from "../report/run-report";
 import type { UpOutcome, LikelyCause, KeptEvidence } from "../worker/protocol";
 import { likelyCause } from "./causes/table";
 import { taskFile, type Evidence, type TestEvidence } from "./evidence";
+import { filesOf, tail } from "./files";
 import { gather, type EvidenceSource, type Gathered } from "./gather";
 import { withoutSecretValues } from "./inspect";
 import { shortened, storyOf } from "./story";
@@ -16,6 +18,10 @@ import { shortened, storyOf } from "./story";
  * line.
  */
 const maxCauseLength = 600;
+
+/** How much of each of the test's own logs is searched for a crash. */
+const linesOfLog = 300;
+const longestLogLine = 400;
 
 /** The maximum number of timeline events in a report. */
 const maxEvents = 150;
@@ -31,11 +37,14 @@ export async function keepEvidence(
   secrets: readonly string[],
 ): Promise<KeptEvidence> {
   const gathered = await gather(cell, up, test);
-  const cause = likelyCause(gathered.evidence);
+  const cause = likelyCause({
+    ...gathered.evidence,
+    testLogs: test === undefined ? [] : testLogs(cell, secrets),
+  });
   const story = storyOf(gathered.evidence, secrets);
   const clean = (text: string): string => redact(text, secrets);
   const warnings = [...gathered.warnings];
-  for (const [file, text] of filesOf(gathered, cause, story)) {
+  for (const [file, text] of evidenceFiles(gathered, cause, story)) {
     try {
       const target = path.join(cell.out, file);
       mkdirSync(path.dirname(target), { recursive: true });
@@ -51,7 +60,25 @@ export async function keepEvidence(
   };
 }
 
-function filesOf(
+/** Reads the ends of the logs that the test wrote into the cell's folder in this attempt. */
+function testLogs(
+  { plan, out }: EvidenceSource,
+  secrets: readonly string[],
+): NonNullable<Evidence["testLogs"]> {
+  const isOurs = (file: string): boolean =>
+    /^(?:test\.log$|cell\.log$|attempt-\d+\/|task-.*-std(?:out|err)\.log$)/.test(file) ||
+    plan.containers.some(({ name }) => file === `${name}.log`);
+  return filesOf(out)
+    .filter((file) => file.endsWith(".log") && !isOurs(file))
+    .map((file) => ({
+      file,
+      lines: tail(path.join(out, file), linesOfLog, secrets).map((line) =>
+        readableLine(line, longestLogLine),
+      ),
+    }));
+}
+
+function evidenceFiles(
   { evidence, inspected, answers, zookeeper }: Gathered,
   cause: LikelyCause,
   story: readonly CellEvent[],

@@ -2,6 +2,7 @@ import type { Evidence } from "../evidence";
 import type { Cause } from "./cause";
 import { clusterCauses } from "./cluster";
 import { engineStopped } from "./engine";
+import { loggedCrash } from "./logged-crash";
 import { despiteFailovers } from "./marathon";
 import { endCauses, startCauses } from "./start";
 import { testCauses } from "./test";
@@ -18,6 +19,7 @@ export const causes: readonly Cause[] = [
   ...clusterCauses,
   ...endCauses.map(despiteFailovers),
   ...testCauses,
+  loggedCrash,
 ];
 
 /**

@@ -1,15 +1,10 @@
-import { closeSync, fstatSync, openSync, readdirSync, readSync } from "node:fs";
 import * as path from "node:path";
-import { redact } from "../../../engine/redact";
+import { filesOf, tail } from "../../evidence/files";
 import type { CellResult } from "../../report/run-report";
 
 /** How many lines of the test's output, and of each container's log, are included in a report. */
 const linesOfTest = 60;
 const linesOfLog = 30;
-/** How many bytes are read from the end of a log file to find its last lines. */
-const window = 64 * 1024;
-/** The maximum number of files to list, because a test may create any number of files. */
-const maxFiles = 500;
 
 /**
  * Summarises a finished cell's folder for its report.
@@ -34,51 +29,4 @@ export function keptFiles(
         })),
     evidence,
   };
-}
-
-/** Lists the regular files under the folder, sorted and with forward slashes. Links are not followed. */
-function filesOf(folder: string): string[] {
-  const found: string[] = [];
-  const open = [""];
-  while (open.length > 0 && found.length < maxFiles) {
-    const at = open.shift() ?? "";
-    const entries = readable(() => readdirSync(path.join(folder, at), { withFileTypes: true })) ?? [];
-    for (const entry of entries) {
-      const name = at === "" ? entry.name : `${at}/${entry.name}`;
-      if (entry.isDirectory()) open.push(name);
-      else if (entry.isFile()) found.push(name);
-    }
-  }
-  return found.sort().slice(0, maxFiles);
-}
-
-/** The last lines of a file, or none if it is unreadable. Invalid UTF-8 becomes replacement characters. */
-function tail(file: string, lines: number, secrets: readonly string[]): string[] {
-  // Read a few extra bytes before the window, so that a secret that spans the boundary is still redacted. The
-  // extra bytes are dropped afterwards.
-  const margin = Math.max(0, ...secrets.map((secret) => Buffer.byteLength(secret)));
-  const text = readable(() => {
-    const fd = openSync(file, "r");
-    try {
-      const { size } = fstatSync(fd);
-      const start = Math.max(0, size - window - margin);
-      const buffer = Buffer.alloc(size - start);
-      const read = readSync(fd, buffer, 0, buffer.length, start);
-      const text = redact(buffer.subarray(0, read).toString("utf8"), secrets);
-      // Drop the first line, which may be incomplete because reading started in the middle of the file.
-      return start === 0 ? text : text.slice(margin).replace(/^[^\n]*\n/, "");
-    } finally {
-      closeSync(fd);
-    }
-  });
-  if (text === undefined || text === "") return [];
-  return text.replace(/\n$/, "").split("\n").slice(-lines);
-}
-
-function readable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

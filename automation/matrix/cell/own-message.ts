@@ -1,4 +1,6 @@
+import { fatalException } from "../../evidence/exceptions";
 import { clip, readableLine } from "../../report/text";
+import { buildError } from "./build-errors";
 import { messageFromTestTool } from "./test-tools";
 
 /** How many lines at the end of a test's output are examined. */
@@ -9,26 +11,29 @@ const longest = 4000;
 
 /** Stack trace lines of Node, Java, .NET, Python, Go, Ruby and Rust, and Jest's source excerpts. */
 const trace =
-  /^(?:\[ERROR\])?\s+at \S|^\s*\.\.\. \d+ (?:more|common frames)|^\s+File ".*", line \d+|^goroutine \d+ \[|^\s+\S+\.go:\d+ \+0x|^created by |^[\w./*()-]+\([^()]*\)$|^\s+from \S+:\d+:in |^stack backtrace:$|^\s+\d+: (?:.*::|0x)|^\s*(?:> *)?\d* \| /;
+  /^(?:\[ERROR\])?\s+at \S|^\s*\.\.\. \d+ (?:more|common frames)|^\s+File ".*", line \d+|^goroutine \d+ \[|^\s+\S+\.go:\d+ \+0x|^created by |^[\w./*()-]+\([^()]*\)$|^\s+from \S+:\d+:in |^\s*stack backtrace:$|^\s+\d+: (?:.*::|0x)|^\s*(?:> *)?\d* \| /;
 /** Boilerplate that tools print after any failure. */
 const failureBoilerplate =
-  /^\s*$|^Node\.js v\d|^npm (?:ERR!|error)|^make(?:\[\d+\])?: \*\*\* .*Error \d+|^exit status \d+$|^FAIL(?:\s|$)|^=+ .* =+$|^[-=]{20,}$|^Ran \d+ tests? in |^FAILED \([a-z ]+=\d+|^note: run with `RUST_BACKTRACE|^note: Some details are omitted|^\[ERROR\] *(?:$|To see the full|Re-run Maven|For more information|\[Help \d|Please refer|-> \[Help|After correcting|mvn )|^\[INFO\]|^error: test failed, to rerun pass |^error: \d+ targets? failed|^for a test that begins now: |^ +`-|^(?:Test Suites|Tests|Snapshots|Time): |^Ran all test suites|^rake aborted!$|^Command failed with status \(|^Tasks: TOP |^\(See full trace by running task/;
+  /^[^\p{L}\p{N}]*$|^Node\.js v\d|^npm (?:ERR!|error)|^make(?:\[\d+\])?: \*\*\* .*Error \d+|^exit status \d+$|^FAIL(?:\s|$)|^=+ .* =+$|^[-=]{20,}$|^Ran \d+ tests? in |^FAILED \([a-z ]+=\d+|^\s*note: run with `RUST_BACKTRACE|^\s*note: Some details are omitted|^\[ERROR\] *(?:$|To see the full|Re-run Maven|For more information|\[Help \d|Please refer|-> \[Help|After correcting|mvn )|^\[INFO\]|^error: test failed, to rerun pass |^error: \d+ targets? failed|^for a test that begins now: |^ +`-|^(?:Test Suites|Tests|Snapshots|Time): |^Ran all test suites|^rake aborted!$|^Command failed with status \(|^Tasks: TOP |^\(See full trace by running task/u;
 /** Matches the first line of a multi-line failure message. */
 const heading =
-  /^(?:● |panic: |thread '.*' .*panicked at |(?:[\w ]+ )?(?:"[^"]*" )?[\w.$]*(?:Error|Exception)(?: \[\w+\])?(?::|$))/;
+  /^(?:● |panic: |(?:[\w.-]+: )?error: |thread '.*' .*panicked at |(?:[\w ]+ )?(?:"[^"]*" )?[\w.$]*(?:Error|Exception)(?: \[\w+\])?(?::|$))/;
 
 /** Matches the line that Rust prints before a panic message. Older Rust releases print both on the same line. */
 const panicked = /^thread '.*' (?:\(\d+\) )?panicked at \S+:$/;
 
 /**
- * Extracts the failure message from a test's output. This is the last block of text that is neither a stack
- * trace nor the test tool's boilerplate.
+ * Extracts the failure message from a test's output. This is the test tool's summary, the build tool's error or
+ * the exception that ended the test. Failing those, it is the last block of text that is neither a stack trace nor
+ * the test tool's boilerplate.
  * @param named whether to include the names of the failed tests
  */
 export function ownMessage(output: readonly string[], named = true): string {
   const lines = withoutList(withoutFields(output.map((line) => readableLine(line, longest))));
   const summary = messageFromTestTool(lines, maxLines, (line) => trace.test(line), named);
   if (summary !== undefined) return clip(summary, longest);
+  const error = buildError(lines) ?? fatalException(lines);
+  if (error !== undefined) return clip(error.slice(0, maxLines).join("\n"), longest);
   const says = (line: string): boolean => !trace.test(line) && !failureBoilerplate.test(line);
   const last = lines.findLastIndex(says);
   // If a tool found no tests, its output is all boilerplate, so fall back to the first non-empty line.

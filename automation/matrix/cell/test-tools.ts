@@ -1,3 +1,5 @@
+import { until } from "./build-errors";
+
 /** A failed test, as reported by the tool that ran it. */
 interface FailedTest {
   /** The test's name. Empty if the message lines already include it. */
@@ -22,6 +24,7 @@ const tools: readonly ((lines: readonly string[]) => readonly FailedTest[])[] = 
   parseRspec,
   parseGoogleTest,
   parseCtest,
+  parseSbtTests,
 ];
 
 /**
@@ -47,12 +50,6 @@ export function messageFromTestTool(
     return summaryLines.slice(0, maxLines).join("\n");
   }
   return parseBuildTool(lines, isTrace)?.slice(0, maxLines).join("\n");
-}
-
-/** Returns the lines before the first one that matches `isEnd`, or all lines if none matches. */
-function until(lines: readonly string[], isEnd: (line: string) => boolean): readonly string[] {
-  const end = lines.findIndex(isEnd);
-  return end < 0 ? lines : lines.slice(0, end);
 }
 
 /**
@@ -324,6 +321,22 @@ function parseCtest(lines: readonly string[]): FailedTest[] {
     const last = until(below, (text) => /^ +Start +\d+: |^\d+% tests passed/.test(text)).at(-1);
     if (how !== "Failed") return { name, lines: [last === undefined ? how : `${how}, after: ${last}`] };
     return { name, lines: [last ?? "failed; ctest shows why with --output-on-failure"] };
+  });
+}
+
+/** Parses the failures of ScalaTest, MUnit and JUnit as sbt prints them. */
+function parseSbtTests(lines: readonly string[]): FailedTest[] {
+  return lines.flatMap((line, i) => {
+    const scalaTest = /^\[info\] +(?:- )?(.+) \*\*\* (?:FAILED|ABORTED) \*\*\*/.exec(line)?.[1];
+    if (scalaTest !== undefined) {
+      const below = until(lines.slice(i + 1), (text) => !/^\[info\] {3,}(?!at |- )\S/.test(text));
+      return { name: scalaTest, lines: below.map((text) => text.replace("[info]", "").trim()) };
+    }
+    const [, name, message = ""] =
+      /^\[error\] Test (\S+) failed: (.*?)(?:, took [\d.]+ ?s(?:ec)?)?$/.exec(line) ??
+      /^==> X (.+?) +[\d.]+s (.*)/.exec(line) ??
+      [];
+    return name === undefined ? [] : { name, lines: [message] };
   });
 }
 

@@ -345,7 +345,7 @@ error: could not compile \`hello\` (test "hello") due to 1 previous error`;
       messageOf(mavenCompiler),
       "/home/ann/shell/src/main/java/ShellScheduler.java:[67,20] cannot find symbol\nsymbol:   variable offer\nlocation: class ShellScheduler",
     );
-    assert.match(messageOf(mavenFooter), /^\[ERROR\] Failed to execute goal .*: There are test failures\.$/);
+    assert.equal(messageOf(mavenFooter), "There are test failures.");
     assert.equal(
       messageOf(gradle),
       "org.opentest4j.AssertionFailedError: expected: <TASK_FINISHED> but was: <TASK_FAILED>",
