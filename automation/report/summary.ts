@@ -151,6 +151,8 @@ function unused(cells: readonly CellResult[]): string[] {
   const which = named(idle);
   const skipped = Math.max(...idle.map(({ tests }) => tests?.skipped ?? 0));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
+  // The address is not the problem if the same test reached Mesos in another cell.
+  if (cells.some(({ contact }) => contact === "framework")) return [`${which}: ${noFramework}${some}`];
   return idle.every(({ warnings }) => warnings.includes(allSkipped))
     ? [`${which}: ${allSkipped}\n  see test.log: your tests may need a variable or an option to run`]
     : [

@@ -24,7 +24,7 @@ import { newOwnership } from "../../inventory/ownership";
 import { after } from "../../inventory/expiry";
 import { extendCluster } from "../../inventory/lease";
 import { located } from "../../inventory/host-addresses";
-import { wasUnused } from "../../cluster/unused";
+import { observeContact } from "../../cluster/contact";
 import { keptClusterLines, noFramework } from "../../report/summary";
 import type { UpOutcome } from "../../worker/protocol";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
@@ -185,9 +185,9 @@ async function runCommandOn(
       async ({ endpoints = lostLeader(spec.name) }) => {
         const env = testEnvironment(endpoints, about);
         const argv = command.map((word) => withVariables(word, env));
-        const started = performance.now();
+        const contactSoFar = await observeContact(located(plan).readiness);
         const code = shellCode(await runChild({ argv, env, timeout: undefined, signal, log: undefined }));
-        if (code === 0 && (await wasUnused(endpoints, (performance.now() - started) / 1000)))
+        if (code === 0 && (await contactSoFar()) === "none")
           say(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
         return code;
       },

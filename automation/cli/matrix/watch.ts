@@ -47,7 +47,9 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
     session.isBuilding = false;
   };
   const attempt = async (round: Round): Promise<readonly CellResult[]> => {
-    const work = { ...command.work, refreshImages, onEvent };
+    // Compare a round of only the failed cells with the others, to notice a pass without a framework.
+    const earlier = round.cells === "all" ? [] : [...latest.values()];
+    const work = { ...command.work, earlier, refreshImages, onEvent };
     refreshImages = false;
     blankLine(command.options);
     // Print this even with --quiet, because it marks the verdicts above as old.

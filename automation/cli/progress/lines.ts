@@ -1,19 +1,21 @@
 import { printable } from "../../../config/problems/wording";
 import type { CellResult } from "../../report/run-report";
-import { marks, reuseMark } from "../../report/summary";
+import { labelOf, marks, reuseMark, standingOf } from "../../report/summary";
 
 /** Formats a finished cell, such as `✓ mesos=1.7.1  41 s`. */
 export function finishedLine(result: CellResult, colours = false): string {
-  const { displayName, verdict, seconds } = result;
-  const word = verdict === "passed" ? "" : `  ${verdict}`;
+  const { displayName, seconds } = result;
+  const standing = standingOf(result);
+  const word = standing === "passed" ? "" : `  ${labelOf(standing)}`;
   return `${markOf(result, colours)} ${printable(`${displayName}${word}`)}  ${seconds.toFixed(0)} s${reuseMark(result)}`;
 }
 
 /** Returns the symbol for a verdict: green for a pass, red if the verdict fails the run, and otherwise yellow. */
-export function markOf({ verdict, exitCode }: CellResult, colours: boolean): string {
+export function markOf(result: CellResult, colours: boolean): string {
+  const standing = standingOf(result);
   return colours
-    ? coloured(marks[verdict], verdict === "passed" ? 32 : exitCode === 0 ? 33 : 31)
-    : marks[verdict];
+    ? coloured(marks[standing], standing === "passed" ? 32 : result.exitCode === 0 ? 33 : 31)
+    : marks[standing];
 }
 
 /** Formats a retry, such as `mesos=1.7.1: did not pass, attempt 2`. */

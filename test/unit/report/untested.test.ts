@@ -4,6 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import fc from "fast-check";
 import { bisectStep } from "../../../automation/cli/matrix/next-steps";
+import { finishedLine } from "../../../automation/cli/progress/lines";
 import { mergeReports } from "../../../automation/matrix/results/merge";
 import { readReport } from "../../../automation/matrix/results/run-folder";
 import { RunRecord } from "../../../automation/matrix/results/run-record";
@@ -58,6 +59,12 @@ describe("a cell that passes without a framework", () => {
     assert.deepEqual(marked(run(cells, { strict: true })), [false, false, false, false]);
   });
 
+  it("gets no advice about the master's address if it failed while another cell had a framework", () => {
+    const failed = cell(0, "none", "failed");
+    assert.match(verdictTable(run([failed])), /check which address/);
+    assert.doesNotMatch(verdictTable(run([failed, cell(1, "framework")])), /check which address/);
+  });
+
   it("is marked if its own failed attempt had a framework", () => {
     const report = run([judgeRetried([cell(0, "framework", "failed"), cell(0, "none")], false)]);
     assert.deepEqual([report.cells[0]?.verdict, marked(report)], ["flaky", [true]]);
@@ -78,6 +85,10 @@ describe("a cell that passes without a framework", () => {
     assert.match(table, /^\? {2}mesos=1\.4\.3 +passed .* may not have been tested$/m);
     assert.match(table, /^2 of 2 cells passed \(1 possibly untested\)/m);
     assert.doesNotMatch(table, /check which address/, "the same address worked in the other cell");
+    assert.deepEqual(
+      report.cells.map((one) => finishedLine(one)),
+      ["? mesos=1.4.3  possibly untested  17 s", "✓ mesos=1.7.3  19 s"],
+    );
     assert.match(markdownReport(report), /^## \? [^]*^\| `1\.4\.3` \| \? possibly untested \|/m);
     assert.match(htmlReport(report), /<li class="v-untested"><a href="#cell-cell-0">.*possibly untested/);
     assert.doesNotMatch(htmlReport(report) + markdownReport(report), /did not pass/);
