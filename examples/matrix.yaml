@@ -41,6 +41,8 @@ test:
   timeout: 10m
   # Compiles the test once, before any cluster is created. All cells run their tests in this folder, at the same time.
   # build: [make, tests]
+  # Makes the cells take turns, if two tests would write the same files. `junit` then also matches files in this folder.
+  # parallel: false
   # Passes the master's address in another variable. For a URL, write "http://${MESOS_MATRIX_MASTER}".
   # env: { MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }
   # The JUnit files that the test writes, relative to MESOS_MATRIX_OUT. Their test cases are listed in the reports.

@@ -1,12 +1,13 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { printable } from "../../../config/problems/wording";
 import { packageRoot } from "../../system/paths";
 import { PreconditionError } from "../../../engine/precondition";
 import { say } from "../messages";
+import { Project, type FoundTests } from "./build-tools/project";
 import { jvmNeeds, jvmNotes, withJvmKeys } from "./jvm-project";
 import { masterVariable, readsOurVariable, type MasterVariable } from "./master-variable";
-import { testCommand, type FoundTests } from "./test-command";
+import { testCommand } from "./test-command";
 
 type Kind = "cluster" | "matrix";
 
@@ -23,23 +24,52 @@ export function initCommand(file: string | undefined, options: InitCommandOption
   const { kind = /matrix/i.test(path.basename(file ?? "")) ? "matrix" : "cluster", json } = options;
   const target = file ?? `${kind}.yaml`;
   const jvm = jvmNeeds(process.cwd());
-  const test = kind === "matrix" ? testCommand(process.cwd(), jvm?.executor) : undefined;
   const variable = kind === "matrix" ? masterVariable(process.cwd()) : undefined;
+  const needs = { jar: jvm?.executor, variable: variable?.name };
+  const test = kind === "matrix" ? testCommand(process.cwd(), needs) : undefined;
   const text = withJvmKeys(startingFile(kind, target, test ?? { command: [] }, variable), jvm);
-  try {
-    writeFileSync(target, text, { flag: "wx" });
-  } catch (error) {
-    throw refusal(target, error);
-  }
+  create(target, text);
+  const scriptNotes = test?.script === undefined ? [] : [provideScript(test.script, target)];
   process.stdout.write(
     json === true ? `${JSON.stringify({ file: target, kind }, null, 2)}\n` : `${printable(target)}\n`,
   );
   const name = printable(target);
   const chosen = options.kind !== undefined || /cluster/i.test(file ?? "");
-  for (const line of jvmNotes(jvm)) say(line);
+  for (const line of [...jvmNotes(jvm), ...scriptNotes]) say(line);
   for (const line of kind === "matrix" ? matrixHints(name, test, variable) : clusterHints(name, chosen))
     say(line);
   return 0;
+}
+
+function create(file: string, text: string): void {
+  try {
+    writeFileSync(file, text, { flag: "wx" });
+  } catch (error) {
+    throw refusal(file, error);
+  }
+}
+
+/**
+ * Copies a script that the test's commands need into the project. Returns a note for the user.
+ * @param matrixFile the new matrix file, which is removed if it would not work
+ */
+function provideScript(script: string, matrixFile: string): string {
+  const text = example(script);
+  if (existsSync(script))
+    return new Project(".").text(script) === text
+      ? `the test uses ${script}, which already exists`
+      : `the test uses your ${script}, which differs from the one that init writes\n  to get that one, remove yours and run init again`;
+  try {
+    create(script, text);
+  } catch (error) {
+    rmSync(matrixFile);
+    throw error;
+  }
+  return `wrote ${script}, which makes every cell run the tests; commit it too`;
+}
+
+function example(name: string): string {
+  return readFileSync(path.join(packageRoot, "examples", name), "utf8");
 }
 
 /** Returns the lines that tell the user what `init` detected for a matrix file, and what to do next. */
@@ -57,7 +87,9 @@ function matrixHints(
   return [
     test === undefined
       ? `no test command was recognised here: write your command into ${file}, after "command:"`
-      : `the test is: ${test.command.join(" ")} (because of ${test.file})`,
+      : `the test is: ${printable(test.command.join(" "))} (because of ${printable(test.file)})`,
+    ...(test?.turns === undefined ? [] : [`the cells take turns, because ${printable(test.turns)}`]),
+    ...(test?.note === undefined ? [] : [test.note]),
     master,
     `next: ${test === undefined ? "write the command, then " : ""}mesos-matrix run ${file}`,
   ];
@@ -74,7 +106,7 @@ function clusterHints(file: string, chosen: boolean): string[] {
   const matrix =
     test === undefined
       ? "for a matrix of versions"
-      : `to run "${test.command.join(" ")}" against many versions`;
+      : `to run "${printable(test.command.join(" "))}" against many versions`;
   return [`${file} describes one cluster`, next, `${matrix}: mesos-matrix init matrix.yaml`];
 }
 
@@ -87,10 +119,10 @@ function clusterHints(file: string, chosen: boolean): string[] {
 export function startingFile(
   kind: Kind,
   target: string,
-  { command, build }: Pick<FoundTests, "command" | "build">,
+  { command, build, env, junit, turns, note }: Omit<FoundTests, "file">,
   variable?: MasterVariable,
 ): string {
-  const text = readFileSync(path.join(packageRoot, "examples", `${kind}.yaml`), "utf8");
+  const text = example(`${kind}.yaml`);
   const schema = path.join(packageRoot, "schema", `${kind}.json`);
   const from = path
     .relative(path.dirname(path.resolve(target)), schema)
@@ -98,15 +130,28 @@ export function startingFile(
     .join("/");
   const hint = command.length === 0 ? " # write your test here: [make, test]" : "";
   const list = (words: readonly string[]): string => `[${words.map(yamlScalar).join(", ")}]`;
+  const address = `${variable?.url === true ? "http://" : ""}\${MESOS_MATRIX_MASTER}`;
+  const variables = Object.entries({
+    ...(variable === undefined ? {} : { [variable.name]: address }),
+    ...env,
+  })
+    .map(([name, value]) => `\n    ${name}: ${JSON.stringify(value)}`)
+    .join("");
+  // Keep the example in sight if the user may still have to name the master's variable.
+  const more = variable === undefined ? '\n    # MESOS_MASTER: "${MESOS_MATRIX_MASTER}"' : "";
+  const keys: Readonly<Record<string, string | undefined>> = {
+    build: build && `build: ${list(build)}`,
+    parallel: turns && `parallel: false # ${printable(turns)}`,
+    env:
+      variables === "" ? undefined : `env:${more}${note === undefined ? "" : `\n    # ${note}`}${variables}`,
+    junit: junit && `junit: ${JSON.stringify(junit)}`,
+  };
   return text
     .replace(/^(# yaml-language-server: \$schema=).*$/m, (_, before: string) => before + from)
     .replace(/^( {2}command: ).*$/m, (_, before: string) => `${before}${list(command)}${hint}`)
-    .replace(/^ {2}# env: .*$/m, (comment) =>
-      variable === undefined
-        ? comment
-        : `  env: { ${variable.name}: "${variable.url ? "http://" : ""}\${MESOS_MATRIX_MASTER}" }`,
-    )
-    .replace(/^ {2}# build: .*$/m, (comment) => (build === undefined ? comment : `  build: ${list(build)}`));
+    .replaceAll(/^ {2}# (\w+): .*$/gm, (comment, key: string) =>
+      keys[key] === undefined ? comment : `  ${keys[key]}`,
+    );
 }
 
 const yamlScalar = (word: string): string => (/^[\w./-][\w./=-]*$/.test(word) ? word : JSON.stringify(word));

@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { gradleFiles } from "./build-tools/gradle";
 import { sourcesMention } from "./master-variable";
 
-const buildFiles = ["pom.xml", "build.gradle", "build.gradle.kts", "gradlew", "build.sbt"];
+const buildFiles = ["pom.xml", ...gradleFiles, "build.sbt"];
 
 /** What a JVM project needs from its cluster. */
 export interface JvmNeeds {

@@ -1,5 +1,4 @@
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import * as path from "node:path";
+import { Project } from "./build-tools/project";
 
 /** An environment variable from which a project reads the master's address. */
 export interface MasterVariable {
@@ -11,10 +10,6 @@ export interface MasterVariable {
 }
 
 const source = /\.(?:py|go|[cm]?[jt]s|java|kt|scala|rs|rb|cc?|cpp|cxx|h|hpp)$/;
-/** Folders of third-party code and build output. */
-const foreign = /^(?:\..*|node_modules|vendor|venv|target|build|dist|out)$/;
-const maxFiles = 300;
-const maxBytes = 200_000;
 
 /** Matches MESOS_MASTER, TASKER_MASTER_URL and MESOS_URL, but not MASTER_KEY or MESOS_NATIVE_JAVA_LIBRARY. */
 const masterVariableName =
@@ -34,7 +29,7 @@ export function readsOurVariable(folder: string): boolean {
 
 /** Whether any of the project's own source files matches the pattern. */
 export function sourcesMention(folder: string, pattern: RegExp): boolean {
-  return sourcesIn(folder).some((file) => pattern.test(readFileSync(path.join(folder, file), "utf8")));
+  return new Project(folder).find(source, pattern) !== undefined;
 }
 
 /**
@@ -43,8 +38,9 @@ export function sourcesMention(folder: string, pattern: RegExp): boolean {
  */
 export function masterVariable(folder: string): MasterVariable | undefined {
   const found = new Map<string, MasterVariable>();
-  for (const file of sourcesIn(folder)) {
-    const text = readFileSync(path.join(folder, file), "utf8");
+  const project = new Project(folder);
+  for (const file of project.files(source)) {
+    const text = project.text(file);
     for (const [, quoted, bare = "", after = ""] of text.matchAll(reads)) {
       const name = quoted ?? bare;
       if (!masterVariableName.test(name) || name.startsWith("MESOS_MATRIX_")) continue;
@@ -66,19 +62,4 @@ export function masterVariable(folder: string): MasterVariable | undefined {
  */
 function isUrl(name: string, after: string): boolean {
   return /["'`]https?:/.test(after) || (/_UR[LI]$/.test(name) && !/["'`](?:[\w.-]+:\d|zk:)/.test(after));
-}
-
-function sourcesIn(folder: string): string[] {
-  const files: string[] = [];
-  const open = [""];
-  while (open.length > 0 && files.length < maxFiles) {
-    const at = open.shift() ?? "";
-    for (const entry of readdirSync(path.join(folder, at), { withFileTypes: true })) {
-      const name = path.join(at, entry.name);
-      if (entry.isDirectory() && !foreign.test(entry.name)) open.push(name);
-      else if (entry.isFile() && source.test(entry.name) && statSync(path.join(folder, name)).size < maxBytes)
-        files.push(name);
-    }
-  }
-  return files.slice(0, maxFiles);
 }

@@ -38,11 +38,8 @@ describe("mesos-matrix init in a JVM project", () => {
     using project = new Scratch();
     project.file("pom.xml", "");
     const build = (needsJar: boolean): string | undefined =>
-      testCommand(project.path, needsJar)?.build?.join(" ");
-    assert.deepEqual(
-      [build(false), build(true)],
-      ["mvn test-compile", "mvn test-compile package -DskipTests"],
-    );
+      testCommand(project.path, { jar: needsJar })?.build?.join(" ");
+    assert.deepEqual([build(false), build(true)], ["mvn -B test-compile", "mvn -B package -DskipTests"]);
   });
 
   it("does not add libmesos to a project that does not use the JVM", () => {

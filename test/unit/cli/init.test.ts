@@ -68,7 +68,9 @@ describe("mesos-matrix init", () => {
         writeFileSync(path.join(project, name), text);
       }
       const text = startingFile("matrix", "matrix.yaml", { command: ["a"] }, masterVariable(project));
-      return /^ {2}env: (.*)$/m.exec(text)?.[1] ?? "";
+      return Object.entries(matrix(text).test.env)
+        .map(([name, value]) => `{ ${name}: ${JSON.stringify(value)} }`)
+        .join();
     };
     try {
       const go = 'addr := os.Getenv("TASKER_MASTER")';
@@ -126,9 +128,9 @@ describe("mesos-matrix init", () => {
       const script = (test: string): Record<string, string> => ({
         "package.json": JSON.stringify({ scripts: { test } }),
       });
-      assert.equal(found(script("mocha")), "npm test -- --exit");
+      assert.equal(found(script("mocha -R dot")), "npm test -- --exit");
       assert.equal(found({ ...script("tsc && jest -i"), "yarn.lock": "" }), "yarn test --forceExit");
-      for (const test of ["node --test", "mocha --exit", "jest && eslint ."])
+      for (const test of ["node --test", "mocha --exit -R dot", "jest && eslint ."])
         assert.equal(found(script(test)), "npm test");
       assert.equal(
         found({
@@ -142,15 +144,18 @@ describe("mesos-matrix init", () => {
         "go test -count=1 ./..., once before: go test -exec=true ./...",
       );
       const ignored = { "Cargo.toml": "[package]", "tests/a.rs": "#[test]\n#[ignore]\nfn runs() {}\n" };
-      assert.equal(found(ignored), "cargo test -- --include-ignored, once before: cargo test --no-run");
-      assert.equal(found({ "pom.xml": "<project/>" }), "mvn test, once before: mvn test-compile");
-      assert.equal(found({ "test_a.py": "import unittest" }), "python3 -m unittest");
-      assert.equal(found({ "test_a.py": "import pytest", "uv.lock": "" }), "uv run python -m pytest");
       assert.equal(
-        found({ "a_test.py": "import pytest", ".venv/bin/python": "" }),
-        ".venv/bin/python -m pytest",
+        found(ignored),
+        "cargo test --no-fail-fast -- --include-ignored, once before: cargo test --no-run",
       );
-      assert.equal(found({ "setup.py": "", "a_test.py": "import pytest" }), "python3 -m pytest");
+      assert.equal(found({ "pom.xml": "<project/>" }), "mvn -B test, once before: mvn -B test-compile");
+      assert.equal(found({ "test_a.py": "import unittest" }), "python3 -m unittest");
+      assert.match(found({ "test_a.py": "import pytest", "uv.lock": "" }) ?? "", /^uv run python -m pytest /);
+      assert.match(
+        found({ "a_test.py": "import pytest", ".venv/bin/python": "" }) ?? "",
+        /^\.venv\/bin\/python -m pytest /,
+      );
+      assert.match(found({ "setup.py": "", "a_test.py": "import pytest" }) ?? "", /^python3 -m pytest /);
       assert.equal(found({ Rakefile: "Rake::TestTask.new" }), "rake test");
       assert.equal(found({ Rakefile: "task :test do", Gemfile: "" }), "bundle exec rake test");
       assert.equal(found({ Rakefile: "task :build do" }), undefined);

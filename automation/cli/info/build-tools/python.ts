@@ -1,0 +1,58 @@
+import * as path from "node:path";
+import { out, type Detector } from "./project";
+
+const settings =
+  /^(?:pyproject\.toml|setup\.(?:py|cfg)|pytest\.(?:ini|toml)|tox\.ini|requirements[^/]*\.txt)$/;
+const tests = /(?:^|\/)(?:test_[^/]*|[^/]*_test|conftest)\.py$/;
+
+/**
+ * The commands that run Python with a project's dependencies. Each command is paired with a file whose presence
+ * shows that the project uses that package manager.
+ */
+const pythons: readonly (readonly [file: string, command: readonly string[]])[] = [
+  [".venv/bin/python", [".venv/bin/python"]],
+  ["venv/bin/python", ["venv/bin/python"]],
+  ["uv.lock", ["uv", "run", "python"]],
+  ["poetry.lock", ["poetry", "run", "python"]],
+  ["Pipfile", ["pipenv", "run", "python"]],
+];
+
+/** The pytest plugins that keep a file in the project, and the variables that move it. */
+const pluginFiles = [
+  [/--cov\b/, "COVERAGE_FILE", ".coverage"],
+  [/--testmon\b/, "TESTMON_DATAFILE", ".testmondata"],
+] as const;
+
+/** Detects a Python project's test command: pytest if one of its files needs pytest, otherwise unittest. */
+export const python: Detector = (project) => {
+  const [, run] = pythons.find(([file]) => project.has(file)) ?? ["", ["python3"]];
+  const [configs, files] = [project.files(settings), project.files(tests)];
+  // unittest ignores test functions outside a class, and passes.
+  const pytest = [...configs, ...files].find((file) =>
+    /pytest|conftest|^(?:async )?def test/m.test(`${file}\n${project.text(file)}`),
+  );
+  if (pytest === undefined) {
+    const [own] = files;
+    if (own === undefined) return undefined;
+    const place = path.dirname(own);
+    const where = [
+      ...(place === "." ? [] : ["-s", place]),
+      ...(own.endsWith("_test.py") ? ["-p", "*_test.py"] : []),
+    ];
+    return {
+      file: own,
+      command: [...run, "-m", "unittest", ...(where.length === 0 ? [] : ["discover", ...where])],
+    };
+  }
+  const options = configs.map((file) => project.text(file)).join("\n");
+  // With a shared cache, `--last-failed` and `--stepwise` would skip the tests that passed in another cell.
+  const cache = options.includes("no:cacheprovider") ? [] : ["-o", `cache_dir=${out}/.pytest_cache`];
+  return {
+    file: pytest,
+    command: [...run, "-m", "pytest", `--junitxml=${out}/junit.xml`, ...cache],
+    env: Object.fromEntries(
+      pluginFiles.flatMap(([option, name, file]) => (option.test(options) ? [[name, `${out}/${file}`]] : [])),
+    ),
+    junit: "junit.xml",
+  };
+};
