@@ -46,7 +46,9 @@ export async function recordEarlier(
     (links) => poll(() => leaderView(readiness, links), answerSeconds, signal),
     signal,
   ).catch(() => undefined);
-  return saveEarlier(cluster, view?.present);
+  if (view === undefined || isFresh) return saveEarlier(cluster, view?.present);
+  // Leave out disconnected frameworks, because the test may subscribe with the id that it had in an earlier run.
+  return saveEarlier(cluster, { ...view.present, frameworks: view.frameworks });
 }
 
 export function saveEarlier(cluster: string, earlier: Earlier | undefined): Disposable {

@@ -10,6 +10,7 @@ import { planChange } from "../../cluster/change";
 import { dangerRefusal } from "../../cluster/danger-text";
 import { prepareLibmesos } from "../../cluster/libmesos";
 import { proveAgain } from "../../cluster/prove-again";
+import { recordEarlier } from "../../drills/earlier";
 import { changeRecord } from "../../inventory/cluster-record";
 import { readDeployed } from "../../inventory/deployed";
 import { tempFolder } from "../../system/temp-folders";
@@ -123,11 +124,14 @@ export async function upCommand(
     answer(options, endpoints, readyText(endpoints));
     return 0;
   }
-  const end = await runCommandOn(prepared, { leader: up.leader, libmesos }, given.command, signal).catch(
-    (error: unknown) => ({
-      error,
-    }),
-  );
+  const end = await runCommandOn(
+    prepared,
+    { leader: up.leader, libmesos, isFresh: existing === undefined },
+    given.command,
+    signal,
+  ).catch((error: unknown) => ({
+    error,
+  }));
   if (options.keep === true) keptClusterLines(spec.name).forEach(say);
   if (!keep) working(`removing ${spec.name}`);
   const removed = keep || (await remove(spec.name, interruption));
@@ -173,10 +177,19 @@ async function bringUp(
 
 async function runCommandOn(
   { spec, ownership, plan }: PreparedCluster,
-  { leader, libmesos }: { readonly leader: string | undefined; readonly libmesos: TestLibmesos | undefined },
+  {
+    leader,
+    libmesos,
+    isFresh,
+  }: {
+    readonly leader: string | undefined;
+    readonly isFresh: boolean;
+    readonly libmesos: TestLibmesos | undefined;
+  },
   command: readonly string[],
   signal: AbortSignal,
 ): Promise<number> {
+  using _earlier = await recordEarlier(plan, { isFresh, signal });
   const out = tempFolder("up");
   try {
     const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
