@@ -30,6 +30,10 @@ describe("the drill function of withCluster", function () {
       spec,
       async ({ env, endpoints: { cluster }, drill }) => {
         await assert.rejects(drill({ name: "agent-lost", for: "soon" }), ConfigError);
+        await assert.rejects(
+          drill({ name: "agent-lost", waive: ["orphans" as "strays"] }),
+          /is not the id of a claim/,
+        );
         await assert.rejects(drill("leader-dies"), PreconditionError);
 
         // The framework's fifth task runs in a Docker container.
@@ -38,7 +42,8 @@ describe("the drill function of withCluster", function () {
           await until("five tasks run", () => framework.now("TASK_RUNNING").length === 5 || undefined);
           const containers = await taskContainers(cluster);
           assert.equal(containers.length, 1);
-          assert.deepEqual((await drill("agent-restarts")).targets, ["agent-1"]);
+          const { targets, claims } = await drill({ name: "agent-restarts", waive: ["strays"] });
+          assert.deepEqual([targets, claims.find(({ waived }) => waived)?.id], [["agent-1"], "strays"]);
           assert.deepEqual(await taskContainers(cluster), containers);
           await drill("agent-lost");
           assert.equal(framework.now("TASK_LOST").length, 5);

@@ -7,8 +7,9 @@ import { quietOptions, type Running } from "../e2e/harness";
 /**
  * Queries Docker and the kernel for the active faults in a local cluster. Returns entries like `master-1
  * paused`.
+ * @param ofMasters whether to list the firewall rules of the masters instead of those of the agents
  */
-export async function marksOn(cluster: string): Promise<string[]> {
+export async function marksOn(cluster: string, ofMasters = false): Promise<string[]> {
   const filters = [
     "--filter",
     `label=mesos-matrix.cluster=${cluster}`,
@@ -26,9 +27,9 @@ export async function marksOn(cluster: string): Promise<string[]> {
   for (const line of listed.trim().split("\n").sort()) {
     const [node = "", state] = line.split(" ");
     if (state === "paused" || state === "exited") marks.push(line);
-    if (state !== "running" || !node.startsWith("agent")) continue;
+    if (state !== "running" || !node.startsWith(ofMasters ? "master" : "agent")) continue;
     const container = `${cluster}-${node}`;
-    if (!/ mesos-agent$/m.test(await docker(["top", container, "-o", "pid,comm"])))
+    if (!ofMasters && !/ mesos-agent$/m.test(await docker(["top", container, "-o", "pid,comm"])))
       marks.push(`${node} idle`);
     const { id } = await drillToolsImage(quietOptions);
     const access = ["--network", `container:${container}`, "--cap-add", "NET_ADMIN"];

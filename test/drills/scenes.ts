@@ -14,12 +14,12 @@ export const shortTimeouts = {
 };
 
 /** Returns the settings of a cluster that supports every drill. */
-export function drillCluster(version: string): object {
+export function drillCluster(version: string, zookeepers = 3): object {
   return {
     mesos: { version, image: "apache" },
     timings: "fast",
     flags: { zk_session_timeout: shortTimeouts.zk_session_timeout },
-    zookeeper: { count: 3 },
+    zookeeper: { count: zookeepers },
     masters: { count: 3, flags: shortTimeouts },
     agents: [
       {

@@ -1,21 +1,29 @@
 import assert from "node:assert/strict";
-import { setTimeout as pause } from "node:timers/promises";
 import { deployedPlan } from "../../automation/inventory/deployed";
 import { docker } from "../../engine/docker";
 import { serviceAddress } from "../../plan/cluster";
+import { queryLeader } from "../../readiness/ask";
 import { until } from "../integration/until";
 import { cli, patient, Scratch, start, uniqueName } from "./harness";
 import { SteadyFramework } from "./steady-framework";
 
+interface State {
+  readonly frameworks: readonly {
+    readonly tasks: readonly {
+      readonly statuses: readonly { readonly state: string; readonly timestamp: number }[];
+    }[];
+  }[];
+}
+
 describe("a running cluster", function () {
-  it("recovers from the faults that the kill and drill commands inject", async () => {
+  it("has its leader killed only once a task runs, and a later test's drill ignores that task", async () => {
     using scratch = new Scratch();
     const name = uniqueName("kill");
     const file = scratch.file(
       "c.yaml",
       `apiVersion: mesos-matrix/v1
 kind: Cluster
-cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, flags: ${JSON.stringify(patient)} }, agents: [{ count: 1, resources: "cpus:1;mem:128", flags: { executor_reregistration_timeout: 5secs } }], timings: fast }
+cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, flags: ${JSON.stringify(patient)} }, agents: [{ count: 1, resources: "cpus:1;mem:128" }], timings: fast }
 `,
     );
     try {
@@ -25,14 +33,17 @@ cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, fla
       const unknown = await cli(["kill", name, "master-4"]);
       assert.equal(unknown.code, 3);
       assert.match(unknown.stderr, /no node master-4\nwrite leader, or one of .*master-3/);
-      const { containers } = await deployedPlan(name);
+      const { containers, readiness } = await deployedPlan(name);
       const masters = containers.filter(({ role }) => role === "master").map(serviceAddress);
-      const killing = cli(["kill", name, "leader", "--when-task-runs", "--json"]);
-      await pause(2000);
+      const killing = start(["bin/mesos-matrix", "kill", name, "leader", "--when-task-runs", "--json"]);
+      await killing.sees(/waiting until a task runs/);
+      // Run a framework without tasks and another command first, so that a kill that does not wait comes too early.
+      await using idle = new SteadyFramework(masters, 0, 0, false);
+      await until("a framework subscribes", () => idle.subscribedTo);
+      await cli(["status", name]);
       await using framework = new SteadyFramework(masters, 1, 1);
-      const killed = await killing;
+      const killed = await killing.ended;
       assert.equal(killed.code, 0, killed.stderr);
-      assert.equal(framework.now("TASK_RUNNING").length, 1, "the leader was not killed before the task ran");
       const result = JSON.parse(killed.stdout) as { killed: string; leader: string };
       assert.equal(result.killed, before);
       assert.match(result.leader, /^master-[123]$/);
@@ -41,23 +52,26 @@ cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, fla
       assert.equal(waitResult.code, 0, waitResult.stderr);
       assert.match(waitResult.stdout, new RegExp(`leading master ${result.leader}\\n[^]*${before} +http:`));
 
-      // Wait for the framework to find the new leader, because the drill would otherwise skip two of its
-      // checks.
+      const running = await until("the new leader lists the task", async () => {
+        const state = (await queryLeader(readiness, "/state")) as State | undefined;
+        const statuses = state?.frameworks.flatMap(({ tasks }) => tasks).flatMap((task) => task.statuses);
+        return statuses?.find((status) => status.state === "TASK_RUNNING");
+      });
+      const died = await docker(["inspect", "--format", "{{.State.FinishedAt}}", `${name}-${before}`]);
+      assert.ok(
+        running.timestamp * 1000 < Date.parse(died.trim()),
+        "the leader was killed before the task ran",
+      );
+
+      const drill = ["bin/mesos-matrix", "drill", name, "agent-partitioned", "--when", "now", "--for", "1s"];
       const leader = containers.filter(({ key }) => key === result.leader).map(serviceAddress)[0];
       await until("the framework subscribes again", () => framework.subscribedTo === leader || undefined);
-      const restarted = await cli(["drill", name, "agent-restarts"]);
-      assert.equal(restarted.code, 0, restarted.stdout + restarted.stderr);
-      assert.match(restarted.stdout, /^agent-restarts on agent-1 for .*: 6 of 6 claims held$/m);
-      assert.match((await cli(["logs", name, "agent-1"])).stdout, /Recovering framework/);
-      assert.equal(framework.now("TASK_RUNNING").length, 1);
-
-      const status = async (): Promise<string> =>
-        (await docker(["inspect", "--format", "{{.State.Status}}", `${name}-${result.leader}`])).trim();
-      const freezing = start(["bin/mesos-matrix", "drill", name, "leader-freezes", "--for", "5m"]);
-      await freezing.sees(/is frozen/);
-      assert.equal(await status(), "paused");
-      freezing.child.kill("SIGKILL");
-      await until("the watchdog resumes the master", async () => (await status()) !== "paused" || undefined);
+      const inTest = await cli(["up", file, "--name", name, "--", ...drill]);
+      assert.equal(inTest.code, 0, inTest.stdout + inTest.stderr);
+      assert.match(
+        inTest.stdout,
+        /no framework of the test was subscribed[^]*no task of the test was running/,
+      );
     } finally {
       await cli(["down", name]);
     }

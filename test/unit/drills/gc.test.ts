@@ -5,7 +5,7 @@ import { ownProcess } from "../../../automation/system/process-name";
 import { LABEL } from "../../../plan/labels";
 import { FakeDocker, inspected } from "../fake-docker";
 
-/** A fake docker client with a single paused container. The tests in test/drills cover undoing real faults. */
+/** A fake docker client with a single paused container. test/e2e/drills-undone.test.ts undoes real faults. */
 function client(unpause: string): string {
   const labels = { [LABEL.cluster]: "c", [LABEL.run]: "0a1b2c3d", [LABEL.role]: "master" };
   return `case "$*" in

@@ -1,0 +1,19 @@
+// A test command whose framework runs one task, and neither replaces nor kills it. It prints the task's updates once
+// the drill is over.
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+import { until } from "../integration/until";
+import { SteadyFramework } from "./steady-framework";
+
+async function main(): Promise<void> {
+  const { MESOS_MATRIX_MASTERS = "", MESOS_MATRIX_OUT = "" } = process.env;
+  await using framework = new SteadyFramework(MESOS_MATRIX_MASTERS.split(","), 1, 1);
+  await until(
+    "the drill is over",
+    () => existsSync(path.join(MESOS_MATRIX_OUT, "drilled")) || undefined,
+    300,
+  );
+  process.stdout.write(`${framework.updateLines.join("\n")}\n`);
+}
+
+void main();
