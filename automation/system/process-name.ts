@@ -38,6 +38,11 @@ export function isAncestor(name: string): boolean {
   return false;
 }
 
+/** The pid of a process's parent, or 0 if it is not known. */
+export function parentOf(pid: number): number {
+  return statusOf(pid).parent;
+}
+
 /** Whether the process was started on another machine, or on this machine before its last reboot. */
 export function isFromAnotherBoot(name: string): boolean {
   return bootIdOf(name.replace(/^.*@/, "")) !== bootIdOf(place());

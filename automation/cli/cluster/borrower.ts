@@ -1,8 +1,8 @@
 // Detects the end of a loan. Standard input alone is not enough: if the borrower has passed its end of the pipe on
 // to a child, the pipe stays open after the borrower has died.
-import { readFileSync, readlinkSync } from "node:fs";
+import { readlinkSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { livenessOf, processName } from "../../system/process-name";
+import { livenessOf, parentOf, processName } from "../../system/process-name";
 
 /** How a loan ended: the borrower wrote the line `passed` or another line, closed the pipe, or died. */
 export type LoanEnd = "passed" | "failed" | "closed" | "died";
@@ -55,13 +55,5 @@ function inputPipeOf(pid: number): string | undefined {
     return /^(?:pipe|socket):.*/.exec(readlinkSync(`/proc/${pid}/fd/0`))?.[0];
   } catch {
     return undefined;
-  }
-}
-
-function parentOf(pid: number): number {
-  try {
-    return Number(/^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0);
-  } catch {
-    return 0;
   }
 }

@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterChange } from "../../../plan/cluster-change";
+import type { Ownership } from "../../../plan/inputs";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { runChild, shellCode } from "../../system/child-process";
@@ -11,7 +12,7 @@ import { dangerRefusal } from "../../cluster/danger-text";
 import { prepareLibmesos } from "../../cluster/libmesos";
 import { proveAgain } from "../../cluster/prove-again";
 import { recordEarlier } from "../../drills/earlier";
-import { changeRecord } from "../../inventory/cluster-record";
+import { changeRecord, readRecord } from "../../inventory/cluster-record";
 import { readDeployed } from "../../inventory/deployed";
 import { tempFolder } from "../../system/temp-folders";
 import { clusterNotes } from "../../../plan/notes";
@@ -23,7 +24,9 @@ import { withVariables } from "../../matrix/cell/test-variables";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import { newOwnership } from "../../inventory/ownership";
 import { after } from "../../inventory/expiry";
-import { extendCluster } from "../../inventory/lease";
+import { extendCluster, keepCluster } from "../../inventory/lease";
+import { holdCluster, requireHoldable } from "../../inventory/hold";
+import { livenessOf } from "../../system/process-name";
 import { located } from "../../inventory/host-addresses";
 import { observeContact } from "../../cluster/contact";
 import { keptClusterLines, noFramework } from "../../report/summary";
@@ -59,6 +62,7 @@ export async function upCommand(
   const { ttl } = options;
   const spec = { ...written, ttl: ttl ?? written.ttl };
   requireNeverWarm(spec.name);
+  requireHoldable(spec.name, "update");
   working(`looking for the images of ${spec.name}`);
   const { signal } = interruption;
   // Query the Docker engine first, so that a hung engine is detected quickly by this call's short timeout. The
@@ -74,9 +78,12 @@ export async function upCommand(
       `${spec.name} was created without a ttl, and cannot get one later\nleave out --ttl, or first run: mesos-matrix down ${spec.name}`,
     );
   }
+  // Never remove a cluster that existed before this command.
+  const keep = existing !== undefined || options.keep === true;
+  const isTemporary = !keep && given.command.length > 0;
   const change = await planChange(spec, {
     deployed,
-    ownership: existing ?? newOwnership(spec),
+    ownership: existing ?? newOwnership(spec, isTemporary ? { kind: "process" } : undefined),
     refresh: options.refreshImages === true,
     fixedPorts: options.fixedPorts,
     onReview: (review) => clusterNotes(spec, review).forEach(say),
@@ -89,8 +96,8 @@ export async function upCommand(
     return 2;
   }
   const prepared = change.after;
-  // Never remove a cluster that existed before this command.
-  const keep = existing !== undefined || options.keep === true;
+  using _hold = isTemporary ? holdCluster(spec.name, "test", { work: "up" }) : undefined;
+  if (existing !== undefined) await adoptIfAbandoned(spec.name, existing);
   interruption.cleaning = () =>
     keep ? `${spec.name} stays` : `removing ${spec.name}; Ctrl-C again leaves it as it is`;
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
@@ -138,6 +145,16 @@ export async function upCommand(
   if (signal.aborted) return 130;
   if (typeof end !== "number") throw end.error;
   return end === 0 && !removed ? 1 : end;
+}
+
+/** Keeps `gc` from removing a cluster that a killed command left behind, now that the user has asked for it. */
+async function adoptIfAbandoned(name: string, { owner, expires }: Ownership): Promise<void> {
+  if (owner === undefined || livenessOf(owner) !== "dead" || readRecord(name)?.kept === true) return;
+  await keepCluster(name, {});
+  if (expires !== undefined)
+    say(
+      `${name} was left by a command that died, and expires at ${expires}\nto keep it longer: mesos-matrix extend ${name} --ttl 48h`,
+    );
 }
 
 /** Suggests how to investigate a cluster that did not become ready. */

@@ -3,15 +3,15 @@ import type { ClusterSpec } from "../../../config/spec";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import type { Ownership } from "../../../plan/inputs";
 import { planChange } from "../../cluster/change";
-import { cellExpiry } from "../../inventory/expiry";
+import { holdCluster } from "../../inventory/hold";
+import { newOwnership } from "../../inventory/ownership";
 import { changeWarm } from "../../inventory/warm-record";
 import { machineCapacity } from "../../matrix/capacity";
 import { saveBlueprint } from "../../matrix/warm/blueprint";
 import { WarmPool } from "../../matrix/warm/pool";
 import { awaitSignature } from "../../matrix/warm/signature";
 import { clusterNotes } from "../../../plan/notes";
-import { cellName, newRunId } from "../../system/names";
-import { ownProcess } from "../../system/process-name";
+import { cellName } from "../../system/names";
 
 /** A cluster that this process holds for a test. It may not exist yet. */
 export interface HeldCluster {
@@ -44,11 +44,16 @@ const expectedSeconds = 600;
 
 /** Plans a new cluster with a unique name, which belongs to this process. */
 export async function holdNew(spec: ClusterSpec, progress: Progress): Promise<HeldCluster> {
-  const run = newRunId();
-  const expires = cellExpiry(spec, { timeout: expectedSeconds }, new Date());
-  const ownership = { run, cell: spec.name, expires, owner: ownProcess() };
-  const change = await planner(spec, progress)(cellName("cluster", spec.name, run), ownership);
-  return { change, leader: undefined, prepareReuse: () => Promise.resolve(false), release: () => undefined };
+  const ownership = newOwnership(spec, { kind: "process" });
+  const name = cellName("cluster", spec.name, ownership.run);
+  const change = await planner(spec, progress)(name, ownership);
+  const hold = holdCluster(name, "test");
+  return {
+    change,
+    leader: undefined,
+    prepareReuse: () => Promise.resolve(false),
+    release: () => hold.release(),
+  };
 }
 
 /** Takes a matching warm cluster, or plans a new one that will stay warm. */
