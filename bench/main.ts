@@ -8,11 +8,18 @@ import { engineVersion } from "../engine/docker-queries";
 import { startProgram } from "../engine/program";
 import { measureCluster, measurePulumi } from "./cluster";
 import { progress } from "./common";
+import { measureLend } from "./lend";
 import { measureRun, measureWarm } from "./matrix";
 import { Samples } from "./samples";
 import { tables } from "./tables";
 
-const parts = { cluster: measureCluster, pulumi: measurePulumi, run: measureRun, warm: measureWarm };
+const parts = {
+  cluster: measureCluster,
+  pulumi: measurePulumi,
+  run: measureRun,
+  warm: measureWarm,
+  lend: measureLend,
+};
 type Part = keyof typeof parts;
 const allParts = Object.keys(parts) as Part[];
 

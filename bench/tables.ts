@@ -10,6 +10,7 @@ const pairs: readonly (readonly [ours: string, baseline?: string])[] = [
   ["run --reuse: second run", "docker client: matrix"],
   ["run --watch: save to test"],
   ["run --watch: save to test, during the reset"],
+  ["lend --reuse: warm", "lend: cold"],
   ["up", "docker client: start"],
   ["up", "Compose: start"],
   ["pulumi up", "docker client: start"],
