@@ -99,6 +99,11 @@ describe("the cluster network relay", function () {
     await assert.rejects(buffer(dial(proxy).end("GET / HTTP/1.0\r\n\r\n")), /ECONNRESET/);
   });
 
+  it("keeps no log of the traffic, which may hold credentials", async () => {
+    const [relay = ""] = (await labelled(label)).filter((name) => name.startsWith(`${cluster}-relay-`));
+    await assert.rejects(docker(["logs", relay]), /does not support reading/);
+  });
+
   it("relays UDP datagrams and their responses", async () => {
     for (let i = 0; i < 200; i++)
       assert.equal(
