@@ -49,6 +49,6 @@ describe("a drill that cuts off an agent", () => {
     const { code, cell } = await partition("30s", "--mistake=no-kill");
     assert.equal(code, 5, cell.reason);
     assert.equal(outcomes(cell).strays, "failed", cell.reason);
-    assert.match(cell.reason, /still runs on agent-\d, but so does its replacement/);
+    assert.match(cell.reason, /still runs on agent-\d .* of the same name; kill one of the two/);
   });
 });
