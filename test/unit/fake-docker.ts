@@ -65,6 +65,7 @@ export class FakeDocker {
       ...process.env,
       PATH: `${this.folder}:${process.env.PATH ?? ""}`,
       XDG_STATE_HOME: this.folder,
+      PULUMI_BACKEND_URL: `file://${path.join(this.folder, "mesos-matrix", "pulumi")}`,
       TMPDIR: this.folder,
       DOCKER_HOST: nowhere,
     };

@@ -1,0 +1,7 @@
+apiVersion: mesos-matrix/v1
+kind: Cluster
+cluster:
+  name: stored-drilled
+  mesos: { version: "1.11.0", image: apache }
+  agents: [{ count: 1, resources: "cpus:1;mem:512" }]
+  readyTimeout: 10m
