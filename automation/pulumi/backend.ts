@@ -33,6 +33,14 @@ export function isKnown(stack: string): boolean | undefined {
   return folder === undefined ? undefined : existsSync(stateFile(folder, stack));
 }
 
+/** Whether a file backend has no state of the stack, also not compressed or in the layout that predates projects. */
+export function isAbsent(stack: string): boolean {
+  const folder = backendFolder();
+  if (folder === undefined) return false;
+  const files = [stateFile(folder, stack), path.join(folder, "stacks", `${stack}.json`)];
+  return files.every((file) => ["", ".gz", ".zst"].every((ending) => !existsSync(`${file}${ending}`)));
+}
+
 /**
  * Reads a stack's state without starting Pulumi. Undefined if the backend is not a folder or the file is
  * unreadable.

@@ -15,7 +15,7 @@ import {
 } from "@pulumi/pulumi/automation";
 import type { Ownership } from "../../plan/inputs";
 import { typeAndName } from "../../plan/logical-names";
-import { isKnown, project } from "./backend";
+import { isAbsent, isKnown, project } from "./backend";
 import { silenceDebugLog } from "./debug-log";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
@@ -94,6 +94,9 @@ export async function openStack(
 
 /** The existing stack of that name, or undefined. */
 export async function findStack(name: string): Promise<Stack | undefined> {
+  await pulumiCommand();
+  // Avoid the lookup if possible. Its project folder would outlive a killed process, or be removed from under an `up`.
+  if (isAbsent(name)) return undefined;
   const known = existsSync(stackFolder(name));
   try {
     const place = await options(name, await withoutDeadAgent());

@@ -43,8 +43,12 @@ async function removeAndReport(
   options: DownCommandOptions,
   interruption: Interruption,
 ): Promise<number> {
+  const record = readRecord(name);
+  // An earlier release did not record the engine, so the cluster may still run on another one.
+  const mayRunElsewhere =
+    record?.target === "local" && record.engine === undefined && (await leftoversOf(name)).length === 0;
   const existed =
-    readRecord(name) !== undefined ||
+    record !== undefined ||
     recordedHosts(name).length > 0 ||
     (await leftoversOf(name)).length > 0 ||
     (await (await import("../../pulumi/stack.js")).findStack(name)) !== undefined;
@@ -55,6 +59,8 @@ async function removeAndReport(
     process.stdout.write(`${JSON.stringify({ cluster: name, removed: existed }, null, 2)}\n`);
   }
   say(existed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
+  if (mayRunElsewhere)
+    warn(`this Docker engine had nothing of ${name}\nif it runs on another engine, run this there too`);
   if (process.env.MESOS_MATRIX_CLUSTER === name)
     say(`this shell still has the cluster's variables: ${unsetCommand()}`);
   return 0;

@@ -93,6 +93,12 @@ describe("commands on a cluster that is on another engine", () => {
       assert.match((await docker.run(...args.toSpliced(1, 0, "c"))).stderr, /^c is on the Docker engine/);
     });
 
+  it("down warns if it finds nothing, and an earlier release's record names no engine", async () => {
+    using docker = new FakeDocker("");
+    record(docker);
+    assert.match((await docker.run("down", "c")).stderr, /if it runs on another engine/);
+  });
+
   it("gc keeps the record, although the cluster has expired", async () => {
     using docker = new FakeDocker("");
     const file = record(docker, { engine, ownership: expired });
