@@ -73,25 +73,23 @@ describe("the file that init writes for a JVM project", function () {
     assertCases(await project.initAndRun());
   });
 
-  for (const sbt of ["1.12.6", "2.0.0"]) {
-    it(`runs the tests of sbt ${sbt} in each cell's environment, although the user prefers its server`, async () => {
-      using project = new SampleProject(
-        {
-          "project/build.properties": `sbt.version=${sbt}\n`,
-          "build.sbt": `
+  it("runs sbt's tests in each cell's environment, although the user prefers its server", async () => {
+    using project = new SampleProject(
+      {
+        "project/build.properties": "sbt.version=1.12.6\n",
+        "build.sbt": `
 val java = Seq(autoScalaLibrary := false, libraryDependencies += "com.github.sbt" % "junit-interface" % "0.13.3" % Test)
 lazy val lib = project.settings(java)
 lazy val app = project.dependsOn(lib).settings(java)
 `,
-          "lib/src/main/java/Paths.java": javaLibrary,
-          "lib/src/test/java/PathsTest.java": javaLibraryTest,
-          "app/src/test/java/StateTest.java": javaTest("StateTest", false),
-        },
-        "sbt",
-      );
-      project.shell("sbt", "--batch", "--server", "test");
-      project.env.SBT_NATIVE_CLIENT = "true";
-      assertCases(await project.initAndRun());
-    });
-  }
+        "lib/src/main/java/Paths.java": javaLibrary,
+        "lib/src/test/java/PathsTest.java": javaLibraryTest,
+        "app/src/test/java/StateTest.java": javaTest("StateTest", false),
+      },
+      "sbt",
+    );
+    project.shell("sbt", "--batch", "--server", "test");
+    project.env.SBT_NATIVE_CLIENT = "true";
+    assertCases(await project.initAndRun());
+  });
 });

@@ -12,7 +12,8 @@ export const sbt: Detector = (project, { jar }) => {
     file: "build.sbt",
     // Since sbt 2, `test` skips the tests that have passed before.
     command: [...run, major >= 2 ? "testFull" : "test"],
-    build: [...run, "Test/compile", ...(jar === true ? ["package"] : [])],
+    // `test.env` does not apply to the build.
+    build: ["env", "SBT_NATIVE_CLIENT=false", ...run, "Test/compile", ...(jar === true ? ["package"] : [])],
     env: { SBT_NATIVE_CLIENT: "false" },
     junit: "**/test-reports/*.xml",
     turns: "sbt writes to the same target folders in every cell",
