@@ -23,6 +23,7 @@ import type { CellSpec, MatrixSpec, TestSpec } from "./spec";
 import { buildEnv } from "./flags/spec-values";
 import { isMapping, viewAt } from "./problems/document-part";
 import { upgradeFaults, upgradeNotes } from "./test-upgrade";
+import { gradleWarnings } from "./gradle-command";
 import { shellSyntaxWarnings } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
 
@@ -80,6 +81,7 @@ export function parseMatrix(text: string, file: string): MatrixSpec {
       ...notes,
       ...shellSyntaxWarnings("build", build),
       ...shellSyntaxWarnings("command", command),
+      ...gradleWarnings(command),
       ...(upgrade === undefined ? [] : upgradeNotes(specs, upgrade.to)),
     ],
   };
