@@ -34,7 +34,7 @@ describe("the file that init writes for npm", function () {
         "state.test.js": test.startsWith("node") ? nodeTest : testFile(),
       });
       project.shell("npm", ...install);
-      project.shell("npm", "test");
+      project.shell("env", "CI=true", "npm", "test");
       const { passed, failed, tookTurns } = await project.initAndRun();
       assert.deepEqual(
         [casesOf(passed), casesOf(failed)].map((cases) => cases.map((one) => one.trim())),

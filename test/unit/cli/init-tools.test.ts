@@ -6,6 +6,7 @@ import { testCommand } from "../../../automation/cli/info/test-command";
 import type { TestSpec } from "../../../config/spec";
 import { SampleProject } from "../../build-tools/sample-project";
 import { cli } from "../../e2e/harness";
+import { matrixFile } from "../../e2e/matrix-file";
 import { matrix } from "../config/problems";
 
 type Files = Readonly<Record<string, string>>;
@@ -73,6 +74,13 @@ describe("mesos-matrix init for Gradle", () => {
       takesTurns({ "build.gradle": "", "mesos-matrix.gradle": "outputs.upToDateWhen { false }" }),
       false,
     );
+  });
+
+  it("points out the command that it used to write, which may skip the tests", () => {
+    const notes = (words: string[]): string => matrix(matrixFile({ command: words })).notes?.join() ?? "";
+    assert.match(notes(["./gradlew", "cleanTest", "test"]), /Gradle may replay.*\n.*mesos-matrix init/);
+    assert.equal(notes([...written({ "build.gradle": "" }).command]), "");
+    assert.equal(notes(["make", "cleanTest"]), "");
   });
 
   it("writes its init script once, and never overwrites the user's", async () => {
@@ -245,6 +253,10 @@ describe("mesos-matrix init for npm", () => {
       [true, true, true, false, false],
     );
     assert.equal(junit(manifest("jest", {}, { devDependencies: { "jest-junit": "16" } })), true);
+  });
+
+  it("keeps Vitest out of its watch mode", () => {
+    assert.match(command(manifest("vitest")), /^npm test -- --run /);
   });
 
   it("turns off the caches of Turborepo and Nx", () => {

@@ -59,8 +59,11 @@ function runnerOf(command: string, { dependencies, devDependencies }: Manifest):
     const reporters = ["--reporters=default", "--reporters=jest-junit"];
     return { args: [...args, ...reporters], env: { JEST_JUNIT_OUTPUT_FILE: junitFile }, junit };
   }
-  if (name === "vitest")
-    return { args: ["--reporter=default", "--reporter=junit", `--outputFile.junit=${junitFile}`], junit };
+  if (name === "vitest") {
+    // Without `--run`, Vitest 2 waits for changed files after the last test, even without a terminal.
+    const report = ["--reporter=default", "--reporter=junit", `--outputFile.junit=${junitFile}`];
+    return { args: [...unlessGiven("--run"), ...report], junit };
+  }
   if ((name !== "node" && name !== "tsx") || !/\s--test(?:\s|$)/.test(command)) return undefined;
   // Node takes arguments after the script's file names as more file names, so the options go into a variable.
   const options = `--test-reporter=spec --test-reporter-destination=stdout --test-reporter=junit --test-reporter-destination="${junitFile}"`;
