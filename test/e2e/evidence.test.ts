@@ -10,7 +10,9 @@ import { matrixFile } from "./matrix-file";
 const failing = `
 case $MESOS_MATRIX_MESOS_VERSION in
   1.11.0) echo "2 of 3 tasks finished"; exit 1 ;;
-  1.4.3) docker kill $MESOS_MATRIX_CLUSTER-agent-1; sleep 1; exit 1 ;;
+  1.4.3) docker kill $MESOS_MATRIX_CLUSTER-agent-1
+    until grep -q '"Action":"die"' "$MESOS_MATRIX_OUT/engine-events.jsonl"; do sleep 0.1; done
+    exit 1 ;;
   *) exit 0 ;;
 esac`;
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { RunReport } from "../../automation/report/run-report";
 import type { Endpoints } from "../../automation/cluster/endpoints";
 import { docker } from "../../engine/docker";
-import { eventually } from "../integration/mesos";
+import { addressOf, eventually } from "../integration/mesos";
 import { TestStack } from "../integration/stack";
 import { cli, labelled, objectsOfRun, patient, Scratch, uniqueName } from "./harness";
 import { webTask } from "./web-task";
@@ -175,15 +175,32 @@ describe("a cluster with two Marathon instances and apps", function () {
 
   it("is not ready while its config includes an unhealthy app", async () => {
     const other = uniqueName("ma");
-    const bad = { id: "/bad", cmd: "echo broken; exit 3", cpus: 0.1, mem: 32, backoffSeconds: 1 };
+    // The health check keeps the app from counting as healthy if its exit is reported late.
+    const healthChecks = [{ protocol: "TCP" }];
+    const bad = {
+      id: "/bad",
+      cmd: "echo broken; exit 3",
+      cpus: 0.1,
+      mem: 32,
+      backoffSeconds: 1,
+      healthChecks,
+    };
     const one = { agents: [{ ...agents, count: 1 }], marathon: { version: "1.7.216", image: "simulator" } };
-    const file = scratch.file("bad.yaml", clusterFile(other, [bad], { ...one, appsTimeout: "16s" }));
+    const file = scratch.file("bad.yaml", clusterFile(other, [bad], { ...one, appsTimeout: "1s" }));
     try {
+      const first = await cli(["up", file, "--keep"]);
+      assert.equal(first.code, 4, first.stderr);
+      // Try again once a task has failed, because no deadline is certain to be long enough for that.
+      const instance = await addressOf(`${other}-marathon-1`, 8080);
+      await eventually("a failed task", 180, async () => {
+        const app = await (await fetch(`http://${instance}/v2/apps/bad`)).text();
+        return app.includes("TASK_FAILED") || undefined;
+      });
       const { code, stderr } = await cli(["up", file, "--keep"]);
       assert.equal(code, 4, stderr);
       assert.match(
         stderr,
-        /not ready: \/bad is not healthy after .* s: appsTimeout\): \/bad: \d of 1 instances run, the last failure: TASK_FAILED/,
+        /not ready: \/bad is not healthy after .* s: appsTimeout\): \/bad: 0 of 1 instances are healthy, the last failure: TASK_FAILED/,
       );
       const without = await cli(["up", scratch.file("bad.yaml", clusterFile(other, [], one)), "--json"]);
       assert.equal(without.code, 0, without.stderr);

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { stateDir } from "../../automation/system/paths";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
-import { cli, Scratch, start, uniqueName } from "./harness";
+import { until } from "../integration/until";
+import { run } from "../lab/run";
+import { cli, clustersIn, Scratch, start, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 /** Lists the files under a folder that contain the text. */
@@ -38,6 +39,19 @@ function argvs(): string {
     .join("\n");
 }
 
+/** Returns the variables that make every Node process and every call of docker append its arguments to `log`. */
+function loggingArgv(scratch: Scratch, log: string): Record<string, string> {
+  const bin = path.join(scratch.path, "bin");
+  const wrapper = `#!/bin/sh\nprintf 'wrapped docker %s\\n' "$*" >>"$ARGV_LOG"\nexec '${run("which", "docker").trim()}' "$@"\n`;
+  mkdirSync(bin);
+  writeFileSync(path.join(bin, "docker"), wrapper, { mode: 0o755 });
+  return {
+    ARGV_LOG: log,
+    PATH: `${bin}:${process.env.PATH ?? ""}`,
+    NODE_OPTIONS: `--require ${JSON.stringify(path.join(__dirname, "log-argv.js"))}`,
+  };
+}
+
 /** Writes a single-master cluster file with extra settings for `masters`. */
 function clusterFile(scratch: Scratch, name: string, masters: object): string {
   const cluster = {
@@ -59,7 +73,10 @@ describe("a secret in the config", function () {
 
   it("is passed to the test and to Mesos without being leaked", async () => {
     using scratch = new Scratch();
-    const script = 'test "$TOKEN" = "$(cat "$0")" && test -n "$TOKEN" && sleep 4';
+    const script = [
+      'test "$TOKEN" = "$(cat "$0")" && test -n "$TOKEN" || exit 1',
+      'touch "$0.started"; until [ -e "$0.inspected" ]; do sleep 0.1; done',
+    ].join("\n");
     const tokenFile = scratch.file("token", secret);
     const file = scratch.file(
       "m.yaml",
@@ -70,41 +87,30 @@ describe("a secret in the config", function () {
       }),
     );
     const out = path.join(scratch.path, "out");
+    const log = scratch.file("argv.log", "");
     const running = start(["bin/mesos-matrix", "run", file, "--out", out, "--json"], {
-      env: { PLANTED: acls },
+      env: { PLANTED: acls, ...loggingArgv(scratch, log) },
     });
-    await running.sees(/: create$/m);
-    const seen: string[] = [];
-    const inspected: string[] = [];
-    const watched = { over: false };
-    void running.ended.then(() => (watched.over = true));
-    while (!watched.over) {
-      seen.push(argvs());
-      const ids = (await docker(["ps", "--all", "--quiet"])).split("\n").filter(Boolean);
-      if (ids.length > 0) inspected.push(await docker(["inspect", ...ids]).catch(() => ""));
-      await pause(300);
-    }
+    const isWaiting = (): boolean => existsSync(`${tokenFile}.started`) || running.child.exitCode !== null;
+    await until("the test starts", () => isWaiting() || undefined, 240);
+    // The processes in containers are not logged, but they run as long as the test does.
+    const processes = argvs();
+    const [cluster] = await clustersIn(out);
+    const ids = await docker(["ps", "--all", "--quiet", "--filter", `label=mesos-matrix.cluster=${cluster}`]);
+    const inspected = await docker(["inspect", ...ids.split("\n").filter(Boolean)]).catch(String);
+    scratch.file("token.inspected", "");
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 0, stderr + stdout);
     assert.equal((JSON.parse(stdout) as RunReport).cells[0]?.verdict, "passed");
-    assert.ok(
-      seen.some((text) => text.includes("pulumi-resource-docker")),
-      "processes were inspected",
-    );
-    assert.ok(
-      inspected.some((text) => text.includes("mesos-matrix.cluster")),
-      "containers were inspected",
-    );
-    assert.equal(
-      seen.some((text) => text.includes(secret)),
-      false,
-      "argv",
-    );
-    assert.equal(
-      inspected.some((text) => text.includes(secret)),
-      false,
-      "docker inspect",
-    );
+    const started = readFileSync(log, "utf8");
+    for (const program of [/^wrapped docker /m, /pulumi up /, /\$0\.inspected/])
+      assert.match(started, program);
+    assert.match(processes, /mesos-master/);
+    assert.match(inspected, /MESOS_ACLS/);
+    const leaks = `${started}\n${processes}\n${inspected}`
+      .split("\n")
+      .filter((line) => line.includes(secret));
+    assert.deepEqual(leaks, []);
     assert.equal((stdout + stderr).includes(secret), false, "output");
     assert.deepEqual(holders(out, secret), []);
     assert.deepEqual(holders(backend, secret), []);
@@ -115,7 +121,10 @@ describe("a secret in the config", function () {
     const script = [
       'cd "$MESOS_MATRIX_OUT"',
       // Print the secret in two pieces, to check that it is redacted even if it is split across writes.
-      'printf "%s" "${TOKEN%????}"; sleep 1; printf "%s\\n" "${TOKEN#????????????????????}"',
+      // The first piece has been read once the line before it is in the log.
+      'printf "%s\\n%s" "a line that is longer than the secret" "${TOKEN%????}"',
+      "until [ -s test.log ]; do sleep 0.1; done",
+      'printf "%s\\n" "${TOKEN#????????????????????}"',
       'echo "token $TOKEN refused" | tee own.log',
       "echo \"<testsuite name='s'><testcase name='$TOKEN'><failure message='$TOKEN'>$TOKEN</failure></testcase></testsuite>\" >a.xml",
       "exit 1",
@@ -130,7 +139,7 @@ describe("a secret in the config", function () {
     const [cell] = report.cells;
     assert.equal(cell?.tests?.cases[0]?.message, "[secret]");
     const log = readFileSync(path.join(report.out, cell.name, "test.log"), "utf8");
-    assert.equal(log, "[secret]\ntoken [secret] refused\n");
+    assert.equal(log, "a line that is longer than the secret\n[secret]\ntoken [secret] refused\n");
     const own = cell.logs.find((log) => log.file.endsWith("/own.log"));
     assert.deepEqual(own?.tail, ["token [secret] refused"]);
     assert.equal((stdout + stderr).includes(secret), false, "output");

@@ -127,7 +127,9 @@ describe("the test command in a matrix", function () {
     using scratch = new Scratch();
     const script = `head -c 100000000 /dev/zero | tr '\\0' x
       yes "a line of the test" | head -c 100000000
-      printf '\\n\\377\\376 \\033[2J\\033]0;owned\\007 <b>&\\n' >&2; sleep 1; exit 3`;
+      printf '\\n\\377\\376 \\033[2J\\033]0;owned\\007 <b>&\\n' >&2
+      until tail -c 1000000 "$MESOS_MATRIX_OUT/test.log" | grep -aq owned; do sleep 0.1; done
+      exit 3`;
     const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", script] }));
     const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json", "--verbose"]);
     assert.equal(code, 5, stderr.slice(-2000));

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { findImage } from "../../automation/images/engine-images";
 import { libraryOrder, programsImage, releaseImage } from "../../automation/images/sources/apache/apache";
 import { pipFailure } from "../../automation/images/sources/apache/pip-failures";
@@ -40,14 +43,23 @@ describe("a failed build of the apache image", () => {
   it("reports a library that does not match its published checksum", () =>
     refused(/not the one that was published/, { ...library, sha256: "0".repeat(64) }));
 
-  it("leaves no image behind after an interruption", async () => {
+  it("stops when it is interrupted during the download, and leaves no image behind", async () => {
     const cancel = new AbortController();
-    const say = (line: string): void => {
-      if (line.includes("downloading its library")) setTimeout(() => cancel.abort(), 1_000);
-    };
-    await assert.rejects(
-      releaseImage(reference, library, programs, { ...quietOptions, say, signal: cancel.signal }),
-    );
+    // A stand-in for the package index never answers, so the interruption always comes during the download.
+    const index = createServer(() => cancel.abort()).listen(0, "127.0.0.1");
+    await once(index, "listening");
+    const { port } = index.address() as AddressInfo;
+    const before = { ...process.env };
+    Object.assign(process.env, { PIP_INDEX_URL: `http://127.0.0.1:${port}/simple`, PIP_RETRIES: "0" });
+    try {
+      await assert.rejects(
+        releaseImage(reference, library, programs, { ...quietOptions, signal: cancel.signal }),
+        (error) => cancel.signal.aborted && error === cancel.signal.reason,
+      );
+    } finally {
+      process.env = before;
+      index.close().closeAllConnections();
+    }
   });
 
   it("fails with a clear error if the disk is full", async () => {

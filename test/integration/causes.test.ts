@@ -245,7 +245,9 @@ describe("likelyCause with faults injected into real containers", function () {
     const resources = "cpus(prod):1;mem(prod):128;disk(prod):10;ports:[31000-31001]";
     const spec = clusterSpec({
       name: uniqueName("why"),
-      timings: "fast",
+      // With fast timings, a stall would end ZooKeeper sessions, and so add a fault of its own.
+      timings: "default",
+      masters: { ...clusterSpec().masters, count: 1, flags: { allocation_interval: "200ms" } },
       agents: [agentGroup({ count: 1, resources })],
     });
     await using other = await PlantedCluster.of(spec, run);
@@ -279,7 +281,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.equal(second.id, "offers", second.text);
     assert.match(second.text, /the framework picky has the role \*, but all CPUs are reserved for prod/);
 
-    await docker(["stop", "--time", "2", `${spec.name}-zookeeper-1`]);
+    await docker(["stop", "--time", "60", `${spec.name}-zookeeper-1`]);
     const remembered = await pastEngineEvents(spec.name, "unix:///var/run/docker.sock");
     assert.ok(
       remembered.some(

@@ -78,9 +78,13 @@ needsLab.describe("the Google Cloud startup script", () => {
     // Simulate a Google guest agent that starts late. The startup script must wait for it to create the user,
     // and must not create the user itself.
     lab.host(1).write("/usr/bin/google_guest_agent", "#!/bin/sh\n", 0o755);
-    const agent = lab.host(1).must("sh", "-c", `sleep 3; useradd --create-home --comment agent ${gcpUser}`);
-    const [{ code }] = await Promise.all([boot(1), agent]);
+    // The agent acts when the script first pauses.
+    const createUser = `id ${gcpUser} || useradd --create-home --comment agent ${gcpUser}`;
+    lab.host(1).write("/usr/local/bin/sleep", `#!/bin/sh\n${createUser}\nexec /bin/sleep "$@"\n`, 0o755);
+    const { code } = await boot(1);
+    await lab.host(1).must("rm", "/usr/local/bin/sleep");
     assert.equal(code, 0, await lab.host(1).must("cat", "/var/log/mesos-matrix-startup.log"));
+    assert.match(await lab.host(1).must("getent", "passwd", gcpUser), /:agent:/);
     await admit();
     const seen = await login();
     assert.equal(seen.code, 0, seen.stderr);

@@ -218,9 +218,10 @@ needsLab.describe("the SSH host check", () => {
   });
 
   it("reports a required port that is already in use", async () => {
-    const listen =
-      "use IO::Socket::INET; my $s = IO::Socket::INET->new(Listen => 1, LocalPort => 5050) or die; sleep 600";
-    await lab.host(1).must("sh", "-c", `perl -e '${listen}' >/dev/null 2>&1 & sleep 1; echo $! >/run/holder`);
+    // The parent exits only once the port is open, and its child keeps it open.
+    const listen = `use IO::Socket::INET; my $s = IO::Socket::INET->new(Listen => 1, LocalPort => 5050) or die;
+      if (my $child = fork) { print $child } else { sleep 600 }`;
+    await lab.host(1).must("sh", "-c", `perl -e '${listen}' >/run/holder 2>/dev/null`);
     try {
       assert.match(await errorFor(1), /port 5050, which master-1 needs, is already in use/);
     } finally {
