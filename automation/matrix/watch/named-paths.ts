@@ -10,7 +10,7 @@ import type { ClusterSpec, MatrixSpec, MountSpec } from "../../../config/spec";
 export interface NamedPaths {
   /** What a round reads: apps, flag files, secrets, read-only mounts, the sources of images, and scripts. */
   readonly inputs: readonly string[];
-  /** The inputs that are read before `test.build` ends, and so cannot be its output. */
+  /** The scripts of `test.build`. It may write any other input, because those are read after it. */
   readonly early: readonly string[];
   /** The sources of the cluster's writable mounts. The cluster also writes to them between rounds. */
   readonly clusterWrites: readonly string[];
@@ -43,7 +43,7 @@ export function namedPaths(matrixFile: string, folder: string): NamedPaths | und
   const clusterWrites = writable(clusters.flatMap(localMounts));
   // A missing mount stays, because creating it fixes an error.
   for (const source of [...testWrites, ...clusterWrites]) if (existsSync(source)) named.delete(source);
-  const early = [...clusters.flatMap(inlinedFiles), ...scripts(build, folder)];
+  const early = scripts(build, folder);
   const inputs = [...new Set([...named, ...early, ...scripts(command, folder)])];
   return { inputs, early, clusterWrites, testWrites };
 }
@@ -68,13 +68,6 @@ function localMounts({ target, masters, agents }: ClusterSpec): MountSpec[] {
 
 function writable(mounts: readonly MountSpec[]): string[] {
   return [...new Set(mounts.filter(({ readOnly }) => !readOnly).map(({ source }) => source))];
-}
-
-function inlinedFiles({ apps, agents }: ClusterSpec): string[] {
-  return [
-    ...apps.flatMap((app) => ("file" in app ? [app.file] : [])),
-    ...agents.flatMap(({ resources = "" }) => /^file:\/\/(.+)$/.exec(resources)?.[1] ?? []),
-  ];
 }
 
 /**

@@ -189,7 +189,10 @@ export class ProjectWatcher {
   async #askGit(): Promise<void> {
     const { folder } = this.project;
     const { paths, problem } = await trackedFiles(folder);
-    if (problem !== undefined) return this.#reportGap({ kind: "git", place: folder, reason: problem });
+    if (problem !== undefined) {
+      this.#reportGap({ kind: "git", place: folder, reason: problem });
+      return;
+    }
     const before = this.#tracked;
     this.#tracked = paths;
     const tree = this.#trees.get(folder);
@@ -199,7 +202,10 @@ export class ProjectWatcher {
 
   /** A mount can be far larger than the project, and that must not end watch mode. */
   #giveUp(root: string, error: unknown): void {
-    if (!(error instanceof PreconditionError)) return this.listeners.onError(error);
+    if (!(error instanceof PreconditionError)) {
+      this.listeners.onError(error);
+      return;
+    }
     this.#closeTree(root);
     this.#reportGap({ kind: "too-large", place: root, reason: error.message.replace(/\n.*/s, "") });
   }

@@ -62,7 +62,10 @@ export class WatchSession {
 
   filesChanged(changes: readonly Change[]): void {
     const round = this.#current;
-    if (round === undefined) return this.#changedBetweenRounds(changes);
+    if (round === undefined) {
+      this.#changedBetweenRounds(changes);
+      return;
+    }
     const outdating: string[] = [];
     for (const change of changes.filter(({ mayBeBuilt }) => !(mayBeBuilt && this.isBuilding))) {
       const meaning = this.#filter.duringRound(change);

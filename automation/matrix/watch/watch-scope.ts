@@ -33,8 +33,11 @@ export function planScope(
 ): Scope {
   const real = (file: string): string => inspect(file)?.real ?? file;
   const polled = [...new Set([matrixFile, ...named.inputs])];
+  const writes = [...named.clusterWrites, ...named.testWrites];
   // A missing path may be a folder that the build is about to create.
-  const folders = polled.filter((file) => (inspect(file)?.kind ?? "folder") === "folder");
+  const folders = polled.filter(
+    (file) => (inspect(file)?.kind ?? "folder") === "folder" && !writes.includes(file),
+  );
   const files = polled.filter((file) => inspect(file)?.kind === "file");
   // A mount or build context that contains the whole project does not suspend the project's ignore rules.
   const parts = folders.map(real).filter((one) => !isInside(folder, one) && !isHuge(one));

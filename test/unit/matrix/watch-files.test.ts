@@ -300,6 +300,13 @@ describe("project file watcher", () => {
       assert.deepEqual(gaps, [{ kind: "writable", place: at("project/logs") }]);
     });
 
+    it("reports that a missing writable mount was created, but not what is written to it", async () => {
+      mounting(["logs", false]);
+      await watch(project);
+      write("project/logs/a");
+      assert.deepEqual(await changes(), ["created project/logs"]);
+    });
+
     it("skips a writable mount of the test, unless it holds the whole project", async () => {
       write("project/results/a");
       const mounts = [".", "results"].map((source, i) => ({ source, target: `/m${i}`, readOnly: false }));

@@ -10,7 +10,7 @@ import { WatchedFolder } from "./watched-folder";
 type Verdicts = Readonly<Record<string, Verdict>>;
 
 /** Plays round number `n`. It may change files and return the verdicts, or "error" if the round cannot run. */
-type Play = (n: number) => Verdicts | "error" | void | Promise<void>;
+type Play = ((n: number) => Verdicts | "error" | undefined) | ((n: number) => void | Promise<void>);
 
 /** Watch mode on real files, with a callback in place of the clusters and their tests. */
 class Watched extends WatchedFolder {
@@ -171,7 +171,9 @@ describe("WatchSession", () => {
       project.git("branch", "old");
       project.save("source");
       project.commit("source", "added");
-      await project.start((n) => void (n === 2 && project.git("checkout", "--quiet", "old")));
+      await project.start((n) => {
+        if (n === 2) project.git("checkout", "--quiet", "old");
+      });
       project.session.request("all");
       await project.rest();
       assert.deepEqual(project.cancelled, [false, true, false]);
@@ -290,13 +292,17 @@ describe("WatchSession", () => {
         source,
         target: `/m${i}`,
       }));
-      project.matrix("matrix.yaml", { cluster: { masters: { mounts } } });
+      project.save("build.sh");
+      project.matrix("matrix.yaml", { cluster: { masters: { mounts } }, test: { build: ["./build.sh"] } });
       const rounds = await project.start((n) => {
         project.session.isBuilding = true;
         for (const name of ["target/a.jar", "target/libs/b.jar"]) project.write(name, `${n}`);
-        if (n === 1) project.save("src/a");
+        if (n === 1) for (const name of ["src/a", "build.sh"]) project.save(name);
       });
-      assert.deepEqual([rounds, project.rounds[1]?.changed, project.untested], [2, ["src/a"], []]);
+      assert.deepEqual(
+        [rounds, project.rounds[1]?.changed.toSorted(), project.untested],
+        [2, ["build.sh", "src/a"], []],
+      );
       project.save("target/libs/b.jar");
       assert.equal(await project.rest(), 3);
     });
