@@ -124,10 +124,9 @@ export const allSkipped = "every test was skipped";
 function possiblyUntested({ cells, strict }: RunReport): string[] {
   const doubted = cells.filter(({ untested }) => untested);
   if (doubted.length === 0) return [];
-  const effect =
-    strict === true ? "that fails the run, because of --strict" : "--strict makes that a failure";
+  const effect = strict === true ? "--strict made that a failure" : "--strict makes that a failure";
   return [
-    `${named(doubted)} may not have been tested: no framework contacted Mesos\n  ${effect}; framework: false under test: turns this check off`,
+    `${named(doubted)} may not have been tested: no framework contacted Mesos\n  ${effect}; test.framework: false skips this check`,
   ];
 }
 

@@ -171,7 +171,8 @@ export function judgeContact(cell: CellResult, frameworkSeen: boolean, strict: b
 const untestedReason = [
   "may not have been tested",
   "the test exited with code 0, but no framework contacted Mesos",
-  "it had one in other cells or attempts: check test.log for cached or skipped tests",
+  "the same test had a framework in another cell or attempt",
+  "check test.log for cached or skipped tests",
 ].join("\n");
 
 /**

@@ -44,7 +44,7 @@ rect[class^="v-"] { fill: var(--ink); } .word { color: var(--ink); font-weight: 
 .grid td { border-radius: .35rem; min-width: 6.5rem; } .grid td a { padding: .4rem .7rem; border-radius: .35rem; }
 .grid td.none { color: var(--quiet); font-size: .85rem; } .grid small { display: block; }
 .tiles { display: grid; grid-template-columns: repeat(auto-fill, minmax(10.5rem, 1fr)); gap: .5rem; }
-.tiles a { height: 100%; padding: .6rem .8rem; border-radius: .35rem; } .tiles strong { display: block; color: var(--text); }
+.tiles a { height: 100%; padding: .6rem .8rem; border-radius: .35rem; } .tiles .word { white-space: normal; } .tiles strong { display: block; color: var(--text); }
 
 .legend li { display: flex; align-items: center; gap: .4rem; font-size: .85rem; color: var(--quiet); }
 .swatch { width: .8rem; height: .8rem; border-radius: .2rem; }

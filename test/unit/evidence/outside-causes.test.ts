@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
+import { mkdirSync } from "node:fs";
+import * as path from "node:path";
 import { likelyCause } from "../../../automation/evidence/causes/table";
+import { keepEvidence } from "../../../automation/evidence/keep";
+import { Scratch } from "../../e2e/harness";
 import { evidence } from "./fixtures";
 
 const frame = "\tat demo.Manager.start(Manager.java:6)";
@@ -28,6 +32,21 @@ describe("a crash in one of the test's own logs", () => {
       "KeyError: 'ZK'",
     ];
     assert.match(causeOf(...python).text, /failed with KeyError: 'ZK'\n/);
+  });
+
+  it("is searched for only in the logs of this attempt, and is quoted without secrets", async () => {
+    using scratch = new Scratch();
+    const { plan, up, test } = evidence();
+    // Without hosts, no engine is queried.
+    const cell = { plan: { ...plan, hosts: [] }, out: scratch.path };
+    const causeNow = async (): Promise<string> =>
+      (await keepEvidence(cell, up, test, ["hunter2"])).cause.text;
+    const crash = `Exception in thread "main" java.io.IOException: wrong password hunter2\r\n${frame}\r\n`;
+    mkdirSync(path.join(scratch.path, "attempt-1"));
+    for (const file of ["attempt-1/manager.log", "test.log", "notes.txt"]) scratch.file(file, crash);
+    assert.ok((await causeNow()).includes(`story.txt in ${path.basename(scratch.path)}/`));
+    scratch.file("manager.log", crash);
+    assert.match(await causeNow(), /IOException: wrong password \[secret\]\n {2}see manager\.log$/);
   });
 
   it("is not assumed for an exception after which the program went on", () => {

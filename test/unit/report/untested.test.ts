@@ -5,6 +5,7 @@ import * as path from "node:path";
 import fc from "fast-check";
 import { bisectStep } from "../../../automation/cli/matrix/next-steps";
 import { finishedLine } from "../../../automation/cli/progress/lines";
+import { earlierVerdict, isConclusive, testedCell } from "../../../automation/matrix/bisect/earlier-results";
 import { mergeReports } from "../../../automation/matrix/results/merge";
 import { readReport } from "../../../automation/matrix/results/run-folder";
 import { RunRecord } from "../../../automation/matrix/results/run-record";
@@ -100,10 +101,18 @@ describe("a cell that passes without a framework", () => {
   it("fails under --strict, without a suggestion to bisect", () => {
     const report = run([cell(0, "none"), cell(1, "framework")], { strict: true });
     assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [5, "failed"]);
-    assert.match(verdictTable(report), /^✗ .* failed .* may not have been tested$[^]*because of --strict/m);
+    assert.match(verdictTable(report), /^✗ .* failed .* may not have been tested$[^]*--strict made that/m);
     assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
     assert.deepEqual(bisectStep("m.yaml", report.cells), []);
     assert.equal(jsonReport(readReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
+  });
+
+  it("tells bisect nothing about its version", () => {
+    const report = run([cell(0, "none")], { earlier: [cell(1, "framework")] });
+    const [untested] = report.cells;
+    assert.ok(untested);
+    assert.equal(isConclusive(testedCell("1.4.3", untested, report, false).verdict), false);
+    assert.equal(earlierVerdict("1.4.3", [untested.fingerprint], [report]), undefined);
   });
 
   it("gets the same verdict from merged shards as from a single run", () => {
