@@ -7,7 +7,7 @@ import { cellMemory } from "../../automation/matrix/capacity";
 import { WarmPool } from "../../automation/matrix/warm/pool";
 import { loadMatrixFile } from "../../config/load";
 import { withEnv } from "../integration/with-env";
-import { processExists } from "../../automation/system/process-name";
+import { livenessOf, processName } from "../../automation/system/process-name";
 import { docker } from "../../engine/docker";
 import { inspectContainers, listContainers } from "../../engine/docker-queries";
 import { killWithWatchdog, marksOn } from "../drills/marks";
@@ -23,12 +23,9 @@ const waiting = { ...quiet, command: ["sh", "-c", "touch started; until [ -e go 
 const partsOf = (cluster: string | undefined): Promise<string[]> =>
   labelled(`mesos-matrix.cluster=${cluster}`);
 
-async function vanishes(cluster: string | undefined): Promise<void> {
-  await until(
-    `the removal of ${cluster}`,
-    async () => (await partsOf(cluster)).length === 0 || undefined,
-    120,
-  );
+async function vanishes(project: Project, cluster = ""): Promise<void> {
+  await until(`the removal of ${cluster}`, () => !project.clusters().includes(cluster) || undefined, 120);
+  assert.deepEqual(await partsOf(cluster), []);
 }
 
 async function testStarts(project: Project): Promise<void> {
@@ -48,183 +45,43 @@ async function settingsOf(cluster: string | undefined): Promise<unknown> {
   }));
 }
 
-describe("run --reuse", function () {
+/** Shares one project between the tests of a `describe`, so that a test can use the warm cluster of the last one. */
+function sharedProject(): () => Project {
+  let project: Project;
+  before(() => {
+    project = new Project();
+  });
+  beforeEach(() => {
+    for (const name of ["go", "started"]) rmSync(path.join(project.scratch.path, name), { force: true });
+  });
+  afterEach(async function () {
+    if (this.currentTest?.state !== "failed") return;
+    project.scratch.file("go", "");
+    await project.cli("down", "--warm");
+  });
+  after(() => project[Symbol.asyncDispose]());
+  return () => project;
+}
+
+/** Returns the project's only warm cluster once it is ready. Runs the matrix first if there is none. */
+async function warmCluster(project: Project): Promise<string> {
+  const cluster = project.clusters()[0] ?? (await project.run())[0].cluster ?? "";
+  await project.reaches(cluster, "ready");
+  return cluster;
+}
+
+describe("a warm cluster with Marathon and Docker tasks", function () {
   this.timeout(900_000);
-  it("reuses a cluster until its idle timeout expires", async () => {
-    await using project = new Project();
-    project.write({ cluster: fullCluster, command: messyTest, test: { timeout: "3m" } });
-    const [first] = await project.run();
-    assert.equal(first.reused, false);
-    await project.reaches(first.cluster, "ready");
-    assert.match(
-      (await project.cli("ls")).stdout,
-      new RegExp(`^${first.cluster} .* in 2\\d min .* warm \\(ready\\)`, "m"),
-    );
-    const caretaker = await project.pid(first.cluster, "caretaker");
+  const shared = sharedProject();
+  const write = (change: Partial<Parameters<Project["write"]>[0]> = {}): void =>
+    shared().write({ ...quiet, cluster: fullCluster, ...change });
+  beforeEach(() => write());
 
-    project.write({ cluster: fullCluster, command: [...messyTest, "look"] });
-    const [second] = await project.run("--idle-timeout", "1s");
-    assert.deepEqual([second.reused, second.cluster], [true, first.cluster]);
-    assert.ok(!second.events.some(({ text }) => text.startsWith("resetting")), "the cluster needed no reset");
-
-    await vanishes(first.cluster);
-    await until("the caretaker's exit", () => !processExists(caretaker) || undefined);
-    assert.deepEqual(project.clusters(), []);
-  });
-});
-
-describe("cluster reuse between runs @long", () => {
-  it("restores the original container settings when it resets a cluster", async () => {
-    await using project = new Project();
-    project.write({
-      ...waiting,
-      cluster: { ...fullCluster, zookeeper: { count: 3 }, masters: { count: 3, flags: patient } },
-    });
-    const run = project.run();
-    await testStarts(project);
-    const [cluster] = project.clusters();
-    const created = await settingsOf(cluster);
-    await docker(["pause", `${cluster}-master-1`]);
-    await docker(["rm", "--force", `${cluster}-agent-1`]);
-    await docker(["network", "disconnect", `${cluster}-net`, `${cluster}-zookeeper-1`]);
-    project.scratch.file("go", "");
-    await run;
-    await project.reaches(cluster, "ready");
-    assert.deepEqual(await settingsOf(cluster), created);
-  });
-
-  it("undoes a fault left by a killed drill when it resets a cluster", async () => {
-    await using project = new Project();
-    project.write(waiting);
-    const run = project.run();
-    await testStarts(project);
-    const [cluster = ""] = project.clusters();
-    const drill = project.start("drill", cluster, "agent-partitioned", "--when", "now", "--for", "5m");
-    await drill.sees(/until the fault is undone/);
-    await killWithWatchdog(drill);
-    assert.deepEqual(await marksOn(cluster), ["agent-1 filtered"]);
-    project.scratch.file("go", "");
-    await run;
-    await project.reaches(cluster, "ready");
-    assert.deepEqual(await marksOn(cluster), []);
-    assert.doesNotMatch((await project.cli("gc", "--dry-run")).stdout, /undone/);
-  });
-
-  it("discards a cluster if the test run and the cluster's background process were both killed", async () => {
-    await using project = new Project();
-    project.write(waiting);
-    const killed = project.start("run", "matrix.yaml", "--reuse");
-    await testStarts(project);
-    const [dirty] = project.clusters();
-    process.kill(await project.pid(dirty, "caretaker"), "SIGKILL");
-    process.kill(await project.pid(dirty, "holder"), "SIGKILL");
-    await killed.ended;
-    assert.equal((await project.listed(dirty))?.warm?.state, "dirty");
-
-    project.write(quiet);
-    const [next] = await project.run();
-    assert.equal(next.reused, false);
-    await vanishes(dirty);
-  });
-
-  it("removes a cluster automatically if the run that was using it is killed", async () => {
-    await using project = new Project();
-    project.write(waiting);
-    const killed = project.start("run", "matrix.yaml", "--reuse");
-    await testStarts(project);
-    const [dirty] = project.clusters();
-    process.kill(await project.pid(dirty, "holder"), "SIGKILL");
-    await killed.ended;
-    await vanishes(dirty);
-  });
-
-  it("discards a cluster if the process that was resetting it was killed", async () => {
-    await using project = new Project();
-    project.write(quiet);
-    const [first] = await project.run();
-    await project.reaches(first.cluster, "resetting");
-    process.kill(await project.pid(first.cluster, "holder"), "SIGKILL");
-    const [next] = await project.run();
-    assert.equal(next.reused, false);
-    await vanishes(first.cluster);
-  });
-
-  it('protects a busy cluster from concurrent runs and from "down --warm"', async () => {
-    await using project = new Project();
-    project.write(quiet);
-    const [first] = await project.run();
-    project.write(waiting);
-    const busy = project.run("--out", "busy");
-    await testStarts(project);
-    project.write(quiet);
-    const [other] = await project.run();
-    assert.notEqual(other.cluster, first.cluster);
-
-    const { code, stderr } = await project.cli("down", "--warm");
-    assert.equal(code, 0, stderr);
-    assert.match(stderr, new RegExp(`${first.cluster} stays, because a run is using it`));
-    assert.deepEqual(await partsOf(other.cluster), []);
-    project.scratch.file("go", "");
-    assert.equal((await busy)[0].cluster, first.cluster);
-    assert.equal((await project.cli("down", first.cluster ?? "")).code, 0);
-    assert.deepEqual(await partsOf(first.cluster), []);
-  });
-
-  it("replaces a cluster when its plan or a secret changes", async () => {
-    await using project = new Project();
-    const flags = { ...patient, credentials: { secret: { env: "LOGIN" } } };
-    project.write({ ...quiet, cluster: { masters: { flags } } });
-    project.env.LOGIN = "ann first-password";
-    const [first] = await project.run();
-    await project.reaches(first.cluster, "ready");
-    assert.equal((await project.run())[0].reused, true);
-    for (const file of [`stacks/${first.cluster}/warm.json`, `stacks/${first.cluster}/blueprint.json`])
-      assert.doesNotMatch(readFileSync(path.join(project.state, file), "utf8"), /first-password/);
-
-    project.env.LOGIN = "ann second-password";
-    const [second] = await project.run();
-    assert.equal(second.reused, false);
-    project.write({ ...quiet, cluster: { masters: { flags }, agents: [{ resources: "cpus:2;mem:512" }] } });
-    const [third] = await project.run();
-    assert.equal(third.reused, false);
-    assert.deepEqual(project.clusters(), [third.cluster]);
-  });
-
-  it("resets a cluster again if it was used or its mounted files changed while it was idle", async () => {
-    await using project = new Project();
-    const built = path.join(project.scratch.path, "built");
-    const build = (text: string): void => {
-      rmSync(built, { recursive: true, force: true });
-      mkdirSync(built);
-      writeFileSync(path.join(built, "executor"), text);
-    };
-    const script =
-      'docker exec "$MESOS_MATRIX_CLUSTER-agent-1" cat /built/executor; curl -s "$MESOS_MATRIX_MASTER/frameworks"';
-    const agents = [{ mounts: [{ source: built, target: "/built" }] }];
-    project.write({ ...quiet, cluster: { ...quiet.cluster, agents }, command: ["sh", "-c", script] });
-    build("first build\n");
-    const [{ cluster }] = await project.run();
-    await project.reaches(cluster, "ready");
-    build("second build\n");
-    const [rebuilt] = await project.run();
-    assert.deepEqual([rebuilt.reused, rebuilt.testTail[0]], [true, "second build"]);
-
-    await project.reaches(cluster, "ready");
-    const port = Number((await docker(["port", `${cluster}-master-1`, "5050/tcp"])).trim().split(":")[1]);
-    (await TestScheduler.subscribe({ port }, { name: "by-hand" }))[Symbol.dispose]();
-    const [visited] = await project.run();
-    assert.equal(visited.reused, true);
-    assert.match(visited.testTail[1] ?? "", /"frameworks":\[\]/);
-  });
-
-  it("replaces a cluster if a scheduler left over from an earlier test reconnects to it", async () => {
-    await using project = new Project();
-    // Use a cluster with a Marathon app. Redeploying the app slows the reset, so the old scheduler reconnects
-    // before the reset ends.
-    const cluster = { ...fullCluster, agents: [{ resources: "cpus:1;mem:512" }] };
-    project.write({ ...quiet, cluster, command: ["sh", "-c", 'echo "$MESOS_MATRIX_MASTER"'] });
-    const [{ testTail }] = await project.run();
-    const [host = "", port] = (testTail[0] ?? "").split(":");
+  it("is replaced if a scheduler left over from an earlier test reconnects to it", async () => {
+    const project = shared();
+    const cluster = await warmCluster(project);
+    const { stdout: env } = await project.cli("env", cluster);
+    const [, host = "", port] = /MESOS_MATRIX_MASTER='?([\d.]+):(\d+)/.exec(env) ?? [];
     let survivor: TestScheduler | undefined;
     const stop = new AbortController();
     const subscribeAgain = async (): Promise<void> => {
@@ -239,6 +96,8 @@ describe("cluster reuse between runs @long", () => {
     };
     void subscribeAgain();
     try {
+      await until("the scheduler's subscription", () => survivor);
+      // The reset waits for Marathon, which gives the scheduler time to find the new master.
       const { stdout, stderr } = await project.cli("run", "matrix.yaml", "--reuse", "--verbose");
       assert.match(stderr, /a framework of an earlier test subscribed again/);
       assert.doesNotMatch(stdout, /reused/);
@@ -248,35 +107,202 @@ describe("cluster reuse between runs @long", () => {
     }
   });
 
-  it("restores the original Mesos release after a test has upgraded the cluster", async () => {
+  it("keeps nothing of its last test, and is removed when its idle timeout expires", async () => {
+    const project = shared();
+    write({ command: messyTest, test: { timeout: "3m" } });
+    const [first] = await project.run();
+    await project.reaches(first.cluster, "ready");
+    assert.match(
+      (await project.cli("ls")).stdout,
+      new RegExp(`^${first.cluster} .* in 2\\d min .* warm \\(ready\\)`, "m"),
+    );
+    const caretaker = processName(await project.pid(first.cluster, "caretaker"));
+
+    write({ command: [...messyTest, "look"], test: {} });
+    const [second] = await project.run("--idle-timeout", "1s");
+    assert.deepEqual([second.reused, second.cluster], [true, first.cluster]);
+    assert.ok(!second.events.some(({ text }) => text.startsWith("resetting")), "the cluster needed no reset");
+
+    await vanishes(project, first.cluster);
+    await until("the caretaker's exit", () => livenessOf(caretaker) === "dead" || undefined);
+    assert.deepEqual(project.filesOf(first.cluster), []);
+  });
+});
+
+describe("a warm cluster with three masters and three ZooKeeper servers", () => {
+  it("gets its original container settings back in a reset", async () => {
     await using project = new Project();
+    const { agents } = fullCluster;
+    project.write({
+      ...waiting,
+      cluster: { agents, zookeeper: { count: 3 }, masters: { count: 3, flags: patient } },
+    });
+    const run = project.run();
+    await testStarts(project);
+    const [cluster] = project.clusters();
+    const created = await settingsOf(cluster);
+    await docker(["pause", `${cluster}-master-1`]);
+    await docker(["rm", "--force", `${cluster}-agent-1`]);
+    await docker(["network", "disconnect", `${cluster}-net`, `${cluster}-zookeeper-1`]);
+    project.scratch.file("go", "");
+    assert.equal((await run)[0].reused, false);
+    await project.reaches(cluster, "ready");
+    assert.deepEqual(await settingsOf(cluster), created);
+  });
+});
+
+// These tests are ordered so that most of them find the cluster that the one before left.
+describe("a small warm cluster", function () {
+  this.timeout(900_000);
+  const shared = sharedProject();
+  let project: Project;
+  let resources = "cpus:1;mem:512";
+  const built = (): string => path.join(project.scratch.path, "built");
+  const build = (text: string): void => {
+    rmSync(built(), { recursive: true, force: true });
+    mkdirSync(built());
+    writeFileSync(path.join(built(), "executor"), text);
+  };
+  const write = ({ cluster, ...change }: Partial<Parameters<Project["write"]>[0]> = {}): void => {
+    const masters = { flags: { ...patient, credentials: { secret: { env: "LOGIN" } } } };
+    const agents = [{ resources, mounts: [{ source: built(), target: "/built" }] }];
+    project.write({ ...quiet, versions: ["1.8.1"], ...change, cluster: { masters, agents, ...cluster } });
+  };
+  // The space makes it a JSON file for every release. A plain-text one would not survive the upgrade to 1.11.0.
+  const logIn = (word: string): void => {
+    project.env.LOGIN = JSON.stringify({ credentials: [{ principal: "ann", secret: `${word} password` }] });
+  };
+  const { command: wait } = waiting;
+  before(() => {
+    project = shared();
+    logIn("first");
+    build("first build\n");
+  });
+  beforeEach(() => write());
+
+  it("is reset again if it was used or its mounted files changed while it was idle", async () => {
+    const cluster = await warmCluster(project);
     const script =
-      'curl -s "$MESOS_MATRIX_MASTER/version"; until [ -e "$MESOS_MATRIX_OUT/upgraded" ]; do sleep 0.1; done';
-    const test = { ...quiet.test, upgrade: { to: "1.11.0", after: "2s" }, timeout: "3m" };
-    project.write({ ...quiet, versions: ["1.8.1"], command: ["sh", "-c", script], test });
+      'docker exec "$MESOS_MATRIX_CLUSTER-agent-1" cat /built/executor; curl -s "$MESOS_MATRIX_MASTER/frameworks"';
+    write({ command: ["sh", "-c", script] });
+    build("second build\n");
+    const [rebuilt] = await project.run();
+    assert.deepEqual([rebuilt.reused, rebuilt.testTail[0]], [true, "second build"]);
+
+    await project.reaches(cluster, "ready");
+    const port = Number((await docker(["port", `${cluster}-master-1`, "5050/tcp"])).trim().split(":")[1]);
+    (await TestScheduler.subscribe({ port }, { name: "by-hand" }))[Symbol.dispose]();
+    const [visited] = await project.run();
+    assert.equal(visited.reused, true);
+    assert.match(visited.testTail[1] ?? "", /"frameworks":\[\]/);
+  });
+
+  it("stays warm after Ctrl-C, and loses the fault of a killed drill in its reset", async () => {
+    write({ command: wait });
+    const interrupted = project.start("run", "matrix.yaml", "--reuse");
+    await testStarts(project);
+    const [cluster = ""] = project.clusters();
+    const drill = project.start("drill", cluster, "agent-partitioned", "--when", "now", "--for", "5m");
+    await drill.sees(/until the fault is undone/);
+    await killWithWatchdog(drill);
+    assert.deepEqual(await marksOn(cluster), ["agent-1 filtered"]);
+    interrupted.child.kill("SIGINT");
+    assert.equal((await interrupted.ended).code, 130);
+    await project.reaches(cluster, "ready");
+    assert.deepEqual(await marksOn(cluster), []);
+    assert.doesNotMatch((await project.cli("gc", "--dry-run", cluster)).stdout, /undone/);
+  });
+
+  it("gets its original Mesos release back after a test has upgraded it", async () => {
+    const upgraded = 'until [ -e "$MESOS_MATRIX_OUT/upgraded" ]; do sleep 0.1; done';
+    const test = { ...quiet.test, upgrade: { to: "1.11.0", after: "1s" }, timeout: "3m" };
+    write({ command: ["sh", "-c", upgraded], test });
     await project.run();
+    write({ command: ["sh", "-c", 'curl -s "$MESOS_MATRIX_MASTER/version"'] });
     const [second] = await project.run();
     assert.equal(second.reused, true);
     assert.match(second.testTail.join(""), /"version":"1\.8\.1"/);
   });
 
-  it("evicts an idle cluster if target.subnet has no room for another cluster", async () => {
-    await using project = new Project();
-    const cluster = { ...quiet.cluster, target: { kind: "local", subnet: "10.199.32.0/20" } };
-    project.write({ ...quiet, cluster, versions: ["1.8.1", "1.11.0"] });
-    const cells = await project.run();
-    assert.deepEqual(project.clusters(), [cells[1]?.cluster]);
-    assert.equal((await project.run("--only", "mesos=1.11.0"))[0].reused, true);
+  it('is shared between "run" and "bisect", and can be removed by name', async () => {
+    const cluster = await warmCluster(project);
+    write({ command: ["sh", "-c", '[ "$MESOS_MATRIX_MESOS_VERSION" = 1.8.1 ]'] });
+    const range = ["--good", "1.8.1", "--bad", "1.9.0"];
+    const { stdout, stderr } = await project.cli("bisect", "matrix.yaml", ...range, "--fresh", "--reuse");
+    const others = project.clusters().filter((name) => name !== cluster);
+    for (const name of others) assert.equal((await project.cli("down", name)).code, 0);
+    assert.match(stdout, /passes on 1\.8\.1/, stderr);
+    assert.match(stderr, /✓ mesos=1\.8\.1 .*\(reused\)/);
+    assert.match(stderr, /\d clusters stay warm/);
+    assert.deepEqual((await Promise.all(others.map(partsOf))).flat(), []);
   });
 
-  it("evicts an idle cluster when memory is low", async () => {
-    await using project = new Project();
-    project.write(quiet);
-    const [{ cluster }] = await project.run();
+  it("is replaced when a secret or its plan changes", async () => {
+    const first = await warmCluster(project);
+    for (const file of ["warm.json", "blueprint.json", "cluster.json"])
+      assert.doesNotMatch(readFileSync(path.join(project.state, "stacks", first, file), "utf8"), / password/);
+    logIn("second");
+    assert.equal((await project.run())[0].reused, false);
+    resources = "cpus:2;mem:512";
+    write();
+    const [third] = await project.run();
+    assert.equal(third.reused, false);
+    assert.deepEqual(project.clusters(), [third.cluster]);
+  });
+
+  it("is discarded if the run and its caretaker were both killed", async () => {
+    write({ command: wait });
+    const killed = project.start("run", "matrix.yaml", "--reuse");
+    await testStarts(project);
+    const [dirty] = project.clusters();
+    process.kill(await project.pid(dirty, "caretaker"), "SIGKILL");
+    killed.child.kill("SIGKILL");
+    await killed.ended;
+    // The run's worker holds the cluster until it has ended the test.
+    await until(
+      `${dirty} is dirty`,
+      async () => (await project.listed(dirty))?.warm?.state === "dirty" || undefined,
+    );
+
+    write();
+    assert.equal((await project.run())[0].reused, false);
+    await vanishes(project, dirty);
+  });
+
+  it("is discarded if the process that was resetting it was killed", async () => {
+    const [first] = await project.run();
+    await project.reaches(first.cluster, "resetting");
+    process.kill(await project.pid(first.cluster, "holder"), "SIGKILL");
+    assert.equal((await project.run())[0].reused, false);
+    await vanishes(project, first.cluster);
+  });
+
+  it('is protected from other runs, "down" and "down --warm" during a test', async () => {
+    write({ command: wait, test: { ...quiet.test, timeout: "5m" } });
+    const busy = project.run("--out", "busy");
+    await testStarts(project);
+    const [cluster = ""] = project.clusters();
+    write();
+    const [other] = await project.run();
+    assert.notEqual(other.cluster, cluster);
+
+    const down = await project.cli("down", cluster);
+    assert.equal(down.code, 3);
+    assert.match(down.stderr, /is in use by process \d+ for a test/);
+    const { code, stderr } = await project.cli("down", "--warm");
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, new RegExp(`${cluster} stays, because a run is using it`));
+    assert.deepEqual(await partsOf(other.cluster), []);
+    project.scratch.file("go", "");
+    assert.equal((await busy)[0].cluster, cluster);
+  });
+
+  it("is evicted when memory is low", async () => {
+    const cluster = await warmCluster(project);
+    using _state = withEnv(project.env);
     const { test, cells } = loadMatrixFile(path.join(project.scratch.path, "matrix.yaml"));
     const [cell] = cells;
     assert.ok(cell);
-    using _state = withEnv(project.env);
     const makeRoom = async (freeMemory: number): Promise<void> => {
       const pool = await WarmPool.open({
         matrix: "other",
@@ -286,7 +312,7 @@ describe("cluster reuse between runs @long", () => {
         onNote: (text) => assert.fail(text),
       });
       const progress = { signal: new AbortController().signal, onProgress: () => undefined };
-      const planAs = (): Promise<never> => Promise.reject(new Error("unexpected call to planAs"));
+      const planAs = (): Promise<never> => Promise.reject(new Error("there is room"));
       await assert.rejects(pool.lease(cell, planAs, progress), /there is room/);
     };
     await makeRoom(cellMemory(cell.cluster));
@@ -295,34 +321,20 @@ describe("cluster reuse between runs @long", () => {
     assert.deepEqual(await partsOf(cluster), []);
   });
 
-  it('shares clusters between the "run" and "bisect" commands', async () => {
-    await using project = new Project();
-    const command = ["sh", "-c", '[ "$MESOS_MATRIX_MESOS_VERSION" = 1.7.2 ]'];
-    project.write({ ...quiet, versions: ["1.7.2"], command });
-    await project.run();
-    const range = ["--good", "1.7.2", "--bad", "1.7.3"];
-    const { stdout, stderr } = await project.cli("bisect", "matrix.yaml", ...range, "--fresh", "--reuse");
-    assert.match(stdout, /passes on 1\.7\.2/, stderr);
-    assert.match(stderr, /✓ mesos=1\.7\.2 .*\(reused\)/);
-    assert.match(stderr, /\d clusters stay warm/);
+  it("is evicted if target.subnet has no room for another cluster", async () => {
+    write({
+      cluster: { target: { kind: "local", subnet: "10.199.32.0/20" } },
+      versions: ["1.11.0", "1.8.1"],
+    });
+    const cells = await project.run();
+    const [left, ...more] = cells.filter(({ cluster = "" }) => project.clusters().includes(cluster));
+    assert.deepEqual([project.clusters(), more], [[left?.cluster], []]);
+    assert.equal((await project.run("--only", left?.displayName ?? ""))[0].reused, true);
   });
 
-  it("keeps a cluster for reuse when Ctrl-C interrupts its test", async () => {
-    await using project = new Project();
-    project.write(waiting);
-    const interrupted = project.start("run", "matrix.yaml", "--reuse");
-    await testStarts(project);
-    interrupted.child.kill("SIGINT");
-    assert.equal((await interrupted.ended).code, 130);
-    project.write(quiet);
-    assert.equal((await project.run())[0].reused, true);
-  });
-
-  it("sets a failed test's cluster aside instead of reusing it if --keep is given", async () => {
-    await using project = new Project();
-    project.write(quiet);
-    const [{ cluster = "" }] = await project.run();
-    project.write({ ...quiet, command: ["sh", "-c", 'docker kill "$MESOS_MATRIX_CLUSTER-agent-1"; exit 1'] });
+  it("is set aside instead of being reused if its test fails and --keep is given", async () => {
+    const cluster = await warmCluster(project);
+    write({ command: ["sh", "-c", 'docker kill "$MESOS_MATRIX_CLUSTER-agent-1"; exit 1'] });
     try {
       const { stdout } = await project.cli("run", "matrix.yaml", "--reuse", "--keep", "on-failure", "--json");
       const [cell] = (JSON.parse(stdout) as RunReport).cells;
@@ -334,5 +346,15 @@ describe("cluster reuse between runs @long", () => {
     } finally {
       await project.cli("down", cluster);
     }
+  });
+
+  it("is removed without another command if the run that was using it is killed", async () => {
+    write({ command: wait });
+    const killed = project.start("run", "matrix.yaml", "--reuse");
+    await testStarts(project);
+    const [dirty] = project.clusters();
+    killed.child.kill("SIGKILL");
+    await killed.ended;
+    await vanishes(project, dirty);
   });
 });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import type { KnownCluster } from "../../automation/inventory/known-clusters";
 import { allWarm, readWarm, warmStatus } from "../../automation/inventory/warm-record";
@@ -82,6 +83,13 @@ export class Project implements AsyncDisposable {
     const find = (): number | undefined =>
       (of === "holder" ? warmStatus(name)?.claim : lockHolderOf(caretakerLock(name)))?.pid;
     return until(`the ${of} of ${name}`, () => this.inState(find));
+  }
+
+  /** Lists the files and folders in the state folder that are named after a cluster. */
+  filesOf(cluster = ""): string[] {
+    return readdirSync(this.state, { recursive: true, encoding: "utf8" }).filter((file) =>
+      file.includes(cluster),
+    );
   }
 
   /** Calls a function that reads the project's state folder. */
