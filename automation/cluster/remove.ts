@@ -1,7 +1,8 @@
 import type { Stack } from "@pulumi/pulumi/automation";
+import { PreconditionError } from "../../engine/precondition";
 import { localHost } from "../../plan/host-choice";
 import { readRecord } from "../inventory/cluster-record";
-import { ClusterHeldError, holdCluster, removeStaleHolds } from "../inventory/hold";
+import { holdCluster, removeStaleHolds } from "../inventory/hold";
 import { requireOwnEngine } from "../inventory/own-engine";
 import { changeWarm } from "../inventory/warm-record";
 import { forgetCluster, takeDown, type DownOptions, type OnProgress } from "./down";
@@ -15,15 +16,15 @@ export interface RemoveOptions extends DownOptions {
 /**
  * Removes a cluster with all of its files. Every removal goes through this function. The caller, or the process that it
  * works for, may already hold the cluster.
- * @returns descriptions of what could not be removed
- * @throws PreconditionError if the cluster is on another Docker engine
+ * @returns descriptions of what could not be removed, which is everything if another process holds the cluster or it
+ * is on another Docker engine
  */
 export async function removeCluster(name: string, options: RemoveOptions = {}): Promise<string[]> {
   try {
     using _hold = holdCluster(name, "removal", { nested: true });
     return await removeHeld(name, options);
   } catch (error) {
-    if (error instanceof ClusterHeldError) return [`all of ${name}: ${error.message}`];
+    if (error instanceof PreconditionError) return [`all of ${name}: ${error.message}`];
     throw error;
   }
 }

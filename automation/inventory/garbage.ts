@@ -1,3 +1,4 @@
+import { nameRule } from "../../config/fields/name";
 import type { KnownCluster } from "./known-clusters";
 import { purposeText, type Holder } from "./purpose";
 import { isBusy } from "./warm-record";
@@ -33,6 +34,11 @@ export function judgeGarbage(
   // been created by another tool.
   if (run === "" && !stack)
     return { remove: false, why: "it has no run label, so it may belong to someone else" };
+  if (nameRule(name) !== undefined)
+    return {
+      remove: false,
+      why: "its name is not one that mesos-matrix gives, so it belongs to someone else",
+    };
   const lives = owner === undefined ? undefined : life(owner);
   if (lives === "lives" && !kept)
     return { remove: false, why: `its runner, process ${pidOf(owner ?? "")}, is alive` };

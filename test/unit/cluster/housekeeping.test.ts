@@ -77,6 +77,13 @@ describe("garbage collection of clusters", () => {
     remove: boolean,
     why: RegExp,
   ])[] = [
+    [
+      "an expired resource whose label is no cluster name",
+      { name: "../a", expires: past },
+      "dead",
+      false,
+      /someone else/,
+    ],
     ["a user's cluster without a ttl", {}, "lives", false, /it has no expiry date/],
     ["a user's cluster that has not expired yet", { expires: future }, "lives", false, /it lives until/],
     [

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { removeCluster } from "../../../automation/cluster/remove";
 import { ownProcess } from "../../../automation/system/process-name";
 import { LABEL } from "../../../plan/labels";
+import { withEnv } from "../../integration/with-env";
 import { FakeDocker, inspected } from "../fake-docker";
 
 const expired = { run: "0a1b2c3d", expires: "2026-01-31T12:00:00.000Z" };
@@ -97,6 +99,16 @@ describe("commands on a cluster that is on another engine", () => {
     using docker = new FakeDocker("");
     record(docker);
     assert.match((await docker.run("down", "c")).stderr, /if it runs on another engine/);
+  });
+
+  it("a cell's removal reports everything as left if the engine was switched during its test", async () => {
+    using docker = new FakeDocker("");
+    using _state = withEnv({ XDG_STATE_HOME: docker.folder });
+    const file = record(docker, { engine });
+    await docker.here(async () =>
+      assert.match((await removeCluster("c")).join(), /^all of c: c is on the Docker/),
+    );
+    assert.ok(existsSync(file));
   });
 
   it("gc keeps the record, although the cluster has expired", async () => {
