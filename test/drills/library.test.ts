@@ -52,7 +52,7 @@ describe("the drill function of withCluster", function () {
           onStep = (text) => void (text.includes("is killed") && framework[Symbol.asyncDispose]());
           await assert.rejects(
             drill({ name: "agent-restarts", when: "framework", recovery: "20s" }),
-            (error) => error instanceof DrillError && error.message.includes("did not subscribe again"),
+            (error) => error instanceof DrillError && error.message.includes("steady disconnected"),
           );
         } finally {
           await framework[Symbol.asyncDispose]();
