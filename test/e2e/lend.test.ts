@@ -19,6 +19,9 @@ async function disappears(project: Project, name: string): Promise<void> {
   await eventually(`${name} is gone`, 90, async () => {
     const left = await labelled(`mesos-matrix.cluster=${name}`);
     return (left.length === 0 && project.inState(() => readRecord(name)) === undefined) || undefined;
+  }).catch(async (error: unknown) => {
+    await project.cli("down", name);
+    throw error;
   });
 }
 
