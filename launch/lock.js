@@ -9,7 +9,7 @@ const { randomBytes } = require("node:crypto");
 /** The age in milliseconds at which a build lock is considered stale. It exceeds the timeouts of all build steps. */
 const longestBuild = 480_000;
 /**
- * The age in milliseconds at which a claim file is considered stale. A process holds a claim file only for the moment
+ * The age in milliseconds at which a takeover file is considered stale. A process holds it only for the moment
  * it takes to remove a stale lock.
  */
 const longestTakeover = 10_000;
@@ -54,21 +54,21 @@ function lockText(file) {
 }
 
 /**
- * Removes a stale lock. A claim file ensures that only one process does so at a time. Otherwise one process could
+ * Removes a stale lock. A takeover file ensures that only one process does so at a time. Otherwise one process could
  * remove the lock that another has just taken.
  * @param {string} file @param {string} seen
  */
 function removeStale(file, seen) {
-  const claim = `${file}.takeover`;
-  if (!created(() => fs.writeFileSync(claim, "", { flag: "wx" }))) {
-    if (age(claim) > longestTakeover) fs.rmSync(claim, { force: true });
+  const takeover = `${file}.takeover`;
+  if (!created(() => fs.writeFileSync(takeover, "", { flag: "wx" }))) {
+    if (age(takeover) > longestTakeover) fs.rmSync(takeover, { force: true });
     pause(20);
     return;
   }
   try {
     if (lockText(file) === seen) fs.rmSync(file, { force: true });
   } finally {
-    fs.rmSync(claim, { force: true });
+    fs.rmSync(takeover, { force: true });
   }
 }
 

@@ -45,7 +45,7 @@ export function prepareCluster(
  * becomes the parent of any machines that `target: gcp` creates.
  */
 export async function prepareInside(spec: ClusterSpec, cluster: pulumi.Resource): Promise<MesosClusterArgs> {
-  claimName(spec.name);
+  reserveName(spec.name);
   return prepare(spec, { expires: await plannedExpiry(spec) }, cluster);
 }
 
@@ -80,15 +80,15 @@ function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
  * The cluster names that are in use. They are tracked separately for each connection to Pulumi's engine,
  * because one process may run the programs of several stacks.
  */
-const claimed = new WeakMap<object, Set<string>>();
+const reserved = new WeakMap<object, Set<string>>();
 
-function claimName(name: string): void {
+function reserveName(name: string): void {
   const monitor = pulumi.runtime.getMonitor() as object | undefined;
   if (monitor === undefined) return;
-  const names = claimed.get(monitor) ?? new Set();
+  const names = reserved.get(monitor) ?? new Set();
   if (names.has(name))
     throw new PreconditionError(
       `two clusters of this stack are named ${name}\nGive each its own name, or leave name out.`,
     );
-  claimed.set(monitor, names.add(name));
+  reserved.set(monitor, names.add(name));
 }

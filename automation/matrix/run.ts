@@ -26,7 +26,7 @@ import { prepareCells, type Preparation, type Prepared } from "./preparation";
 import { cellMemory, machineCapacity } from "./capacity";
 import { chooseCells, type ChosenCell, type Selection } from "./selection";
 import { defaultIdleTimeout } from "./warm/policy";
-import { WarmPool } from "./warm/pool";
+import { WarmClusters } from "./warm/warm-clusters";
 import { buildTest } from "./test-build";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import { defaultOut } from "../system/paths";
@@ -127,7 +127,7 @@ async function runChosen(
   );
   const say = (text: string): void => onEvent({ kind: "images", text });
   let subnets = Infinity;
-  let warm: WarmPool | undefined;
+  let warm: WarmClusters | undefined;
   const prepare = async (): Promise<readonly [Preparation, readonly ReadyCell[], TestSpec]> => {
     for (const text of matrix.notes ?? []) onEvent({ kind: "note", text });
     const how = { say, signal, refresh: options.refreshImages === true };
@@ -141,7 +141,7 @@ async function runChosen(
       const { idleTimeout = defaultIdleTimeout } = options;
       const freeMemory = machineCapacity("auto").memory;
       const onNote = (text: string): void => onEvent({ kind: "note", text });
-      warm = await WarmPool.open({ matrix: matrix.name, test, idleTimeout, freeMemory, onNote });
+      warm = await WarmClusters.open({ matrix: matrix.name, test, idleTimeout, freeMemory, onNote });
     } else if (options.reuse === true && target !== undefined)
       onEvent({
         kind: "note",

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { RunReport } from "../../automation/report/run-report";
 import { cellMemory } from "../../automation/matrix/capacity";
-import { WarmPool } from "../../automation/matrix/warm/pool";
+import { WarmClusters } from "../../automation/matrix/warm/warm-clusters";
 import { loadMatrixFile } from "../../config/load";
 import { withEnv } from "../integration/with-env";
 import { livenessOf, processName } from "../../automation/system/process-name";
@@ -304,7 +304,7 @@ describe("a small warm cluster", function () {
     const [cell] = cells;
     assert.ok(cell);
     const makeRoom = async (freeMemory: number): Promise<void> => {
-      const pool = await WarmPool.open({
+      const clusters = await WarmClusters.open({
         matrix: "other",
         test,
         idleTimeout: 60,
@@ -313,7 +313,7 @@ describe("a small warm cluster", function () {
       });
       const progress = { signal: new AbortController().signal, onProgress: () => undefined };
       const planAs = (): Promise<never> => Promise.reject(new Error("there is room"));
-      await assert.rejects(pool.lease(cell, planAs, progress), /there is room/);
+      await assert.rejects(clusters.checkOut(cell, planAs, progress), /there is room/);
     };
     await makeRoom(cellMemory(cell.cluster));
     assert.deepEqual(project.clusters(), [cluster]);

@@ -8,7 +8,7 @@ import { newOwnership } from "../../inventory/ownership";
 import { changeWarm } from "../../inventory/warm-record";
 import { machineCapacity } from "../../matrix/capacity";
 import { saveBlueprint } from "../../matrix/warm/blueprint";
-import { WarmPool } from "../../matrix/warm/pool";
+import { WarmClusters } from "../../matrix/warm/warm-clusters";
 import { awaitSignature } from "../../matrix/warm/signature";
 import { clusterNotes } from "../../../plan/notes";
 import { cellName } from "../../system/names";
@@ -59,7 +59,7 @@ export async function holdNew(spec: ClusterSpec, progress: Progress): Promise<He
 /** Takes a matching warm cluster, or plans a new one that will stay warm. */
 export async function holdWarm(spec: ClusterSpec, reuse: Reuse, progress: Progress): Promise<HeldCluster> {
   const { say, signal } = progress;
-  const pool = await WarmPool.open({
+  const clusters = await WarmClusters.open({
     ...reuse,
     // An outdated cluster is replaced only by its own matrix, so each version keeps a warm cluster.
     matrix: `lend ${spec.masters.version}`,
@@ -68,11 +68,11 @@ export async function holdWarm(spec: ClusterSpec, reuse: Reuse, progress: Progre
     onNote: say,
   });
   const cell = { coordinates: {}, displayName: spec.name, cluster: spec, refused: [], warnings: [] };
-  const lease = await pool.lease(cell, planner(spec, progress), {
+  const checkout = await clusters.checkOut(cell, planner(spec, progress), {
     signal,
     onProgress: (_phase, text) => say(text),
   });
-  const { change, leader } = lease;
+  const { change, leader } = checkout;
   const { plan } = change.after;
   return {
     change,
@@ -85,8 +85,8 @@ export async function holdWarm(spec: ClusterSpec, reuse: Reuse, progress: Progre
       return true;
     },
     release: (warm) => {
-      lease.end({ kept: false, ...(warm ? { warm } : {}) });
-      pool.close();
+      checkout.end({ kept: false, ...(warm ? { warm } : {}) });
+      clusters.close();
     },
   };
 }

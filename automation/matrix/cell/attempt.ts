@@ -8,7 +8,7 @@ import { upgradedCluster } from "../../../config/test-upgrade";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
 import { LABEL } from "../../../plan/labels";
-import type { Lease, WarmPool } from "../warm/pool";
+import type { Checkout, WarmClusters } from "../warm/warm-clusters";
 import { cellImages } from "./images";
 import { keptFiles } from "./kept-files";
 import { CellRecord, steadyClock } from "../results/timeline";
@@ -56,8 +56,8 @@ export interface AttemptedCell {
   /** The folder for the cell's evidence. */
   readonly folder: string;
   readonly keep: Keep;
-  /** With `--reuse`, the pool that provides the cell's cluster. */
-  readonly warm?: WarmPool | undefined;
+  /** With `--reuse`, the warm clusters that provide the cell's cluster. */
+  readonly warm?: WarmClusters | undefined;
 }
 
 /** Runs a cell once, in a separate worker process. Returns the timings, the verdict and the output files. */
@@ -72,7 +72,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     testSeconds: test.timeout,
   });
   let outcome: CellOutcome;
-  let lease: Lease | undefined;
+  let checkout: Checkout | undefined;
   let engine: Listening | undefined;
   let found: CellResult["images"] = [];
   let secrets: readonly string[] = [];
@@ -84,7 +84,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     };
     const planAs = (name: string, ownership: Ownership, deployed?: Deployed): Promise<ClusterChange> =>
       planChange({ ...cell.cluster, name }, { deployed, ownership, images, say, signal: options.signal });
-    lease = await attempted.warm?.lease(cell, planAs, {
+    checkout = await attempted.warm?.checkOut(cell, planAs, {
       signal: options.signal,
       onProgress: (phase, text) => {
         record.progress(phase, text);
@@ -93,13 +93,13 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     });
     // A cell's name is unique to its run, so any existing cluster of that name is from an earlier attempt.
     const deployed = readRecord(about.name) === undefined ? undefined : await readDeployed(about.name);
-    const change = lease?.change ?? (await planAs(about.name, ownership, deployed));
+    const change = checkout?.change ?? (await planAs(about.name, ownership, deployed));
     const { spec } = change.after;
     // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
     // because a warm cluster is labelled with a different run id.
-    if (lease !== undefined)
+    if (checkout !== undefined)
       engine = listenToEngine(`${LABEL.cluster}=${spec.name}`, path.dirname(folder), path.basename(folder));
-    const warm = lease === undefined ? undefined : { leader: lease.leader };
+    const warm = checkout === undefined ? undefined : { leader: checkout.leader };
     found = cellImages(change.after);
     const upgrade =
       test.upgrade === undefined ? {} : { upgrade: await upgradeOf(spec, test.upgrade, options) };
@@ -131,7 +131,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     };
   }
   engine?.stop();
-  lease?.end(outcome);
+  checkout?.end(outcome);
   const judged = judgeCell(outcome, test.timeout);
   const { evidence } = outcome;
   const times = record.end();
@@ -142,9 +142,9 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     ...judged,
     cause: outcome.interrupted ? null : (evidence?.cause ?? null),
     kept: outcome.kept,
-    ...(lease === undefined
+    ...(checkout === undefined
       ? {}
-      : { cluster: lease.change.after.spec.name, reused: lease.leader !== undefined }),
+      : { cluster: checkout.change.after.spec.name, reused: checkout.leader !== undefined }),
     attempts: [],
     ...times,
     events: mergeByTime(times.events, [

@@ -29,14 +29,14 @@ import { removeWarm } from "./remove-warm";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 
 /** Gives one cell exclusive use of a warm cluster until the cell calls `end`. */
-export interface Lease {
+export interface Checkout {
   readonly change: ClusterChange;
   /** The key of the leading master of a reused cluster. Undefined if the cluster has yet to be created. */
   readonly leader: string | undefined;
   end(outcome: Pick<CellOutcome, "warm" | "kept">): void;
 }
 
-export interface PoolOptions {
+export interface WarmOptions {
   readonly matrix: string;
   readonly test: Pick<TestSpec, "timeout">;
   /** The folder whose warm clusters are used. Defaults to the working directory. */
@@ -55,24 +55,24 @@ export interface PoolOptions {
 const resetDelay = 10;
 
 /** Manages the local engine's warm clusters for one run. */
-export class WarmPool {
+export class WarmClusters {
   /** The total memory that running cells and idle clusters may use, in bytes. */
   readonly memory: number;
   readonly #folder: string;
-  /** The memory use of each leased cluster, by cluster name. */
+  /** The memory use of each checked-out cluster, by cluster name. */
   readonly #running = new Map<string, number>();
   readonly #used = new Set<string>();
   #creating: Promise<unknown> = Promise.resolve();
 
-  static async open(options: PoolOptions): Promise<WarmPool> {
-    const pool = new WarmPool(options, await clientAddress());
+  static async open(options: WarmOptions): Promise<WarmClusters> {
+    const clusters = new WarmClusters(options, await clientAddress());
     // Make sure that every warm cluster has a background process. It may have died, for example in a reboot.
-    pool.#all().forEach(ensureCaretaker);
-    return pool;
+    clusters.#all().forEach(ensureCaretaker);
+    return clusters;
   }
 
   private constructor(
-    private readonly options: PoolOptions,
+    private readonly options: WarmOptions,
     private readonly engine: string,
   ) {
     this.#folder = options.folder ?? process.cwd();
@@ -84,14 +84,14 @@ export class WarmPool {
     return this.#idle().flatMap(({ name }) => subnetOf(name) ?? []);
   }
 
-  /** Leases the cell's warm cluster if a matching one exists, and otherwise plans a new cluster. */
-  async lease(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Lease> {
+  /** Checks out the cell's warm cluster if a matching one exists, and otherwise plans a new cluster. */
+  async checkOut(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const candidates = this.#all()
       .filter((one) => one.folder === this.#folder && one.cell === cell.displayName)
       .sort((a, b) => Number(b.state === "ready") - Number(a.state === "ready"));
     for (const candidate of candidates) {
-      const lease = await this.#reuse(candidate, cell, planAs, progress);
-      if (lease !== undefined) return lease;
+      const checkout = await this.#reuse(candidate, cell, planAs, progress);
+      if (checkout !== undefined) return checkout;
     }
     const failure = takeFailure({ folder: this.#folder, cell: cell.displayName });
     if (failure !== undefined)
@@ -120,7 +120,7 @@ export class WarmPool {
     cell: CellSpec,
     planAs: ClusterPlanner,
     progress: Progress,
-  ): Promise<Lease | undefined> {
+  ): Promise<Checkout | undefined> {
     const { name } = warm;
     const { signal, onProgress } = progress;
     if (warmStatus(name)?.claim?.purpose === "test") return undefined;
@@ -137,7 +137,7 @@ export class WarmPool {
         onProgress("ready", `checking the warm cluster ${name}`);
         const leader = await readyForTest(change.after, progress);
         changeWarm(name, { state: "in-use" });
-        return this.#leased(cell, change, leader, hold);
+        return this.#checkedOut(cell, change, leader, hold);
       }
     } catch (error) {
       why = errorMessage(error);
@@ -153,7 +153,7 @@ export class WarmPool {
     }
   }
 
-  async #create(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Lease> {
+  async #create(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const { matrix, test, idleTimeout } = this.options;
     const { cluster, displayName } = cell;
     const needed = (): number => [...this.#running.values()].reduce((a, b) => a + b, cellMemory(cluster));
@@ -184,7 +184,7 @@ export class WarmPool {
     writeWarm(record);
     // Start the background process before creating the cluster, so that it can clean up if this run is killed.
     ensureCaretaker(record);
-    return this.#leased(cell, change, undefined, hold);
+    return this.#checkedOut(cell, change, undefined, hold);
   }
 
   /** Removes one idle cluster. @returns false if there was none to remove */
@@ -200,11 +200,11 @@ export class WarmPool {
     return false;
   }
 
-  #leased(cell: CellSpec, change: ClusterChange, leader: string | undefined, hold: Hold): Lease {
+  #checkedOut(cell: CellSpec, change: ClusterChange, leader: string | undefined, hold: Hold): Checkout {
     const { name } = change.after.spec;
     this.#running.set(name, cellMemory(cell.cluster));
     this.#used.add(name);
-    const end: Lease["end"] = (outcome) => {
+    const end: Checkout["end"] = (outcome) => {
       if (outcome.kept) forgetWarm(name);
       if (outcome.warm === true) {
         endLeftoverProcesses(name);
