@@ -22,8 +22,6 @@ export interface CellJob {
   /** The upgrade to perform while the test runs, if any. */
   readonly upgrade?: ClusterUpgrade;
   readonly drill?: DrillSpec | undefined;
-  /** Identifies the local engine's current start, so that the worker can detect a restart. */
-  readonly engineStart?: string | undefined;
 }
 
 /** An upgrade of a running cluster to another release. */
@@ -123,7 +121,7 @@ export interface CellOutcome {
   readonly engineStop?: EngineStop | undefined;
 }
 
-/** The local engine no longer responds or has restarted, or the engine on a host cannot be reached. */
+/** The local engine no longer responds, any engine has restarted, or the engine on a host cannot be reached. */
 export type EngineStop =
   | { readonly kind: "stopped" | "restarted" }
   | { readonly kind: "host"; readonly why: string };

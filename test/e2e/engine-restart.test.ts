@@ -53,13 +53,13 @@ needsLab.describe("mesos-matrix run during a Docker engine restart @long", funct
     await host.startEngine();
     writeFileSync(again, "");
     const { code, stdout, stderr } = await running.ended;
-    assert.equal(code, 5, stderr + stdout);
+    assert.equal(code, 3, stderr + stdout);
     const report = JSON.parse(stdout) as RunReport;
     assert.deepEqual(
       report.cells.map(({ verdict }) => verdict),
-      ["failed", "passed"],
+      ["error", "passed"],
     );
-    assert.match(report.cells[0]?.reason ?? "", /exit code 9: the cluster went away/);
+    assert.equal(report.cells[0]?.reason, "the Docker engine restarted while the cell ran");
     const label = `label=mesos-matrix.run=${report.run}`;
     assert.equal(await host.must("docker", "ps", "--all", "--quiet", "--filter", label), "");
     assert.equal(await host.must("docker", "volume", "ls", "--quiet", "--filter", label), "");

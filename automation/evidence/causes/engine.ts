@@ -4,7 +4,7 @@ import type { Cause } from "./cause";
 export const engineStopped: Cause = {
   id: "engine-stopped",
   title: "a Docker engine that stopped, restarted or became unreachable",
-  source: "the engine's response after the failure, and the id of its default network",
+  source: "the engine's response after the failure, and the age of its default network",
   find: ({ engineStop }) => {
     switch (engineStop?.kind) {
       case undefined:

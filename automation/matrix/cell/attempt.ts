@@ -14,7 +14,7 @@ import { keptFiles } from "./kept-files";
 import { CellRecord, steadyClock } from "../results/timeline";
 import { removeCluster } from "../../cluster/remove";
 import { listenToEngine, type Listening } from "../../evidence/engine-events";
-import { engineStartOf, findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
+import { findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
 import { keepEvidence } from "../../evidence/keep";
 import { mergeByTime } from "../../evidence/story";
 import { newOwnership } from "../../inventory/ownership";
@@ -115,7 +115,6 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
         warm,
         ...upgrade,
         drill: cell.drill,
-        engineStart: await engineStartOf(change.after.plan),
       },
       secrets,
       record,
@@ -218,7 +217,7 @@ async function workerOutcome(
   if (end.killed) return { ...untouched, up: { kind: "ready" }, interrupted: true };
   const message = `the cell's process ended unexpectedly (${end.died})\nsee ${log}`;
   const up = { kind: "error" as const, message };
-  const engineStop = await findEngineStop(plan, job.engineStart);
+  const engineStop = await findEngineStop(plan);
   const evidence = await keepEvidence({ plan, out: job.out, engineStop }, up, undefined, secrets);
   record.progress("destroy", engineStop === undefined ? message : "");
   const left = await removeCluster(spec.name).catch((error: unknown) => [

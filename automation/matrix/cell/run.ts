@@ -83,9 +83,7 @@ export async function runCell(
   const end = failure ?? up;
   const passed = outcome?.code === 0 && !outcome.timedOut && upgraded?.over !== false && drillPassed(drilled);
   const engineStop =
-    passed || signal.aborted || up.kind === "precondition"
-      ? undefined
-      : await findEngineStop(plan, job.engineStart);
+    passed || signal.aborted || up.kind === "precondition" ? undefined : await findEngineStop(plan);
   const evidence =
     passed || up.kind === "precondition"
       ? undefined
@@ -126,10 +124,10 @@ export async function runCell(
   onProgress("destroy", "");
   try {
     const left = await removeCluster(spec.name, { onProgress: (text) => onProgress("destroy", text), stack });
-    const late = passed && left.length > 0 ? await findEngineStop(plan, job.engineStart) : undefined;
+    const late = passed && left.length > 0 ? await findEngineStop(plan) : undefined;
     return { ...result, engineStop: engineStop ?? late, left, interrupted: signal.aborted };
   } catch (error) {
-    const stop = engineStop ?? (await findEngineStop(plan, job.engineStart));
+    const stop = engineStop ?? (await findEngineStop(plan));
     if (stop === undefined) throw error;
     // A test that failed while the engine still ran keeps its own verdict.
     const left = [leftOnStoppedEngine(spec.name)];
