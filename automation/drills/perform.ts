@@ -4,7 +4,7 @@ import { PreconditionError } from "../../engine/precondition";
 import { faultsOf } from "../../plan/drills/faults";
 import { faultText, undoText } from "../../plan/drills/wording";
 import type { ClusterPlan } from "../../plan/types";
-import { watchCluster } from "../claims/watch";
+import { monitorCluster } from "../claims/monitor";
 import type { DrillOutcome } from "../worker/protocol";
 import { readEarlier } from "./earlier";
 import { type Effect, effectiveSeconds, effectOf } from "./effects";
@@ -61,14 +61,14 @@ export async function performDrill(
   const agent = busiestAgent(view, subject);
   if (agent === undefined) throw new Error("a drill's moment has come without an agent");
 
-  await using watch = await watchCluster(
+  await using monitor = await monitorCluster(
     plan.readiness,
     links,
     { ...subject, waive: drill.waive ?? [] },
     signal,
   );
   // Prefer the state on which the claims are based, because the framework may have left since the moment.
-  const hasFramework = watch.hasFramework ?? hasOwnFramework(view, subject);
+  const hasFramework = monitor.hasFramework ?? hasOwnFramework(view, subject);
   if (needsFramework ? !hasFramework : name === "connection-cut" && view.frameworks.length === 0)
     return { name, missed: "no framework of the test was subscribed at its moment" };
   const { leader } = view;
@@ -86,7 +86,7 @@ export async function performDrill(
   const { ineffective, seconds } = await withFaults(faults, { ...site, hosts: plan.hosts }, async () => {
     const injected = performance.now();
     for (const fault of faults) onStep(faultText(fault));
-    const effect = effectOf(name, { plan, links, leader, agent, resubscribed: watch.resubscribed });
+    const effect = effectOf(name, { plan, links, leader, agent, resubscribed: monitor.resubscribed });
     const ineffective = await hold(drill, effect, { ...options, signal: stop });
     return { ineffective, seconds: (performance.now() - injected) / 1000 };
   });
@@ -100,7 +100,7 @@ export async function performDrill(
   for (const fault of faults) onStep(undoText(fault));
   signal.throwIfAborted();
 
-  const result = await watch.judge(performed, { within: drill.recovery, testEnded, onProgress: onWaiting });
+  const result = await monitor.judge(performed, { within: drill.recovery, testEnded, onProgress: onWaiting });
   // Mark the drill as cut short if the test has already exited, because the recovery checks are meaningless
   // once the framework is gone.
   return { name, result, cutShort: testEnded.aborted, ...(ineffective === undefined ? {} : { ineffective }) };

@@ -10,7 +10,7 @@ import type { Interruption } from "../interruption";
 import { answer, say } from "../messages";
 import { widthOf } from "../wrap";
 import { warmNote } from "./next-steps";
-import { watchedRun } from "./watched-run";
+import { runWithProgress } from "./run-with-progress";
 
 export interface BisectCommandOptions extends ViewOptions {
   readonly good: string;
@@ -44,7 +44,7 @@ export async function bisectCommand(
     signal: interruption.signal,
     onProgress: say,
     run: async (matrix) => {
-      const report = await watchedRun(
+      const report = await runWithProgress(
         matrix,
         { retries: retry, out, reuse, idleTimeout, earlier: cells },
         options,

@@ -13,7 +13,7 @@ import type { Interruption } from "../interruption";
 import { answer, say, warn } from "../messages";
 import { bisectStep, nextSteps, warmNote } from "./next-steps";
 import { printReport } from "./report";
-import { watchedRun } from "./watched-run";
+import { runWithProgress } from "./run-with-progress";
 
 export interface RunCommandOptions extends ViewOptions {
   readonly concurrency: number | "auto";
@@ -73,7 +73,7 @@ export async function runCommand(
     chooseCells(matrix, work.select ?? {});
     return (await import("./watch.js")).watchCommand({ file, work: { ...work, out }, options }, interruption);
   }
-  const report = await watchedRun(matrix, work, options, interruption);
+  const report = await runWithProgress(matrix, work, options, interruption);
   // Print a blank line to separate the results table from the progress lines, which look similar.
   if (options.logFormat !== "json") say("");
   printReport(report, options);

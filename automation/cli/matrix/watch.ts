@@ -15,7 +15,7 @@ import { warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { keysHint, listenToKeys } from "./watch-keys";
 import { gapNote, listed, notRunNote, outdatedNote, untestedNote } from "./watch-messages";
-import { watchedRun } from "./watched-run";
+import { runWithProgress } from "./run-with-progress";
 
 /** The options of `mesos-matrix run --watch`. */
 export interface WatchCommand {
@@ -104,7 +104,7 @@ async function runRound(
     say("no cell has failed");
     return [];
   }
-  const report = await watchedRun(
+  const report = await runWithProgress(
     { ...whole, cells: wanted },
     { ...work, first: failed, superseded },
     { ...options, table: { cells: wanted.map(({ displayName }) => displayName), hint } },

@@ -16,7 +16,7 @@ import { hasReacted } from "./subscription";
 import { acknowledgeMilliseconds } from "./updates";
 
 /** Records what the masters report. Recording starts just before a fault and ends when this object is disposed of. */
-export interface Watch extends AsyncDisposable {
+export interface Monitor extends AsyncDisposable {
   /** Whether one of the test's frameworks was subscribed at the start. Undefined if the masters cannot report that. */
   readonly hasFramework: boolean | undefined;
   /** Whether every HTTP API framework has either resubscribed (under any id) or finished. */
@@ -47,12 +47,12 @@ const baselineSeconds = 30;
 const stableMilliseconds = acknowledgeMilliseconds + 1000;
 
 /** Starts polling the masters, and resolves once the cluster's initial state has been recorded. */
-export async function watchCluster(
+export async function monitorCluster(
   plan: ReadinessPlan,
   links: HostLinks,
   { earlier, waive }: Pick<Facts, "earlier" | "waive">,
   signal: AbortSignal,
-): Promise<Watch> {
+): Promise<Monitor> {
   const stop = new AbortController();
   const stopped = AbortSignal.any([signal, stop.signal]);
   let history = noHistory;

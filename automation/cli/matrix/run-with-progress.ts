@@ -7,7 +7,7 @@ import { chooseView, type ViewOptions } from "../progress/choose";
 import { withInvokedName } from "../typed";
 
 /** Runs a matrix with a progress display, and handles interruptions. */
-export async function watchedRun(
+export async function runWithProgress(
   matrix: MatrixSpec,
   work: RunOptions,
   options: ViewOptions,
