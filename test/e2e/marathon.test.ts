@@ -6,6 +6,7 @@ import { addressOf, eventually } from "../integration/mesos";
 import { TestStack } from "../integration/stack";
 import { cli, labelled, objectsOfRun, patient, Scratch, uniqueName } from "./harness";
 import { webTask } from "./web-task";
+import { inOrder } from "../in-order";
 
 const agents = { count: 3, resources: "cpus:1;mem:512;disk:1024;ports:[31000-31099]" };
 
@@ -50,6 +51,7 @@ const restartsOf = async (container: string): Promise<number> =>
   Number(await docker(["container", "inspect", "--format", "{{.RestartCount}}", container]));
 
 describe("a cluster with two Marathon instances and apps", function () {
+  inOrder(this);
   const name = uniqueName("ma");
   const scratch = new Scratch();
   let endpoints: Endpoints;

@@ -10,12 +10,14 @@ import { Lab } from "../lab/lab";
 import { finish, run, type Finished } from "../lab/run";
 import { needsLab } from "../needs-root";
 import { gcpTarget } from "../unit/gcp-fixtures";
+import { inOrder } from "../in-order";
 
 /**
  * These tests run the real GcpHosts startup script without Google Cloud, using an emulated Debian host and a
  * fake metadata server.
  */
-needsLab.describe("the Google Cloud startup script", () => {
+needsLab.describe("the Google Cloud startup script", function () {
+  inOrder(this);
   const plan = planGcp("demo", gcpTarget({ count: 1 }), ["203.0.113.7/32"], {
     run: "r",
     cell: "c",
