@@ -28,11 +28,14 @@ export class FileComparison {
 
   /** Uses that exist on only one side are left out, because the specs already differ there. */
   async changes(before: readonly FileUse[], after: readonly FileUse[]): Promise<FileChange[]> {
-    const olds = new Map(before.map(({ id, source }) => [id, source]));
+    const olds = new Map(before.map((use) => [use.id, use]));
     const changes: FileChange[] = [];
-    for (const { source, ...use } of after) {
+    for (const { source, format, ...use } of after) {
       const old = olds.get(use.id);
-      const what = old === undefined ? undefined : await this.#difference(old, source, use.kind);
+      if (old === undefined) continue;
+      const converted =
+        old.format === format ? undefined : "this Mesos needs the credentials in another format";
+      const what = (await this.#difference(old.source, source, use.kind)) ?? converted;
       if (what !== undefined) changes.push({ ...use, what });
     }
     // Do not report a Dockerfile again if its context is already reported.

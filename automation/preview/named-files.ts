@@ -1,5 +1,7 @@
 import * as path from "node:path";
 import type { ClusterSpec, MountSpec, TestSpec } from "../../config/spec";
+import { hasSecretsInBase64, readsTextCredentials } from "../../mesos/flags/credentials";
+import { credentialsIn } from "../../mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../plan/contents";
 import type { Source } from "../images/sources/user-image";
 import { isUrl } from "./side";
@@ -13,6 +15,8 @@ export interface FileUse {
   /** The config key, such as `agents[0].mounts`. */
   readonly key: string;
   readonly kind: "upload" | "mount" | "image";
+  /** Set if the contents are converted to a format that depends on the version of Mesos. */
+  readonly format?: string;
   /** The path, or the description of a secret that is not in a file. The description must never be printed. */
   readonly source: { readonly path: string } | { readonly secret: string };
 }
@@ -41,15 +45,23 @@ export function usesOfTest({ env, mounts }: TestSpec): FileUse[] {
   return [...secretVariables(env, "test").map(uploadUse), ...mountUses("test", mounts)];
 }
 
-function uploadUse({ name, source }: Content): FileUse {
+function uploadUse(content: Content): FileUse {
+  const { name, source } = content;
   const from = "secret" in source ? source.secret : source;
   return {
     id: name,
     owner: name.slice(0, name.indexOf(".")),
     key: name,
     kind: "upload",
+    ...(content.kind === "mesos-flag" && credentialsIn(content.flag) !== undefined
+      ? { format: credentialsFormat(content.version) }
+      : {}),
     source: "file" in from ? { path: from.file } : { secret: JSON.stringify(from) },
   };
+}
+
+function credentialsFormat(version: string): string {
+  return `${readsTextCredentials(version) ? "text" : "JSON"}${hasSecretsInBase64(version) ? " or base64" : ""}`;
 }
 
 function mountUses(owner: string, mounts: readonly MountSpec[] = []): FileUse[] {

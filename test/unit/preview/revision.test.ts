@@ -116,6 +116,19 @@ describe("preview against a revision", function () {
       }
     });
 
+    it("notices that an upgrade converts an agent's credential, which ends its tasks", async () => {
+      const on = (version: string): string =>
+        configText("cluster", {
+          mesos: { version, image: "apache" },
+          agents: [{ count: 1, flags: { credential: { file: "login" } } }],
+        });
+      using repository = new Repository({ "cluster.yaml": on("1.7.3"), login: "jane secret" }).commit();
+      repository.write("cluster.yaml", on("1.8.1"));
+      assert.doesNotMatch(await shown(repository), /tasks-lost/);
+      repository.write("cluster.yaml", on("1.11.0"));
+      assert.match(await shown(repository), /in another format[^]*tasks-lost/);
+    });
+
     it("notices an edit that the index is told to overlook", async () => {
       using repository = project().commit();
       repository.git("update-index", "--assume-unchanged", "shared/run.sh");
