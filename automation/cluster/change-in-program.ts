@@ -1,13 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import { noteLine } from "../../config/compatibility/review";
 import type { ClusterSpec } from "../../config/spec";
+import { PreconditionError } from "../../engine/precondition";
 import type { ClusterChange } from "../../plan/cluster-change";
 import { billingNotes } from "../../plan/notes";
-import { readDeployed } from "../inventory/deployed";
+import { readDeployed, readRemains } from "../inventory/deployed";
 import { refuseDeadAgent } from "../pulumi/ssh-agent";
 import { readyToChange } from "./before-change";
-import { planChange } from "./change";
+import { type ChangeOptions, planChange } from "./change";
 import { dangerWarning } from "./danger-text";
+import { failingNodes } from "./failing-nodes";
+import { recovered, recoveryRefusal } from "./lost-plan";
 
 /**
  * If this environment variable is set and not empty, the Pulumi program resolves its images again. A variable
@@ -38,17 +41,43 @@ export async function changeInProgram(spec: ClusterSpec, owner: ProgramOwner = {
   const { run = `stack-${spec.name}`, cell = spec.name, expires } = owner;
   const say = (line: string): void => void pulumi.log.info(line);
   if (spec.target.kind !== "local") await refuseDeadAgent();
-  const change = await planChange(spec, {
-    deployed: await readDeployed(spec.name, "program"),
+  const deployed = await readDeployed(spec.name, "program");
+  const options = {
     ownership: { run, cell, expires },
     refresh: (process.env[refreshVariable] ?? "") !== "",
-    onReview: ({ warnings }) => warnings.forEach((note) => void pulumi.log.warn(noteLine(note))),
     say,
     signal: undefined,
+  };
+  const planned = await planChange(spec, {
+    ...options,
+    deployed,
+    onReview: ({ warnings }) => warnings.forEach((note) => void pulumi.log.warn(noteLine(note))),
   });
+  const change = deployed === undefined ? await withRecoveredPlan(planned, options) : planned;
   billingNotes(spec).forEach(say);
   const warning = dangerWarning(change);
   if (warning !== undefined) await pulumi.log.warn(warning);
   if (!pulumi.runtime.isDryRun()) await readyToChange(change, { onProgress: say });
+  return change;
+}
+
+/** Plans a seemingly new cluster again if the stack already has its containers. */
+async function withRecoveredPlan(
+  asNew: ClusterChange,
+  options: Omit<ChangeOptions, "deployed">,
+): Promise<ClusterChange> {
+  const { spec, plan } = asNew.after;
+  const remains = await readRemains(spec.name);
+  const deployed = remains === undefined ? undefined : recovered(plan, remains);
+  if (remains === undefined || deployed === undefined) return asNew;
+  const change = await planChange(spec, { ...options, deployed, images: plan.images });
+  if (recoveryRefusal(change, remains, new Set()) !== undefined) {
+    // The failed update may have left containers that only a replacement can repair.
+    const before = deployed.plan ?? plan;
+    const failing = await failingNodes(before, new Set(before.containers.map(({ key }) => key)));
+    const refusal = recoveryRefusal(change, remains, failing);
+    if (refusal !== undefined) throw new PreconditionError(refusal);
+  }
+  options.say(`the stack has no plan of ${spec.name}, so it was rebuilt from the containers`);
   return change;
 }

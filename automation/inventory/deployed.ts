@@ -7,6 +7,7 @@ import { same } from "../../plan/changes/same";
 import type { Deployed } from "../../plan/cluster-change";
 import type { Ownership } from "../../plan/inputs";
 import { COMMAND, ownerOf, typeAndName } from "../../plan/logical-names";
+import type { Remains } from "../../plan/recovered-plan";
 import type { ClusterPlan } from "../../plan/types";
 import { isKnown, readStateFile } from "../pulumi/backend";
 import type { StackState, StateResource } from "../pulumi/state";
@@ -14,6 +15,7 @@ import { isPool, readRecord, type RecordedPlan, recordedPlan } from "./cluster-r
 import { labelledClusters } from "./engine-labels";
 import { findOwnership, ownershipIn } from "./find-cluster";
 import { located } from "./host-addresses";
+import { remainsIn } from "./remains";
 import { checkState } from "./state-check";
 
 /**
@@ -37,6 +39,21 @@ export async function readDeployed(name: string, source: Source = "cli"): Promis
   const ownership = source === "cli" ? await findOwnership(name, plan) : ownershipOf(plan);
   const isNew = plan === undefined && ownership === undefined && doubts.length === 0;
   return isNew ? undefined : { ...stored, ownership };
+}
+
+/**
+ * Reads what the running program's stack has of a cluster that `readDeployed` does not find. Either the cluster's first
+ * update failed, or a failed update by release 8f4ca927 dropped its plan.
+ */
+export async function readRemains(name: string): Promise<Remains | undefined> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return remainsIn(await ownState(), name);
+}
+
+/** Returns the plan that a component of the running program has stored, whichever release wrote it. */
+export async function storedPlan(urn: string): Promise<unknown> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return (await ownState()).find((resource) => resource.urn === urn)?.outputs?.plan;
 }
 
 /**

@@ -6,6 +6,7 @@ import { valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
 import { isPrecondition } from "../../engine/precondition";
 import type { ClusterPlan } from "../../plan/types";
+import { storedPlan } from "../inventory/deployed";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf, settled } from "./inputs";
 import { prepareInside, type MesosClusterArgs } from "./prepare-cluster";
@@ -80,7 +81,10 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
     const given: MesosClusterSettings | MesosClusterArgs = args;
     const pool = poolOf(given);
     const dependsOn = pool?.hosts.map(({ prepared }) => prepared);
-    const options = dependsOn === undefined ? opts : pulumi.mergeOptions(opts, { dependsOn });
+    const options = pulumi.mergeOptions(opts, {
+      ...keepOutputs,
+      ...(dependsOn === undefined ? {} : { dependsOn }),
+    });
     super(clusterType, name, "plan" in given ? {} : registeredInputs(withPoolHosts(given, pool)), options);
 
     if ("plan" in given) {
@@ -98,7 +102,7 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
     // too, because it resolves only after everything in `dependsOn` exists.
     const settings = withPoolHosts(given, pool);
     let result: Declared | undefined;
-    const known = pulumi.unsecret(pulumi.output<unknown>([settings, idsOf(options?.dependsOn), this.urn]));
+    const known = pulumi.unsecret(pulumi.output<unknown>([settings, idsOf(options.dependsOn), this.urn]));
     const declared = known.apply(async () => {
       result = await this.#declare(name, settings, pool).catch((error: unknown) => this.#fail(error));
     });
@@ -108,7 +112,12 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
     this.#declared = settled(declared).then(async () => {
       if (result === undefined) await pulumi.log.warn(unknownInPreview, this);
     });
-    this.registerOutputs({ plan: lift(({ plan }) => plan), leader: this.leader });
+    // The settings can be unknown even in an update, such as one with --target. Keep the stored plan in that case.
+    const plan = this.urn.apply(async (urn) => {
+      await settled(declared);
+      return result?.plan ?? (await storedPlan(urn));
+    });
+    this.registerOutputs({ plan, leader: this.leader });
   }
 
   /**
@@ -142,6 +151,12 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
   }
 }
 
+/**
+ * If a component's inputs change, Pulumi drops its outputs until they are registered again, and the plan would be
+ * missing both during the update and after a failure. Stacks from 8f4ca927 have the settings as their inputs.
+ */
+const keepOutputs = { ignoreChanges: ["*"] };
+
 interface Declared extends ClusterNodes {
   readonly plan: ClusterPlan;
   readonly clusterName: string;
@@ -168,9 +183,9 @@ function withPoolHosts(settings: MesosClusterSettings, pool: GcpHosts | undefine
 }
 
 /**
- * Returns the component inputs to register, with `target` marked as secret. Pulumi stores a component's
- * inputs in the state, and the target may contain a private key.
+ * Returns an input that has the settings' dependencies but not their values, which may be secret. Pulumi then deletes
+ * the cluster before the machines that its settings refer to.
  */
-function registeredInputs({ target, ...rest }: pulumi.Inputs): pulumi.Inputs {
-  return target === undefined ? rest : { ...rest, target: pulumi.secret<unknown>(target) };
+function registeredInputs(settings: pulumi.Inputs): pulumi.Inputs {
+  return { settings: pulumi.unsecret(pulumi.output(settings).apply(() => "omitted")) };
 }
