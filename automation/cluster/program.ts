@@ -10,7 +10,7 @@ import { readContents } from "../system/secrets";
 import { connections } from "../hosts/provider-connections";
 import { withKeyRemoval } from "../hosts/key-removal";
 import { usesCopiedKey } from "../inventory/login-files";
-import { recordHosts } from "../inventory/host-record";
+import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
 import { contentsOf } from "../../plan/contents";
 
 /** A stack's outputs once its cluster is ready. */
@@ -48,7 +48,8 @@ export async function clusterArgs(
   const { spec, plan } = prepared;
   const made = given ?? (await machinesOf(prepared));
   // Do not record the hosts of a gcp target here, because their addresses are unknown until they are created.
-  if (spec.target.kind !== "gcp" && !pulumi.runtime.isDryRun()) recordHosts(plan);
+  if (pulumi.runtime.isDryRun()) relyOnRecordedHosts(spec.name);
+  else if (spec.target.kind !== "gcp") recordHosts(plan);
   const contents = readContents(contentsOf(spec));
   const hosts = made === undefined ? await connections(plan) : gcpConnections(spec.name, made);
   const hasKeys =

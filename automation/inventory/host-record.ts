@@ -37,6 +37,14 @@ export function recordMadeHost(cluster: string, host: SshHostPlan, until: string
   keep(cluster, [{ ...host, made: true, until }]);
 }
 
+/**
+ * Call this in a preview, which records nothing. It leaves the keys of an existing cluster to that cluster's record, so
+ * that a later destroy can delete them while this process still runs.
+ */
+export function relyOnRecordedHosts(cluster: string): void {
+  endReservations(recordedHosts(cluster).map(({ login }) => login));
+}
+
 function keep(cluster: string, hosts: readonly RecordedHost[]): void {
   if (hosts.length === 0) return;
   const earlier = recordedHosts(cluster).filter(({ ip }) => hosts.every((host) => host.ip !== ip));

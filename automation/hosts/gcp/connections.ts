@@ -4,7 +4,7 @@ import type { GcpHosts, MadeHost } from "../../../components/hosts/gcp-hosts";
 import type { SshLogin } from "../../../config/spec";
 import { writeLoginFile } from "../../inventory/login-files";
 import { sshConnection } from "../provider-connections";
-import { recordMadeHost } from "../../inventory/host-record";
+import { recordMadeHost, relyOnRecordedHosts } from "../../inventory/host-record";
 import { usableLogin } from "../logins";
 
 /**
@@ -59,8 +59,8 @@ function loginOf(
     });
     // Record the machine's address for `logs`, `connect` and `ls`. The plan does not include the address,
     // because the plan was written before the machine existed.
-    if (!pulumi.runtime.isDryRun())
-      recordMadeHost(cluster, { kind: "ssh", key: name, ip: privateAddress, login }, end);
+    if (pulumi.runtime.isDryRun()) relyOnRecordedHosts(cluster);
+    else recordMadeHost(cluster, { kind: "ssh", key: name, ip: privateAddress, login }, end);
     return login;
   });
 }
