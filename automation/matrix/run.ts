@@ -74,6 +74,8 @@ export interface RunOptions {
   /** The module whose `makeHosts` creates the machines for `target: gcp`. Only tests override it. */
   readonly hostsProgram?: string;
   readonly onEvent?: (event: RunEvent) => void;
+  /** Called when `test.build` has succeeded. The run waits for it before reading the files that the matrix names. */
+  readonly onBuilt?: () => Promise<void>;
   /** When this signal aborts, the run stops starting cells, cleans up and reports. */
   readonly signal?: AbortSignal;
   /**
@@ -132,6 +134,7 @@ async function runChosen(
     for (const text of matrix.notes ?? []) onEvent({ kind: "note", text });
     const how = { say, signal, refresh: options.refreshImages === true };
     await buildTest(matrix.test, out, how);
+    if (matrix.test.build !== undefined) await options.onBuilt?.();
     const { test, chosen } = afterBuild(matrix, about.cells, run);
     const here = await reviewCellsForLocalEngine(chosen);
     for (const text of cellNotes(here.map(({ cell }) => cell))) onEvent({ kind: "note", text });

@@ -2,7 +2,6 @@ import * as path from "node:path";
 import { loadMatrixFile } from "../../../config/load";
 import type { MatrixSpec } from "../../../config/spec";
 import { expectedFailure } from "../../../engine/failure";
-import type { RunEvent } from "../../matrix/events";
 import type { RunOptions } from "../../matrix/run";
 import { chooseCells } from "../../matrix/selection";
 import { type ProjectListeners, ProjectWatcher } from "../../matrix/watch/project-files";
@@ -41,15 +40,14 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
   );
   let { refreshImages = false } = command.work;
   const latest = new Map<string | undefined, CellResult>();
-  const onEvent = ({ kind }: RunEvent): void => {
-    if (kind !== "started") return;
-    watcher.flush();
+  const onBuilt = async (): Promise<void> => {
+    await watcher.settle();
     session.isBuilding = false;
   };
   const attempt = async (round: Round): Promise<readonly CellResult[]> => {
     // Compare a round of only the failed cells with the others, to notice a pass without a framework.
     const earlier = round.cells === "all" ? [] : [...latest.values()];
-    const work = { ...command.work, earlier, refreshImages, onEvent };
+    const work = { ...command.work, earlier, refreshImages, onBuilt };
     refreshImages = false;
     blankLine(command.options);
     // Print this even with --quiet, because it marks the verdicts above as old.

@@ -110,18 +110,13 @@ export class ProjectWatcher {
       this.#reportGap({ kind: "writable", place });
   }
 
-  /** Reports the changes that are known by now, without waiting. */
-  flush(): void {
-    this.#poller.check();
-    for (const tree of this.#trees.values()) tree.flush();
-  }
-
   /** Resolves once all changes made before this call have been reported. */
   async settle(): Promise<void> {
     await pause(batchTime);
     this.#poller.check();
     await this.#askingGit;
-    this.flush();
+    this.#poller.check();
+    for (const tree of this.#trees.values()) tree.flush();
   }
 
   close(): void {

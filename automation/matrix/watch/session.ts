@@ -31,7 +31,7 @@ export interface SessionSteps {
 
 /** Decides when to rerun a watched matrix, and which cells to include. Only one round runs at a time. */
 export class WatchSession {
-  /** Set while `test.build` may be running. The cells start afterwards, so they see what it writes. */
+  /** Set while `test.build` may be running. The round reads its files afterwards, so it sees what the build writes. */
   isBuilding = false;
   readonly #filter: ChangeFilter;
   readonly #failed = new Set<string>();
