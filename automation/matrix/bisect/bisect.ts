@@ -5,12 +5,20 @@ import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../config/spec";
 import { sourceHas } from "../../../mesos/images/availability";
 import { twinOf } from "../../../mesos/versions";
 import { oneOf } from "../../../config/problems/wording";
-import type { RunReport } from "../../report/run-report";
+import type { CellResult, RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
 import { maxProbes, nextStep, type Found, type VersionStatus } from "./search";
 import { isNewer, seriesBetween, type Member } from "./series";
-import { earlierVerdict, isConclusive, versionStatusOf, testedCell, type Tested } from "./earlier-results";
+import {
+  earlierVerdict,
+  hadFrameworkEarlier,
+  isConclusive,
+  versionStatusOf,
+  testedCell,
+  type Tested,
+} from "./earlier-results";
 import { fingerprint } from "../results/cell-basics";
+import { hadFramework, judgeContact } from "../results/verdicts";
 
 const axis = "mesos";
 
@@ -102,14 +110,20 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   const versions = series.slice(1).reduce((sum, { alike }) => sum + 1 + alike.length, 0);
   const budget = maxProbes(versions);
   let cells = 0;
-  for (const { version } of series) {
-    const prints = [version, twinOf(version) ?? version].flatMap((tag) => {
+  const printsOf = (version: string): string[] =>
+    [version, twinOf(version) ?? version].flatMap((tag) => {
       const matrix = cellAt(tag);
       return typeof matrix === "string" ? [] : matrix.cells.map((cell) => fingerprint(cell, matrix.test));
     });
-    const found = earlierVerdict(version, prints, earlier);
-    if (found !== undefined) tested.set(version, found);
-  }
+  const prints = new Map(series.map(({ version }) => [version, printsOf(version)]));
+  let frameworkSeen = hadFrameworkEarlier([...prints.values()].flat(), earlier);
+  const reuse = (version: string): void => {
+    const found = earlierVerdict(version, prints.get(version) ?? [], earlier, frameworkSeen);
+    if (found === undefined) tested.delete(version);
+    else tested.set(version, found);
+  };
+  for (const { version } of series) reuse(version);
+  const probes = new Map<string, { readonly cell: CellResult; readonly report: RunReport }>();
   const end = (answer: Answer): Bisection => ({
     schema: 1,
     matrix: chosen.matrix,
@@ -160,7 +174,12 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     // If the new verdict contradicts an earlier one, something has changed, so discard all reused verdicts.
     if (before !== undefined && before !== cell.verdict)
       for (const one of [...tested.values()].filter(({ reused }) => reused)) tested.delete(one.version);
-    tested.set(version, testedCell(version, cell, report, false));
+    probes.set(version, { cell, report });
+    frameworkSeen ||= hadFramework(cell);
+    // Judge all results again, because the first framework casts doubt on every earlier pass without one.
+    for (const one of [...tested.values()].filter(({ reused }) => reused)) reuse(one.version);
+    for (const [probed, { cell: result, report: run }] of probes)
+      tested.set(probed, testedCell(probed, judgeContact(result, frameworkSeen, false), run, false));
     if (!isConclusive(cell.verdict) && ![good, bad].includes(version))
       onProgress(
         `bisect: ${version} cannot be tested, so it is left out: ${cell.reason.split(/ \(|; |\n/)[0] ?? ""}`,

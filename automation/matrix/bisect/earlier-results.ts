@@ -4,6 +4,7 @@ import type { CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
 import { readReport } from "../results/run-folder";
 import { runFolders } from "../results/previous-runs";
+import { hadFramework, judgeContact } from "../results/verdicts";
 import type { VersionStatus } from "./search";
 
 /** The result for one version. */
@@ -38,14 +39,17 @@ export function earlierReports(out: string, say: (text: string) => void): RunRep
  * Finds the newest earlier result for a version. If two results contradict each other, the version counts as
  * flaky.
  * @param prints the cell's fingerprints, one for each tag of the version's commit
+ * @param frameworkSeen whether the test had a framework on any version
  */
 export function earlierVerdict(
   version: string,
   prints: readonly string[],
   reports: readonly RunReport[],
+  frameworkSeen = false,
 ): Tested | undefined {
   const found = reports.flatMap(({ run, out, cells }) =>
     cells
+      .map((cell) => judgeContact(cell, frameworkSeen, false))
       .filter(
         (cell) => prints.includes(cell.fingerprint) && cell.untested !== true && isConclusive(cell.verdict),
       )
@@ -58,6 +62,13 @@ export function earlierVerdict(
   if (contradiction === undefined) return tested;
   const reason = `${newest.cell.verdict} in run ${newest.run}, ${contradiction.cell.verdict} in run ${contradiction.run}`;
   return { ...tested, verdict: "flaky", reason };
+}
+
+/** Whether an earlier cell with one of these fingerprints had a framework. */
+export function hadFrameworkEarlier(prints: readonly string[], reports: readonly RunReport[]): boolean {
+  return reports.some(({ cells }) =>
+    cells.some((cell) => prints.includes(cell.fingerprint) && hadFramework(cell)),
+  );
 }
 
 /** Converts a cell's result to a bisection result. */

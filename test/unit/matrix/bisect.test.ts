@@ -39,6 +39,7 @@ async function search(
   verdictOf: (version: string) => CellResult["verdict"],
   change: Partial<BisectOptions> = {},
   file = text,
+  contactOf: (version: string) => CellResult["contact"] = () => undefined,
 ): Promise<{ result: Awaited<ReturnType<typeof bisect>>; versions: string[] }> {
   const versions: string[] = [];
   const run = (matrix: MatrixSpec): Promise<RunReport> => {
@@ -46,9 +47,11 @@ async function search(
     versions.push(version);
     const verdict = verdictOf(version);
     const cell = matrix.cells[0]!;
+    const contact = contactOf(version);
     return Promise.resolve(
       runReport([
         cellResult({
+          ...(contact === undefined ? {} : { contact }),
           verdict,
           reason: verdict === "passed" ? "" : `because of ${version}`,
           started: verdict === "error" ? null : "2026-01-31T12:00:00.000Z",
@@ -291,6 +294,41 @@ describe("bisect", () => {
     assert.match(bisectionText(broken.result), /no answer: 1\.4\.1 cannot be tested/);
     const interrupted = await search(() => "interrupted");
     assert.equal(interrupted.result.exitCode, 130);
+  });
+
+  describe("if the test passes without a framework", () => {
+    const earlierRun = (version: string, change: Partial<CellResult>): RunReport => {
+      const { cells, test } = matrixAt(text, "m.yaml", "mesos", version)!;
+      const cell = cells.find(({ coordinates }) => coordinates.timings === "fast")!;
+      return runReport([cellResult({ ...change, fingerprint: fingerprint(cell, test) })]);
+    };
+    const skipsBefore = (first: string) => (version: string) =>
+      atLeast(version, first) ? ("framework" as const) : ("none" as const);
+
+    it("gives no answer once a later version shows that the good one may not have been tested", async () => {
+      for (const earlier of [[], [earlierRun("1.4.1", { contact: "none" })]]) {
+        const { result } = await search(from("1.7.0"), { earlier }, text, skipsBefore("1.7.0"));
+        assert.deepEqual([result.answer.kind, result.exitCode], ["impossible", 1]);
+        assert.match(bisectionText(result), /1\.4\.1: skipped\n {2}may not have been tested/);
+      }
+    });
+
+    it("gives no answer if only a reused verdict had a framework", async () => {
+      const earlier = [earlierRun("1.9.0", { verdict: "failed", contact: "framework" })];
+      const { result } = await search(from("1.7.0"), { earlier }, text, () => "none");
+      assert.equal(result.answer.kind, "impossible");
+    });
+
+    it("does not let such a pass from an earlier run guide the search", async () => {
+      const earlier = [earlierRun("1.8.1", { contact: "none" })];
+      const { versions } = await search(from("1.6.0"), { earlier }, text, () => "framework");
+      assert.deepEqual(versions, (await search(from("1.6.0"))).versions);
+    });
+
+    it("still answers if no version has one", async () => {
+      const { result } = await search(from("1.7.0"), {}, text, () => "none");
+      assert.equal(result.answer.kind, "found");
+    });
   });
 
   it("includes Clusterd releases only if --good or --bad names a Clusterd release", () => {
