@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { mkdirSync, symlinkSync } from "node:fs";
+import * as path from "node:path";
 import { localBase } from "../../automation/images/debian-base";
 import { buildOnce, findImage } from "../../automation/images/engine-images";
+import { userBuild } from "../../automation/images/sources/user-build";
 import { docker } from "../../engine/docker";
 import { PreconditionError } from "../../engine/precondition";
 import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";
@@ -100,4 +103,36 @@ describe("a matrix run whose image build fails", () => {
       await docker(["rmi", base]);
     }
   });
+});
+
+describe("an image from the user's Dockerfile", () => {
+  for (const [place, dockerfile] of [
+    ["outside the context", "../Dockerfile"],
+    ["behind a link", "link"],
+  ] as const) {
+    it(`is rebuilt when a Dockerfile ${place} changes`, async () => {
+      using scratch = new Scratch();
+      const context = path.join(scratch.path, "context");
+      mkdirSync(context);
+      symlinkSync("../Dockerfile", path.join(context, "link"));
+      const marks = [uniqueName("first"), uniqueName("second")];
+      const references: string[] = [];
+      try {
+        for (const mark of marks) {
+          scratch.file("Dockerfile", `FROM ${localBase}\nLABEL mark=${mark}\n`);
+          const { reference } = await userBuild(
+            { kind: "build", context, dockerfile, args: {} },
+            quietOptions,
+          );
+          references.push(reference);
+          assert.equal(
+            await docker(["inspect", "--format", "{{.Config.Labels.mark}}", reference]),
+            `${mark}\n`,
+          );
+        }
+      } finally {
+        await docker(["rmi", ...new Set(references)]);
+      }
+    });
+  }
 });

@@ -1,4 +1,4 @@
-import { stat } from "node:fs/promises";
+import { lstat, realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
 import type { OwnImage } from "../../../config/spec";
 import { PreconditionError } from "../../../engine/precondition";
@@ -6,7 +6,7 @@ import { contentHash, filesBelow } from "../content-hash";
 import { build, findImage } from "../engine-images";
 import { found, type Found, type ImageOptions } from "../registry/look-up";
 
-/** Builds the user's Dockerfile. The image is reused for as long as the build context's content is unchanged. */
+/** Builds the user's Dockerfile. The image is reused for as long as that file and the build context are unchanged. */
 export async function userBuild(
   { context, dockerfile = "Dockerfile", args }: Extract<OwnImage, { kind: "build" }>,
   options: ImageOptions,
@@ -22,6 +22,9 @@ export async function userBuild(
     );
   const names = await filesBelow(context, (relative) => relative !== ".git");
   const files = names.map((name) => ({ name, file: path.join(context, name) }));
+  // Docker also reads a Dockerfile that is outside the context, or that a link in it points to.
+  if (!names.includes(path.relative(context, file)) || (await lstat(file)).isSymbolicLink())
+    files.push({ name: dockerfile, file: await realpath(file) });
   const hash = await contentHash(files, dockerfile, JSON.stringify(Object.entries(args).sort()));
   const reference = `mesos-matrix/build:${hash}`;
   const present = options.refresh ? undefined : await findImage(reference);
