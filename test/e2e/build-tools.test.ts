@@ -34,7 +34,7 @@ def test_daemon():
 describe("the file that init writes", function () {
   this.timeout(1_200_000);
 
-  it("runs Gradle's tests in two cells at once despite its caches, and leaves its daemons running", async () => {
+  it("runs Gradle's tests in two cells at once despite its caches, and kills none of its daemons", async () => {
     await using project = new GradleProject(
       {
         "settings.gradle": "rootProject.name = 'sample'\ninclude 'lib', 'app'\n",
@@ -62,7 +62,13 @@ describe("the file that init writes", function () {
         "a cell builds nothing in the shared folders",
       );
     assert.equal(existsSync(path.join(project.path, "app/build/test-results")), false);
-    assert.ok(project.daemons().length >= 2, "the build's daemon, and the one that a cell started");
+    // Gradle itself soon stops an idle daemon that duplicates another, so look at why a daemon stopped.
+    const status = project.shell("gradle", "--status");
+    assert.ok(
+      (status.match(/^ *\d+ +[A-Z]+ /gm) ?? []).length >= 2,
+      `a cell started a second daemon:\n${status}`,
+    );
+    assert.doesNotMatch(status, /by user or operating system/);
   });
 
   it("runs pytest in two cells at once despite --last-failed, and a daemon lasts as long as a test may use it", async () => {
