@@ -60,7 +60,10 @@ export interface RunOptions {
   readonly idleTimeout?: number | undefined;
   /** Whether to stop starting new cells after a cell does not pass. Running cells still finish. */
   readonly failFast?: boolean;
-  /** Whether the run fails if a cell is flaky, may not have been tested, or is refused by a compatibility rule. */
+  /**
+   * Whether the run fails if a cell is flaky, may not have been tested, passes despite failed test cases, or is
+   * refused by a compatibility rule.
+   */
   readonly strict?: boolean;
   /**
    * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a

@@ -1,5 +1,5 @@
 import type { TestSpec } from "../../config/spec";
-import { judgeRetried, mayRunAgain, mayPassOnRetry, type Judged } from "./results/verdicts";
+import { judgeCases, judgeRetried, mayRunAgain, mayPassOnRetry, type Judged } from "./results/verdicts";
 import { unstarted, type CellBasics } from "./results/cell-basics";
 import type { CellResult } from "../report/run-report";
 import { runQueued, type Needs, type Capacity } from "./work-queue";
@@ -89,7 +89,8 @@ async function attempts<Cell extends QueuedCell>(
     const isLast = n > policy.retries;
     // The verdict is known only after the cleanup. If a retry or `--fail-fast` depends on the verdict, hold
     // the cell's concurrency slot until the cleanup ends.
-    const result = await attempt(turn, n, isLast && !policy.failFast ? freeSlot : () => undefined);
+    const attempted = await attempt(turn, n, isLast && !policy.failFast ? freeSlot : () => undefined);
+    const result = judgeCases(attempted, policy.strict);
     results.push(result);
     const stopped = policy.signal.aborted || policy.superseded?.aborted === true;
     if (isLast || stopped || !mayPassOnRetry(result)) return judgeRetried(results, policy.strict);

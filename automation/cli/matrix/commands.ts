@@ -77,7 +77,10 @@ export function addMatrixCommands(root: Command, act: Act): void {
     )
     .option("--fail-fast", "start no more cells after one that did not pass")
     .addOption(refresh)
-    .option("--strict", "a cell that is flaky, possibly untested or refused by a rule makes the run fail")
+    .option(
+      "--strict",
+      "a cell that is flaky, possibly untested, refused by a rule or has failed test cases makes the run fail",
+    )
     .option("--dry-run", "show which cells would run, in which order; nothing is started")
     .addOption(out)
     .addOption(json)

@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../config/problems/problem";
 import { printable } from "../../../config/problems/wording";
-import { hadFramework, judgeContact, runExitCode } from "./verdicts";
+import { hadFramework, judgeCases, judgeContact, runExitCode } from "./verdicts";
 import type { RunReport } from "../../report/run-report";
 
 /** A report and the folder that it was read from. */
@@ -29,7 +29,9 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   // Judge the cells again, because a shard does not know whether the cells of other shards had a framework.
   const frameworkSeen = reports.some((report) => report.cells.some(hadFramework));
   const cells = reports
-    .flatMap((report) => report.cells.map((cell) => judgeContact(cell, frameworkSeen, strict)))
+    .flatMap((report) =>
+      report.cells.map((cell) => judgeContact(judgeCases(cell, strict), frameworkSeen, strict)),
+    )
     .sort((a, b) => a.index - b.index);
   const exitCode = runExitCode(cells, first.report.total);
   const warnings = distinct(reports.flatMap((report) => report.warnings));

@@ -151,6 +151,21 @@ export function judgeRetried(results: readonly CellResult[], strict: boolean): C
   };
 }
 
+/**
+ * With `--strict`, fails a cell whose test exited with 0 although its JUnit files report failures, as Maven does with
+ * `testFailureIgnore`. Otherwise, such a cell only has a warning.
+ */
+export function judgeCases(cell: CellResult, strict: boolean): CellResult {
+  const passed = cell.verdict === "passed" || cell.verdict === "flaky";
+  const bad = (cell.tests?.failures ?? 0) + (cell.tests?.errors ?? 0);
+  if (!strict || !passed || bad === 0) return cell;
+  const reason = [
+    `the test exited with code 0, but its JUnit files report ${bad} that did not pass`,
+    ...badTests(cell).slice(0, 1),
+  ].join("\n");
+  return { ...cell, verdict: "failed", reason, exitCode: 5 };
+}
+
 /** Whether Mesos saw a framework from a cell's test, in any attempt. */
 export function hadFramework(cell: CellResult): boolean {
   return [cell, ...cell.attempts].some(({ contact }) => contact === "framework");

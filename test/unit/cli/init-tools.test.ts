@@ -108,11 +108,22 @@ describe("mesos-matrix init for Maven and sbt", () => {
     }
   });
 
+  it("warns about a testFailureIgnore that the command cannot override", () => {
+    using project = new SampleProject({
+      "pom.xml": "",
+      "it/pom.xml": "<testFailureIgnore>true</testFailureIgnore>",
+    });
+    assert.match(testCommand(project.path)?.note ?? "", /--strict/);
+  });
+
   it("runs Failsafe's tests, and turns off Maven's build cache", () => {
-    assert.equal(command({ "pom.xml": "", "it/pom.xml": "maven-failsafe-plugin" }), "mvn -B verify");
+    assert.equal(
+      command({ "pom.xml": "", "it/pom.xml": "maven-failsafe-plugin" }),
+      "mvn -B verify -Dmaven.test.failure.ignore=false",
+    );
     assert.equal(
       command({ "pom.xml": "", mvnw: "#!/bin/sh", ".mvn/extensions.xml": "maven-build-cache-extension" }),
-      "./mvnw -B -Dmaven.build.cache.enabled=false test",
+      "./mvnw -B -Dmaven.build.cache.enabled=false test -Dmaven.test.failure.ignore=false",
     );
   });
 

@@ -148,7 +148,10 @@ describe("mesos-matrix init", () => {
         found(ignored),
         "cargo test --no-fail-fast -- --include-ignored, once before: cargo test --no-run",
       );
-      assert.equal(found({ "pom.xml": "<project/>" }), "mvn -B test, once before: mvn -B test-compile");
+      assert.equal(
+        found({ "pom.xml": "<project/>" }),
+        "mvn -B test -Dmaven.test.failure.ignore=false, once before: mvn -B test-compile",
+      );
       assert.equal(found({ "test_a.py": "import unittest" }), "python3 -m unittest");
       assert.match(found({ "test_a.py": "import pytest", "uv.lock": "" }) ?? "", /^uv run python -m pytest /);
       assert.match(
