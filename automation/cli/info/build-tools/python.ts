@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { out, type Detector } from "./project";
+import { out, type Detector, type Project } from "./project";
 
 const settings =
   /^(?:pyproject\.toml|setup\.(?:py|cfg)|pytest\.(?:ini|toml)|tox\.ini|requirements[^/]*\.txt)$/;
@@ -33,12 +33,8 @@ export const python: Detector = (project) => {
   );
   if (pytest === undefined) {
     const [own] = files;
-    if (own === undefined) return undefined;
-    const place = path.dirname(own);
-    const where = [
-      ...(place === "." ? [] : ["-s", place]),
-      ...(own.endsWith("_test.py") ? ["-p", "*_test.py"] : []),
-    ];
+    const where = discoveryOptions(project, files);
+    if (own === undefined || where === undefined) return undefined;
     return {
       file: own,
       command: [...run, "-m", "unittest", ...(where.length === 0 ? [] : ["discover", ...where])],
@@ -56,3 +52,29 @@ export const python: Detector = (project) => {
     junit: "junit.xml",
   };
 };
+
+/** Returns the options with which unittest finds all these files, or undefined if one command cannot find them all. */
+function discoveryOptions(project: Project, files: readonly string[]): string[] | undefined {
+  const chains = files.map(foldersOf);
+  const start = chains[0]?.find((folder) => chains.every((chain) => chain.includes(folder))) ?? ".";
+  const isPackage = (folder: string): boolean => project.has(path.join(folder, "__init__.py"));
+  // unittest silently skips a subfolder that is not a package.
+  const subfolders = chains.flatMap((chain) => chain.slice(0, chain.indexOf(start)));
+  if (!subfolders.every(isPackage)) return undefined;
+  // Import subfolders by their full names. Otherwise, tests/mesos would hide the package mesos.
+  const top =
+    subfolders.length === 0 ? start : (foldersOf(`${start}/_`).find((one) => !isPackage(one)) ?? ".");
+  const names = files.map((file) => path.basename(file));
+  const pattern = names.every((name) => name.endsWith("_test.py")) ? "*_test.py" : "*test*.py";
+  return [
+    ...(start === "." ? [] : ["-s", start]),
+    ...(top === start ? [] : ["-t", top]),
+    ...(names.every((name) => name.startsWith("test")) ? [] : ["-p", pattern]),
+  ];
+}
+
+/** Lists the folders that contain a file, from the nearest to the project's own. */
+function foldersOf(file: string): string[] {
+  const folder = path.dirname(file);
+  return folder === "." ? [folder] : [folder, ...foldersOf(folder)];
+}
