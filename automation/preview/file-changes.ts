@@ -1,6 +1,7 @@
 import * as path from "node:path";
 import { list } from "../../plan/changes/wording";
 import { type Entry, type Found, isInside, type Listing, UnreadableError } from "./files/file-tree";
+import { unlisted } from "./files/unlisted";
 import type { FileUse } from "./named-files";
 import { absolutePath, shownPath, type Side } from "./side";
 
@@ -9,6 +10,9 @@ export interface FileChange extends Pick<FileUse, "id" | "owner" | "key" | "kind
   /** What differs, such as `conf: a.json changed`. It names files, and never shows their contents. */
   readonly what: string;
 }
+
+/** If a folder has more ignored paths than this, they are counted instead of named. */
+const maxIgnored = 8;
 
 /** Compares the contents of the files that two configs use. Each pair of paths is read once, however many cells use it. */
 export class FileComparison {
@@ -89,7 +93,18 @@ export class FileComparison {
       return undefined;
     }
     this.compared.add(now.real);
-    return summary(await before.tree.list(old), await after.tree.list(now), withModes);
+    const listing = await after.tree.list(now);
+    if (now.isFolder && !old.onDisk) this.#noteIgnored(is, unlisted(now.real, listing));
+    return summary(await before.tree.list(old), listing, withModes);
+  }
+
+  /** Docker sees the ignored files in a mount or build context, but no revision has them. */
+  #noteIgnored(folder: string, names: readonly string[]): void {
+    const shown =
+      names.length > maxIgnored
+        ? [`${names.length} paths in ${folder}`]
+        : names.map((name) => path.join(folder, name));
+    for (const name of shown) this.notCompared.add(`${name} (${this.whyShared})`);
   }
 
   /**

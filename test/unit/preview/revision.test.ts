@@ -226,7 +226,7 @@ describe("preview against a revision", function () {
       repository.write(".gitignore", "*.sh\nacls.json\n*.log\n");
       repository.move("apps/web.json", "../web.json");
       repository.link("apps/web.json", "../../web.json");
-      repository.commit().write("image/build.log", "ignored");
+      repository.commit();
       const report = await repository.preview("cluster.yaml");
       const paths = [repository.at("../web.json"), "conf/acls.json", "shared"];
       assert.deepEqual(
@@ -238,6 +238,33 @@ describe("preview against a revision", function () {
         assert.match(output, /conf\/acls\.json \(not in git\)/);
         assert.doesNotMatch(output, /no change/);
       }
+    });
+
+    it("names the ignored files in a tracked build context or mount", async () => {
+      using repository = project();
+      repository.write(".gitignore", "*.tar\ncache\n");
+      repository.commit().at("shared/empty/nested/file");
+      assert.match(await shown(repository), noChange);
+      for (const name of [
+        "image/mesos.tar",
+        "shared/lib/a.tar",
+        "shared/cache/a",
+        "shared/cache/b",
+        "other.tar",
+      ])
+        repository.write(name, "ignored");
+      repository.write("shared/lib/tracked", "");
+      const report = await repository.commit().preview("cluster.yaml");
+      const paths = ["image/mesos.tar", "shared/cache", "shared/lib/a.tar"];
+      assert.deepEqual(
+        report.notCompared,
+        paths.map((name) => `${name} (not in git)`),
+      );
+      assert.equal(previewExitCode(report, true), 0);
+      for (const output of everyFormat(report)) assert.doesNotMatch(output, /no change/);
+      for (let i = 0; i < 9; i++) repository.write(`image/${i}.tar`, "ignored");
+      const { notCompared = [] } = await repository.preview("cluster.yaml");
+      assert.equal(notCompared[0], "10 paths in image (not in git)");
     });
 
     it("counts a named file that is untracked as added, and a deleted one as removed", async () => {
