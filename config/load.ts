@@ -74,10 +74,7 @@ export type AnyFile =
  * a ConfigError that lists every problem. If a matrix has a `test.build`, a missing file only gets a note.
  */
 export function loadAnyFile(path: string): AnyFile {
-  const config = parseWithoutFiles(readText(path), path);
-  return config.kind === "Matrix" && config.matrix.test.build !== undefined
-    ? { kind: "Matrix", matrix: withExistingFiles(config.matrix, path) }
-    : withNamedFiles(config, diskFiles(path), path);
+  return parseAny(readText(path), path);
 }
 
 function withExistingFiles(written: MatrixSpec, path: string): MatrixSpec {
@@ -106,7 +103,10 @@ function withExistingFiles(written: MatrixSpec, path: string): MatrixSpec {
  * @param shown the file's name in messages; defaults to the path
  */
 export function parseAny(text: string, path: string, shown = path): AnyFile {
-  return withNamedFiles(parseWithoutFiles(text, path, shown), diskFiles(path), path);
+  const config = parseWithoutFiles(text, path, shown);
+  return config.kind === "Matrix" && config.matrix.test.build !== undefined
+    ? { kind: "Matrix", matrix: withExistingFiles(config.matrix, path) }
+    : withNamedFiles(config, diskFiles(path), path);
 }
 
 /**

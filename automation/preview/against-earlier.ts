@@ -36,7 +36,7 @@ export async function readVersions(
 ): Promise<Versions> {
   const baseline = await openBaseline(against, file, config, signal);
   const { name, kind, before, after } = baseline;
-  const now = await loadSide(after, file);
+  let now = await loadSide(after, file);
   const known = { against: name, kind, after: now.config, notCompared: [] };
   const absent = (what: string): Versions => ({
     ...known,
@@ -48,14 +48,16 @@ export async function readVersions(
   const earlierPath = shownPath(before, before.file);
   let old: LoadedSide;
   try {
-    old = await loadSide(before, kind === "revision" ? earlierPath : name);
+    old = await loadSide(before, kind === "revision" ? earlierPath : name, now.unbuilt);
   } catch (error) {
     return { ...known, before: "unreadable", doubts: whyUnreadable(error, name) };
   }
   if (old.config.kind !== config.kind) return absent(`the config in ${name} is a ${old.config.kind}`);
+  if ([...old.unbuilt].some((one) => !now.unbuilt.has(one))) now = await loadSide(after, file, old.unbuilt);
 
   const files = new FileComparison(before, after, kind === "revision" ? "not in git" : "used by both sides");
   files.noteShared(old.inlined, now.inlined);
+  files.noteUnbuilt(old.unbuilt, now.unbuilt);
   const changes = await fileChanges(old.config, now.config, files);
   if (kind === "revision") await files.checkConversions();
   const hasMoved = kind !== "file" && earlierPath !== shownPath(after, after.file);
@@ -63,6 +65,7 @@ export async function readVersions(
     ...known,
     ...changes,
     before: old.config,
+    after: now.config,
     movedFrom: hasMoved ? earlierPath : undefined,
     doubts: [...files.doubts],
     notCompared: [...files.notCompared].sort(),

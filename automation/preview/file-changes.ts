@@ -57,6 +57,14 @@ export class FileComparison {
     }
   }
 
+  /** Records the app and resource files that the sides left out, because `test.build` may still write them. */
+  noteUnbuilt(old: ReadonlySet<string>, now: ReadonlySet<string>): void {
+    for (const name of new Set([...old, ...now])) {
+      this.notCompared.add(`${name} (missing before test.build)`);
+      if (old.has(name) !== now.has(name)) this.doubts.add(`only one side names ${name}`);
+    }
+  }
+
   async #difference(
     old: FileUse["source"],
     now: FileUse["source"],

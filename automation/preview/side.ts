@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { withoutUnbuiltFiles } from "../../config/build-outputs";
 import { locatedMounts, locatedValues, type Locate, withLocatedFiles } from "../../config/files-beside";
 import { isResourceFile } from "../../config/fields/resources";
 import { type AnyFile, parseWithoutFiles, stackKey, stackOf, withNamedFiles } from "../../config/load";
@@ -22,15 +23,22 @@ export interface LoadedSide {
   readonly config: AnyFile;
   /** The app and resource files whose contents are part of `config`. */
   readonly inlined: readonly Found[];
+  /** The app and resource files that are left out of `config`, by the names that the config gives them. */
+  readonly unbuilt: ReadonlySet<string>;
 }
 
 /**
  * Reads a config and everything that it inlines from one side. Mounts are not checked, so that a folder that was
  * missing does not hide the other changes.
  * @param shown the config's name in messages
+ * @param unbuiltElsewhere the files that the other side left out, and that this side must therefore leave out too
  * @throws ConfigError if the config is invalid, and UnreadableError if it inlines a file that cannot be read
  */
-export async function loadSide(side: Side, shown: string): Promise<LoadedSide> {
+export async function loadSide(
+  side: Side,
+  shown: string,
+  unbuiltElsewhere: ReadonlySet<string> = new Set(),
+): Promise<LoadedSide> {
   const inlined: Found[] = [];
   const read = async (file: string): Promise<string> => {
     const found = await side.tree.find(file);
@@ -46,16 +54,22 @@ export async function loadSide(side: Side, shown: string): Promise<LoadedSide> {
   withPaths(written, (file) => (places.set(file, file), file));
   for (const file of places.keys()) places.set(file, await placeOf(side, file));
   const locate: Locate = (file) => places.get(file) ?? file;
+  const hasBuild = written.kind === "Matrix" && written.matrix.test.build !== undefined;
   const texts = new Map<string, string>();
-  for (const file of new Set(clustersOf(written).flatMap(inlinedFiles).map(locate)))
-    texts.set(file, await read(file));
+  const unbuilt = new Set<string>();
+  for (const name of new Set(clustersOf(written).flatMap(inlinedFiles))) {
+    const file = locate(name);
+    if (unbuiltElsewhere.has(name) || (hasBuild && (await side.tree.find(file)) === undefined))
+      unbuilt.add(name);
+    else texts.set(file, await read(file));
+  }
 
   const config = withNamedFiles(
-    written,
+    withoutFiles(written, unbuilt),
     { locate, read: (file) => texts.get(file) ?? "", inspect: () => ({ real: side.file, kind: "folder" }) },
     shown,
   );
-  return { config: withPaths(config, (file) => shownPath(side, file)), inlined };
+  return { config: withPaths(config, (file) => shownPath(side, file)), inlined, unbuilt };
 }
 
 /** Writes a path inside the checkout relative to the working directory, so that it is the same in every checkout. */
@@ -98,6 +112,15 @@ function inlinedFiles({ apps, agents }: ClusterSpec): string[] {
       isResourceFile(resources) ? [resources.slice("file://".length)] : [],
     ),
   ];
+}
+
+function withoutFiles(config: AnyFile, names: ReadonlySet<string>): AnyFile {
+  if (config.kind === "Cluster") return config;
+  const cells = config.matrix.cells.map((cell) => ({
+    ...cell,
+    cluster: withoutUnbuiltFiles(cell.cluster, (name) => names.has(name)),
+  }));
+  return { ...config, matrix: { ...config.matrix, cells } };
 }
 
 function withPaths(config: AnyFile, locate: Locate): AnyFile {
