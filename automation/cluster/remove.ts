@@ -1,7 +1,5 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../engine/precondition";
-import { localHost } from "../../plan/host-choice";
-import { readRecord } from "../inventory/cluster-record";
 import { holdCluster, removeStaleHolds } from "../inventory/hold";
 import { requireOwnEngine } from "../inventory/own-engine";
 import { changeWarm } from "../inventory/warm-record";
@@ -29,19 +27,19 @@ export async function removeCluster(name: string, options: RemoveOptions = {}): 
   }
 }
 
-/** Whether `--forget-host` gives up the Docker engine of a local cluster. */
-export function forgetsEngine(name: string, forget: readonly string[] = []): boolean {
-  return forget.length === 1 && forget[0] === localHost && readRecord(name)?.target === "local";
+/**
+ * Deletes the record and the stack of a local cluster whose engine is out of reach. Its containers, if any, stay. The
+ * caller must hold the cluster for its removal.
+ */
+export async function giveUpCluster(name: string): Promise<void> {
+  await forgetCluster(name, undefined);
+  removeStaleHolds(name);
 }
 
 async function removeHeld(
   name: string,
   { onProgress = () => undefined, stack, ...options }: RemoveOptions,
 ): Promise<string[]> {
-  if (forgetsEngine(name, options.forget)) {
-    await forgetCluster(name, stack);
-    return [];
-  }
   await requireOwnEngine(name);
   // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
   changeWarm(name, { state: "resetting" });

@@ -52,6 +52,7 @@ export class FakeDocker {
       schema: 1,
       name,
       target: "local",
+      engine: nowhere,
       mesos: "1.11.0",
       ownership: { run: "0a1b2c3d" },
       plan: { containers: [] },
@@ -59,7 +60,9 @@ export class FakeDocker {
     writeFileSync(path.join(folder, "cluster.json"), JSON.stringify(record));
   }
 
-  run(...words: readonly string[]): Promise<{ readonly stdout: string; readonly stderr: string }> {
+  run(
+    ...words: readonly string[]
+  ): Promise<{ readonly code: unknown; readonly stdout: string; readonly stderr: string }> {
     const main = path.join(packageRoot, "dist/automation/cli/main.js");
     const env = {
       ...process.env,
@@ -70,8 +73,8 @@ export class FakeDocker {
       DOCKER_HOST: nowhere,
     };
     return new Promise((resolve) => {
-      execFile(process.execPath, [main, ...words], { env, timeout: 20_000 }, (_, stdout, stderr) =>
-        resolve({ stdout, stderr }),
+      execFile(process.execPath, [main, ...words], { env, timeout: 20_000 }, (error, stdout, stderr) =>
+        resolve({ code: error === null ? 0 : error.code, stdout, stderr }),
       );
     });
   }

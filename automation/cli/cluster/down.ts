@@ -1,5 +1,7 @@
 import { onlyContainers } from "../../cluster/down";
-import { forgetsEngine } from "../../cluster/remove";
+import { giveUpCluster } from "../../cluster/remove";
+import { expectedFailure } from "../../../engine/failure";
+import { localHost } from "../../../plan/host-choice";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { lockHolder } from "../../pulumi/stack-lock";
 import { PreconditionError } from "../../../engine/precondition";
@@ -12,7 +14,7 @@ import { workerOf } from "../../system/leftover-processes";
 import type { DownJob } from "../../worker/protocol";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import type { Interruption } from "../interruption";
-import { rest, say, warn, working } from "../messages";
+import { print, rest, say, warn, working } from "../messages";
 import { removeHere } from "./remove-here";
 
 export interface DownCommandOptions {
@@ -34,8 +36,33 @@ export async function downCommand(
       ? holdCluster(name, "removal")
       : await holdWhenIdle(name, "removal", { signal, onWait });
   requireNotInUse(name);
-  if (!forgetsEngine(name, options.forgetHost)) await requireOwnEngine(name);
-  return await removeAndReport(name, options, interruption);
+  const { forgetHost = [] } = options;
+  const hosts = forgetHost.filter((host) => host !== localHost || readRecord(name)?.target !== "local");
+  const mayGiveUp = hosts.length === 0 && forgetHost.length > 0;
+  if (!mayGiveUp) await requireOwnEngine(name);
+  else if (!(await isInReach(name))) return signal.aborted ? 130 : await giveUpAndReport(name, options);
+  return await removeAndReport(name, { ...options, forgetHost: hosts }, interruption);
+}
+
+/** Whether the selected engine is the cluster's own, and answers. */
+async function isInReach(name: string): Promise<boolean> {
+  try {
+    await requireOwnEngine(name);
+    await leftoversOf(name);
+    return true;
+  } catch (error) {
+    if (expectedFailure(error) === undefined) throw error;
+    return false;
+  }
+}
+
+async function giveUpAndReport(name: string, { json }: DownCommandOptions): Promise<number> {
+  await giveUpCluster(name);
+  if (json === true)
+    print(`${JSON.stringify({ cluster: name, removed: false, forgotten: true }, null, 2)}\n`);
+  say(`only the record and the stack of ${name} were deleted`);
+  say(`if its containers still exist, run on their engine: mesos-matrix down ${name}`);
+  return 0;
 }
 
 async function removeAndReport(

@@ -30,6 +30,49 @@ function lock(file: string, work: string, holder = ownProcess()): void {
   writeFileSync(file, JSON.stringify({ process: holder, since: expired.expires, work }));
 }
 
+/** A client whose engine has one container of the cluster `c`, until that is removed. */
+function engineWith(labels: Readonly<Record<string, string>> = {}): FakeDocker {
+  return new FakeDocker(`case "$*" in
+  *name=*) ;;
+  version*|info*) echo '{}' ;;
+  "container ls"*) [ -e "$0.gone" ] || echo c-master-1 ;;
+  "container rm"*) touch "$0.gone" ;;
+  ${inspected({ [LABEL.cluster]: "c", [LABEL.run]: "0a1b2c3d", ...labels })}
+esac`);
+}
+
+function hasContainer(docker: FakeDocker): boolean {
+  return !existsSync(path.join(docker.folder, "docker.gone"));
+}
+
+async function assertOnlyForgets(docker: FakeDocker): Promise<void> {
+  const { code, stdout, stderr } = await docker.run("down", "c", "--forget-host", "local", "--json");
+  assert.match(stderr, /^only the record and the stack of c were deleted/);
+  assert.deepEqual([code, JSON.parse(stdout)], [0, { cluster: "c", removed: false, forgotten: true }]);
+  assert.ok(!existsSync(stateFile(docker, "stacks", "c")));
+}
+
+describe("down --forget-host local", () => {
+  for (const [what, more] of [
+    ["the selected engine", {}],
+    ["another address of the selected engine", { engine: "unix:///elsewhere/docker.sock" }],
+    ["no engine", { engine: undefined }],
+  ] as const)
+    it(`removes the containers that it can reach, if the record names ${what}`, async () => {
+      using docker = engineWith();
+      const file = record(docker, more);
+      const { stdout } = await docker.run("down", "c", "--forget-host", "local", "--json");
+      assert.deepEqual([hasContainer(docker), existsSync(file)], [false, false]);
+      assert.deepEqual(JSON.parse(stdout), { cluster: "c", removed: true });
+    });
+
+  it("deletes only the record if the cluster's engine does not answer", async () => {
+    using docker = new FakeDocker("echo 'Cannot connect to the Docker daemon' >&2; exit 1");
+    record(docker);
+    await assertOnlyForgets(docker);
+  });
+});
+
 describe("commands on a cluster that is in a drill", () => {
   for (const args of [
     ["start", "c"],
@@ -76,8 +119,7 @@ describe("commands on a cluster that is on another engine", () => {
     const { stderr } = await docker.run("down", "c");
     assert.match(stderr, /DOCKER_HOST=unix:\/\/\/elsewhere\/docker.sock/);
     assert.ok(existsSync(file));
-    assert.match((await docker.run("down", "c", "--forget-host", "local")).stderr, /c is removed/);
-    assert.ok(!existsSync(path.dirname(file)));
+    await assertOnlyForgets(docker);
   });
 
   for (const args of [
@@ -97,7 +139,7 @@ describe("commands on a cluster that is on another engine", () => {
 
   it("down warns if it finds nothing, and an earlier release's record names no engine", async () => {
     using docker = new FakeDocker("");
-    record(docker);
+    record(docker, { engine: undefined });
     assert.match((await docker.run("down", "c")).stderr, /if it runs on another engine/);
   });
 
@@ -123,12 +165,7 @@ describe("commands on a cluster that is on another engine", () => {
     ["ffffffff", false],
   ] as const)
     it(`down ${removed ? "accepts another address of the same engine" : "spares another run's cluster of the same name"}`, async () => {
-      using docker = new FakeDocker(`case "$*" in
-  *name=*) ;;
-  "container ls"*) [ -e "$0.gone" ] || echo c-master-1 ;;
-  "container rm"*) touch "$0.gone" ;;
-  ${inspected({ [LABEL.cluster]: "c", [LABEL.run]: run })}
-esac`);
+      using docker = engineWith({ [LABEL.run]: run });
       const file = record(docker, { engine });
       await docker.run("down", "c");
       assert.equal(existsSync(path.join(docker.folder, "docker.gone")), removed);
