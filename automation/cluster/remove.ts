@@ -1,7 +1,8 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../engine/precondition";
+import { changeRecord } from "../inventory/cluster-record";
 import { holdCluster, removeStaleHolds } from "../inventory/hold";
-import { requireOwnEngine } from "../inventory/own-engine";
+import { namesNoEngine, requireRemovableHere, selectedEngine } from "../inventory/own-engine";
 import { changeWarm } from "../inventory/warm-record";
 import { forgetCluster, takeDown, type DownOptions, type OnProgress } from "./down";
 
@@ -40,7 +41,9 @@ async function removeHeld(
   name: string,
   { onProgress = () => undefined, stack, ...options }: RemoveOptions,
 ): Promise<string[]> {
-  await requireOwnEngine(name);
+  await requireRemovableHere(name);
+  // Record where the cluster was found, so that an interrupted removal can be finished after its last object is gone.
+  if (namesNoEngine(name)) changeRecord(name, { engine: await selectedEngine() });
   // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
   changeWarm(name, { state: "resetting" });
   const left = await takeDown(name, onProgress, stack, options);

@@ -121,7 +121,7 @@ export function isPool(record: ClusterRecord | undefined): boolean {
 /** Updates a cluster's record. Does nothing if the record does not exist. */
 export function changeRecord(
   name: string,
-  change: Partial<Pick<StoredRecord, "kept" | "testEnv" | "extended" | "given" | "applied">>,
+  change: Partial<Pick<StoredRecord, "kept" | "testEnv" | "extended" | "given" | "applied" | "engine">>,
 ): void {
   const before = readRecord(name);
   if (before === undefined) return;

@@ -28,6 +28,11 @@ export function judgeGarbage(
   if (worker !== undefined) return { remove: false, why: holderReason(worker, life) };
   if (otherEngine !== undefined)
     return { remove: false, why: `it is on another Docker engine, ${otherEngine}` };
+  if (cluster.mayRunElsewhere === true)
+    return {
+      remove: false,
+      why: `it may run on another Docker engine; if it is gone, \`mesos-matrix down ${name} --forget-host local\` deletes its record`,
+    };
   if (warm?.state === "dirty")
     return { remove: true, why: "it was warm, but its last test or reset did not finish" };
   // mesos-matrix always sets a run label as well as a cluster label, so a cluster with no run label may have

@@ -4,7 +4,7 @@ import { stackNames } from "../pulumi/stack-folder";
 import { isPool, readRecord, type ClusterRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 import { holdersOf } from "./hold";
-import { otherEngineOf, selectedEngine } from "./own-engine";
+import { namesNoEngine, otherEngineOf, selectedEngine } from "./own-engine";
 import type { Holder } from "./purpose";
 import { warmStatus, type WarmStatus } from "./warm-record";
 
@@ -39,6 +39,8 @@ export interface KnownCluster {
   readonly stack: boolean;
   /** The address of the cluster's Docker engine, if another one is selected. */
   readonly otherEngine?: string | undefined;
+  /** Set if the selected engine has nothing of a local cluster, and its record names no engine. */
+  readonly mayRunElsewhere?: true;
   /** The process that has held the cluster for longest. */
   readonly worker: Holder | undefined;
   /** Set if this is a warm cluster, which `run --reuse` keeps running between runs. */
@@ -54,6 +56,7 @@ export async function inventory(): Promise<KnownCluster[]> {
   return names.map((name) => ({
     ...known(name, labelled.get(name), readRecord(name), stacks.includes(name)),
     otherEngine: otherEngineOf(name, engine, labelled.get(name)),
+    ...(!labelled.has(name) && namesNoEngine(name) ? { mayRunElsewhere: true as const } : {}),
   }));
 }
 

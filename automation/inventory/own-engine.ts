@@ -4,7 +4,7 @@ import { PreconditionError } from "../../engine/precondition";
 import { localHost } from "../../plan/host-choice";
 import { shellWord } from "../../plan/hosts/shell";
 import { readRecord } from "./cluster-record";
-import { labelledClusters, type LabelledCluster } from "./engine-labels";
+import { labelledClusters, leftoversOf, type LabelledCluster } from "./engine-labels";
 import { readWarm } from "./warm-record";
 
 /** The address of the selected Docker engine, as a cluster's record stores it. */
@@ -40,6 +40,25 @@ export async function requireOwnEngine(name: string): Promise<void> {
       `${name} is on the Docker engine ${engine}, but ${selected} is selected`,
       `run this again with DOCKER_HOST=${shellWord(engine)}`,
       `if that engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+    ].join("\n"),
+  );
+}
+
+/** Whether this is a local cluster of an earlier release, which did not record the engine. */
+export function namesNoEngine(name: string): boolean {
+  const record = readRecord(name);
+  return record?.target === "local" && (record.engine ?? readWarm(name)?.engine) === undefined;
+}
+
+/** @throws PreconditionError unless a removal on the selected engine would really remove the cluster */
+export async function requireRemovableHere(name: string): Promise<void> {
+  await requireOwnEngine(name);
+  if (!namesNoEngine(name) || (await leftoversOf(name)).length > 0) return;
+  throw new PreconditionError(
+    [
+      `this Docker engine has nothing of ${name}, and its record names no engine`,
+      "if it runs on another engine, select that one and run this again",
+      `if it is gone: mesos-matrix down ${name} --forget-host ${localHost}`,
     ].join("\n"),
   );
 }

@@ -7,7 +7,7 @@ import { lockHolder } from "../../pulumi/stack-lock";
 import { PreconditionError } from "../../../engine/precondition";
 import { readRecord } from "../../inventory/cluster-record";
 import { holdCluster, holdWhenIdle } from "../../inventory/hold";
-import { requireOwnEngine } from "../../inventory/own-engine";
+import { requireRemovableHere } from "../../inventory/own-engine";
 import { recordedHosts } from "../../inventory/host-record";
 import { readWarm } from "../../inventory/warm-record";
 import { workerOf } from "../../system/leftover-processes";
@@ -39,7 +39,7 @@ export async function downCommand(
   const { forgetHost = [] } = options;
   const hosts = forgetHost.filter((host) => host !== localHost || readRecord(name)?.target !== "local");
   const mayGiveUp = hosts.length === 0 && forgetHost.length > 0;
-  if (!mayGiveUp) await requireOwnEngine(name);
+  if (!mayGiveUp) await requireRemovableHere(name);
   else if (!(await isInReach(name))) return signal.aborted ? 130 : await giveUpAndReport(name, options);
   return await removeAndReport(name, { ...options, forgetHost: hosts }, interruption);
 }
@@ -47,7 +47,7 @@ export async function downCommand(
 /** Whether the selected engine is the cluster's own, and answers. */
 async function isInReach(name: string): Promise<boolean> {
   try {
-    await requireOwnEngine(name);
+    await requireRemovableHere(name);
     await leftoversOf(name);
     return true;
   } catch (error) {
@@ -70,12 +70,8 @@ async function removeAndReport(
   options: DownCommandOptions,
   interruption: Interruption,
 ): Promise<number> {
-  const record = readRecord(name);
-  // An earlier release did not record the engine, so the cluster may still run on another one.
-  const mayRunElsewhere =
-    record?.target === "local" && record.engine === undefined && (await leftoversOf(name)).length === 0;
   const existed =
-    record !== undefined ||
+    readRecord(name) !== undefined ||
     recordedHosts(name).length > 0 ||
     (await leftoversOf(name)).length > 0 ||
     (await (await import("../../pulumi/stack.js")).findStack(name)) !== undefined;
@@ -86,8 +82,6 @@ async function removeAndReport(
     process.stdout.write(`${JSON.stringify({ cluster: name, removed: existed }, null, 2)}\n`);
   }
   say(existed ? `${name} is removed` : `there is no cluster ${name}; nothing to remove`);
-  if (mayRunElsewhere)
-    warn(`this Docker engine had nothing of ${name}\nif it runs on another engine, run this there too`);
   if (process.env.MESOS_MATRIX_CLUSTER === name)
     say(`this shell still has the cluster's variables: ${unsetCommand()}`);
   return 0;

@@ -137,10 +137,15 @@ describe("commands on a cluster that is on another engine", () => {
       assert.match((await docker.run(...args.toSpliced(1, 0, "c"))).stderr, /^c is on the Docker engine/);
     });
 
-  it("down warns if it finds nothing, and an earlier release's record names no engine", async () => {
+  it("down and gc keep an earlier release's record if they find nothing, until told to forget it", async () => {
     using docker = new FakeDocker("");
-    record(docker, { engine: undefined });
-    assert.match((await docker.run("down", "c")).stderr, /if it runs on another engine/);
+    const file = record(docker, { engine: undefined, ownership: expired });
+    const { code, stderr } = await docker.run("down", "c");
+    assert.equal(code, 3, stderr);
+    assert.match(stderr, /another engine.*mesos-matrix down c --forget-host local/s);
+    assert.match((await docker.run("gc")).stdout, /^c: stays: .*down c --forget-host local/);
+    assert.ok(existsSync(file));
+    await assertOnlyForgets(docker);
   });
 
   it("a cell's removal reports everything as left if the engine was switched during its test", async () => {
