@@ -7,6 +7,7 @@ import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import { startProgram } from "../../engine/program";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { HostPlan } from "../../plan/types";
+import { workerVariable } from "../system/leftover-processes";
 import { cause } from "./actions";
 import { undoAll } from "./clear";
 import { writeEntry } from "./journal";
@@ -25,7 +26,7 @@ export async function withFaults<T>(
 ): Promise<T> {
   const { cluster, tools, hosts } = site;
   const file = writeEntry({ cluster, tools, hosts, faults });
-  const dismissWatchdog = startWatchdog(file);
+  const dismissWatchdog = startWatchdog(cluster, file);
   try {
     for (const fault of faults) await cause(fault, site).catch(asPrecondition(cluster));
     return await hold();
@@ -56,9 +57,11 @@ export function asPrecondition(cluster: string): (error: unknown) => never {
  * Starts the watchdog, a shell that waits for one line on its standard input. If the input closes before a
  * line arrives, the watchdog concludes that this process has died.
  */
-function startWatchdog(file: string): () => void {
+function startWatchdog(cluster: string, file: string): () => void {
   const undo = [process.execPath, path.join(__dirname, "undo-main.js"), file];
   const { child } = startProgram("sh", ["-c", 'read -r dismissed || exec "$@"', "sh", ...undo], {
+    // A cell's cleanup may kill the watchdog only if it also removes or resets the cluster that has the fault.
+    env: process.env[workerVariable] === cluster ? {} : { [workerVariable]: undefined },
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
   });

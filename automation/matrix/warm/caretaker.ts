@@ -4,6 +4,7 @@
 import * as path from "node:path";
 import { startProgram } from "../../../engine/program";
 import type { WarmRecord } from "../../inventory/warm-record";
+import { workerVariable } from "../../system/leftover-processes";
 import { lockHolderOf } from "../../system/lock-file";
 import { warmFolder } from "../../system/paths";
 
@@ -15,7 +16,9 @@ export function ensureCaretaker({ name, engine }: WarmRecord): void {
   if (lockHolderOf(caretakerLock(name)) !== undefined) return;
   const args = ["--max-semi-space-size=1", path.join(__dirname, "caretaker-main.js"), name];
   // Pin the engine's address, because the user may switch Docker contexts while the background process waits.
-  const env = { DOCKER_HOST: engine, DOCKER_CONTEXT: undefined };
+  const pinned = { DOCKER_HOST: engine, DOCKER_CONTEXT: undefined };
+  // If a cell's test borrowed the cluster, keep the caretaker from being killed with that test's leftover processes.
+  const env = { ...pinned, [workerVariable]: undefined };
   startProgram(process.execPath, args, { env, detached: true, stdio: "ignore" }).child.unref();
 }
 

@@ -1,0 +1,54 @@
+import assert from "node:assert/strict";
+import { ensureCaretaker, caretakerLock } from "../../../automation/matrix/warm/caretaker";
+import { withFaults } from "../../../automation/drills/with-faults";
+import { forgetWarm, writeWarm, type WarmRecord } from "../../../automation/inventory/warm-record";
+import { leftoverProcessesOf, workerVariable } from "../../../automation/system/leftover-processes";
+import { lockHolderOf } from "../../../automation/system/lock-file";
+import { Scratch, uniqueName } from "../../e2e/harness";
+import { until } from "../../integration/until";
+import { withEnv } from "../../integration/with-env";
+
+describe("the leftover processes of a cell", function () {
+  this.timeout(120_000);
+
+  it("do not include the caretaker of a warm cluster that its test borrowed", async () => {
+    const cell = uniqueName("cell");
+    using scratch = new Scratch();
+    using _env = withEnv({ XDG_STATE_HOME: scratch.path, [workerVariable]: cell });
+    const warm: WarmRecord = {
+      schema: 1,
+      name: "lent",
+      engine: "unix:///nowhere/docker.sock",
+      folder: scratch.path,
+      matrix: "",
+      cell: "",
+      memory: 0,
+      state: "ready",
+      lastUsed: new Date().toISOString(),
+      idleUntil: "2999-01-01T00:00:00.000Z",
+    };
+    const caretaker = (): unknown => lockHolderOf(caretakerLock(warm.name));
+    writeWarm(warm);
+    ensureCaretaker(warm);
+    try {
+      await until("the caretaker", caretaker);
+      assert.deepEqual(leftoverProcessesOf(cell), []);
+    } finally {
+      forgetWarm(warm.name);
+      await until("the caretaker's exit", () => caretaker() === undefined || undefined);
+    }
+  });
+
+  for (const isOwn of [true, false])
+    it(`${isOwn ? "include" : "do not include"} the watchdog of a drill on ${isOwn ? "its own" : "another"} cluster`, async () => {
+      const cell = uniqueName("cell");
+      using scratch = new Scratch();
+      using _env = withEnv({ XDG_STATE_HOME: scratch.path, [workerVariable]: cell });
+      // Without faults, the rest of the site is not used.
+      const site = { cluster: isOwn ? cell : "other", hosts: [] } as unknown as Parameters<
+        typeof withFaults
+      >[1];
+      const found = await withFaults([], site, () => Promise.resolve(leftoverProcessesOf(cell)));
+      assert.equal(found.length, isOwn ? 1 : 0);
+    });
+});
