@@ -85,7 +85,8 @@ export function recordCluster({ spec, ownership, plan }: PreparedCluster, engine
     folder: before?.folder ?? (ownership.owner === undefined ? undefined : process.cwd()),
     kept: before?.kept ?? false,
     testEnv: before?.testEnv,
-    extended: before?.extended,
+    // A permanent cluster must not inherit the expiry of an earlier one whose containers were removed by hand.
+    extended: ownership.expires === undefined ? undefined : before?.extended,
     plan,
     applied: false,
     hostsFrom: spec.target.kind === "ssh" ? spec.target.hostsFrom : undefined,

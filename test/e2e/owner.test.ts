@@ -203,3 +203,16 @@ for (const { title, permanent, temporary } of [
       }
     });
   });
+
+describe("up after kill -9 of up -- CMD", () => {
+  it("replaces the leftover with a permanent cluster", async () => {
+    await using race = new Race();
+    const { name, project } = race;
+    await race.cli("up", "one.yaml", "--", "sh", "-c", "kill -9 $PPID");
+    assert.notEqual((await project.listed(name))?.expires, undefined, race.story);
+    assert.equal((await race.cli("up", "one.yaml")).code, 0, race.story);
+    const { owner, expires, running } = (await project.listed(name)) ?? {};
+    assert.deepEqual([owner, expires, running], [undefined, undefined, 3], race.story);
+    assert.match((await race.cli("gc", name)).stdout, /stays: it has no expiry date/);
+  });
+});

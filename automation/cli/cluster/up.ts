@@ -1,7 +1,6 @@
 import { rmSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterChange } from "../../../plan/cluster-change";
-import type { Ownership } from "../../../plan/inputs";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { runChild, shellCode } from "../../system/child-process";
@@ -12,8 +11,7 @@ import { dangerRefusal } from "../../cluster/danger-text";
 import { prepareLibmesos } from "../../cluster/libmesos";
 import { proveAgain } from "../../cluster/prove-again";
 import { recordEarlier } from "../../drills/earlier";
-import { changeRecord, readRecord } from "../../inventory/cluster-record";
-import { readDeployed } from "../../inventory/deployed";
+import { changeRecord } from "../../inventory/cluster-record";
 import { tempFolder } from "../../system/temp-folders";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
@@ -24,14 +22,14 @@ import { withVariables } from "../../matrix/cell/test-variables";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import { newOwnership } from "../../inventory/ownership";
 import { after } from "../../inventory/expiry";
-import { extendCluster, keepCluster } from "../../inventory/lease";
+import { extendCluster } from "../../inventory/lease";
 import { holdCluster, requireHoldable } from "../../inventory/hold";
-import { livenessOf } from "../../system/process-name";
 import { located } from "../../inventory/host-addresses";
 import { observeContact } from "../../cluster/contact";
 import { keptClusterLines, noFramework } from "../../report/summary";
 import type { UpOutcome } from "../../worker/protocol";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
+import { deployedUnlessAbandoned } from "./abandoned";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
 import { remove } from "./down";
 import type { Interruption } from "../interruption";
@@ -71,7 +69,8 @@ export async function upCommand(
   const here = { image: undefined, env: process.env };
   const libmesos =
     given.command.length === 0 ? undefined : await prepareLibmesos(spec, here, { say, signal });
-  const deployed = await readDeployed(spec.name);
+  const isToStay = given.command.length === 0 || options.keep === true;
+  const deployed = await deployedUnlessAbandoned(spec.name, isToStay, interruption);
   const existing = deployed?.ownership;
   if (ttl !== undefined && existing !== undefined && existing.expires === undefined) {
     throw new PreconditionError(
@@ -80,7 +79,7 @@ export async function upCommand(
   }
   // Never remove a cluster that existed before this command.
   const keep = existing !== undefined || options.keep === true;
-  const isTemporary = !keep && given.command.length > 0;
+  const isTemporary = !keep && !isToStay;
   const change = await planChange(spec, {
     deployed,
     ownership: existing ?? newOwnership(spec, isTemporary ? { kind: "process" } : undefined),
@@ -97,7 +96,6 @@ export async function upCommand(
   }
   const prepared = change.after;
   using _hold = isTemporary ? holdCluster(spec.name, "test", { work: "up" }) : undefined;
-  if (existing !== undefined) await adoptIfAbandoned(spec.name, existing);
   interruption.cleaning = () =>
     keep ? `${spec.name} stays` : `removing ${spec.name}; Ctrl-C again leaves it as it is`;
   working(existing === undefined ? `starting ${spec.name}` : `updating ${spec.name}`);
@@ -145,16 +143,6 @@ export async function upCommand(
   if (signal.aborted) return 130;
   if (typeof end !== "number") throw end.error;
   return end === 0 && !removed ? 1 : end;
-}
-
-/** Keeps `gc` from removing a cluster that a killed command left behind, now that the user has asked for it. */
-async function adoptIfAbandoned(name: string, { owner, expires }: Ownership): Promise<void> {
-  if (owner === undefined || livenessOf(owner) !== "dead" || readRecord(name)?.kept === true) return;
-  await keepCluster(name, {});
-  if (expires !== undefined)
-    say(
-      `${name} was left by a command that died, and expires at ${expires}\nto keep it longer: mesos-matrix extend ${name} --ttl 48h`,
-    );
 }
 
 /** Suggests how to investigate a cluster that did not become ready. */

@@ -4,10 +4,13 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { removeCluster } from "../../../automation/cluster/remove";
+import { changeRecord, readRecord, recordCluster } from "../../../automation/inventory/cluster-record";
 import { ownProcess } from "../../../automation/system/process-name";
 import { LABEL } from "../../../plan/labels";
+import { preparedCluster } from "../../../plan/prepared-cluster";
 import { withEnv } from "../../integration/with-env";
 import { FakeDocker, inspected } from "../fake-docker";
+import { clusterSpec, planInputs } from "../fixtures";
 
 const expired = { run: "0a1b2c3d", expires: "2026-01-31T12:00:00.000Z" };
 const dead = ownProcess().replace(/\.\d+@/, ".1@");
@@ -176,4 +179,48 @@ describe("commands on a cluster that is on another engine", () => {
       assert.equal(existsSync(path.join(docker.folder, "docker.gone")), removed);
       assert.equal(existsSync(file), !removed);
     });
+});
+
+// The fake engine has no images, so `up` fails once it has dealt with the existing cluster.
+describe("up on the temporary cluster of another command", () => {
+  const expires = "2999-01-01T00:00:00.000Z";
+  async function upOn(owner: string, more: object, ...args: string[]): Promise<[boolean, boolean, string]> {
+    using docker = engineWith({ [LABEL.owner]: owner, [LABEL.expires]: expires });
+    const file = record(docker, { ownership: { run: "0a1b2c3d", owner, expires }, ...more });
+    const cluster = { name: "c", mesos: { version: "1.11.0", image: "apache" } };
+    const config = path.join(docker.folder, "c.yaml");
+    writeFileSync(config, JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }));
+    const { stderr } = await docker.run("up", config, ...args);
+    return [hasContainer(docker), existsSync(file), stderr];
+  }
+
+  for (const args of [[], ["--", "true"]])
+    it(`${["up", ...args].join(" ")} removes it first if that command has died`, async () => {
+      const [container, recorded, stderr] = await upOn(dead, {}, ...args);
+      assert.deepEqual([container, recorded], [false, false], stderr);
+      assert.match(stderr, /c was left by a command that died; replacing it/);
+    });
+
+  for (const more of [{ kept: true }, { extended: expires }])
+    it(`spares it if it was ${Object.keys(more).join()}, and says that it expires`, async () => {
+      const [container, recorded, stderr] = await upOn(dead, more);
+      assert.deepEqual([container, recorded], [true, true], stderr);
+      assert.match(stderr, /still expires/);
+    });
+
+  it("refuses if that command may be alive on another machine", async () => {
+    const [container, recorded, stderr] = await upOn("1.1@elsewhere", {});
+    assert.deepEqual([container, recorded], [true, true], stderr);
+    assert.match(stderr, /first run: mesos-matrix down c/);
+  });
+
+  it("does not give a permanent cluster the extended expiry in an earlier cluster's record", () => {
+    using docker = new FakeDocker("");
+    using _state = withEnv({ XDG_STATE_HOME: docker.folder });
+    const prepared = preparedCluster(clusterSpec({ name: "c" }), planInputs());
+    recordCluster({ ...prepared, ownership: { ...expired, cell: "c" } });
+    changeRecord("c", { extended: expires });
+    recordCluster({ ...prepared, ownership: { run: expired.run, cell: "c", expires: undefined } });
+    assert.equal(readRecord("c")?.extended, undefined);
+  });
 });

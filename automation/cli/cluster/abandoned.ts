@@ -1,0 +1,64 @@
+import { PreconditionError } from "../../../engine/precondition";
+import type { Deployed } from "../../../plan/cluster-change";
+import { readRecord } from "../../inventory/cluster-record";
+import { readDeployed } from "../../inventory/deployed";
+import { holdCluster } from "../../inventory/hold";
+import { inventory, type KnownCluster } from "../../inventory/known-clusters";
+import { requireRemovableHere } from "../../inventory/own-engine";
+import { livenessOf } from "../../system/process-name";
+import type { Interruption } from "../interruption";
+import { say } from "../messages";
+import { remove } from "./down";
+
+/**
+ * Reads what is deployed, after removing a temporary cluster whose command has died. `up` cannot take such a cluster
+ * over: its owner and expiry are in labels, which never change, so `gc` would still remove it.
+ * @param isToStay whether the user asks for a cluster that outlives this command
+ * @throws PreconditionError if a temporary cluster is in the way, and cannot be removed
+ */
+export async function deployedUnlessAbandoned(
+  name: string,
+  isToStay: boolean,
+  interruption: Interruption,
+): Promise<Deployed | undefined> {
+  const deployed = await readDeployed(name);
+  const owner = (deployed?.ownership ?? readRecord(name)?.ownership)?.owner;
+  if (owner === undefined || process.env.MESOS_MATRIX_CLUSTER === name) return deployed;
+  const cluster = await known(name);
+  if (cluster === undefined) return deployed;
+  if (isAbandoned(cluster)) {
+    await removeAbandoned(name, interruption);
+    return readDeployed(name);
+  }
+  if (!isToStay || deployed?.ownership === undefined) return deployed;
+  if (!cluster.kept && !cluster.extended && livenessOf(owner) === "elsewhere") {
+    throw new PreconditionError(
+      `${name} is the temporary cluster of a command on another machine, or from before a reboot\nchoose another name, or first run: mesos-matrix down ${name}`,
+    );
+  }
+  if (cluster.expires !== undefined)
+    say(
+      `${name} was created as a temporary cluster, and still expires\nto keep it longer: mesos-matrix extend ${name} --ttl 48h`,
+    );
+  return deployed;
+}
+
+async function removeAbandoned(name: string, interruption: Interruption): Promise<void> {
+  using _hold = holdCluster(name, "removal", { work: "up" });
+  // Look again, because another command may have extended or replaced the cluster before this one held it.
+  if (!isAbandoned(await known(name))) return;
+  await requireRemovableHere(name);
+  say(`${name} was left by a command that died; replacing it`);
+  if (!(await remove(name, interruption)))
+    throw new PreconditionError(`${name} could not be replaced\nfirst run: mesos-matrix down ${name}`);
+}
+
+function isAbandoned(cluster: KnownCluster | undefined): boolean {
+  return (
+    cluster?.owner !== undefined && !cluster.kept && !cluster.extended && livenessOf(cluster.owner) === "dead"
+  );
+}
+
+async function known(name: string): Promise<KnownCluster | undefined> {
+  return (await inventory()).find((cluster) => cluster.name === name);
+}
