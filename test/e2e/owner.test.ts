@@ -3,11 +3,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import * as fc from "fast-check";
-import { readRecord } from "../../automation/inventory/cluster-record";
+import { readRecord, recordCluster } from "../../automation/inventory/cluster-record";
 import { holdersOf } from "../../automation/inventory/hold";
 import { selectedEngine } from "../../automation/inventory/own-engine";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
+import { preparedCluster } from "../../plan/prepared-cluster";
+import { clusterSpec, planInputs } from "../unit/fixtures";
 import { until } from "../integration/until";
 import { Project } from "../warm/project";
 import { labelled, patient, root, type Running, uniqueName } from "./harness";
@@ -214,5 +216,22 @@ describe("up after kill -9 of up -- CMD", () => {
     const { owner, expires, running } = (await project.listed(name)) ?? {};
     assert.deepEqual([owner, expires, running], [undefined, undefined, 3], race.story);
     assert.match((await race.cli("gc", name)).stdout, /stays: it has no expiry date/);
+  });
+});
+
+describe("an up that is refused after its planning", () => {
+  it("leaves the cluster's record as it was", async () => {
+    await using race = new Race();
+    const { name, project } = race;
+    const prepared = preparedCluster(clusterSpec({ name }), planInputs());
+    project.inState(() => recordCluster(prepared, "unix:///elsewhere/docker.sock"));
+    const before = project.inState(() => readRecord(name));
+    assert.equal((await race.cli("up", "two.yaml")).code, 3, race.story);
+    assert.match(race.story, /is on the Docker engine unix:\/\/\/elsewhere/);
+    assert.deepEqual(
+      project.inState(() => readRecord(name)),
+      before,
+    );
+    await race.cli("down", name, "--forget-host", "local");
   });
 });

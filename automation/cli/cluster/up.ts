@@ -12,6 +12,8 @@ import { prepareLibmesos } from "../../cluster/libmesos";
 import { proveAgain } from "../../cluster/prove-again";
 import { recordEarlier } from "../../drills/earlier";
 import { changeRecord } from "../../inventory/cluster-record";
+import { localPlan } from "../../inventory/deployed";
+import { same } from "../../../plan/changes/same";
 import { tempFolder } from "../../system/temp-folders";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
@@ -103,10 +105,12 @@ export async function upCommand(
   // worker is still needed to update the local cluster record, which `status` and `env` depend on.
   const skip = change.unchanged && isKnown(spec.name) === true;
   const up = skip ? await checkReady(prepared, signal) : await bringUp(change, keep, interruption);
-  const { image, masters, agents } = options;
-  changeRecord(spec.name, {
-    given: { file: given.file === undefined ? undefined : path.resolve(given.file), image, masters, agents },
-  });
+  // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
+  if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan))) {
+    const { image, masters, agents } = options;
+    const file = given.file === undefined ? undefined : path.resolve(given.file);
+    changeRecord(spec.name, { given: { file, image, masters, agents } });
+  }
   if (up.kind !== "ready") {
     if (interruption.giveUp.aborted)
       warn(`${spec.name} was not removed\nremove it with: mesos-matrix down ${spec.name}`);
