@@ -1,7 +1,7 @@
 // ssh reads private keys and pinned host keys only from files. Several clusters may share such a file, and stacks store
 // its path, so it cannot live in a cluster's folder. Instead, it exists only while a cluster's host record names it, or
 // a process that is still planning a cluster has reserved it.
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import type { SshLogin } from "../../config/spec";
@@ -18,13 +18,13 @@ const touched = new Set<string>();
 
 /**
  * Writes a file that only the current user can read. It is deleted when this process exits, unless a cluster's host
- * record names it by then.
+ * record names it by then. A file with other content is never overwritten, because a cluster may depend on it.
  * @returns its path
  */
 export function writeLoginFile(kind: (typeof kinds)[number], name: string, text: string): string {
   const state = stateDir();
-  const file = path.join(state, kind, name);
   using _gate = takeGate(state);
+  const file = fileFor(path.join(state, kind, name), text);
   mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
   if (!reservations.has(file))
     reservations.set(file, takeLock(`${file}.${randomBytes(4).toString("hex")}.reserved`, "planning"));
@@ -33,6 +33,13 @@ export function writeLoginFile(kind: (typeof kinds)[number], name: string, text:
   if (touched.size === 0) process.once("exit", cleanUp);
   touched.add(state);
   return file;
+}
+
+/** Chooses the path for a text. Stacks store the path, so a text that already has a file keeps it. */
+function fileFor(usual: string, text: string): string {
+  if (readIfExists(usual) === text) return usual;
+  const other = `${usual}_${createHash("sha256").update(text).digest("hex").slice(0, 12)}`;
+  return existsSync(usual) || existsSync(other) ? other : usual;
 }
 
 /** Call this once a host record names these logins, so that their files can be deleted with the cluster. */

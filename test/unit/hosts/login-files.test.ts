@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import * as path from "node:path";
 import { keyFile } from "../../../automation/hosts/hosts-of-stack";
 import { usableLogin } from "../../../automation/hosts/logins";
-import { recordHosts } from "../../../automation/inventory/host-record";
+import { recordedHosts, recordHosts } from "../../../automation/inventory/host-record";
 import { withEnv } from "../../integration/with-env";
 import { FakeDocker } from "../fake-docker";
 
@@ -72,6 +72,24 @@ describe("our copies of ssh keys", () => {
   it("do not outlive a process that only planned, as a preview does", () => {
     inProcess('keyFile("pool", 0, "planted")');
     assert.deepEqual(keys(), []);
+  });
+
+  it("stay as they are if another key is previewed for an existing cluster", () => {
+    const [key = ""] = recordHost("a");
+    inProcess('keyFile("pool", 0, "previewed")');
+    assert.deepEqual([keys(), readFileSync(key, "utf8")], [["pool-1"], "planted\n"]);
+  });
+
+  it("are replaced once another key is recorded, which then keeps its path", async () => {
+    recordHost("a");
+    const identity = keyFile("pool", 0, "new");
+    recordHosts({
+      cluster: "a",
+      hosts: recordedHosts("a").map((host) => ({ ...host, login: { ...host.login, identity } })),
+    });
+    await docker.run("gc");
+    assert.deepEqual([keys(), readFileSync(identity, "utf8")], [[path.basename(identity)], "new\n"]);
+    assert.equal(keyFile("pool", 0, "new"), identity);
   });
 
   it("are deleted by gc if that process was killed, or an earlier release left them", async () => {
