@@ -4,8 +4,10 @@ import { writeFileSync } from "node:fs";
 import type { PreviewReport } from "../../automation/preview/report";
 import { docker } from "../../engine/docker";
 import { cli, labelled, Scratch, uniqueName } from "./harness";
+import { inOrder } from "../in-order";
 
 describe("mesos-matrix preview", function () {
+  inOrder(this);
   const name = uniqueName("pre");
   const scratch = new Scratch();
   const write = (keys: string): string =>

@@ -20,7 +20,16 @@ export const inProject = "cd project && PATH=$PWD/node_modules/.bin:$PATH &&";
 export function startWithProject(release: Release): Promise<CurrentMachine> {
   return startWith(release, (project) => {
     copy(
-      ["package.json", "launch", "images", "components", "packages/toolchain", "test/clients", "dist"],
+      [
+        "package.json",
+        "launch",
+        "images",
+        "components",
+        "packages/toolchain",
+        "test/clients",
+        "test/build-tools/requirements",
+        "dist",
+      ],
       project,
     );
     symlinkSync(packages, path.join(project, "node_modules"));
