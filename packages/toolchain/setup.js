@@ -123,8 +123,7 @@ const steps = [
     why: "the file system of the tests' current machine",
     present: () => currentSystemPresent("stable"),
     provide: (say) => provideCurrentSystem("stable", say),
-    testsOnly: true,
-    needsRoot: true,
+    byNameOnly: true,
   },
   {
     name: "lab-testing",

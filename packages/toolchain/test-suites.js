@@ -101,22 +101,10 @@ const full = {
       check(context, "lint of C and C++", cppcheck, { needsSetUp: true }),
     ],
   },
-  "command-plugin": {
-    about: "our stand-in for Pulumi's command plugin",
-    setUp: forTests,
-    jobs: (context) => [goTests(context, "packages/toolchain/resource-command")],
-  },
   simulator: {
-    about: "the simulator's unit tests, and its answers next to real Mesos",
+    about: "the simulator's unit tests",
     mocha: true,
-    setUp: forTests,
-    jobs: (context) => [
-      ...inParts(context, [`${simulator}/unit`]),
-      ...fileByFile(
-        context,
-        ["answers", "tasks"].map((name) => `${simulator}/against-real/${name}.test.ts`),
-      ),
-    ],
+    jobs: (context) => inParts(context, [`${simulator}/unit`]),
   },
 };
 
@@ -130,7 +118,7 @@ const release = {
   long: {
     about: "the tests tagged @long: host failures, isolators, JVM frameworks",
     mocha: true,
-    setUp: forTests,
+    setUp: [...forTests, ...only("lab-stable")],
     jobs: (context) => fileByFile(context, ["test/e2e", "test/integration"], { long: true }),
   },
   releases: scriptSuite("tasks, restarts and failover on all 14 releases", [
@@ -174,7 +162,7 @@ const release = {
   ),
   "old-images": dockerSuite("schema 1 images, also on engines that refuse them", "test/old-images", [
     ...forTests,
-    ...only("lab-testing"),
+    ...only("lab-stable,lab-testing"),
   ]),
   install: dockerSuite("installing from git with npm 11 and 12", "test/install", product),
   "released-stacks": dockerSuite("updating real clusters that a released commit created", "test/releases"),
@@ -196,6 +184,11 @@ const release = {
     gcp("boot"),
     only("lab-base,gcp-image,gcp-boot"),
   ),
+  "command-plugin": {
+    about: "our stand-in for Pulumi's command plugin",
+    setUp: forTests,
+    jobs: (context) => [goTests(context, "packages/toolchain/resource-command")],
+  },
   "simulator-all": {
     about: "the rest of the simulator's tests, next to every real release",
     mocha: true,

@@ -8,7 +8,7 @@ import { matrixFile } from "./matrix-file";
 
 const version = "1.11.0";
 
-needsLab.describe("a machine with a recent Docker and a non-root user", function () {
+needsLab.describe("a machine with a recent Docker and a non-root user @long", function () {
   // The timeout allows for building the local images if no other test has built them yet.
   this.timeout(1_200_000);
   let machine: CurrentMachine | undefined;
@@ -55,7 +55,7 @@ needsLab.describe("a machine with a recent Docker and a non-root user", function
     assert.equal(await machine.must("find . ! -user $USER"), "");
   });
 
-  it("can reuse a cell's cluster when --reuse is given @long", async () => {
+  it("can reuse a cell's cluster when --reuse is given", async () => {
     assert.ok(machine);
     const cli = `${inProject} node dist/automation/cli/main.js`;
     for (const reused of [false, true]) {

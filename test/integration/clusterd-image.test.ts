@@ -33,7 +33,7 @@ describe("the Clusterd package image", function () {
     assert.equal(code, 0, stderr);
   });
 
-  it("runs a cluster when built with a signing key stored next to the config file", async () => {
+  it("runs a cluster when built with a signing key stored next to the config file @long", async () => {
     const packages = await repository.publish("noble", {
       deb,
       release,

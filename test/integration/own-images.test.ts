@@ -8,6 +8,7 @@ import { docker } from "../../engine/docker";
 import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { addressOf } from "./mesos";
+import { inOrder } from "../in-order";
 
 /** The commit of 1.8.0-rc3, which these tests treat as an untagged build. */
 const commit = "acefa90695a3";
@@ -62,7 +63,8 @@ async function resolved(image: ImageSource, messages: string[] = []): Promise<st
   );
 }
 
-describe("a cluster with custom images", function () {
+describe("a cluster with custom images @long", function () {
+  inOrder(this);
   const sources = new Sources();
   const name = uniqueName("own");
   const images = new Set<string>();
