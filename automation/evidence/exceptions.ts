@@ -6,7 +6,7 @@ const maxLines = 20;
 
 /**
  * Finds the exception that ended a JVM or Python program, even if the program printed more while it shut down.
- * Of a chain of exceptions, the JVM's root cause and Python's last one are returned, as lines.
+ * For a chain of exceptions, returns the lines of the JVM's root cause or of Python's last one.
  */
 export function fatalException(lines: readonly string[]): string[] | undefined {
   return jvmException(lines) ?? pythonException(lines);

@@ -97,7 +97,7 @@ function kill({ child }: Running, victim: Turn["victim"]): void {
     try {
       process.kill(pid, "SIGKILL");
     } catch {
-      // It has ended by itself.
+      // It has already exited.
     }
   }
 }

@@ -213,7 +213,7 @@ describe("WatchSession", () => {
       assert.deepEqual([rounds, project.untested], [1, []]);
     });
 
-    it("comes to rest if every round creates another file, and names it after every round", async () => {
+    it("stops rerunning if every round creates another file, and names it after every round", async () => {
       await using project = new Watched();
       assert.equal(await project.start((n) => project.save(`log-${n}`)), 3);
       assert.match(project.advice, /out of date: .*log-3 changed[^]*add it to \.gitignore/);
@@ -221,7 +221,7 @@ describe("WatchSession", () => {
       assert.deepEqual([await project.rest(), project.untested], [4, ["log-4"]]);
     });
 
-    it("comes to rest if a tracked file is rewritten, without cancelling or advising .gitignore", async () => {
+    it("stops rerunning if a tracked file is rewritten, without cancelling or advising .gitignore", async () => {
       await using project = new Watched();
       project.commit("version");
       assert.equal(await project.start(() => project.save("version")), 5);
@@ -231,7 +231,7 @@ describe("WatchSession", () => {
       assert.deepEqual([await project.rest(), project.untested], [6, ["version"]]);
     });
 
-    it("comes to rest if a failing build rewrites a tracked file", async () => {
+    it("stops rerunning if a failing build rewrites a tracked file", async () => {
       await using project = new Watched();
       project.commit("version");
       const rounds = await project.start(() => {
@@ -252,14 +252,14 @@ describe("WatchSession", () => {
       assert.deepEqual([rounds, project.untested], [3, []]);
     });
 
-    it("comes to rest if the test starts to change a file that the user has edited", async () => {
+    it("stops rerunning if the test starts to change a file that the user has edited", async () => {
       await using project = new Watched();
       await project.start((n) => (n === 1 ? undefined : project.save("source")));
       project.save("source");
       assert.deepEqual([await project.rest(), project.untested], [11, ["source"]]);
     });
 
-    it("comes to rest if the rounds take turns in changing two files", async () => {
+    it("stops rerunning if the rounds take turns in changing two files", async () => {
       await using project = new Watched();
       for (const name of ["0", "1"]) project.save(name);
       assert.deepEqual([await project.start((n) => project.save(`${n % 2}`)), project.untested], [10, ["0"]]);
@@ -323,7 +323,7 @@ describe("WatchSession", () => {
       return project.rounds.length;
     }
 
-    it("comes to rest if the reset of the cluster keeps changing it", async () => {
+    it("stops rerunning if the reset of the cluster keeps changing it", async () => {
       await using project = new Watched();
       assert.deepEqual([await changeAfterRounds(project, 5000), project.untested], [5, ["logs/latest"]]);
       assert.match(project.advice, /if the cluster writes it/);
