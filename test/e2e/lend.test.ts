@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { readRecord } from "../../automation/inventory/cluster-record";
+import { docker } from "../../engine/docker";
 import { eventually } from "../integration/mesos";
 import { Project } from "../warm/project";
 import { Borrower } from "./borrower";
@@ -95,7 +96,7 @@ describe("the lifetime of a cluster from up", function () {
   const hoursLeft = async (project: Project, name: string): Promise<number> =>
     Math.round((Date.parse((await project.listed(name))?.expires ?? "") - Date.now()) / 3_600_000);
 
-  it("follows --ttl, which extends an existing cluster and adopts one whose command was killed", async () => {
+  it("follows --ttl, whether up replaces a killed command's cluster or extends an existing one", async () => {
     await using project = new Project();
     const name = uniqueName("ttl");
     const file = clusterFile(project, { mesos, ttl: "1h" }, name);
@@ -109,13 +110,18 @@ describe("the lifetime of a cluster from up", function () {
       const wouldRemove = async (): Promise<string> => (await project.cli("gc", name, "--dry-run")).stdout;
       assert.match(await wouldRemove(), /is dead/);
 
-      const before = await labelled(`mesos-matrix.cluster=${name}`);
-      const again = await project.cli("up", file, "--ttl", "5h");
-      assert.equal(again.code, 0, again.stderr);
-      assert.equal(await hoursLeft(project, name), 5);
-      assert.match(await wouldRemove(), /it is kept until/);
-      const now = await labelled(`mesos-matrix.cluster=${name}`);
-      assert.ok(before.every((object) => now.includes(object)));
+      const containers = () => docker(["ps", "--quiet", "--filter", `label=mesos-matrix.cluster=${name}`]);
+      const upFor = async (hours: number): Promise<string> => {
+        const { code, stderr } = await project.cli("up", file, "--ttl", `${hours}h`);
+        assert.equal(code, 0, stderr);
+        assert.equal(await hoursLeft(project, name), hours);
+        assert.match(await wouldRemove(), /: stays: /);
+        return containers();
+      };
+      const abandoned = await containers();
+      const replaced = await upFor(5);
+      assert.notEqual(replaced, abandoned);
+      assert.equal(await upFor(7), replaced);
     } finally {
       await project.cli("down", name);
     }
