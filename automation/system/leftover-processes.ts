@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { ownVariables } from "./child-process";
 import { isConnectedTo } from "./process-connections";
+import { parentOf } from "./process-name";
 
 /** This variable is set to the cluster's name in a worker and all its descendants. */
 export const workerVariable = "MESOS_MATRIX_WORKER";
@@ -107,10 +108,6 @@ function markedProcesses(): MarkedProcess[] {
       : undefined;
     return [{ pid, argv: read(`/proc/${pid}/cmdline`), cluster, test }];
   });
-}
-
-function parentOf(pid: number): string {
-  return /^PPid:\s*(\d+)/m.exec(read(`/proc/${pid}/status`).join(""))?.[1] ?? "0";
 }
 
 function processes(): number[] {

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import * as path from "node:path";
+import { parentOf } from "../../automation/system/process-name";
 import { until } from "../integration/until";
 import type { Project } from "../warm/project";
 import { root, type Ended } from "./harness";
@@ -64,18 +65,10 @@ function send(pid: number, signal: NodeJS.Signals): void {
 function treeOf(top: number): number[] {
   const parents = readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
-    .map((pid) => ({ pid: Number(pid), parent: parentOf(pid) }));
+    .map((pid) => ({ pid: Number(pid), parent: parentOf(Number(pid)) }));
   const below = (pid: number): number[] => [
     pid,
     ...parents.filter(({ parent }) => parent === pid).flatMap((child) => below(child.pid)),
   ];
   return below(top);
-}
-
-function parentOf(pid: string): number | undefined {
-  try {
-    return Number(/^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
-  } catch {
-    return undefined;
-  }
 }
