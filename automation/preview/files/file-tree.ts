@@ -8,7 +8,7 @@ import { filesBelow } from "../../images/content-hash";
 /** The files that one side of a preview sees: those on disk, or those in a git revision. */
 export interface FileTree {
   /**
-   * Follows the links in an absolute path. Returns undefined if nothing is there.
+   * Follows the links in an absolute path. Returns undefined if it does not exist.
    * @throws UnreadableError if that cannot be determined
    */
   readonly find: (file: string) => Promise<Found | undefined>;

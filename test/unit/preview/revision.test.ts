@@ -129,7 +129,7 @@ describe("preview against a revision", function () {
       assert.match(await shown(repository), /in another format[^]*tasks-lost/);
     });
 
-    it("notices an edit that the index is told to overlook", async () => {
+    it("notices an edit that the index hides from git status", async () => {
       using repository = project().commit();
       repository.git("update-index", "--assume-unchanged", "shared/run.sh");
       repository.git("update-index", "--skip-worktree", "image/data");
