@@ -4,7 +4,18 @@ import { defineConfig } from "oxlint";
 const rooms = ["mesos", "config", "plan", "engine", "readiness", "components", "automation"];
 // The layers inside automation/.
 const folders = [
-  ...["system", "report", "claims", "pulumi", "worker", "inventory", "images", "evidence", "hosts"],
+  ...[
+    "system",
+    "exchange",
+    "report",
+    "claims",
+    "pulumi",
+    "worker",
+    "inventory",
+    "images",
+    "evidence",
+    "hosts",
+  ],
   ...["cluster", "drills", "matrix", "doctor", "explain", "preview", "library", "cli"],
 ];
 const impure = ["@pulumi/*", "child_process", "node:child_process", "node:http", "node:net", "node:os"];

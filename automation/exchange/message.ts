@@ -1,0 +1,152 @@
+import { closeSync, openSync, readSync } from "node:fs";
+import { StringDecoder } from "node:string_decoder";
+
+/** The name of the record in a cell's folder. docs/reports.md describes its format. */
+export const exchangeFile = "exchange.jsonl";
+
+export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
+export interface JsonObject {
+  readonly [field: string]: Json | undefined;
+}
+
+/** One message between the test and a master. */
+export interface Message {
+  /**
+   * `call`: a scheduler call. `event`: a scheduler event. `request`: any other request to a master, including
+   * operator calls. `response`: the answer to a call or a request, or one record of an operator stream.
+   */
+  readonly kind: "call" | "event" | "request" | "response";
+  /** Unique and ascending within a record, but not an index, because messages may have been dropped. */
+  readonly id: number;
+  /** When the message's last byte passed the master's interface, by that host's clock, in ISO 8601. */
+  readonly at: string;
+  /** The master's key in the plan. */
+  readonly master: string;
+  /** Messages with the same number shared a TCP connection. */
+  readonly connection: number;
+  /** `json` and `protobuf` are the encodings of the v1 APIs. `http` is any other endpoint. */
+  readonly protocol: "json" | "protobuf" | "libmesos" | "http";
+  /**
+   * The v1 type of a call or an event (`SUBSCRIBE`, `OFFERS`), or a request's method and path (`GET /state`,
+   * `POST /api/v1 GET_TASKS`). A response has the type of what it answers. A libmesos message that has no
+   * equivalent in v1 has its own short name (`AuthenticateMessage`).
+   */
+  readonly type: string;
+  /** The name of a libmesos message (`mesos.internal.LaunchTasksMessage`). */
+  readonly wire?: string;
+  /** The id of the call or request that a response answers, or of the SUBSCRIBE whose stream carried an event. */
+  readonly inReplyTo?: number;
+  /** A response's HTTP status. */
+  readonly status?: number;
+  /** The path and query of an HTTP call or request. */
+  readonly url?: string;
+  /** The HTTP headers, with lowercase names. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /**
+   * Calls and events have the shape of the v1 JSON API (`{ type: "UPDATE", update: { status } }`), whatever their
+   * protocol. Other bodies are parsed JSON or text. A protobuf field without a definition appears as `"#17"`.
+   */
+  readonly body?: Json;
+  /** The size in bytes of a body that was too large to keep in full. */
+  readonly clipped?: number;
+}
+
+/** A stretch of the exchange that is missing. A record with a gap cannot show that something was never sent. */
+export interface Gap {
+  readonly kind: "gap";
+  readonly reason: "not-started" | "cut-short" | "undecodable" | "dropped";
+  /** One line for a report. */
+  readonly text: string;
+  /** The id of the last message before the gap, or 0. */
+  readonly after: number;
+}
+
+/** One line of the file. The header comes first, and a file that lacks the `end` line was cut short. */
+export type ExchangeLine =
+  | { readonly kind: "header"; readonly format: 1 }
+  | Message
+  | Gap
+  | { readonly kind: "end" };
+
+/** The contents of a record. It is complete only if it has no gaps. */
+export interface Exchange {
+  readonly messages: readonly Message[];
+  readonly gaps: readonly Gap[];
+}
+
+/** Reads a record, or returns undefined if the file does not exist. Damage becomes a gap instead of an error. */
+export function readExchange(file: string): Exchange | undefined {
+  let descriptor: number;
+  try {
+    descriptor = openSync(file, "r");
+  } catch (error) {
+    if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return undefined;
+    return unreadable(error);
+  }
+  try {
+    return parseExchange(linesOf(descriptor));
+  } catch (error) {
+    return unreadable(error);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Parses the lines of a record. */
+export function parseExchange(lines: Iterable<string>): Exchange {
+  const messages: Message[] = [];
+  const gaps: Gap[] = [];
+  const missing = (reason: Gap["reason"], text: string): void => {
+    if (gaps.at(-1)?.text !== text) gaps.push({ kind: "gap", reason, text, after: messages.at(-1)?.id ?? 0 });
+  };
+  let ended = false;
+  for (const text of lines) {
+    if (text.trim() === "") continue;
+    const line = parseLine(text);
+    ended = line?.kind === "end";
+    if (line === undefined) missing("undecodable", `${exchangeFile} has a damaged line`);
+    else if (line.kind === "gap") gaps.push(line);
+    else if (line.kind === "header") {
+      if ((line.format as number) === 1) continue;
+      missing("undecodable", `${exchangeFile} was written by a newer mesos-matrix`);
+      return { messages, gaps };
+    } else if (line.kind !== "end") messages.push(line);
+  }
+  if (!ended) missing("cut-short", "the recording was interrupted");
+  return { messages, gaps };
+}
+
+function parseLine(text: string): ExchangeLine | undefined {
+  try {
+    const line = JSON.parse(text.trim()) as Readonly<Record<string, unknown>>;
+    const has = (type: string, ...fields: string[]): boolean =>
+      fields.every((field) => typeof line[field] === type);
+    const isMessage = ["call", "event", "request", "response"].includes(line.kind as string);
+    const valid = isMessage
+      ? has("number", "id", "connection") && has("string", "at", "master", "protocol", "type")
+      : line.kind === "gap"
+        ? has("number", "after") && has("string", "reason", "text")
+        : line.kind === "header" || line.kind === "end";
+    return valid ? (line as unknown as ExchangeLine) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function* linesOf(descriptor: number): Generator<string> {
+  const buffer = Buffer.allocUnsafe(1 << 20);
+  const decoder = new StringDecoder();
+  let rest = "";
+  for (let size; (size = readSync(descriptor, buffer)) > 0;) {
+    const lines = decoder.write(buffer.subarray(0, size)).split("\n");
+    lines[0] = rest + (lines[0] ?? "");
+    rest = lines.pop() ?? "";
+    yield* lines;
+  }
+  yield rest;
+}
+
+function unreadable(error: unknown): Exchange {
+  const text = `${exchangeFile} cannot be read (${(error as NodeJS.ErrnoException).code ?? "unknown error"})`;
+  return { messages: [], gaps: [{ kind: "gap", reason: "undecodable", text, after: 0 }] };
+}
