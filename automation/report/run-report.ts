@@ -118,6 +118,30 @@ const drill = z.strictObject({
   omittedLanes: z.int().min(0).describe("frameworks and tasks that are left out of lanes"),
 });
 
+const messageId = z.int().min(0).optional();
+
+const finding = z.strictObject({
+  text: z.string().describe("one sentence"),
+  message: messageId.describe("id in this cell's exchange.jsonl; absent if the message was never sent"),
+  counterpart: messageId.describe("id of the corresponding message in the other cell's exchange.jsonl"),
+  reaction: messageId.describe("id of the call with which the framework reacted"),
+  change: z
+    .strictObject({ since: z.string(), fact: z.string(), source: z.string() })
+    .optional()
+    .describe("the known change between the two releases that accounts for it"),
+});
+
+const difference = z.strictObject({
+  against: z.strictObject({ name: z.string().regex(/^[a-z0-9-]{1,40}$/), displayName: z.string() }),
+  outcome: z
+    .enum(["found", "minor", "none", "unknown"])
+    .describe(
+      "found: the first finding had an effect; minor: no finding visibly had one; none: Mesos did the same in both cells; unknown: a record is incomplete",
+    ),
+  findings: z.array(finding).describe("the most relevant first"),
+  notes: z.array(z.string()).describe("what the records lack, and how the framework's own calls differed"),
+});
+
 const cell = z.strictObject({
   index: z.int().min(0).describe("index among all cells of the run, counted from 0"),
   name: z
@@ -136,6 +160,9 @@ const cell = z.strictObject({
   reason: z.string().describe("why, in words; usually empty when it passed"),
   exitCode: z.int().describe("the exit code that this cell alone would give"),
   cause: cause.nullable().describe("why a cell did not pass, as far as its evidence shows"),
+  difference: difference
+    .optional()
+    .describe("for a failed cell: how its exchange with Mesos differs from that of the nearest passing cell"),
   kept: z.boolean().describe("whether its cluster was left running on purpose"),
   cluster: z
     .string()
@@ -196,6 +223,8 @@ export type RunReport = Fixed<z.infer<typeof runReportSchema>>;
 export type CellResult = RunReport["cells"][number];
 export type Verdict = CellResult["verdict"];
 export type Contact = NonNullable<CellResult["contact"]>;
+/** The comparison of a failed cell with the nearest passing one. */
+export type CellDifference = NonNullable<CellResult["difference"]>;
 /** A measured phase of a cell. */
 export type PhaseSpan = CellResult["phases"][number];
 export type CellEvent = CellResult["events"][number];

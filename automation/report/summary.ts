@@ -1,6 +1,6 @@
 import { ALLOWED } from "../../config/compatibility/rule";
 import { waivers } from "./claims";
-import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
+import type { CellDifference, CellResult, RunReport, TestCase, Verdict } from "./run-report";
 
 /** How a cell is labelled in a report: by its verdict, unless it passed but may not have been tested. */
 export type Standing = Verdict | "untested";
@@ -110,6 +110,27 @@ export function sameCommits(cells: readonly CellResult[]): string[] {
 /** Why a cell did not pass: the reason for its verdict, and the likely cause according to its evidence. */
 export function explanation({ reason, cause }: CellResult): string {
   return cause === null || cause.id === unknownCause ? reason : `${reason}\nlikely cause: ${cause.text}`;
+}
+
+/** Formats a failed cell's comparison with a passing one: a heading, followed by indented lines. */
+export function differenceLines({ difference }: Pick<CellResult, "difference">): string[] {
+  if (difference === undefined) return [];
+  return comparisonLines(difference, `${difference.against.displayName}, which passed`);
+}
+
+/** @param other what the heading calls the cell that was compared with */
+export function comparisonLines(
+  { outcome, findings, notes }: Omit<CellDifference, "against">,
+  other: string,
+): string[] {
+  const heading = {
+    found: `first difference from ${other}:`,
+    minor: `differences from ${other} (none had a visible effect):`,
+    none: `no difference from ${other}:`,
+    unknown: `cannot be compared with ${other}:`,
+  }[outcome];
+  const texts = findings.map(({ text }, i) => (outcome === "found" && i > 0 ? `also: ${text}` : text));
+  return [heading, ...[...texts, ...notes].map((line) => `  ${line}`)];
 }
 
 /** The cause id for a cell whose evidence matches no known cause. */
