@@ -15,6 +15,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "an archive with any documented suffix is unpacked without being deleted",
     source: "docs/fetcher.md",
+    evidence: "recorded",
     sample: true,
     test: async (scene) => {
       const suffixes = ["tar", "tgz", "tar.gz", "tbz2", "tar.bz2", "txz", "tar.xz", "zip"];
@@ -25,6 +26,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "a file is not unpacked if it has an unknown suffix, a URL query or `extract: false`",
     source: "docs/fetcher.md",
+    evidence: "recorded",
     test: async (scene) => {
       const uris = [scene.uri("one.jar"), scene.uri("one.tgz?v=1"), scene.uri("one.tar", { extract: false })];
       assert.equal(
@@ -36,6 +38,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "an archive is recognised by its output_file suffix and unpacked into the sandbox root",
     source: `${tests} UseCustomOutputFile`,
+    evidence: "recorded",
     test: async (scene) => {
       const uris = [scene.uri("one.jar?v=1", { output_file: "lib/one.zip" })];
       assert.equal(await scene.output({ uris, shell: afterUnzip("cat from-jar") }), "inside");
@@ -44,6 +47,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "a .gz file is decompressed into the same folder",
     source: `${tests} ExtractGzipFile`,
+    evidence: "recorded",
     test: async (scene) => {
       const uris = [scene.uri("notes.txt.gz")];
       assert.equal(await scene.output({ uris, shell: "test -e notes.txt.gz && cat notes.txt" }), "notes");
@@ -52,6 +56,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "a symbolic link in a zip file stays a link",
     source: libarchive,
+    evidence: "recorded",
     sample: true,
     test: async (scene) => {
       const output = await scene.output({
@@ -64,6 +69,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "files and folders in a zip file keep their modes",
     source: libarchive,
+    evidence: "recorded",
     test: async (scene) => {
       const shell = afterUnzip("stat -c %a private private/key run");
       assert.equal(await scene.output({ uris: [scene.uri("modes.zip")], shell }), "700\n600\n755");
@@ -72,6 +78,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "before 1.7.0 the files of a zip file are listed in the task's stdout",
     source: program,
+    evidence: "recorded",
     test: async (scene) => {
       const output = await scene.output({ uris: [scene.uri("one.zip")], shell: "true" });
       assert.equal(output.includes("from-zip"), !scene.since("1.7.0"));
@@ -80,6 +87,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "files in a zip file keep their timestamps",
     source: libarchive,
+    evidence: "recorded",
     test: async (scene) => {
       assert.equal(
         await scene.output({ uris: [scene.uri("one.zip")], shell: afterUnzip("date -r from-zip +%F") }),
@@ -90,6 +98,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "the last of two zip entries with the same name wins",
     source: `${tests} UNZIP_ExtractFileWithDuplicatedEntries`,
+    evidence: "recorded",
     test: async (scene) => {
       assert.equal(
         await scene.output({ uris: [scene.uri("twice.zip")], shell: afterUnzip("cat file") }),
@@ -100,6 +109,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "a damaged, truncated or uncompressed archive fails the task",
     source: `${tests} UNZIP_ExtractInvalidFile`,
+    evidence: "recorded",
     test: async (scene) => {
       for (const name of ["damaged.zip", "half.tar.gz", "plain.gz"])
         await scene.failsToFetch({ uris: [scene.uri(name)] });
@@ -108,6 +118,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "symbolic and hard links in a tar file stay links",
     source: libarchive,
+    evidence: "recorded",
     test: async (scene) => {
       const shell = "readlink soft; test hard -ef file";
       assert.equal(await scene.output({ uris: [scene.uri("links.tar")], shell }), "file");
@@ -116,6 +127,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "since 1.7.0 unpacking as root ignores stored owners and applies the umask",
     source: libarchive,
+    evidence: "recorded",
     test: async (scene) => {
       const output = await scene.output({ uris: [scene.uri("owned.tar")], shell: "stat -c %u:%a file" });
       assert.equal(output, scene.since("1.7.0") ? "0:755" : "1234:777");
@@ -124,6 +136,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "since 1.7.0 a zip file is unpacked even if it is named .tar.gz",
     source: libarchive,
+    evidence: "recorded",
     test: async (scene) => {
       const uris = [scene.uri("zip-inside.tar.gz")];
       if (scene.since("1.7.0")) await scene.output({ uris, shell: "cat from-zip" });
@@ -133,6 +146,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: 'an absolute entry path is unpacked inside the sandbox, and a path with ".." fails the task',
     source: libarchive,
+    evidence: "recorded",
     test: async (scene) => {
       assert.equal(
         await scene.output({ uris: [scene.uri("absolute.tar")], shell: "cat opt-of-task/file" }),
@@ -144,6 +158,7 @@ export const archives: readonly Behaviour[] = [
   {
     title: "a cached archive is unpacked into the sandbox without being copied there",
     source: "src/tests/fetcher_cache_tests.cpp LocalCachedExtract",
+    evidence: "recorded",
     test: async (scene) => {
       const uris = [scene.uri("cached/one.tgz", { cache: true })];
       assert.equal(await scene.output({ uris, shell: "test ! -e one.tgz && cat from-tgz" }), "inside");

@@ -23,6 +23,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "each task has its own nested container and a sandbox at tasks/ID",
     source: `${tests} ROOT_ContainerStatusForTask`,
+    evidence: "recorded",
     test: async (scene) => {
       const tasks = await scene.launchGroup({ shell: "echo left" }, { shell: "echo right" });
       assert.deepEqual(await Promise.all(tasks.map((task) => task.output())), ["left", "right"]);
@@ -35,6 +36,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a task that finishes leaves its group running",
     source: "docs/nested-container-and-task-group.md",
+    evidence: "recorded",
     test: async (scene) => {
       const [short, long] = await scene.launchGroup({ shell: "true" }, { shell: "sleep 4" });
       await short.ends("TASK_FINISHED");
@@ -44,6 +46,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a failed task causes its group to be killed and the executor to exit",
     source: `${tests} KillTaskGroupOnTaskFailure, CommitSuicideOnTaskFailure`,
+    evidence: "recorded",
     test: async (scene) => {
       const [fails, waits] = await scene.launchGroup({ shell: "exit 3" }, { shell: forever });
       assert.equal((await fails.ends("TASK_FAILED")).message, "Command exited with status 3");
@@ -54,6 +57,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "killing a task kills its group, but no other group of the executor",
     source: `${tests} KillTask`,
+    evidence: "recorded",
     killingState: true,
     test: async (scene) => {
       const [killed, sibling] = await scene.launchGroup({ shell: forever }, { shell: forever });
@@ -69,6 +73,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a killed task is TASK_KILLED even if it exits with 0",
     source: `${tests} ROOT_NoTransitionFromKillingToFinished`,
+    evidence: "recorded",
     test: async (scene) => {
       const [task] = await scene.launchGroup({ shell: exitsOnSigterm, info: killPolicy(60) });
       await task.wrote("up");
@@ -79,6 +84,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a killed task uses its own grace period, and since 1.6.0 its sibling tasks get 3 seconds",
     source: executor,
+    evidence: "recorded",
     killingState: true,
     test: async (scene) => {
       const [policy, expected] = scene.since("1.6.0") ? [600, 3] : [5, 5];
@@ -95,6 +101,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a task's URIs are fetched into its own sandbox",
     source: `${tests} TaskWithFileURI`,
+    evidence: "recorded",
     test: async (scene) => {
       const [task] = await scene.launchGroup({ shell: "cat text", uris: [scene.uri("text")] });
       assert.equal(await task.output(), "text");
@@ -103,6 +110,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a failed launch fails the task's group (before 1.5.1 it stops the executor instead)",
     source: `${tests} ROOT_LaunchGroupFailure`,
+    evidence: "recorded",
     test: async (scene) => {
       const [bad, good] = await scene.launchGroup(
         { shell: "true", uris: [scene.uri("missing")] },
@@ -120,6 +128,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a task gets MESOS_CONTAINER_IP, and since 1.9.0 MESOS_ALLOCATION_ROLE",
     source: `${tests} AllocationRoleEnvironmentVariable`,
+    evidence: "recorded",
     test: async (scene) => {
       const [task] = await scene.launchGroup({ shell: "echo $MESOS_CONTAINER_IP/$MESOS_ALLOCATION_ROLE" });
       assert.equal(await task.output(), `${task.offer.url.address.ip}/${scene.since("1.9.0") ? role : ""}`);
@@ -128,6 +137,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a task finds its persistent volume in its own sandbox",
     source: `${tests} ROOT_TaskSandboxPersistentVolume`,
+    evidence: "recorded",
     test: async (scene) => {
       const [task] = await scene.launchGroup({
         ...persistentVolume(),
@@ -139,6 +149,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a command check sees the task's variables and working directory",
     source: "src/tests/check_tests.cpp CommandCheckSeesParentsEnv, CommandCheckSharesWorkDirWithTask",
+    evidence: "recorded",
     test: async (scene) => {
       const info = commandCheck("test -e text && exit $STATUS");
       const [task] = await scene.launchGroup({
@@ -153,6 +164,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "the output of a command check goes to the executor's stderr",
     source: checker,
+    evidence: "recorded",
     test: async (scene) => {
       const [task] = await scene.launchGroup({ shell: forever, info: commandHealth("echo all is well") });
       await task.healthy();
@@ -162,6 +174,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "a command health check that times out kills the task, however short the timeout",
     source: checker,
+    evidence: "recorded",
     test: async (scene) => {
       const info = commandHealth("sleep 600", { ...noGrace, timeout_seconds: 0.001 });
       const [task] = await scene.launchGroup({ shell: forever, info });
@@ -171,6 +184,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "an HTTP health check reaches a task in a task group",
     source: checker,
+    evidence: "recorded",
     test: async (scene) => {
       const info = healthCheck({ type: "HTTP", http: { port: scene.port, path: "/text" } });
       const [task] = await scene.launchGroup(webTask(scene, info));
@@ -180,6 +194,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "an unhealthy task causes its whole group to be killed and reported as unhealthy",
     source: executor,
+    evidence: "recorded",
     test: async (scene) => {
       const tasks = await scene.launchGroup(
         { shell: forever, info: commandHealth("exit 1", noGrace) },
@@ -191,6 +206,7 @@ export const defaultExecutor: readonly Behaviour[] = [
   {
     title: "since 1.6.0 a task that exceeds max_completion_time fails, and its group is killed",
     source: `${tests} MaxCompletionTime`,
+    evidence: "recorded",
     test: async (scene) => {
       const shell = scene.since("1.6.0") ? forever : "sleep 2";
       const [late, sibling] = await scene.launchGroup(

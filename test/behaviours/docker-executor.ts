@@ -25,6 +25,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a container's output goes to the sandbox, and the status message gives its exit status",
     source: `${tests} ROOT_DOCKER_Logs`,
+    evidence: "recorded",
     test: async (scene) => {
       const task = await scene.launch(inDocker(scene, { shell: "echo out; echo err >&2; exit 42" }));
       assert.equal((await task.ends("TASK_FAILED")).message, "Container exited with status 42");
@@ -36,6 +37,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a container gets the task's environment, sandbox, fetched URIs and (since 1.9.0) role",
     source: `${tests} ROOT_DOCKER_AllocationRoleEnvironmentVariable`,
+    evidence: "recorded",
     test: async (scene) => {
       const shell = 'cat $MESOS_SANDBOX/text; echo "$A/${MESOS_CONTAINER_NAME%%-*}/$MESOS_ALLOCATION_ROLE"';
       const output = await scene.output(
@@ -47,6 +49,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "without a shell, the value and all arguments go to the image's entry point",
     source: `${tests} ROOT_DOCKER_Default_CMD_Args`,
+    evidence: "recorded",
     test: async (scene) => {
       const command = { shell: false, value: "first", arguments: ["second"] };
       const docker = { parameters: [{ key: "entrypoint", value: "echo" }] };
@@ -56,6 +59,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a shell command without a value fails before Docker is called",
     source: options,
+    evidence: "recorded",
     test: async (scene) => {
       assert.match(await refusal(scene, inDocker(scene, {})), /docker run options/);
     },
@@ -63,6 +67,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "TASK_RUNNING carries the output of docker inspect, with the task's CPU shares and memory",
     source: `${tests} ROOT_DOCKER_Launch`,
+    evidence: "recorded",
     test: async (scene) => {
       const { HostConfig } = inspected(
         await (await scene.launch(inDocker(scene, { shell: forever }))).running(),
@@ -76,6 +81,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "since 1.10.0 limits set the CPU quota, the memory limit and an OOM score",
     source: `${tests} ROOT_DOCKER_CGROUPS_CFS_CommandTaskLimits`,
+    evidence: "recorded",
     test: async (scene) => {
       const info = { limits: { cpus: { value: 1.5 }, mem: { value: 256 } } };
       const task = await scene.launch(inDocker(scene, { shell: forever, info }));
@@ -87,6 +93,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a bridged container reports its address and gets the requested hostname and ports",
     source: `${tests} ROOT_DOCKER_NC_PortMapping`,
+    evidence: "recorded",
     test: async (scene) => {
       const { port } = scene;
       const resources = [{ name: "ports", type: "RANGES", ranges: { range: [{ begin: port, end: port }] } }];
@@ -107,6 +114,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a task fails if it maps a port that it does not own or sets a hostname on the host network",
     source: options,
+    evidence: "recorded",
     test: async (scene) => {
       const docker = { network: "BRIDGE", port_mappings: [{ host_port: scene.port, container_port: 80 }] };
       assert.match(await refusal(scene, inDocker(scene, { shell: "true" }, docker)), /docker run options/);
@@ -119,6 +127,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a volume can mount a path relative to the sandbox, and can be read-only",
     source: options,
+    evidence: "recorded",
     test: async (scene) => {
       const volumes = [{ host_path: "conf", container_path: "/conf", mode: "RO" }];
       const spec = {
@@ -131,6 +140,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a volume with two relative paths fails the task, even with a volume driver",
     source: options,
+    evidence: "recorded",
     test: async (scene) => {
       const volumes = [{ host_path: "data", container_path: "data", mode: "RW" }];
       const spec = inDocker(scene, { shell: "true" }, { volume_driver: "none-such" }, { volumes });
@@ -140,6 +150,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "an unknown Docker parameter fails the task with status 125",
     source: executor,
+    evidence: "recorded",
     test: async (scene) => {
       const spec = inDocker(
         scene,
@@ -152,6 +163,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a killed container is TASK_KILLED even if it exits with 0",
     source: `${tests} ROOT_DOCKER_NoTransitionFromKillingToFinished`,
+    evidence: "recorded",
     killingState: true,
     test: async (scene) => {
       const task = await scene.launch(inDocker(scene, { shell: exitsOnSigterm, info: killPolicy(60) }));
@@ -164,6 +176,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a kill uses the task's kill policy, which the KILL call can override since 1.9.0",
     source: `${tests} ROOT_DOCKER_OverrideKillPolicy`,
+    evidence: "recorded",
     killingState: true,
     test: async (scene) => {
       const [own, override] = scene.since("1.9.0") ? [600, 2] : [2, 600];
@@ -177,6 +190,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "since 1.6.0 a container that exceeds max_completion_time fails",
     source: `${tests} ROOT_DOCKER_MaxCompletionTime`,
+    evidence: "recorded",
     test: async (scene) => {
       const shell = scene.since("1.6.0") ? forever : "sleep 2";
       const task = await scene.launch(inDocker(scene, { shell, info: { max_completion_time: duration(1) } }));
@@ -190,6 +204,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a command health check runs inside the container, and its failures kill the task",
     source: `${healthTests} ROOT_DOCKER_DockerHealthStatusChange`,
+    evidence: "recorded",
     test: async (scene) => {
       const info = { ...commandHealth("rm /only-inside"), ...killPolicy(0) };
       const task = await scene.launch(inDocker(scene, { shell: `touch /only-inside; ${forever}`, info }));
@@ -200,6 +215,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "before 1.6.0 a health check command is expanded by the agent's shell first",
     source: `${healthTests} ROOT_DOCKER_DockerHealthyTaskWithQuotedCommand`,
+    evidence: "recorded",
     test: async (scene) => {
       const info = commandHealth("test x$INSIDE = xyes", { ...noGrace, consecutive_failures: 1000 });
       const docker = { parameters: [{ key: "env", value: "INSIDE=yes" }] };
@@ -213,6 +229,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "HTTP and TCP health checks reach a bridged container's loopback and report its address",
     source: `${healthTests} ROOT_DOCKER_USERNETWORK_NETNAMESPACE_HealthyTaskViaHTTP`,
+    evidence: "recorded",
     test: async (scene) => {
       const { port } = scene;
       for (const fields of [
@@ -231,6 +248,7 @@ export const dockerExecutor: readonly Behaviour[] = [
   {
     title: "a general check (CheckInfo) aborts the executor",
     source: executor,
+    evidence: "recorded",
     test: async (scene) => {
       const info = { check: { type: "COMMAND", command: { command: { value: "true" } } } };
       const task = await scene.launch(inDocker(scene, { shell: forever, info }));

@@ -25,7 +25,7 @@ async function main(env: NodeJS.ProcessEnv): Promise<number> {
         passed += 1;
         process.stdout.write(`passed  ${next.title}\n`);
       } catch (error) {
-        const details = `${error instanceof Error ? error.message : String(error)}\nsource: ${next.source}`;
+        const details = `${error instanceof Error ? error.message : String(error)}\nsource: ${next.source} (${next.evidence ?? "read"})`;
         process.stdout.write(`FAILED  ${next.title}\n${details.replaceAll(/^/gm, "          ")}\n`);
       }
     }

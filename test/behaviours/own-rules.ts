@@ -11,6 +11,7 @@ export const ownRules: readonly Behaviour[] = [
   {
     title: "an exception in the command executor fails the task with a message and kills its processes",
     source,
+    evidence: "ours",
     sample: true,
     test: async (scene) => {
       const task = await scene.launch({ shell: forever, info: crashingCheck });
@@ -24,6 +25,7 @@ export const ownRules: readonly Behaviour[] = [
   {
     title: "an exception in the default executor fails all its tasks with a message",
     source,
+    evidence: "ours",
     test: async (scene) => {
       for (const task of await scene.launchGroup(
         { shell: forever, info: crashingCheck },
@@ -40,6 +42,7 @@ export const ownRules: readonly Behaviour[] = [
   {
     title: "an exception in the Docker executor fails the task with a message",
     source,
+    evidence: "ours",
     test: async (scene) => {
       const container = { type: "DOCKER", docker: { image: scene.stage.image } };
       const task = await scene.launch({
@@ -57,6 +60,7 @@ export const ownRules: readonly Behaviour[] = [
   {
     title: "a health check that dies from a signal counts as a failure",
     source,
+    evidence: "ours",
     test: async (scene) => {
       const spec = { shell: forever, info: commandHealth("kill -USR1 $$", noGrace) };
       for (const task of [await scene.launch(spec), ...(await scene.launchGroup(spec))])
@@ -66,11 +70,13 @@ export const ownRules: readonly Behaviour[] = [
   {
     title: "an output_file outside the sandbox fails the task",
     source,
+    evidence: "ours",
     test: (scene) => scene.failsToFetch({ uris: [scene.uri("text", { output_file: "../text" })] }),
   },
   {
     title: "names in archives are unpacked as UTF-8",
     source,
+    evidence: "ours",
     test: async (scene) => {
       assert.equal(await scene.output({ uris: [scene.uri("accents.tar")], shell: "cat café" }), "inside");
     },

@@ -11,9 +11,9 @@ from pathlib import Path
 SCRIPT = b"#!/bin/sh\necho started\n"
 
 
-def tar(*entries):
+def tar(*entries, format=tarfile.PAX_FORMAT):
     data = io.BytesIO()
-    with tarfile.open(fileobj=data, mode="w") as archive:
+    with tarfile.open(fileobj=data, mode="w", format=format) as archive:
         for name, content, fields in entries:
             entry = tarfile.TarInfo(name)
             entry.size = len(content)
@@ -23,8 +23,15 @@ def tar(*entries):
     return data.getvalue()
 
 
-def zip_of(*entries):
-    data = io.BytesIO()
+class Stream(io.BytesIO):
+    """Cannot seek, so a zip file that is written to it has each entry's size after the entry."""
+
+    def seek(self, *_):
+        raise OSError
+
+
+def zip_of(*entries, output=io.BytesIO):
+    data = output()
     with warnings.catch_warnings(), zipfile.ZipFile(data, "w") as archive:
         warnings.simplefilter("ignore")  # One archive deliberately contains a duplicate name.
         for name, content, mode in entries:
@@ -66,6 +73,21 @@ def files():
         "absolute.tar": holding("/opt-of-task/file"),
         "parent.tar": holding("../file"),
         "accents.tar": holding("café"),
+        "accents-gnu.tar": tar(("café", b"inside\n", {}), format=tarfile.GNU_FORMAT),
+        "accents.zip": zip_of(("café", b"inside\n", 0o100644)),
+        "streamed.zip": zip_of(("file", b"inside\n", 0o100600), output=Stream),
+        "below-link.tar": tar(
+            ("real", b"", {"type": tarfile.DIRTYPE, "mode": 0o755}),
+            ("link", b"", {"type": tarfile.SYMTYPE, "linkname": "real"}),
+            ("link/file", b"inside\n", {}),
+        ),
+        "special.tar": tar(
+            ("setuid", b"x", {"mode": 0o4755}),
+            ("sticky", b"", {"type": tarfile.DIRTYPE, "mode": 0o1777}),
+            ("fifo", b"", {"type": tarfile.FIFOTYPE}),
+            ("readonly", b"", {"type": tarfile.DIRTYPE, "mode": 0o555}),
+            ("readonly/f", b"x", {"mode": 0o444}),
+        ),
     }
 
 
@@ -101,6 +123,11 @@ class Http(http.server.BaseHTTPRequestHandler):
             self.answer(200, b"", length=100_000)
             while not threading.Event().wait(0.2):
                 self.wfile.write(b".")
+        elif route == "slow":
+            threading.Event().wait(float(argument))
+            self.answer(404 if body is None else 200, body or b"")
+        elif route == "headers":
+            self.answer(200, str(self.headers).encode())
         elif route == "login":
             known = self.headers["Authorization"] == "Basic " + base64.b64encode(b"jane:p@ss").decode()
             self.answer(200 if known else 401, body)
