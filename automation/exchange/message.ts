@@ -18,7 +18,7 @@ export interface Message {
   readonly kind: "call" | "event" | "request" | "response";
   /** Unique and ascending within a record, but not an index, because messages may have been dropped. */
   readonly id: number;
-  /** When the message's last byte passed the master's interface, by that host's clock, in ISO 8601. */
+  /** When the message's last byte passed the master's interface, in ISO 8601. */
   readonly at: string;
   /** The master's key in the plan. */
   readonly master: string;
@@ -34,6 +34,10 @@ export interface Message {
   readonly type: string;
   /** The name of a libmesos message (`mesos.internal.LaunchTasksMessage`). */
   readonly wire?: string;
+  /** The address of a libmesos scheduler's process (`scheduler-1f2e@10.0.0.1:40312`). */
+  readonly pid?: string;
+  /** The id of the framework that made a call or received an event, if it is known. */
+  readonly framework?: string;
   /** The id of the call or request that a response answers, or of the SUBSCRIBE whose stream carried an event. */
   readonly inReplyTo?: number;
   /** A response's HTTP status. */
@@ -59,19 +63,30 @@ export interface Gap {
   readonly text: string;
   /** The id of the last message before the gap, or 0. */
   readonly after: number;
+  /** Set if no framework was subscribed to the master meanwhile, so that no event or accepted call is missing. */
+  readonly minor?: true;
+}
+
+/** The versions of Mesos that the cluster started with. */
+export interface Versions {
+  readonly masters: string;
+  readonly agents: readonly string[];
 }
 
 /** One line of the file. The header comes first, and a file that lacks the `end` line was cut short. */
 export type ExchangeLine =
-  | { readonly kind: "header"; readonly format: 1 }
+  | { readonly kind: "header"; readonly format: 1; readonly versions?: Versions }
   | Message
   | Gap
-  | { readonly kind: "end" };
+  | { readonly kind: "end"; readonly at?: string };
 
 /** The contents of a record. It is complete only if it has no gaps. */
 export interface Exchange {
   readonly messages: readonly Message[];
   readonly gaps: readonly Gap[];
+  readonly versions?: Versions;
+  /** When the test ended, in ISO 8601. */
+  readonly ended?: string;
 }
 
 /** Reads a record, or returns undefined if the file does not exist. Damage becomes a gap instead of an error. */
@@ -100,6 +115,7 @@ export function parseExchange(lines: Iterable<string>): Exchange {
     if (gaps.at(-1)?.text !== text) gaps.push({ kind: "gap", reason, text, after: messages.at(-1)?.id ?? 0 });
   };
   let ended = false;
+  const about: { versions?: Versions; ended?: string } = {};
   for (const text of lines) {
     if (text.trim() === "") continue;
     const line = parseLine(text);
@@ -107,13 +123,15 @@ export function parseExchange(lines: Iterable<string>): Exchange {
     if (line === undefined) missing("undecodable", `${exchangeFile} has a damaged line`);
     else if (line.kind === "gap") gaps.push(line);
     else if (line.kind === "header") {
+      if (typeof line.versions?.masters === "string") about.versions = line.versions;
       if ((line.format as number) === 1) continue;
       missing("undecodable", `${exchangeFile} was written by a newer mesos-matrix`);
       return { messages, gaps };
     } else if (line.kind !== "end") messages.push(line);
+    else if (typeof line.at === "string") about.ended = line.at;
   }
   if (!ended) missing("cut-short", "the recording was interrupted");
-  return { messages, gaps };
+  return { messages, gaps, ...about };
 }
 
 function parseLine(text: string): ExchangeLine | undefined {

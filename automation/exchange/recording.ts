@@ -1,0 +1,20 @@
+import type { Gap, Message } from "./message";
+
+/** The image that captures traffic, or why there is none. */
+export type Recorder =
+  | { readonly image: { readonly id: string; readonly reference: string } }
+  | { readonly unavailable: string };
+
+/** A running recording of a cluster. No method rejects: whatever goes wrong becomes a gap. */
+export interface Recording extends AsyncDisposable {
+  /** Waits until every master's traffic is being captured. The record starts then. */
+  begin(): Promise<void>;
+  /** Reports each later message and gap, up to three seconds after it happened. */
+  listen(listener: (line: Message | Gap) => void): Disposable;
+  /** Waits until everything that was sent so far has been reported, or a gap has. */
+  catchUp(): Promise<void>;
+  /** The gaps so far. */
+  readonly gaps: readonly Gap[];
+  /** Catches up, and completes the file. Disposal also waits until the containers are gone. */
+  stop(): Promise<void>;
+}
