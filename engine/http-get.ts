@@ -10,6 +10,9 @@ export interface HttpAnswer {
 
 const httpTimeout = 3000;
 
+/** Marks our own requests, which the record of a cell's exchange leaves out. */
+export const ownUserAgent = "mesos-matrix";
+
 /**
  * An HTTP agent that never uses a proxy, even if NODE_USE_ENV_PROXY is set. Its other settings match those of Node's
  * global agent.
@@ -25,7 +28,8 @@ export function httpGet(
 ): Promise<HttpAnswer> {
   const place = "port" in route ? { host: "127.0.0.1", ...route } : route;
   return new Promise((resolve, reject) => {
-    const request = get({ ...place, path, headers, signal, agent: directAgent }, (response) => {
+    const all = { "User-Agent": ownUserAgent, ...headers };
+    const request = get({ ...place, path, headers: all, signal, agent: directAgent }, (response) => {
       let body = "";
       response.setEncoding("utf8");
       response.on("data", (chunk: string) => (body += chunk));

@@ -1,5 +1,5 @@
 import { type IncomingMessage, request } from "node:http";
-import type { Route } from "./http-get";
+import { ownUserAgent, type Route } from "./http-get";
 
 /**
  * Sends a POST request with a JSON body. Resolves as soon as the response headers arrive, because the response may
@@ -13,7 +13,7 @@ export function httpPost(
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const place = "port" in route ? { host: "127.0.0.1", ...route } : route;
-  const json = { "Content-Type": "application/json", Accept: "application/json" };
+  const json = { "Content-Type": "application/json", Accept: "application/json", "User-Agent": ownUserAgent };
   return new Promise((resolve, reject) => {
     // `agent: false` bypasses proxies and closes the connection after the response.
     request(

@@ -94,6 +94,7 @@ function eventsIn(text: string): EngineEvent[] {
     const event = parsed(line);
     const attributes = event?.Actor?.Attributes ?? {};
     if (event?.Action === undefined || event.timeNano === undefined) return [];
+    if (attributes[LABEL.role] === "recorder") return [];
     return [
       {
         at: new Date(event.timeNano / 1e6).toISOString(),

@@ -3,6 +3,7 @@ import type { ClusterSpec, GcpTargetSpec, TestSpec } from "../../config/spec";
 import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { ClusterChange } from "../../plan/cluster-change";
+import type { Recorder } from "../exchange/recording";
 import type { CellTests, CellEvent, Contact, DrillResult } from "../report/run-report";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
@@ -14,6 +15,8 @@ export interface CellJob {
   readonly testImage: string | undefined;
   /** The libmesos that the test uses. Undefined if the cluster config does not set `libmesos`. */
   readonly libmesos?: TestLibmesos | undefined;
+  /** What records the test's exchange with the masters. Undefined if `test.record` is false. */
+  readonly recorder?: Recorder | undefined;
   /** The folder for the cell's evidence. */
   readonly out: string;
   readonly keep: Keep;
