@@ -5,6 +5,7 @@ import { removeUnusedLoginFiles } from "../inventory/login-files";
 import { forgetWarm } from "../inventory/warm-record";
 import { forgetHosts, removeEverywhere } from "./removal";
 import { lockFolder, project } from "../pulumi/backend";
+import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { lockHolder } from "../pulumi/stack-lock";
 import type { DownJob } from "../worker/protocol";
 import { detachOthers } from "./attached";
@@ -42,6 +43,8 @@ export async function takeDown(
   const machines =
     readRecord(name)?.target === "gcp" || recordedHosts(name).some(({ made }) => made === true);
   if (!machines) await detachOthers(name, removeAttached, onProgress);
+  // If this fails, so does the destroy below, which reports the reason.
+  if (stack !== undefined) await followMovedHelpers(stack).catch(() => undefined);
   const { holder: other, failure } =
     stack === undefined
       ? {}

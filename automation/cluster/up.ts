@@ -17,6 +17,7 @@ import { recordedHosts } from "../inventory/host-record";
 import { requireOwnEngine, selectedEngine } from "../inventory/own-engine";
 import { isKnown } from "../pulumi/backend";
 import { abortOnUncaughtError } from "../pulumi/lost-program";
+import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { withoutDeadAgent } from "../pulumi/ssh-agent";
 import { errorText, openStack } from "../pulumi/stack";
 import { stackFolder } from "../pulumi/stack-folder";
@@ -73,7 +74,10 @@ async function applyChange(change: ClusterChange, options: Progress): Promise<Br
     if (before === undefined) recordCluster(after, engine);
     const opened = await open(after);
     stack = opened.stack;
-    if (opened.existed) await readyToChange(change, { signal, onProgress });
+    if (opened.existed) {
+      await readyToChange(change, { signal, onProgress });
+      await followMovedHelpers(stack);
+    }
     recordCluster(after, engine);
     const leader = await update(opened, change, errors, options);
     // Retry removing the apps that were deleted from the config, in case Marathon was down before the update.

@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { readFileSync, rmSync, symlinkSync } from "node:fs";
+import * as path from "node:path";
+import * as command from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { removeCluster } from "../../automation/cluster/remove";
+import { openStack } from "../../automation/pulumi/stack";
+import { root, Scratch, uniqueName } from "../e2e/harness";
+
+describe("a stack that an earlier installation created", () => {
+  const targets = { Node: process.execPath, package: root };
+  for (const moved of ["Node", "package"] as const) {
+    it(`runs its delete commands although that installation's ${moved} is gone`, async () => {
+      using scratch = new Scratch();
+      const link = path.join(scratch.path, "earlier");
+      symlinkSync(targets[moved], link);
+      const at = { ...targets, [moved]: link };
+      const deleted = path.join(scratch.path, "deleted");
+      const name = uniqueName("moved");
+      const { stack } = await openStack(name, () => {
+        new command.local.Command("cleanup", {
+          interpreter: [at.Node, path.join(at.package, "dist/test/integration/copy-input-main.js")],
+          delete: deleted,
+          stdin: pulumi.secret("the order"),
+        });
+        return Promise.resolve();
+      });
+      await stack.up();
+      rmSync(link);
+
+      const surprises: string[] = [];
+      assert.deepEqual(await removeCluster(name, { onProgress: (line) => surprises.push(line) }), []);
+
+      assert.deepEqual(surprises, []);
+      assert.equal(readFileSync(deleted, "utf8"), "the order");
+    });
+  }
+});
