@@ -16,6 +16,9 @@ const bundles = {
   "images/docker-tasks/docker-proxy": "docker-proxy",
 };
 
+/** The module that is replaced by a bundle of the packages that it imports. Its first comment says why. */
+const googleSdk = "components/hosts/google-sdk";
+
 const sourceRoots = [
   "index.ts",
   "mesos",
@@ -96,23 +99,31 @@ function compile(root, args) {
   throw new CompileError(errors + cause);
 }
 
-/** Bundles each program that runs inside an image, together with its dependencies. @param {string} root */
+/** Bundles each program that runs inside an image, and Google's SDK, with their dependencies. @param {string} root */
 function bundle(root) {
   // Use esbuild's API, because bin/esbuild is either a script or a binary, depending on whether install scripts ran.
-  const call = `require("esbuild").buildSync(JSON.parse(process.argv[1]))`;
-  const options = {
+  const call = `for (const options of JSON.parse(process.argv[1])) require("esbuild").buildSync(options)`;
+  const common = { bundle: true, platform: "node", logLevel: "warning" };
+  const programs = {
+    ...common,
     entryPoints: Object.entries(bundles).map(([folder, name]) => ({
       in: `dist/${folder}/main.js`,
       out: name,
     })),
     outdir: "dist",
     outExtension: { ".js": ".cjs" },
-    bundle: true,
-    platform: "node",
     target: "node24",
-    logLevel: "warning",
   };
-  const result = node(root, ["-e", call, JSON.stringify(options)], 60_000);
+  const sdk = {
+    ...common,
+    entryPoints: [`${googleSdk}.ts`],
+    outfile: `dist/${googleSdk}.js`,
+    external: ["@pulumi/pulumi"],
+    banner: {
+      js: "// Contains parts of @pulumi/gcp and @pulumi/tls, by Pulumi Corporation, under Apache-2.0.",
+    },
+  };
+  const result = node(root, ["-e", call, JSON.stringify([programs, sdk])], 60_000);
   if (result.status !== 0) throw new CompileError(result.text);
 }
 

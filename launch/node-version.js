@@ -4,6 +4,10 @@
 /** The oldest supported Node version. Older ones cannot `require` ESM-only packages. */
 const oldest = { major: 22, minor: 12 };
 
+/** @param {string} version @param {string} cure */
+const tooOld = (version, cure) =>
+  `this program needs Node ${oldest.major}.${oldest.minor} or newer, but this is Node ${version}\n${cure}`;
+
 /**
  * @param {string} version as in process.versions.node
  * @param {string} cure the remedy to suggest
@@ -12,7 +16,17 @@ const oldest = { major: 22, minor: 12 };
 function nodeProblem(version, cure) {
   const [major = 0, minor = 0] = version.split(".").map(Number);
   if (major > oldest.major || (major === oldest.major && minor >= oldest.minor)) return undefined;
-  return `this program needs Node ${oldest.major}.${oldest.minor} or newer, but this is Node ${version}\n${cure}`;
+  return tooOld(version, cure);
 }
 
-module.exports = { nodeProblem };
+/**
+ * Checks the Node that loads the npm package. That is the user's own Node, so Node 20 is accepted from 20.19, which
+ * can `require` ESM-only packages too.
+ * @returns {string | undefined} an error message if this Node cannot load our dependencies
+ */
+function packageNodeProblem() {
+  if (process.features.require_module) return undefined;
+  return tooOld(process.versions.node, "put a newer node first on PATH");
+}
+
+module.exports = { nodeProblem, packageNodeProblem };

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import "./node-check";
 import "../system/one-pulumi";
 import { type Command, CommanderError, InvalidArgumentError } from "commander";
 import { setPulumiEnvironment } from "../pulumi/environment";

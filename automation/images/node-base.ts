@@ -37,7 +37,7 @@ export async function buildOnNode(
   const packaged = `node-linux-${architecture === "amd64" ? "x64" : architecture}`;
   const candidates = [
     path.join(packageRoot, "node_modules", packaged),
-    path.join(packageRoot, "..", packaged),
+    path.join(packageRoot, "dist", packaged),
   ];
   const node = candidates.find((candidate) => existsSync(path.join(candidate, "bin", "node")));
   const base =

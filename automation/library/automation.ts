@@ -1,4 +1,6 @@
 /** The exports of `mesos-matrix/automation`: matrices and clusters for scripts and tests. */
+import "./node-check";
+
 export { loadClusterFile as readClusterFile, loadMatrixFile as readMatrixFile } from "../../config/load";
 export { ConfigError, type Problem } from "../../config/problems/problem";
 export type { CellSpec, ClusterSpec, MatrixSpec, TestSpec } from "../../config/spec";

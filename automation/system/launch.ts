@@ -22,6 +22,7 @@ export interface Scripts<Decision = unknown> {
     readonly lockText: (file: string) => string | undefined;
     readonly processExists: (pid: number) => boolean;
   };
+  readonly "node-version": { readonly packageNodeProblem: () => string | undefined };
   readonly "one-pulumi": object;
   readonly secrets: {
     readonly prepareState: (env: NodeJS.ProcessEnv, say: (line: string) => void) => void;

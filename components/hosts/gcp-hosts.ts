@@ -1,7 +1,5 @@
 import * as command from "@pulumi/command";
-import { Account } from "@pulumi/gcp/serviceaccount/account";
 import * as pulumi from "@pulumi/pulumi";
-import { PrivateKey } from "@pulumi/tls/privateKey";
 import { gcpUser, type GcpMachinePlan, type GcpPlan } from "../../plan/hosts/gcp";
 import { ChildNames } from "../child-names";
 import type { OnMachine } from "./connection";
@@ -9,6 +7,7 @@ import { gcpMachine } from "./gcp-machine";
 import { gcpNetwork, type GcpNetwork } from "./gcp-network";
 import { asUser, script } from "./script";
 import { COMMAND } from "../../plan/logical-names";
+import { Account, PrivateKey } from "./google-sdk";
 
 export interface GcpHostsArgs {
   readonly plan: GcpPlan;

@@ -1,8 +1,8 @@
-import { Instance } from "@pulumi/gcp/compute/instance";
 import * as pulumi from "@pulumi/pulumi";
 import { gcpUser, startupVariables, type GcpMachinePlan, type GcpPlan } from "../../plan/hosts/gcp";
 import type { ChildNames } from "../child-names";
 import { script } from "./script";
+import { Instance } from "./google-sdk";
 
 export interface GcpMachineArgs {
   readonly plan: GcpPlan;

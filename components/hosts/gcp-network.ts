@@ -1,10 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { Firewall } from "@pulumi/gcp/compute/firewall";
-import { Network } from "@pulumi/gcp/compute/network";
-import { Subnetwork } from "@pulumi/gcp/compute/subnetwork";
 import type * as pulumi from "@pulumi/pulumi";
 import { nameOn, type GcpPlan } from "../../plan/hosts/gcp";
 import type { ChildNames } from "../child-names";
+import { Firewall, Network, Subnetwork } from "./google-sdk";
 
 interface GcpNetworkArgs {
   readonly plan: GcpPlan;

@@ -9,6 +9,7 @@ const scripts = {
   decision: require("../../launch/decision"),
   environment: require("../../launch/environment"),
   lock: require("../../launch/lock"),
+  "node-version": require("../../launch/node-version"),
   "one-pulumi": require("../../launch/one-pulumi"),
   secrets: require("../../launch/secrets"),
 };

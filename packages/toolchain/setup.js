@@ -6,6 +6,7 @@
 const timers = require("node:timers");
 const { parseArgs } = require("node:util");
 const { versions } = require("../../launch/layout");
+const { nodeProblem } = require("../../launch/node-version");
 const { Precondition } = require("../../launch/precondition");
 const { packagesPresent, installPackages } = require("../../launch/packages");
 const { proxyVariables } = require("./proxy");
@@ -162,6 +163,15 @@ async function main(args) {
   if (mistake !== undefined) {
     console.error(`set-up: ${mistake}`);
     return 2;
+  }
+  // Our own Node comes from npm, which has it only for Linux.
+  const oldNode =
+    process.platform === "linux"
+      ? undefined
+      : nodeProblem(process.versions.node, "install a newer Node, put it first on PATH, and run this again");
+  if (oldNode !== undefined) {
+    console.error(`set-up: ${oldNode}`);
+    return 3;
   }
   Object.assign(process.env, proxyVariables(process.env));
   const labWorks = isRoot() && process.platform === "linux";

@@ -14,6 +14,10 @@ const pulumiVariables = Object.fromEntries(
   ),
 );
 
+const manifest = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as {
+  devDependencies: Record<"@pulumi/gcp" | "@pulumi/tls", string>;
+};
+
 const example = (...names: string[]): string => path.join(root, "examples", ...names);
 /**
  * Returns the path of a sample program. The files end in .txt so that the compiler and formatter ignore them.
@@ -33,7 +37,11 @@ describe("the npm package installed in an empty project", function () {
     mkdirSync(project);
     const packed = await outside(root, ["npm", "pack", "--silent", "--pack-destination", scratch.path]);
     assert.equal(packed.code, 0, packed.stderr);
-    writeFileSync(path.join(project, "package.json"), JSON.stringify({ name: "foreign", private: true }));
+    const scripts = { which: "node --print process.execPath" };
+    writeFileSync(
+      path.join(project, "package.json"),
+      JSON.stringify({ name: "foreign", private: true, scripts }),
+    );
     const tarball = path.join(scratch.path, packed.stdout.trim());
     // Install the package once for all these tests, although each job in the CI examples installs it
     // separately.
@@ -45,6 +53,31 @@ describe("the npm package installed in an empty project", function () {
   });
 
   after(() => scratch[Symbol.dispose]());
+
+  it("leaves the project's scripts on the project's own Node", async () => {
+    const which = ["node", "--print", "process.execPath"];
+    const [own, inScript] = [
+      await outside(project, which),
+      await outside(project, ["npm", "run", "-s", "which"]),
+    ];
+    assert.equal(inScript.stdout, own.stdout);
+    assert.ok(!existsSync(path.join(project, "node_modules", ".bin", "node")));
+  });
+
+  it("declares Google's machines, and names their plugins, without Google's SDK in the project", async () => {
+    for (const sdk of ["gcp", "tls"])
+      assert.ok(!existsSync(path.join(project, "node_modules", "@pulumi", sdk)));
+    const script = `
+      const { runtime } = require("@pulumi/pulumi");
+      const sdk = require("./node_modules/mesos-matrix/dist/components/hosts/google-sdk");
+      runtime.setMocks({ newResource: ({ name }) => ({ id: name, state: {} }) }).then(() => {
+        const made = [new sdk.Network("network"), new sdk.PrivateKey("key", { algorithm: "ED25519" })];
+        console.log(made.map((resource) => resource.__version).join(" "));
+      });`;
+    const { stdout, stderr } = await outside(project, ["node", "--eval", script]);
+    const pinned = manifest.devDependencies;
+    assert.equal(stdout, `${pinned["@pulumi/gcp"]} ${pinned["@pulumi/tls"]}\n`, stderr);
+  });
 
   it("runs a matrix with the commands from the GitHub Actions example", async () => {
     writeFileSync(
@@ -93,6 +126,11 @@ describe("the npm package installed in an empty project", function () {
     const pulumi = async (...args: string[]): Promise<string> => {
       const { code, stdout, stderr } = await outside(folder, ["pulumi", ...args, "--stack", stack], env);
       assert.equal(code, 0, stderr + stdout);
+      assert.doesNotMatch(
+        stderr + stdout,
+        /plugin.*\b(gcp|tls)\b/i,
+        "a local cluster needs no plugin of Google's",
+      );
       return stdout;
     };
     await pulumi("stack", "init");
@@ -151,11 +189,7 @@ describe("the npm package installed in an empty project", function () {
   it("provides a temporary cluster for a Mocha test", async () => {
     cpSync(example("library", "cluster.test.js"), path.join(project, "cluster.test.js"));
     const mocha = path.join(root, "node_modules", "mocha", "bin", "mocha.js");
-    const { code, stdout, stderr } = await outside(project, [
-      path.join(project, "node_modules", ".bin", "node"),
-      mocha,
-      "cluster.test.js",
-    ]);
+    const { code, stdout, stderr } = await outside(project, ["node", mocha, "cluster.test.js"]);
     assert.equal(code, 0, stderr + stdout);
     assert.match(stdout, /1 passing/);
     const left = (await labelled()).filter((name) => name.startsWith("cluster-"));

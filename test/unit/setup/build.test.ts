@@ -64,6 +64,7 @@ describe("automatic compilation before a run", () => {
     for (const folder of Object.keys(bundles).filter((name) => name.startsWith("images/"))) {
       machine.write(`clone/${folder}/main.ts`, "export const started = true;\n");
     }
+    machine.write("clone/components/hosts/google-sdk.ts", "export {};\n");
     machine.make("clone/node_modules");
     for (const name of ["typescript-native", "esbuild"]) {
       symlinkSync(path.join(root, "node_modules", name), path.join(clone, "node_modules", name));

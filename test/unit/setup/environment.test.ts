@@ -246,6 +246,32 @@ describe("Node version check", () => {
     assert.match(stderr, /needs Node 22\.12 or newer, but this is Node 20\.20\.2\nuse bin\/pulumi, or/);
   });
 
+  it("stops the set-up on macOS before it downloads anything, if Node is too old", async () => {
+    using machine = new Machine();
+    const mac = `${pretend} Object.defineProperty(process, "platform", { value: "darwin" });`;
+    const preload = machine.write("mac.js", mac);
+    const { code, stderr } = await machine.node([
+      "-r",
+      preload,
+      "packages/toolchain/setup.js",
+      "--only",
+      "state",
+    ]);
+    assert.equal(code, 3);
+    assert.match(stderr, /^set-up: this program needs Node 22\.12 or newer.*\ninstall a newer Node.*\n$/);
+  });
+
+  it("explains the problem if the npm package is loaded by a Node that cannot require() ES modules", async () => {
+    using machine = new Machine();
+    const run = (file: string) =>
+      machine.node(["--no-experimental-require-module", `dist/automation/${file}.js`]);
+    const command = await run("cli/main");
+    assert.equal(command.code, 3);
+    assert.match(command.stderr, /^this program needs Node .*\nput a newer node first on PATH\n$/);
+    for (const library of ["program", "automation"])
+      assert.match((await run(`library/${library}`)).stderr, /mesos-matrix: this program needs Node/);
+  });
+
   it("stops the CLI with exit code 3 on an old Node", async () => {
     using machine = new Machine();
     const { code, stderr } = await machine.node(["-e", `${pretend} require("./bin/main.js")`]);

@@ -1,0 +1,9 @@
+// Import this first: an old Node fails with ERR_REQUIRE_ESM as soon as one of our dependencies is loaded.
+import { launchScript } from "../system/launch";
+
+const problem = launchScript("node-version").packageNodeProblem();
+if (problem !== undefined) {
+  process.stderr.write(`${problem}\n`);
+  // eslint-disable-next-line no-restricted-properties -- nothing has started yet, and the next import would throw
+  process.exit(3);
+}
