@@ -9,9 +9,30 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-# Each row lists the release that made the change, the new behaviour, and the source in Apache Mesos.
+# Each row lists the release that made the change, the new behaviour, and the source in Apache Mesos. If the change was
+# backported, the releases of older series come first: "1.7.3, 1.9.0" covers 1.7.3 but not 1.8.1.
 CHANGES: dict[str, tuple[str, str, str]] = {
     "starting": ("1.5.0", "executors report TASK_STARTING", "src/launcher/executor.cpp, docs/upgrades.md"),
+    "exec_errno": (
+        "1.5.0",
+        "a child that cannot execute its program exits with the error number; before, it aborted",
+        "3rdparty/libprocess/src/subprocess_posix.hpp",
+    ),
+    "check_ipv6": (
+        "1.5.0",
+        "health checks can use IPv6, and curl no longer expands brackets and braces in a check's path",
+        "src/checks/checker_process.cpp, commit 83805df12",
+    ),
+    "tcp_check_ipv4": (
+        "1.6.0",
+        "TCP health checks ignore their protocol again, and always use IPv4",
+        "src/checks/checker_process.cpp, commit 36aa2d5f2",
+    ),
+    "unlimited_checks": (
+        "1.7.0",
+        "a check without a time limit works; before, it timed out at once and stopped all timers of its executor",
+        "3rdparty/libprocess/include/process/timeout.hpp, commit 9399d8957",
+    ),
     "docker_addresses": (
         "1.5.0",
         "a Docker task's IPv6 address is reported, and its IPv4 address is no longer repeated in a label",
@@ -60,7 +81,9 @@ class Release:
         return Release((launcher_dir.parent.parent / "lib/mesos/VERSION").read_text())
 
     def has(self, change: str) -> bool:
-        return self._version >= _numbers(CHANGES[change][0])
+        *backports, first = map(_numbers, CHANGES[change][0].split(","))
+        in_series = (backport for backport in backports if backport[:2] == self._version[:2])
+        return self._version >= next(in_series, first)
 
 
 def _numbers(version: str) -> tuple[int, ...]:

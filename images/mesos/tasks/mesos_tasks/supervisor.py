@@ -28,5 +28,6 @@ def supervise(loop: Loop, subscription: Subscription) -> int:
         subscription.stop_events()
         loop.later(EXIT_SECONDS, lambda: loop.stop(1))
 
-    subscription.start()
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    loop.post(subscription.start)
     return loop.run(fail_tasks)

@@ -14,6 +14,8 @@ sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.processes import Process, signal_tree
 
+CONT = signal.SIGCONT
+
 
 class SignalTreeTest(unittest.TestCase):
     def test_signals_the_root_before_its_children(self) -> None:
@@ -21,13 +23,13 @@ class SignalTreeTest(unittest.TestCase):
         processes = [Process(os.getpid(), 1, 1, 1), Process(7, os.getpid(), 7, 7), Process(8, 7, 8, 7)]
         with patch("mesos_tasks.processes._processes", return_value=processes), patch("os.kill") as kill:
             signal_tree(7, signal.SIGKILL)
-        self.assertEqual([call.args[0] for call in kill.call_args_list], [-7, -8])
+        self.assertEqual([call.args for call in kill.call_args_list], [(-7, 9), (-8, 9), (-7, CONT), (-8, CONT)])
 
     def test_does_not_signal_the_group_that_a_task_with_a_terminal_shares_with_its_executor(self) -> None:
         processes = [Process(os.getpid(), 1, 5, 5), Process(7, os.getpid(), 5, 5), Process(8, 7, 5, 5)]
         with patch("mesos_tasks.processes._processes", return_value=processes), patch("os.kill") as kill:
             signal_tree(7, signal.SIGKILL)
-        self.assertEqual([call.args[0] for call in kill.call_args_list], [7, 8])
+        self.assertEqual([call.args[0] for call in kill.call_args_list], [7, 8, 7, 8])
 
     def test_signals_a_child_that_was_forked_after_the_processes_were_listed(self) -> None:
         script = "sleep 10 & echo forked; wait"
