@@ -75,6 +75,7 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
       ),
     ),
     ...(spec.libmesos === undefined ? {} : { libmesos: spec.libmesos }),
+    ...(inputs.earlierDefaults === true ? {} : { mesosDefaults: true }),
   };
 }
 
@@ -190,6 +191,7 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
             docker,
             ownNames: access.flags,
             kept: entrypoint.length > 1,
+            earlierDefaults: inputs.earlierDefaults === true,
           }),
           env: { ...image.env, ...env },
           ...(proxy === undefined

@@ -38,6 +38,8 @@ export interface PlanInputs {
   readonly docker?: DockerInputs | undefined;
   /** Whether the cluster's ZooKeeper servers already exist with a static member list. Defaults to false. */
   readonly fixedEnsemble?: boolean;
+  /** Whether agents get the flags that earlier mesos-matrix releases set by default. Defaults to false. */
+  readonly earlierDefaults?: boolean;
   /**
    * The keys of running containers whose mounts must stay under /var/run. Moving the mounts to /run would make Pulumi
    * replace the containers (see plan/var-run.ts). Defaults to none.

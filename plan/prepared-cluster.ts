@@ -41,9 +41,10 @@ export function preparedCluster(
  */
 function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
   const fixedEnsemble = hasFixedEnsemble(deployed);
+  const earlierDefaults = deployed.mesosDefaults !== true;
   const planWith = (earlier: readonly string[]): ClusterPlan => {
     const planned = (keepVarRun: readonly string[]): ClusterPlan =>
-      planCluster(spec, { ...inputs, fixedEnsemble, keepVarRun, earlierAgents: earlier });
+      planCluster(spec, { ...inputs, fixedEnsemble, earlierDefaults, keepVarRun, earlierAgents: earlier });
     const keepVarRun = keepingVarRun(deployed, (keys) => withEarlierSettings(planned(keys), deployed));
     return keepingEarlierSettings(planned(keepVarRun), deployed);
   };

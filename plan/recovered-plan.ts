@@ -1,4 +1,5 @@
 import { same } from "./changes/same";
+import { hasEarlierDefaults } from "./containers/flags";
 import { LABEL } from "./labels";
 import { logicalName } from "./logical-names";
 import type { ClusterPlan, ContainerPlan, ReadinessNode, ReadinessPlan, Role, UploadPlan } from "./types";
@@ -46,8 +47,12 @@ export function recoveredPlan(wanted: ClusterPlan, remains: Remains): ClusterPla
   });
   const exists = ({ key }: ReadinessNode): boolean => containers.some((container) => container.key === key);
   const nodes = (remains.readiness ?? wanted.readiness).nodes.filter(exists);
+  const { mesosDefaults: _, ...earlier } = wanted;
+  const isEarlier = containers.some(({ key, argv }) =>
+    hasEarlierDefaults(argv, wanted.containers.find((one) => one.key === key)?.argv ?? []),
+  );
   return {
-    ...wanted,
+    ...(isEarlier ? earlier : wanted),
     labels: remains.labels,
     containers,
     volumes,

@@ -28,6 +28,11 @@ export interface ClusterPlan {
   readonly apps: readonly AppPlan[];
   /** The Mesos release whose libmesos is provided to tests, if any. It does not affect any Pulumi resource. */
   readonly libmesos?: string;
+  /**
+   * Absent if an earlier mesos-matrix release created the cluster. Its agents then keep the flags that we no longer set,
+   * which cannot be told apart from the user's own in their arguments.
+   */
+  readonly mesosDefaults?: true;
 }
 
 /** A Marathon app or group. */

@@ -1,4 +1,4 @@
-import { agentDefaults } from "../../plan/containers/flags";
+import { presets } from "../../plan/containers/presets";
 import { RESERVED } from "../../config/flags/flag-names";
 import { everyEnvRule } from "../../mesos/flags/env-rules";
 import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
@@ -110,13 +110,18 @@ function roleFacts(role: MesosRole, name: string, row: FlagRow): Fact[] {
     ...renamed,
     { label: "type", text: `${changesOf(row.type)}${exampleOf(role, last, name)}` },
     ...(row.default === undefined ? [] : [{ label: "default", text: changesOf(row.default) }]),
-    ...(role === "agent" ? agentDefaults : [])
-      .filter(([flag]) => flag === name)
-      .map(([, value]) => ({ label: "here", text: `${value}, unless you set it` })),
+    ...presetFact(role, name),
     ...(required.length === 0 ? [] : [{ label: "required", text: `${rangeText(required)} by ${role}s` }]),
     ...(option === undefined ? [] : [{ label: "needs", text: `a Mesos configured with ${option}` }]),
     ...reservedFact(role, name),
   ];
+}
+
+function presetFact(role: MesosRole, name: string): Fact[] {
+  const preset = presets.find(({ roles: having, names }) => having.includes(role) && names.includes(name));
+  if (preset === undefined || Object.hasOwn(RESERVED[role], name)) return [];
+  const { value = "preset", only, why } = preset;
+  return [{ label: "here", text: `${[value, only ?? []].flat().join(" ")}, unless you set it: ${why}` }];
 }
 
 function reservedFact(role: MesosRole, name: string): Fact[] {

@@ -7,6 +7,7 @@ import { clusterdVersions } from "../../mesos/images/clusterd";
 import { vendorImage, vendors, vendorVersions, type ImageVendor } from "../../mesos/images/images";
 import { marathonKnownBad } from "../../mesos/services/marathon";
 import { allVersions, findVersion, twinOf } from "../../mesos/versions";
+import { presets, presetText } from "../../plan/containers/presets";
 import type { Fact, Subject, Topic } from "./topic";
 
 const roles = ["master", "agent"] as const;
@@ -50,6 +51,9 @@ export const imageSubject: Subject = {
           text: fact,
           source,
         })),
+        ...(word === "apache" ? presets : [])
+          .filter(({ otherImages }) => otherImages !== true)
+          .map((preset) => ({ label: "presets", text: `${presetText(preset)}: ${preset.why}` })),
       ];
       return { kind: "image", name: word, title: simple, facts };
     }

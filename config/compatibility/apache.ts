@@ -49,6 +49,7 @@ export const apacheRules: readonly ClusterRule[] = [
           if (limit === undefined) return [];
           if (limit.versions?.includes(apacheLibrary(node.version)?.version ?? "") === false) return [];
           if (value !== undefined && limit.allowed.includes(value)) return [];
+          if (limit.prefix !== undefined && value?.startsWith(limit.prefix) !== true) return [];
           const cures = ["remove the flag", ...limit.allowed.slice(0, 1).map((text) => `write ${text}`)];
           const cure = oneOf([...cures, "use an image from a registry or of your own"]);
           return [

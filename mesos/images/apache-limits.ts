@@ -10,6 +10,8 @@ export interface ApacheLimit {
   readonly flag: string;
   /** The flag's values that work with `image: apache`. */
   readonly allowed: readonly string[];
+  /** If set, only values that start with this text are rejected. */
+  readonly prefix?: string;
   /** The versions that reject the flag. Undefined means all versions. */
   readonly versions?: readonly string[];
 }
@@ -32,6 +34,19 @@ export const apacheLimits: readonly ApacheLimit[] = [
   { role: "agent", flag: "authorizer", allowed: ["local"] },
   { role: "agent", flag: "agent_subsystems", allowed: [] },
   { role: "agent", flag: "csi_plugin_config_dir", allowed: [] },
+  { role: "master", flag: "registry", allowed: ["replicated_log", "in_memory", "log_storage"] },
+  // Any other value of these flags names a module.
+  { role: "master", flag: "authenticators", allowed: ["crammd5"] },
+  { role: "master", flag: "http_authenticators", allowed: ["basic"] },
+  { role: "master", flag: "http_framework_authenticators", allowed: ["basic"] },
+  { role: "agent", flag: "authenticatee", allowed: ["crammd5"] },
+  { role: "agent", flag: "http_authenticators", allowed: ["basic", "jwt", "basic,jwt", "jwt,basic"] },
+  ...["container_logger", "qos_controller", "resource_estimator", "secret_resolver"].map((flag) => ({
+    role: "agent" as const,
+    flag,
+    allowed: [],
+  })),
+  { role: "agent", flag: "domain_socket_location", allowed: [], prefix: "systemd:" },
 ];
 
 /** Maps each configure option to the first release in which Apache's published libmesos was built with that option. */

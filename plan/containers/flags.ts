@@ -29,11 +29,7 @@ const fastAgent: readonly Flag[] = [
   ["registration_backoff_factor", "10ms"],
 ];
 
-/**
- * Gives executors more time to reregister after an in-place agent upgrade. The default of 2 seconds is too short on a
- * busy machine, so tasks would be lost. The flag is not set with `timings: fast`, because the master would drop the
- * agent before this timeout expired.
- */
+/** Earlier mesos-matrix releases set this for agents that are upgraded in place, except with `timings: fast`. */
 const patientAgent: readonly Flag[] = [["executor_reregistration_timeout", "5secs"]];
 
 /** The master and agent flags that `timings: fast` sets. */
@@ -68,7 +64,7 @@ export function masterArgv(
  * The default flags for agents in containers. The chosen isolation needs no host privileges. Tasks run as the agent's
  * user, because the framework's user does not exist in the image.
  */
-export const agentDefaults: readonly (readonly [flag: string, value: string])[] = [
+const agentDefaults: readonly (readonly [flag: string, value: string])[] = [
   ["isolation", "posix/cpu,posix/mem"],
   ["launcher", "posix"],
   ["systemd_enable_support", "false"],
@@ -84,6 +80,8 @@ interface AgentOptions {
   readonly ownNames: readonly Flag[];
   /** Whether the agent is upgraded in place, without replacing its container. */
   readonly kept: boolean;
+  /** Whether the cluster keeps the defaults of the earlier mesos-matrix release that created it. */
+  readonly earlierDefaults: boolean;
 }
 
 /**
@@ -96,10 +94,11 @@ export function agentArgv(
   user: UserFlags["values"],
   { address, ports, tasks }: Place,
   zk: string,
-  { docker, ownNames, kept }: AgentOptions,
+  { docker, ownNames, kept, earlierDefaults }: AgentOptions,
 ): string[] {
   const resources = withTaskPorts(group.resources, tasks);
   const attributes = Object.entries(group.attributes).map(([name, value]) => `${name}:${value}`);
+  const lacksSystemd = group.image.kind === "apache" && !earlierDefaults;
   return argv("agent", group.version, { flags: user, env: group.env }, [
     ["master", zk],
     ["ip", address],
@@ -108,12 +107,19 @@ export function agentArgv(
     ["work_dir", docker?.workDir ?? workDir],
     ["containerizers", "mesos"],
     ...(docker?.flags ?? []),
-    ...agentDefaults,
+    ...agentDefaults.filter(([name]) => !lacksSystemd || name !== "systemd_enable_support"),
     ...ownNames,
     ...(resources === undefined ? [] : [["resources", resources] as const]),
     ...(attributes.length === 0 ? [] : [["attributes", attributes.join(";")] as const]),
-    ...(spec.timings === "fast" ? fastAgent : kept ? patientAgent : []),
+    ...(spec.timings === "fast" ? fastAgent : kept && earlierDefaults ? patientAgent : []),
   ]);
+}
+
+/** Whether an agent's arguments contain a default that only earlier mesos-matrix releases set. */
+export function hasEarlierDefaults(running: readonly string[], planned: readonly string[]): boolean {
+  return ["--executor_reregistration_timeout=5secs", "--systemd_enable_support=false"].some(
+    (flag) => running.includes(flag) && !planned.some((other) => other.split("=")[0] === flag.split("=")[0]),
+  );
 }
 
 export const masterProgram = "mesos-master";
