@@ -20,6 +20,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "only the first of several successful checks is reported, and check output goes to stderr",
     source: `${tests} HealthyTask`,
+    evidence: "recorded",
     test: async (scene) => {
       const task = await scene.launch({ shell: forever, info: commandHealth(exits(0)) });
       await task.wrote("run 4", "stderr");
@@ -30,6 +31,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "every failure is reported, and a success resets the failure count",
     source: `${tests} HealthStatusChange`,
+    evidence: "recorded",
     test: async (scene) => {
       const info = commandHealth(exits(0, 1, 1, 0, 1, 1, 1), { consecutive_failures: 3 });
       const task = await scene.launch({ shell: forever, info });
@@ -40,6 +42,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "the task is killed and reported as unhealthy after consecutive_failures failures",
     source: `${tests} ConsecutiveFailures`,
+    evidence: "recorded",
     killingState: true,
     test: async (scene) => {
       const task = await scene.launch({ shell: forever, info: commandHealth("exit 1", noGrace) });
@@ -51,6 +54,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "the first failure kills the task if consecutive_failures is 0",
     source: judge,
+    evidence: "recorded",
     test: async (scene) => {
       const task = await scene.launch({
         shell: forever,
@@ -63,6 +67,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "failures in the grace period are ignored until the first success",
     source: `${tests} GracePeriod, HealthyToUnhealthyTransitionWithinGracePeriod`,
+    evidence: "recorded",
     test: async (scene) => {
       const task = await scene.launch({ shell: forever, info: commandHealth(exits(1, 1, 1, 0, 1, 1)) });
       await task.ends("TASK_KILLED");
@@ -72,6 +77,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "the first check waits for delay_seconds",
     source: "docs/health-checks.md",
+    evidence: "recorded",
     test: async (scene) => {
       const task = await scene.launch({ shell: forever, info: commandHealth("true", { delay_seconds: 3 }) });
       const [running, healthy] = [await task.running(), await task.healthy()];
@@ -81,16 +87,41 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "a check command fails if it exceeds a non-zero timeout_seconds",
     source: `${tests} CheckCommandTimeout`,
+    evidence: "recorded",
     test: async (scene) => {
       const late = commandHealth("sleep 600", { ...noGrace, timeout_seconds: 0.5 });
       await (await scene.launch({ shell: forever, info: late })).ends("TASK_KILLED");
-      const patient = commandHealth("sleep 1", { ...noGrace, timeout_seconds: 0 });
-      await (await scene.launch({ shell: forever, info: patient })).healthy();
+    },
+  },
+  {
+    title: "timeout_seconds: 0 means no limit; before 1.7.0 the check fails and the task never ends",
+    source: `${checker}, 3rdparty/libprocess/include/process/timeout.hpp`,
+    evidence: "recorded",
+    killingState: true,
+    test: async (scene) => {
+      const info = commandHealth("sleep 1", { ...noGrace, timeout_seconds: 0 });
+      const task = await scene.launch({ shell: forever, info });
+      await task.running(({ healthy }) => healthy !== undefined);
+      await task.kill();
+      await scene.framework.reached(task.id, "TASK_KILLING");
+      assert.deepEqual(task.health(), [scene.since("1.7.0")]);
+      // The old executor misses the task's exit, so the agent has to destroy it.
+      await task.shutDownExecutor();
+      await (scene.since("1.7.0") ? task.ends("TASK_KILLED") : task.losesExecutor());
+    },
+  },
+  {
+    title: "a check command that dies from a signal crashes the executor",
+    source: checker,
+    evidence: "recorded",
+    test: async (scene) => {
+      await (await scene.launch({ shell: forever, info: commandHealth("kill -USR1 $$") })).losesExecutor();
     },
   },
   {
     title: "a check command runs as the task's user with both the task's and the check's variables",
     source: `${tests} EnvironmentSetup`,
+    evidence: "recorded",
     test: async (scene) => {
       const command = {
         value: 'test "$A $B $(id -un)" = "task check nobody"',
@@ -102,8 +133,9 @@ export const healthChecks: readonly Behaviour[] = [
     },
   },
   {
-    title: "a check command can run without a shell, and fails if its program is missing",
+    title: "a check command can run without a shell, and a missing program fails it (crashes before 1.5.0)",
     source: `${tests} HealthyTaskNonShell`,
+    evidence: "recorded",
     test: async (scene) => {
       const running = (value: string): Json =>
         healthCheck({
@@ -112,12 +144,14 @@ export const healthChecks: readonly Behaviour[] = [
           ...noGrace,
         });
       await (await scene.launch({ shell: forever, info: running("test") })).healthy();
-      await (await scene.launch({ shell: forever, info: running("/no/such/program") })).ends("TASK_KILLED");
+      const missing = await scene.launch({ shell: forever, info: running("/no/such/program") });
+      await (scene.since("1.5.0") ? missing.ends("TASK_KILLED") : missing.losesExecutor());
     },
   },
   {
     title: "checks stop once a task is being killed",
     source: "src/tests/command_executor_tests.cpp NoTransitionFromKillingToRunning",
+    evidence: "recorded",
     killingState: true,
     test: async (scene) => {
       const info = { ...commandHealth("test ! -e dying"), ...killPolicy(3) };
@@ -134,6 +168,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "an unhealthy task gets the grace period of its kill policy",
     source: "src/launcher/executor.cpp",
+    evidence: "recorded",
     killingState: true,
     test: async (scene) => {
       const info = { ...commandHealth("! grep -q up stdout", noGrace), ...killPolicy(5) };
@@ -145,6 +180,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "HTTP statuses from 200 to 399 are healthy, and others are not",
     source: `${tests} HealthyTaskViaHTTP`,
+    evidence: "recorded",
     test: async (scene) => {
       const paths = ["/status/204", "/status/304", "/status/400", "/status/503"];
       assert.deepEqual(await healthOf(scene, paths), [true, true, false, false]);
@@ -153,6 +189,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "an HTTP check follows redirects and uses the final status",
     source: checker,
+    evidence: "recorded",
     test: async (scene) => {
       assert.deepEqual(await healthOf(scene, ["/redirect/302/text", "/redirect/302/missing"]), [true, false]);
     },
@@ -160,6 +197,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "a redirect loop counts as unhealthy",
     source: checker,
+    evidence: "recorded",
     test: async (scene) => {
       assert.deepEqual(await healthOf(scene, ["/loop"]), [false]);
     },
@@ -167,6 +205,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "a response that is not HTTP counts as unhealthy",
     source: checker,
+    evidence: "recorded",
     sample: true,
     test: async (scene) => {
       assert.deepEqual(await healthOf(scene, ["/not-http"]), [false]);
@@ -175,6 +214,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "a 200 response with a truncated body counts as unhealthy",
     source: checker,
+    evidence: "recorded",
     test: async (scene) => {
       assert.deepEqual(await healthOf(scene, ["/cut"]), [false]);
     },
@@ -182,6 +222,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "timeout_seconds applies to the whole HTTP response",
     source: checker,
+    evidence: "recorded",
     test: async (scene) => {
       assert.deepEqual(await healthOf(scene, ["/trickle"], { timeout_seconds: 2 }), [false]);
     },
@@ -189,6 +230,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "an HTTP check goes through the task's http_proxy",
     source: checker,
+    evidence: "recorded",
     test: async (scene) => {
       await startServer(scene);
       // Without the proxy, the server would respond to this path with 404.
@@ -200,6 +242,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "an HTTPS check accepts any certificate",
     source: `${tests} ROOT_INTERNET_CURL_HealthyTaskViaHTTPSWithContainerImage`,
+    evidence: "recorded",
     test: async (scene) => {
       const info = healthCheck({ type: "HTTP", http: { scheme: "https", port: scene.port, path: "/text" } });
       await (await scene.launch(webTask(scene, info, "https"))).healthy();
@@ -208,6 +251,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "a missing health check type is inferred from the other fields",
     source: `${tests} HealthyTaskViaHTTPWithoutType`,
+    evidence: "recorded",
     test: async (scene) => {
       await (
         await scene.launch(webTask(scene, healthCheck({ http: { port: scene.port, path: "/text" } })))
@@ -217,6 +261,7 @@ export const healthChecks: readonly Behaviour[] = [
   {
     title: "a TCP check fails until the port is open",
     source: `${tests} HealthyTaskViaTCP`,
+    evidence: "recorded",
     test: async (scene) => {
       const info = healthCheck({
         type: "TCP",
@@ -228,6 +273,26 @@ export const healthChecks: readonly Behaviour[] = [
       await task.running(({ healthy }) => healthy === false);
       await startServer(scene);
       await task.healthy();
+    },
+  },
+  {
+    title: "a TCP check with protocol IPv6 connects over IPv4, except in 1.5",
+    source: checker,
+    evidence: "recorded",
+    test: async (scene) => {
+      await startServer(scene);
+      const info = healthCheck({ type: "TCP", tcp: { port: scene.port, protocol: "IPv6" }, ...noGrace });
+      const task = await scene.launch({ shell: forever, info });
+      const { healthy } = await task.running((status) => status.healthy !== undefined);
+      assert.equal(healthy, !scene.since("1.5.0") || scene.since("1.6.0"));
+    },
+  },
+  {
+    title: "before 1.5.0, curl expands braces in the path of an HTTP check, which then fails",
+    source: checker,
+    evidence: "read",
+    test: async (scene) => {
+      assert.deepEqual(await healthOf(scene, ["/text?{a,b}"]), [scene.since("1.5.0")]);
     },
   },
 ];

@@ -11,10 +11,11 @@ const concurrency = 6;
 async function main(env: NodeJS.ProcessEnv): Promise<number> {
   const { MESOS_MATRIX_MASTER: master = "", MESOS_MATRIX_MESOS_VERSION: version = "" } = env;
   const host = env.MESOS_MATRIX_HOST_IP ?? "";
-  const inspect = ["inspect", "--format", "{{.Image}}", `${env.MESOS_MATRIX_CLUSTER ?? ""}-agent-1`];
+  const cluster = env.MESOS_MATRIX_CLUSTER ?? "";
+  const inspect = ["inspect", "--format", "{{.Image}}", `${cluster}-agent-1`];
   const image = execFileSync("docker", inspect, { encoding: "utf8" }).trim();
   using files = await fileServer(host, "http");
-  const stage = { master, version, host, image, files: files.url };
+  const stage = { cluster, master, version, host, image, files: files.url };
   const waiting = behaviours.filter(({ title }) => new RegExp(env.BEHAVIOURS ?? "").test(title));
   const total = waiting.length;
   let passed = 0;

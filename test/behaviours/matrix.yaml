@@ -20,6 +20,11 @@ cluster:
       attributes: "proxy:yes"
       flags: { fetcher_stall_timeout: 5secs, frameworks_home: /etc }
       env: { http_proxy: "http://127.0.0.1:31999", no_proxy: "127.0.0.1" }
+    - resources: "cpus:64;mem:8192;disk:4096;ports:[31000-31999]"
+      attributes: "http:yes"
+      flags: { http_command_executor: true }
+    - resources: "cpus:64;mem:8192;disk:4096;ports:[31000-31999]"
+      attributes: "restarted:yes"
 
 axes:
   mesos: ["1.4.3", "1.11.0"]

@@ -17,9 +17,9 @@ export interface TaskSpec {
   readonly before?: readonly Json[];
   /**
    * Selects which agent in matrix.yaml runs the task. The "proxy" agent has an HTTP proxy, a fetcher stall
-   * timeout and --frameworks_home.
+   * timeout and --frameworks_home. The "http" agent has --http_command_executor.
    */
-  readonly agent?: "docker" | "proxy";
+  readonly agent?: "docker" | "proxy" | "http" | "restarted";
 }
 
 export function taskInfo(id: string, offer: Offer, spec: TaskSpec): Json {

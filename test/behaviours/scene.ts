@@ -1,11 +1,16 @@
 import assert from "node:assert/strict";
+import { docker } from "../../engine/docker";
 import { atLeast } from "../../mesos/versions";
+import type { ReadinessNode } from "../../plan/types";
+import { resumeProgram, stopProgram } from "../../readiness/keeper";
 import { eventually, Framework, type Json, type Offer } from "../releases/framework";
 import { role, scalar, taskInfo, type TaskSpec } from "./messages";
 import { Task } from "./task";
 
 /** The cluster that the behaviour tests run on. */
 export interface Stage {
+  /** The cluster's name, which prefixes its container names. */
+  readonly cluster: string;
   readonly master: string;
   readonly version: string;
   /** This machine's address as seen from the cluster. */
@@ -104,6 +109,20 @@ export class Scene implements AsyncDisposable {
     assert.equal(reason, "REASON_CONTAINER_LAUNCH_FAILED");
     assert.deepEqual(task.states(), ["TASK_FAILED"]);
     return task.file("stderr");
+  }
+
+  /**
+   * Kills the Mesos process of the "restarted" agent, and starts it again once `script` succeeds in the agent's
+   * container. Only one behaviour may do this, because behaviours run concurrently.
+   */
+  async restartAgent(script: string): Promise<void> {
+    const node = { container: `${this.stage.cluster}-agent-5-1` } as ReadinessNode;
+    await stopProgram(node, undefined);
+    try {
+      await eventually(script, () => docker(["exec", node.container, "sh", "-c", script]));
+    } finally {
+      await resumeProgram(node, undefined);
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

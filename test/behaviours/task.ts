@@ -82,6 +82,12 @@ export class Task {
     return last;
   }
 
+  /** Waits until the agent fails the task because its executor has ended. */
+  async losesExecutor(): Promise<void> {
+    const { source, reason } = await this.ends("TASK_FAILED");
+    assert.deepEqual([source, reason], ["SOURCE_AGENT", "REASON_EXECUTOR_TERMINATED"]);
+  }
+
   /** Waits until the task has finished, and returns its stdout without the trailing newline. */
   async output(): Promise<string> {
     await this.ends("TASK_FINISHED");

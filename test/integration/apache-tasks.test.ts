@@ -103,7 +103,14 @@ describe("a real Mesos cluster with executor authentication and domain sockets",
       const gateways = "{{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}";
       const host = (await docker(["inspect", "--format", gateways, `${name}-agent-1`])).trim();
       using files = await fileServer(host, "http");
-      await observe(behaviour, { master, version: "1.11.0", host, files: files.url, image: "" });
+      await observe(behaviour, {
+        cluster: name,
+        master,
+        version: "1.11.0",
+        host,
+        files: files.url,
+        image: "",
+      });
     });
   }
 

@@ -9,6 +9,7 @@ import { labelled, root, Scratch, start, uniqueName } from "../e2e/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
+import { checkOut } from "./released-tree";
 
 const release = "24683eb";
 
@@ -40,12 +41,7 @@ describe(`updating a stack created by release 0.1 (${release})`, function () {
 
   before(() => {
     scratch = new Scratch();
-    old = path.join(scratch.path, "old");
-    mkdirSync(old);
-    execFileSync("tar", ["-x", "-C", old], {
-      input: execFileSync("git", ["archive", release], { cwd: root, maxBuffer: 2 ** 28 }),
-    });
-    execFileSync("cp", ["-a", path.join(root, "node_modules"), old]);
+    old = checkOut(release, scratch);
   });
   after(() => scratch[Symbol.dispose]());
 
