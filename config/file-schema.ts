@@ -69,6 +69,10 @@ const testSchema = field(
         wanted: "false if the test registers no framework, so that no hint, --strict or drill expects one",
         example: "false",
       }).optional(),
+      record: field(z.boolean(), {
+        wanted: "false if the exchange between the test and the masters should not be recorded",
+        example: "false",
+      }).optional(),
       upgrade: field(
         z.strictObject({
           to: field(withRule(z.string(), upgradeRule), { wanted: "a release of Mesos", example: '"1.11.0"' }),

@@ -105,6 +105,7 @@ function testSpec({
   junit,
   parallel,
   framework,
+  record,
   mounts,
   upgrade,
 }: TestInput): TestSpec {
@@ -117,6 +118,7 @@ function testSpec({
     junit,
     ...(parallel === false ? { parallel } : {}),
     ...(framework === false ? { framework } : {}),
+    ...(record === false ? { record } : {}),
     ...(upgrade === undefined
       ? {}
       : { upgrade: { to: upgrade.to, after: parseDuration(upgrade.after ?? "") ?? UPGRADE_AFTER } }),

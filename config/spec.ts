@@ -300,6 +300,8 @@ export interface TestSpec {
   readonly parallel?: false;
   /** Set to false if the test is not expected to register a framework. */
   readonly framework?: false;
+  /** Set to false if the exchange with the masters is not recorded. */
+  readonly record?: false;
   /**
    * If set, the cluster is upgraded while the test runs. `to` is the new Mesos release, and `after` is the delay in
    * seconds from the start of the test.

@@ -6,8 +6,10 @@ import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { WorkOptions } from "../../engine/docker-stream";
 import { impliedEnvironment } from "../../engine/container-environment";
 import { LibmesosError, prepareLibmesos } from "../cluster/libmesos";
+import type { Recorder } from "../exchange/recording";
 import { type Answer, registryOf } from "../images/registry/look-up";
 import { drillToolsImage } from "../images/sources/drill-tools";
+import { prepareRecorder } from "../images/sources/recorder";
 import { resolveImages, type ResolveOptions } from "../images/resolve";
 import { PreconditionError } from "../../engine/precondition";
 import { readContents } from "../system/secrets";
@@ -32,6 +34,8 @@ export interface Preparation {
   readonly testImage: string | undefined;
   /** Each cell's libmesos, keyed by cell index. */
   readonly libmesos: ReadonlyMap<number, TestLibmesos | undefined>;
+  /** Undefined if `test.record` is false. */
+  readonly recorder?: Recorder | undefined;
 }
 
 /**
@@ -51,6 +55,9 @@ export async function prepareCells(
   readContents([...secretVariables(test.env, "test"), ...secrets]);
   if (wanted.length === 0) return { images, testImage: undefined, libmesos };
   const testImage = await prepareTest(test, run, options);
+  // Build this alongside the cells' images, which take much longer on a first run.
+  const recorder =
+    test.record === false ? undefined : prepareRecorder(wanted[0]?.cell.cluster.registry, options);
   const resolving = { ...options, known: new Map<string, Promise<Answer>>() };
   const libmesosOf = libmesosOnce(test, testImage, options);
   const stopped = (): boolean => options.signal?.aborted === true;
@@ -78,8 +85,9 @@ export async function prepareCells(
     for (const cell of queue) await prepare(cell);
   };
   const ends = await Promise.allSettled(Array.from({ length: maxConcurrency }, drain));
+  const prepared = { images, testImage, libmesos, recorder: await recorder };
   for (const end of ends) if (end.status === "rejected") throw end.reason;
-  return { images, testImage, libmesos };
+  return prepared;
 }
 
 /** Prepares each release of libmesos once, however many cells use it. */

@@ -210,6 +210,7 @@ async function runChosen(
         test,
         testImage: prepared.testImage,
         libmesos: prepared.libmesos.get(about.index),
+        recorder: prepared.recorder,
         folder,
         keep: keepForAttempt(keep, n > retries),
         warm,

@@ -53,6 +53,7 @@ export interface AttemptedCell {
   readonly test: TestSpec;
   readonly testImage: string | undefined;
   readonly libmesos: CellJob["libmesos"];
+  readonly recorder?: CellJob["recorder"];
   /** The folder for the cell's evidence. */
   readonly folder: string;
   readonly keep: Keep;
@@ -62,7 +63,7 @@ export interface AttemptedCell {
 
 /** Runs a cell once, in a separate worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(attempted: AttemptedCell, options: AttemptOptions): Promise<CellResult> {
-  const { cell, about, images, run, test, testImage, libmesos, folder, keep } = attempted;
+  const { cell, about, images, run, test, testImage, libmesos, recorder, folder, keep } = attempted;
   if (images === undefined) throw new Error(`${about.displayName} is to start without images`);
   const record = new CellRecord(steadyClock);
   const ownership = newOwnership(cell.cluster, {
@@ -110,6 +111,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
         test,
         testImage,
         libmesos,
+        recorder,
         out: folder,
         keep,
         warm,

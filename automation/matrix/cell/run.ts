@@ -23,6 +23,7 @@ import {
 import { drillPassed } from "../results/verdicts";
 import { saveBlueprint } from "../warm/blueprint";
 import { awaitSignature } from "../warm/signature";
+import { CellRecorder } from "./recorder";
 import { runTest } from "./test";
 import { upgradeDuringTest } from "./upgrade";
 
@@ -37,7 +38,12 @@ export async function runCell(
 ): Promise<CellOutcome> {
   const { spec, plan } = job.change.after;
   mkdirSync(job.out, { recursive: true });
-  const { up, stack } = await clusterFor(job, signal, onProgress);
+  await using recorder = new CellRecorder(job, signal);
+  const { up, stack } = await clusterFor(job, signal, (phase, text) => {
+    // The containers exist by now. Starting the capture while they get ready saves the cell that time.
+    if (phase === "ready") recorder.start();
+    onProgress(phase, text);
+  });
   // Another process is working on this stack, so leave it alone.
   if (up.kind === "locked") return { ...untouched, up };
   const secrets = cellSecrets(spec, job.test);
@@ -48,6 +54,8 @@ export async function runCell(
   let drilled: CellOutcome["drill"];
   if (up.kind === "ready" && !signal.aborted) {
     onProgress("test", "");
+    const recording = recorder.start();
+    await recording?.begin();
     const started = new Date().toISOString();
     const testOutput = new TestLines();
     const news = (text: string): void => onProgress("test", text);
@@ -80,6 +88,7 @@ export async function runCell(
     const { command } = job.test;
     test = { command, started, ended, outcome, drill: drilled?.result, lines: testOutput.lines() };
   }
+  const warnings = await recorder.stop();
   const end = failure ?? up;
   const passed = outcome?.code === 0 && !outcome.timedOut && upgraded?.over !== false && drillPassed(drilled);
   const engineStop =
@@ -98,7 +107,7 @@ export async function runCell(
     left: [],
     interrupted: signal.aborted,
     kept: false,
-    warnings: [],
+    warnings,
     ...(upgraded === undefined ? {} : { upgrade: upgraded }),
     ...(drilled === undefined ? {} : { drill: drilled }),
   };

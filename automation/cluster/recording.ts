@@ -1,0 +1,197 @@
+import { once } from "node:events";
+import { setTimeout as pause } from "node:timers/promises";
+import { errorMessage } from "../../engine/error-message";
+import { type HostLinks, linkOf, withHosts } from "../../engine/hosts";
+import type { ClusterPlan } from "../../plan/types";
+import { Decoder } from "../exchange/capture/decoder";
+import { RecordFile } from "../exchange/capture/record-file";
+import { Tap } from "../exchange/capture/tap";
+import type { Gap, Message } from "../exchange/message";
+import type { Recorder, Recording } from "../exchange/recording";
+import { deliver } from "../images/deliver";
+import { located } from "../inventory/host-addresses";
+
+export interface RecordingOptions {
+  readonly recorder: Recorder;
+  /** The values to remove from the messages, besides credentials. */
+  readonly secrets: readonly string[];
+  /** Where to write the record, if anywhere. */
+  readonly file?: string | undefined;
+  /** Shortens every wait. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The longest that a cell waits for its recording, at the start and at the end. */
+const waitSeconds = 60;
+/** The same after Ctrl-C. */
+const hurriedSeconds = 2;
+
+/** The kernel holds packets back for up to a second, so another master's earlier messages may be that late. */
+const reorderMilliseconds = 2000;
+
+/** Starts capturing the traffic of a cluster's masters, whose containers must exist. Call `begin` next. */
+export function recordExchange(plan: ClusterPlan, options: RecordingOptions): Recording {
+  return new ClusterRecording(plan, options);
+}
+
+class ClusterRecording implements Recording {
+  readonly gaps: Gap[] = [];
+  readonly #plan: ClusterPlan;
+  readonly #options: RecordingOptions;
+  readonly #decoder: Decoder;
+  readonly #listeners = new Set<(line: Message | Gap) => void>();
+  readonly #closed = new AbortController();
+  readonly #attached: Promise<void>;
+  #ended: Promise<void> | undefined;
+  #taps: readonly Tap[] = [];
+  #failure: string | undefined;
+  #file: RecordFile | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(plan: ClusterPlan, options: RecordingOptions) {
+    [this.#plan, this.#options] = [plan, options];
+    const nodes = plan.readiness.nodes.filter(({ role }) => role === "master" || role === "agent");
+    this.#decoder = new Decoder({
+      nodes: nodes.map(({ address, port }) => `${address}:${port}`),
+      secrets: options.secrets,
+      definitions: async () => (await import("../images/message-definitions.js")).messageDefinitions(plan),
+      onLine: (line) => this.#report(line),
+    });
+    this.#attached = new Promise((resolve) => {
+      this.#ended = this.#capture(resolve).catch((error: unknown) => {
+        this.#failure = errorMessage(error).split("\n", 1)[0];
+        resolve();
+      });
+    });
+  }
+
+  async begin(): Promise<void> {
+    const late = await this.#inTime(this.#attached.then(() => this.#catchUpTaps()));
+    this.#decoder.isOpen = true;
+    const { file } = this.#options;
+    const versionsOf = (wanted: string): string[] =>
+      this.#plan.readiness.nodes.flatMap(({ role, version }) => (role === wanted ? (version ?? []) : []));
+    const versions = { masters: versionsOf("master")[0] ?? "", agents: [...new Set(versionsOf("agent"))] };
+    if (file !== undefined) this.#write(() => (this.#file = new RecordFile(file, versions)));
+    const failure = this.#failure ?? late;
+    if (failure !== undefined) this.#decoder.gap("not-started", `the recording did not start: ${failure}`);
+    for (const { master, failure: why } of this.#taps)
+      if (why !== undefined)
+        this.#decoder.gap("not-started", `the recording of ${master} did not start: ${why}`);
+    this.#timer = setInterval(() => {
+      this.#decoder.release(this.#taps.length > 1 ? Date.now() - reorderMilliseconds : Infinity);
+      this.#write(() => this.#file?.flush());
+    }, 200).unref();
+  }
+
+  listen(listener: (line: Message | Gap) => void): Disposable {
+    this.#listeners.add(listener);
+    return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
+  }
+
+  async catchUp(): Promise<void> {
+    const late = await this.#inTime(this.#catchUpTaps().then(() => this.#decoder.drain()));
+    if (late === undefined) return;
+    this.#decoder.release(Infinity);
+    this.#decoder.gap("cut-short", `the last messages may be missing: ${late}`);
+  }
+
+  async stop(): Promise<void> {
+    if (this.#closed.signal.aborted) return;
+    const at = new Date().toISOString();
+    if (this.#decoder.isOpen) await this.catchUp();
+    this.#decoder.isOpen = false;
+    clearInterval(this.#timer);
+    this.#closed.abort();
+    for (const tap of this.#taps) tap.close();
+    this.#write(() => {
+      const dropped = this.#file?.end(at);
+      if (dropped !== undefined) this.gaps.push(dropped);
+    });
+    this.#file = undefined;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+    await this.#ended;
+  }
+
+  async #capture(onAttached: () => void): Promise<void> {
+    const { recorder } = this.#options;
+    if ("unavailable" in recorder) throw new Error(recorder.unavailable);
+    const { cluster, hosts, readiness } = located(this.#plan);
+    const masters = readiness.nodes.filter(({ role }) => role === "master");
+    const used = hosts.filter(({ key }) => masters.some(({ host }) => host === key));
+    const { signal } = this.#closed;
+    const work = async (links: HostLinks): Promise<void> => {
+      const idOn = async (key: string): Promise<readonly [string, string]> => {
+        const { engine } = linkOf(links, key);
+        const delivery = { signal, say: () => undefined, registry: undefined };
+        return [
+          key,
+          (engine === undefined ? recorder.image : await deliver(recorder.image, { key, engine }, delivery))
+            .id,
+        ];
+      };
+      const images = new Map(await Promise.all(used.map(({ key }) => idOn(key))));
+      signal.throwIfAborted();
+      this.#taps = masters.map((node) => {
+        const link = linkOf(links, node.host);
+        return new Tap(
+          { cluster, node, engine: link.engine, image: images.get(node.host) ?? "" },
+          link,
+          this.#decoder,
+        );
+      });
+      onAttached();
+      await Promise.all(this.#taps.map(({ ended }) => ended));
+    };
+    await withHosts(used, work, signal);
+  }
+
+  async #catchUpTaps(): Promise<void> {
+    await Promise.all(this.#taps.map((tap) => tap.catchUp()));
+  }
+
+  /** Returns why the work did not finish, or undefined if it did. */
+  async #inTime(work: Promise<void>): Promise<string | undefined> {
+    const { signal } = this.#options;
+    const done = new AbortController();
+    const after = (seconds: number, why: string): Promise<string> =>
+      pause(seconds * 1000, why, { signal: done.signal });
+    const interruption = async (): Promise<string> => {
+      if (signal?.aborted !== true) await once(signal ?? new EventTarget(), "abort", { signal: done.signal });
+      return after(hurriedSeconds, "interrupted");
+    };
+    try {
+      return await Promise.race([
+        work.then(() => undefined),
+        after(waitSeconds, `timed out after ${waitSeconds} s`),
+        interruption(),
+      ]);
+    } catch (error) {
+      return errorMessage(error).split("\n", 1)[0];
+    } finally {
+      done.abort();
+    }
+  }
+
+  #report(line: Message | Gap): void {
+    if (line.kind === "gap") this.gaps.push(line);
+    else if (line.kind === "event" && line.type === "SUBSCRIBED")
+      for (const tap of this.#taps) if (tap.master === line.master) tap.subscriptions++;
+    this.#write(() => this.#file?.add(line));
+    for (const listener of this.#listeners) listener(line);
+  }
+
+  /** After a failed write the file lacks its last line, which tells a reader that it is incomplete. */
+  #write(work: () => unknown): void {
+    try {
+      work();
+    } catch (error) {
+      this.#file = undefined;
+      const text = `the record cannot be written (${errorMessage(error)})`;
+      this.gaps.push({ kind: "gap", reason: "cut-short", text, after: 0 });
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import { redaction } from "../../../engine/redact";
+import type { Json } from "../message";
+
+const hidden = "[secret]";
+
+/** The names of headers, fields, variables and parameters whose values are credentials. */
+const secretName =
+  /(?:^|[^a-z])(?:secrets?|passw(?:or)?d|token|credentials?|authorization|cookie|(?:api|access|private)[-_]?key)$/i;
+
+/** The fields of a Credential or a Secret that only say which one it is. */
+const harmless: ReadonlySet<string> = new Set(["type", "principal", "reference"]);
+
+const urlPassword = /(:\/\/[^\s/:@]*:)[^\s/]+@/g;
+const parameter = /(?<![\w.-])([\w.-]{1,64})=[^\s&"']+/g;
+/** Matches `"name": "value"` in text that is not valid JSON, even if the text ends within the value. */
+const quotedField = /(["']([\w.-]{1,64})["']\s*:\s*)(?:"(?:[^"\\]|\\.)*"?|'[^']*'?)/g;
+
+/** Removes credentials and the given secret values from what was on the wire. */
+export class Secrets {
+  readonly #declared: (text: string) => string;
+
+  constructor(secrets: readonly string[]) {
+    const forms = secrets.flatMap((secret) => [
+      secret,
+      JSON.stringify(secret).slice(1, -1),
+      encodeURIComponent(Buffer.from(secret).toString()),
+      ...(secret.length < 4 ? [] : [Buffer.from(secret).toString("base64").replace(/=+$/, "")]),
+    ]);
+    this.#declared = redaction(forms);
+  }
+
+  text(text: string): string {
+    let clean = this.#declared(text);
+    if (clean.includes("://")) clean = clean.replace(urlPassword, `$1${hidden}@`);
+    if (clean.includes("="))
+      clean = clean.replace(parameter, (all, name: string) =>
+        secretName.test(name) ? `${name}=${hidden}` : all,
+      );
+    if (!clean.includes(":")) return clean;
+    return clean.replace(quotedField, (all, start: string, name: string) =>
+      secretName.test(name) || name === "data" ? `${start}"${hidden}"` : all,
+    );
+  }
+
+  headers(headers: Readonly<Record<string, string>>): Record<string, string> {
+    return Object.fromEntries(
+      Object.entries(headers).map(([name, value]) => [
+        name,
+        secretName.test(name) ? hidden : this.text(value),
+      ]),
+    );
+  }
+
+  /** @param name the name of the field that holds the value */
+  json(value: Json, name = "", isSecret = false): Json {
+    if (typeof value === "string")
+      return isSecret || this.#isEncoded(name, value) ? hidden : this.text(value);
+    if (typeof value === "number") return isSecret ? hidden : value;
+    if (typeof value !== "object" || value === null) return value;
+    if (Array.isArray(value)) return value.map((item: Json) => this.json(item, name, isSecret));
+    const fields = value as Readonly<Record<string, Json | undefined>>;
+    const label = fields.name ?? fields.key;
+    const clean: Record<string, Json> = {};
+    for (const key of Object.keys(fields)) {
+      const field = fields[key];
+      if (field === undefined) continue;
+      const hides = isSecret
+        ? !harmless.has(key)
+        : isSecretName(key) ||
+          // `value.data` is the content of a Secret, whatever the field that holds the Secret is called.
+          (name === "value" && key === "data") ||
+          (key === "value" && typeof label === "string" && isSecretName(label));
+      clean[/^[a-z][a-z_]*$/.test(key) ? key : this.text(key)] = this.json(field, key, hides);
+    }
+    return clean;
+  }
+
+  /** Whether a bytes field has a secret inside its base64. */
+  #isEncoded(name: string, value: string): boolean {
+    if (name !== "data") return false;
+    const decoded = Buffer.from(value, "base64").toString();
+    return this.text(decoded) !== decoded;
+  }
+}
+
+function isSecretName(name: string): boolean {
+  return name.length > 4 && secretName.test(name);
+}

@@ -1,0 +1,195 @@
+import { gunzipSync } from "node:zlib";
+import type { Json, JsonObject, Message } from "../message";
+import { maxBody } from "./body";
+import { apiOf, libmesosName, type Part, pidOf } from "./connection";
+import { asV1, shortName } from "./libmesos";
+import { decodeProtobuf, type Definitions } from "./protobuf";
+import type { Secrets } from "./secrets";
+
+/** The most that is kept of a body other than a call or an event, in characters. Tests often poll /state. */
+const maxOtherBody = 256 * 1024;
+
+/** The events of the operator API. Its SUBSCRIBED and HEARTBEAT look like those of a scheduler. */
+const operatorEvent = /^(?:TASK|AGENT|FRAMEWORK)_(?:ADDED|UPDATED|REMOVED)$/;
+
+/** A message, and why its body is missing if it is a call or an event that could not be decoded. */
+export interface Translated {
+  readonly message: Message;
+  readonly problem: string | undefined;
+}
+
+interface Content {
+  readonly value?: Json;
+  readonly problem?: string;
+}
+
+/** Whether a part can be decoded only with Mesos' message definitions. */
+export function isProtobuf({ role, head, body, request }: Part): boolean {
+  if (role === "record" && !("content-type" in head.headers)) return body.bytes?.[0] !== 0x7b;
+  if (request.head !== undefined && libmesosName(request.head) !== undefined) return true;
+  return `${head.headers["content-type"] ?? ""}${head.headers["message-content-type"] ?? ""}`.includes(
+    "protobuf",
+  );
+}
+
+/** Turns what was on the wire into the messages of a record. */
+export class Translator {
+  readonly #secrets: Secrets;
+  /** The framework id of each libmesos scheduler. */
+  readonly #frameworks = new Map<string, string>();
+  #messages = 0;
+  #connections = 0;
+  /** The definitions, or why there are none. */
+  definitions: Definitions | string | undefined;
+
+  constructor(secrets: Secrets) {
+    this.#secrets = secrets;
+  }
+
+  translate(part: Part): Translated {
+    const wire = part.request.head && libmesosName(part.request.head);
+    const { fields, content } = wire === undefined ? this.#ofHttp(part) : this.#ofLibmesos(part, wire);
+    const { kind, protocol, type, ...rest } = fields;
+    const id = ++this.#messages;
+    const message: Message = {
+      kind,
+      id,
+      at: new Date(part.at).toISOString(),
+      master: part.connection.master,
+      connection: (part.connection.number ??= ++this.#connections),
+      protocol,
+      type: this.#secrets.text(type).slice(0, 200),
+      ...rest,
+      ...this.#bodyOf(part, content, kind === "call" || kind === "event"),
+    };
+    if (part.role === "request") Object.assign(part.request, { id, type: message.type });
+    const matters = kind === "call" || kind === "event" || typeof this.definitions === "string";
+    return { message, problem: matters ? content.problem : undefined };
+  }
+
+  #ofLibmesos(part: Part, wire: string): Described {
+    const pid = pidOf(part.head, part.role === "sent" ? part.connection.peer : undefined);
+    const content = this.#decode(part, wire);
+    const decoded = content.value as JsonObject | undefined;
+    const { type, body } =
+      decoded === undefined ? { type: shortName(wire), body: undefined } : asV1(wire, decoded);
+    const framework = frameworkIn(body) ?? idIn(decoded?.update, "framework_id") ?? this.#frameworks.get(pid);
+    if (framework !== undefined) this.#frameworks.set(pid, framework);
+    const kind = part.role === "sent" ? "event" : "call";
+    return {
+      fields: { kind, protocol: "libmesos", type, wire, pid, ...this.#framework(framework) },
+      content: body === undefined ? content : { value: body },
+    };
+  }
+
+  #ofHttp(part: Part): Described {
+    const { role, request, head } = part;
+    const api = request.head === undefined ? "scheduler" : apiOf(request.head);
+    const protocol = api === undefined ? "http" : isProtobuf(part) ? "protobuf" : "json";
+    const name = role === "request" ? "Call" : role === "record" ? "Event" : "Response";
+    const definition = api && `mesos.v1.${api === "operator" ? "master" : api}.${name}`;
+    const content = this.#decode(part, protocol === "protobuf" ? definition : undefined);
+    const named = (content.value as JsonObject | null | undefined)?.type;
+    const type = typeof named === "string" ? named : "UNKNOWN";
+    const reply = request.id === undefined ? {} : { inReplyTo: request.id };
+    if (role === "record") {
+      request.framework ??= frameworkIn(content.value);
+      if (api === "operator" || operatorEvent.test(type))
+        return {
+          fields: { kind: "response", protocol, type: request.type ?? "POST /api/v1 SUBSCRIBE", ...reply },
+          content,
+        };
+      return {
+        fields: { kind: "event", protocol, type, ...this.#framework(request.framework), ...reply },
+        content,
+      };
+    }
+    const headers = this.#secrets.headers(head.headers);
+    const path = request.head?.url.replace(/^\w+:\/\/[^/]*|\?.*/g, "") ?? "";
+    const line = `${request.head?.method ?? ""} ${path}`;
+    if (role === "response") {
+      // An error is plain text whatever the call's encoding, and a response belongs to its call's protocol.
+      const asked =
+        request.head && api && isProtobuf({ ...part, head: request.head }) ? "protobuf" : protocol;
+      const fields = {
+        protocol: asked,
+        type: request.type ?? line,
+        ...reply,
+        status: head.status,
+        headers,
+      } as const;
+      return { fields: { kind: "response", ...fields }, content };
+    }
+    const details = { url: this.#secrets.text(head.url), headers };
+    if (api !== "scheduler")
+      return {
+        fields: { kind: "request", protocol, type: api ? `${line} ${type}` : line, ...details },
+        content,
+      };
+    return {
+      fields: { kind: "call", protocol, type, ...this.#framework(frameworkIn(content.value)), ...details },
+      content,
+    };
+  }
+
+  #framework(id: string | undefined): Pick<Message, "framework"> {
+    return id === undefined ? {} : { framework: this.#secrets.text(id) };
+  }
+
+  /** @param definition the name of the protobuf message. Without it, the body is JSON or text. */
+  #decode({ head, body, cut }: Part, definition: string | undefined): Content {
+    let { bytes } = body;
+    if (bytes === undefined) return { problem: `a message of ${body.size} bytes was too large to decode` };
+    if (cut === true) return {};
+    try {
+      if (head.headers["content-encoding"] === "gzip" && bytes.length > 0)
+        bytes = gunzipSync(bytes, { maxOutputLength: maxBody });
+      if (definition === undefined) return bytes.length === 0 ? {} : textOrJson(bytes);
+      if (bytes.length === 0 && head.status > 0) return {};
+      if (typeof this.definitions !== "object")
+        return { problem: `protobuf was not decoded: ${this.definitions ?? ""}` };
+      return { value: decodeProtobuf(this.definitions, definition, bytes) };
+    } catch {
+      return { problem: `a message is not valid ${definition === undefined ? "gzip" : "protobuf"}` };
+    }
+  }
+
+  #bodyOf({ body, cut }: Part, { value }: Content, keepAll: boolean): Pick<Message, "body" | "clipped"> {
+    if (value === undefined) return body.size > 0 || cut === true ? { clipped: body.size } : {};
+    const clean = this.#secrets.json(value);
+    // Check the size on the wire first, which is free. Neither gzip nor protobuf shrinks JSON a hundredfold.
+    if (keepAll || body.size * 100 < maxOtherBody) return { body: clean };
+    const text = typeof clean === "string" ? clean : JSON.stringify(clean);
+    return text.length > maxOtherBody
+      ? { body: text.slice(0, maxOtherBody), clipped: body.size }
+      : { body: clean };
+  }
+}
+
+interface Described {
+  readonly fields: Omit<Message, "id" | "at" | "master" | "connection" | "body" | "clipped">;
+  readonly content: Content;
+}
+
+function textOrJson(bytes: Buffer): Content {
+  const text = bytes.toString();
+  try {
+    return { value: JSON.parse(text) as Json };
+  } catch {
+    // Secrets cannot be recognised in binary data, such as protobuf with the wrong content type.
+    return /[^\P{Cc}\s]|\uFFFD/u.test(text)
+      ? { problem: "a message is neither text nor declared as protobuf" }
+      : { value: text };
+  }
+}
+
+function frameworkIn(body: Json | undefined): string | undefined {
+  const { subscribed, offers } = (body ?? {}) as Readonly<Record<string, JsonObject | undefined>>;
+  const [offer] = Array.isArray(offers?.offers) ? (offers.offers as readonly Json[]) : [];
+  return idIn(body, "framework_id") ?? idIn(subscribed, "framework_id") ?? idIn(offer, "framework_id");
+}
+
+function idIn(message: Json | undefined, field: string): string | undefined {
+  const id = ((message as JsonObject | null | undefined)?.[field] as JsonObject | null | undefined)?.value;
+  return typeof id === "string" && id !== "" ? id : undefined;
+}

@@ -1,0 +1,40 @@
+import * as path from "node:path";
+import type { RegistrySpec } from "../../../config/spec";
+import type { WorkOptions } from "../../../engine/docker-stream";
+import { errorMessage } from "../../../engine/error-message";
+import type { Recorder } from "../../exchange/recording";
+import { packageRoot } from "../../system/paths";
+import { baseImage } from "../debian-base";
+import { buildOnce } from "../engine-images";
+import { registryOf } from "../registry/look-up";
+
+const folder = path.join(packageRoot, "images", "recorder");
+
+/** A run goes on without a record rather than wait longer than this for a package mirror. */
+const buildSeconds = 300;
+
+/** Returns the image that captures a master's traffic, or why it is unavailable. Never rejects. */
+export async function prepareRecorder(
+  registry: RegistrySpec | undefined,
+  options: WorkOptions,
+): Promise<Recorder> {
+  const timeout = AbortSignal.timeout(buildSeconds * 1000);
+  const signal = AbortSignal.any([timeout, ...(options.signal === undefined ? [] : [options.signal])]);
+  const files = Object.fromEntries(
+    ["Dockerfile", "collect.sh", "record.pl"].map((name) => [name, path.join(folder, name)]),
+  );
+  try {
+    const limited = { say: options.say, signal, registry: registryOf(registry) };
+    const args = { BASE: await baseImage(limited) };
+    const { id, reference } = await buildOnce({ name: "recorder", files, args }, limited);
+    return { image: { id, reference } };
+  } catch (error) {
+    const why = timeout.aborted ? `timed out after ${buildSeconds} s` : errorMessage(error);
+    return { unavailable: `the recorder image cannot be built (${lastLine(why)})` };
+  }
+}
+
+function lastLine(text: string): string {
+  const lines = text.split("\n").map((line) => line.trim());
+  return lines.findLast((line) => /^E: /.test(line)) ?? lines[0] ?? "";
+}

@@ -1,0 +1,48 @@
+import * as path from "node:path";
+import { recordExchange } from "../../cluster/recording";
+import { exchangeFile, type Gap } from "../../exchange/message";
+import type { Recording } from "../../exchange/recording";
+import { cellSecrets } from "../../system/secrets";
+import type { CellJob } from "../../worker/protocol";
+
+/** Records a cell's exchange into its folder, unless `test.record` is false. */
+export class CellRecorder implements AsyncDisposable {
+  readonly #job: CellJob;
+  readonly #signal: AbortSignal;
+  #recording: Recording | undefined;
+
+  constructor(job: CellJob, signal: AbortSignal) {
+    this.#job = job;
+    this.#signal = signal;
+  }
+
+  /** Starts the capture, or returns the one that has been started. */
+  start(): Recording | undefined {
+    const { recorder, change, test, out } = this.#job;
+    if (recorder === undefined) return undefined;
+    return (this.#recording ??= recordExchange(change.after.plan, {
+      recorder,
+      secrets: cellSecrets(change.after.spec, test),
+      file: path.join(out, exchangeFile),
+      signal: this.#signal,
+    }));
+  }
+
+  /** Completes the record. Returns a warning if something is missing from it. */
+  async stop(): Promise<string[]> {
+    await this.#recording?.stop();
+    return this.#signal.aborted ? [] : gapWarning(this.#recording?.gaps ?? []);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#recording?.[Symbol.asyncDispose]();
+  }
+}
+
+function gapWarning(gaps: readonly Gap[]): string[] {
+  const [first, ...others] = gaps.filter(({ minor }) => minor !== true);
+  if (first === undefined) return [];
+  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+  const remedy = first.reason === "not-started" ? "; test.record: false turns it off" : "";
+  return [`${exchangeFile} is incomplete: ${first.text}${more}${remedy}`];
+}

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Copies tcpdump, Perl and the libraries that they load into a folder. Usage: ./collect.sh FOLDER
+set -euo pipefail
+root=$1
+apt-get update -qq
+DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io tcpdump
+mkdir -p "$root/opt/mesos-matrix"
+# Keep tcpdump out of /usr/bin, where a host's AppArmor profile for its own tcpdump could apply to it.
+cp /usr/bin/tcpdump "$root/opt/mesos-matrix/"
+mapfile -t libraries < <(ldd /usr/bin/tcpdump /usr/bin/perl | grep -o '/[^ ]*\.so[^ ]*' | sort -u)
+cp --parents --dereference --recursive /usr/bin/perl /usr/lib/*/perl-base /etc/passwd /etc/group "${libraries[@]}" "$root"
+rm -r "$root"/usr/lib/*/perl-base/unicore

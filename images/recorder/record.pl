@@ -1,0 +1,129 @@
+# Streams one master's TCP packets to standard output, until standard input closes or the master loses its address.
+# Usage: perl record.pl ADDRESS PORT
+#
+# Each frame is a 32-bit length, a letter and its fields. automation/exchange/capture/capture.ts reads them.
+#   P  seconds, microseconds, an IP packet
+#   S  seconds, microseconds, the request's number, packets dropped so far, connections accepted before the capture
+# An S frame follows every packet that was sent before it was requested. Request 1 is implied, and each line on
+# standard input is another.
+use strict;
+use warnings;
+use IPC::Open3;
+use Socket;
+use Symbol;
+
+my ($address, $port) = @ARGV;
+my $master = inet_aton($address) . pack('n', $port);
+$SIG{TERM} = sub { exit 1 };
+$| = 1;
+
+socket(my $marks, PF_INET, SOCK_DGRAM, 0) or die "socket: $!\n";
+bind($marks, pack_sockaddr_in(0, INADDR_LOOPBACK)) or die "bind: $!\n";
+my ($mark_port) = unpack_sockaddr_in(getsockname($marks));
+
+# The last clause is for the connections that the master opens to libmesos schedulers, from any port to any port.
+my $filter = "ip and ((udp and dst host 127.0.0.1 and dst port $mark_port) or (tcp and ("
+  . "(dst host $address and dst port $port) or (src host $address and src port $port) or "
+  . "((src host $address or src host 127.0.0.1) and src portrange 1024-65535))))";
+my $errors = gensym;
+my $tcpdump = open3(my $unused, my $packets, $errors, '/opt/mesos-matrix/tcpdump',
+  qw(-i any -y LINUX_SLL -p -n -B 16384 -U -Z root -w -), $filter);
+
+my ($input, $log, $output) = ('', '', '');
+my ($requested, $answered, $sent) = (1, 0, '');
+my ($has_header, $accepted, $seen, $gone, %outgoing);
+
+until ($gone && $answered == $requested) {
+  my $watched = '';
+  vec($watched, fileno($_), 1) = 1 for \*STDIN, $packets, $errors;
+  select(my $ready = $watched, undef, undef, 0.1);
+  if (vec($ready, fileno(STDIN), 1)) {
+    sysread(STDIN, my $lines, 4096) or last;
+    $requested += $lines =~ tr/\n//;
+  }
+  read_packets() if vec($ready, fileno($packets), 1);
+  read_log() if vec($ready, fileno($errors), 1);
+  print $output;
+  $output = '';
+  # Docker gives a restarted container a new namespace, which this container cannot follow.
+  ($gone, $requested) = (1, $requested + 1) unless $gone || has_address();
+  send_mark() if defined $accepted && $answered < $requested && !$seen;
+}
+
+sub read_packets {
+  sysread($packets, $input, 1 << 20, length $input) or return fail();
+  my $at = $has_header ? 0 : 24;
+  return if length $input < $at;
+  $has_header = 1;
+  while ($at + 16 <= length $input) {
+    my ($seconds, $microseconds, $size) = unpack 'L3', substr($input, $at, 12);
+    last if $at + 16 + $size > length $input;
+    take(pack('NN', $seconds, $microseconds), substr($input, $at + 32, $size - 16));
+    $at += 16 + $size;
+  }
+  substr($input, 0, $at, '');
+}
+
+# On an ssh host the namespace is the host's own, so other programs' traffic must not get past this point.
+sub take {
+  my ($time, $packet) = @_;
+  my ($first, $protocol, $from, $to) = unpack 'C x8 C x2 a4 a4', $packet;
+  my $start = ($first & 15) * 4;
+  return if length $packet < $start + 20;
+  if ($protocol == 17) {
+    my $number = unpack 'N', substr($packet, $start + 8, 4);
+    return if $seen || $number <= $answered;
+    $seen = $time . pack('N', $number);
+    return kill USR1 => $tcpdump;
+  }
+  my ($from_port, $to_port, $offset, $flags) = unpack 'a2 a2 x8 C C', substr($packet, $start, 14);
+  if ("$from$from_port" ne $master && "$to$to_port" ne $master) {
+    my $flow = "$from$from_port$to$to_port";
+    delete $outgoing{$flow} if $flags & 2;
+    if (!$outgoing{$flow}) {
+      my $head = substr($packet, $start + ($offset >> 4) * 4, 1024) // '';
+      return unless $head =~ m{\APOST /\S+/mesos\.\S+ HTTP.*?libprocess\S* ?\S*@[\d.]+:$port\r}si;
+      $outgoing{$flow} = 1;
+    }
+  }
+  $output .= pack 'N/a', "P$time$packet";
+}
+
+sub read_log {
+  sysread($errors, $log, 4096, length $log) or return fail();
+  $accepted //= accepted_connections() if $log =~ /listening on/;
+  return unless $seen && $log =~ /(\d+) packets? dropped by kernel/;
+  $output .= pack 'N/a', "S$seen" . pack('NN', $1, $accepted);
+  $answered = unpack 'x8 N', $seen;
+  ($seen, $log) = (undef, '');
+}
+
+# Sends datagrams to this program's own socket. The kernel hands packets over in blocks of 256 KB, and the padding
+# fills the current block, which would otherwise take up to a second.
+sub send_mark {
+  my $attempt = "$requested " . time;
+  return if $sent eq $attempt;
+  $sent = $attempt;
+  for (1 .. 5) {
+    send($marks, pack('N x60000', $requested), 0, getsockname($marks)) or die "send: $!\n";
+    recv($marks, my $ignored, 1, MSG_DONTWAIT);
+  }
+}
+
+sub has_address {
+  socket(my $probe, PF_INET, SOCK_DGRAM, 0) or die "socket: $!\n";
+  return bind($probe, pack_sockaddr_in(0, inet_aton($address)));
+}
+
+sub accepted_connections {
+  open(my $file, '<', '/proc/net/snmp') or return 1;
+  my ($names, $values) = map { [split] } grep { /^Tcp:/ } <$file>;
+  my %counters;
+  @counters{@$names} = @$values;
+  return $counters{PassiveOpens} // 1;
+}
+
+sub fail {
+  1 while sysread($errors, $log, 4096, length $log);
+  die $log || "tcpdump stopped\n";
+}
