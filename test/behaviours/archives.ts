@@ -144,7 +144,7 @@ export const archives: readonly Behaviour[] = [
     },
   },
   {
-    title: 'an absolute entry path is unpacked inside the sandbox, and a path with ".." fails the task',
+    title: 'an absolute entry path stays in the sandbox, and ".." fails the task except on 1.7.0 to 1.7.2',
     source: libarchive,
     evidence: "recorded",
     test: async (scene) => {
@@ -152,7 +152,9 @@ export const archives: readonly Behaviour[] = [
         await scene.output({ uris: [scene.uri("absolute.tar")], shell: "cat opt-of-task/file" }),
         "inside",
       );
-      await scene.failsToFetch({ uris: [scene.uri("parent.tar")] });
+      const uris = [scene.uri("parent.tar")];
+      if (scene.since("1.7.0") && !scene.since("1.7.3")) await scene.output({ uris, shell: "cat ../file" });
+      else await scene.failsToFetch({ uris });
     },
   },
   {
@@ -162,6 +164,54 @@ export const archives: readonly Behaviour[] = [
     test: async (scene) => {
       const uris = [scene.uri("cached/one.tgz", { cache: true })];
       assert.equal(await scene.output({ uris, shell: "test ! -e one.tgz && cat from-tgz" }), "inside");
+    },
+  },
+  {
+    title: "an entry below a symbolic link is unpacked into the link's target",
+    source: libarchive,
+    evidence: "recorded",
+    test: async (scene) => {
+      assert.equal(
+        await scene.output({ uris: [scene.uri("below-link.tar")], shell: "cat real/file" }),
+        "inside",
+      );
+    },
+  },
+  {
+    title: "since 1.7.0 a name outside ASCII fails the task, and in a GNU tar file it crashes the fetcher",
+    source: libarchive,
+    evidence: "recorded",
+    test: async (scene) => {
+      for (const [name, status] of [
+        ["accents.tar", 1],
+        ["accents.zip", 1],
+        ["accents-gnu.tar", 134],
+      ] as const) {
+        const task = await scene.launch({ uris: [scene.uri(name)], shell: "cat café" });
+        const { message = "" } = await task.ends(scene.since("1.7.0") ? "TASK_FAILED" : "TASK_FINISHED");
+        assert.match(message, new RegExp(`exited with status ${scene.since("1.7.0") ? status : 0}$`));
+      }
+    },
+  },
+  {
+    title: "since 1.7.0 the setuid and sticky bits are dropped",
+    source: libarchive,
+    evidence: "recorded",
+    test: async (scene) => {
+      const shell = "test -p fifo && stat -c %a setuid sticky readonly";
+      const output = await scene.output({ uris: [scene.uri("special.tar")], shell });
+      assert.equal(output, scene.since("1.7.0") ? "755\n755\n555" : "4755\n1777\n555");
+    },
+  },
+  {
+    title: "a .gz file is appended to an existing file",
+    source: `${program}, 3rdparty/libprocess/src/posix/subprocess.cpp`,
+    evidence: "read",
+    test: async (scene) => {
+      const uris = ["first", "second"].map((folder) =>
+        scene.uri("notes.txt.gz", { output_file: `${folder}/n.gz` }),
+      );
+      assert.equal(await scene.output({ uris, shell: "cat n" }), "notes\nnotes");
     },
   },
 ];

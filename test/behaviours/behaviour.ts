@@ -16,7 +16,7 @@ export interface Behaviour {
    * "recorded": Mesos' own programs of 1.4.3 and 1.11.0 were seen to behave like this. "read": the behaviour
    * was only read in `source`. "ours": Mesos behaves differently, and `explain apache` says so.
    */
-  readonly evidence?: "recorded" | "read" | "ours";
+  readonly evidence: "recorded" | "read" | "ours";
   /**
    * Whether this test case is part of `npm test`, which runs it on a single agent that has only the Mesos
    * containerizer.

@@ -121,7 +121,7 @@ export const defaultExecutor: readonly Behaviour[] = [
         assert.equal(reason, "REASON_EXECUTOR_TERMINATED");
         return;
       }
-      assert.match(message, /Failed to fetch all URIs/);
+      assert.match(message, /^Command (?:exited with status 1|terminated with signal Killed)$/);
       await good.ends("TASK_KILLED");
     },
   },
@@ -162,23 +162,48 @@ export const defaultExecutor: readonly Behaviour[] = [
     },
   },
   {
-    title: "the output of a command check goes to the executor's stderr",
+    title: "since 1.5.0 the output of a command check goes to the executor's stderr",
     source: checker,
     evidence: "recorded",
     test: async (scene) => {
       const [task] = await scene.launchGroup({ shell: forever, info: commandHealth("echo all is well") });
       await task.healthy();
-      assert.match(await task.file("../../stderr"), /^all is well$/m);
+      assert.equal(/^all is well$/m.test(await task.file("../../stderr")), scene.since("1.5.0"));
     },
   },
   {
-    title: "a command health check that times out kills the task, however short the timeout",
+    title: "the sandbox of the last command check stays",
     source: checker,
     evidence: "recorded",
     test: async (scene) => {
-      const info = commandHealth("sleep 600", { ...noGrace, timeout_seconds: 0.001 });
+      const [task] = await scene.launchGroup({
+        shell: "echo $PWD; exec sleep 600",
+        info: commandHealth("exit 1", noGrace),
+      });
+      await task.ends("TASK_KILLED");
+      const sandbox = (await task.file("stdout")).trim();
+      assert.match(await scene.output({ shell: `ls ${sandbox}/containers` }), /^check-[\w-]+$/);
+    },
+  },
+  {
+    title: "a command health check that times out kills the task",
+    source: checker,
+    evidence: "recorded",
+    test: async (scene) => {
+      // An agent of 1.4 does not kill a check that times out while it is still starting.
+      const timeout_seconds = scene.since("1.5.0") ? 0.001 : 10;
+      const info = commandHealth("sleep 600", { ...noGrace, timeout_seconds, consecutive_failures: 1 });
       const [task] = await scene.launchGroup({ shell: forever, info });
       await task.ends("TASK_KILLED");
+    },
+  },
+  {
+    title: "a command check that dies from a signal aborts the executor",
+    source: checker,
+    evidence: "recorded",
+    test: async (scene) => {
+      const [task] = await scene.launchGroup({ shell: forever, info: commandHealth("kill -USR1 $$") });
+      assert.equal((await task.ends("TASK_FAILED")).message, "Executor terminated");
     },
   },
   {
@@ -219,6 +244,58 @@ export const defaultExecutor: readonly Behaviour[] = [
       }
       assert.equal((await late.ends("TASK_FAILED")).reason, "REASON_MAX_COMPLETION_TIME_REACHED");
       await sibling.ends("TASK_KILLED");
+    },
+  },
+  {
+    title: "no task is reported as running before its whole group has been fetched",
+    source: executor,
+    evidence: "recorded",
+    test: async (scene) => {
+      const [quick, slow] = await scene.launchGroup(
+        { shell: forever },
+        { shell: "date -r text +%s.%N", uris: [scene.uri("slow/5/text")] },
+      );
+      const { timestamp = NaN } = await quick.running();
+      assert.ok(timestamp >= Number(await slow.output()));
+    },
+  },
+  {
+    title: "a kill is dropped while the task is fetching",
+    source: executor,
+    evidence: "recorded",
+    test: async (scene) => {
+      // Older releases send no TASK_STARTING, so the test could not tell when the download has begun.
+      if (!scene.since("1.5.0")) return;
+      const [task] = await scene.launchGroup({ shell: "sleep 2", uris: [scene.uri("slow/15/text")] });
+      await scene.framework.reached(task.id, "TASK_STARTING");
+      await task.kill();
+      await task.ends("TASK_FINISHED");
+    },
+  },
+  {
+    title: "a task id that is used again aborts the executor, and fails all its tasks",
+    source: executor,
+    evidence: "recorded",
+    test: async (scene) => {
+      const [long, short] = await scene.launchGroup({ shell: forever }, { shell: "true" });
+      await short.ends("TASK_FINISHED");
+      await scene.launchGroup({ shell: "true", info: { task_id: { value: short.id } } });
+      assert.equal((await long.ends("TASK_FAILED")).message, "Executor terminated");
+    },
+  },
+  {
+    title: "before 1.6.0 a shutdown fails a task whose kill policy exceeds the executor's grace period",
+    source: `${executor}, src/executor/executor.cpp`,
+    evidence: "recorded",
+    test: async (scene) => {
+      const [task] = await scene.launchGroup({
+        shell: scene.since("1.6.0") ? exitsOnSigterm : stubborn,
+        info: killPolicy(600),
+      });
+      await task.wrote("up");
+      await task.shutDownExecutor();
+      const { message } = await task.ends(scene.since("1.6.0") ? "TASK_KILLED" : "TASK_FAILED");
+      assert.equal(message === "Executor terminated", !scene.since("1.6.0"));
     },
   },
 ];

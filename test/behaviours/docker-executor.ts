@@ -20,6 +20,8 @@ const executor = "src/docker/executor.cpp";
 const options = "src/docker/docker.cpp";
 const tests = "src/tests/containerizer/docker_containerizer_tests.cpp";
 const healthTests = "src/tests/health_check_tests.cpp";
+/** A command that exits with 2 on the second SIGTERM. It prints `up` once the trap is set, and `TERM` for each signal. */
+const needsTwoSignals = `n=0; trap 'n=$((n+1)); echo TERM' TERM; echo up; while [ $n -lt 2 ]; do sleep 0.2; done; exit 2`;
 
 export const dockerExecutor: readonly Behaviour[] = [
   {
@@ -61,7 +63,10 @@ export const dockerExecutor: readonly Behaviour[] = [
     source: options,
     evidence: "recorded",
     test: async (scene) => {
-      assert.match(await refusal(scene, inDocker(scene, {})), /docker run options/);
+      assert.equal(
+        await refusal(scene, inDocker(scene, {})),
+        "Failed to create docker run options: Shell specified but no command value provided",
+      );
     },
   },
   {
@@ -117,10 +122,13 @@ export const dockerExecutor: readonly Behaviour[] = [
     evidence: "recorded",
     test: async (scene) => {
       const docker = { network: "BRIDGE", port_mappings: [{ host_port: scene.port, container_port: 80 }] };
-      assert.match(await refusal(scene, inDocker(scene, { shell: "true" }, docker)), /docker run options/);
+      assert.match(
+        await refusal(scene, inDocker(scene, { shell: "true" }, docker)),
+        /: Port mappings require port resources$/,
+      );
       assert.match(
         await refusal(scene, inDocker(scene, { shell: "true" }, {}, { hostname: "web" })),
-        /hostname/,
+        /: Unable to set hostname with host network mode$/,
       );
     },
   },
@@ -253,6 +261,44 @@ export const dockerExecutor: readonly Behaviour[] = [
       const info = { check: { type: "COMMAND", command: { command: { value: "true" } } } };
       const task = await scene.launch(inDocker(scene, { shell: forever, info }));
       assert.equal((await task.ends("TASK_FAILED")).reason, "REASON_EXECUTOR_TERMINATED");
+      for (const { source, check_status } of task.updates())
+        if (source === "SOURCE_EXECUTOR") assert.equal(check_status, undefined);
+    },
+  },
+  {
+    title: "a second KILL call sends another SIGTERM",
+    source: executor,
+    evidence: "recorded",
+    test: async (scene) => {
+      const task = await scene.launch(inDocker(scene, { shell: needsTwoSignals, info: killPolicy(600) }));
+      await task.wrote("up");
+      await task.kill();
+      await task.wrote("TERM");
+      await task.kill();
+      assert.equal((await task.ends("TASK_KILLED")).message, "Container exited with status 2");
+    },
+  },
+  {
+    title: "an unhealthy container gets another SIGTERM if it keeps running",
+    source: executor,
+    evidence: "recorded",
+    test: async (scene) => {
+      const info = {
+        ...commandHealth("! rm /ready", { ...noGrace, consecutive_failures: 1 }),
+        ...killPolicy(600),
+      };
+      const shell = needsTwoSignals.replace("echo up", "touch /ready");
+      const task = await scene.launch(inDocker(scene, { shell, info }));
+      assert.equal((await task.ends("TASK_KILLED")).message, "Container exited with status 2");
+    },
+  },
+  {
+    title: "an entrypoint parameter replaces the shell",
+    source: options,
+    evidence: "read",
+    test: async (scene) => {
+      const docker = { parameters: [{ key: "entrypoint", value: "echo" }] };
+      assert.equal(await scene.output(inDocker(scene, { shell: "text" }, docker)), "-c text");
     },
   },
 ];

@@ -67,11 +67,11 @@ export const fetcher: readonly Behaviour[] = [
     },
   },
   {
-    title: "a chain of 20 redirects is followed",
+    title: "a chain of 60 redirects is followed",
     source: libcurl,
     evidence: "recorded",
     test: async (scene) => {
-      assert.equal(await scene.output({ uris: [scene.uri("hops/20/first")], shell: "cat first" }), "text");
+      assert.equal(await scene.output({ uris: [scene.uri("hops/60/first")], shell: "cat first" }), "text");
     },
   },
   {
@@ -178,7 +178,9 @@ export const fetcher: readonly Behaviour[] = [
     source: `${program}, src/hdfs/hdfs.cpp`,
     evidence: "recorded",
     test: async (scene) => {
-      assert.match(await scene.failsToFetch({ uris: [{ value: "hdfs://127.0.0.1/file" }] }), /Hadoop client/);
+      const stderr = await scene.failsToFetch({ uris: [{ value: "hdfs://127.0.0.1/file" }] });
+      assert.match(stderr, /Failed to create HDFS client/);
+      assert.equal(stderr.includes("Hadoop client is not available"), scene.since("1.5.0"));
     },
   },
   {
@@ -263,6 +265,15 @@ export const fetcher: readonly Behaviour[] = [
     test: async (scene) => {
       const uris = [scene.uri("text", { output_file: "a/b/renamed" })];
       assert.equal(await scene.output({ uris, shell: "cat a/b/renamed; test ! -e text" }), "text");
+    },
+  },
+  {
+    title: 'output_file can leave the sandbox through ".."',
+    source: program,
+    evidence: "recorded",
+    test: async (scene) => {
+      const uris = [scene.uri("text", { output_file: "../text" })];
+      assert.equal(await scene.output({ uris, shell: "cat ../text" }), "text");
     },
   },
   {

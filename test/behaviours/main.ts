@@ -26,7 +26,7 @@ async function main(env: NodeJS.ProcessEnv): Promise<number> {
         passed += 1;
         process.stdout.write(`passed  ${next.title}\n`);
       } catch (error) {
-        const details = `${error instanceof Error ? error.message : String(error)}\nsource: ${next.source} (${next.evidence ?? "read"})`;
+        const details = `${error instanceof Error ? error.message : String(error)}\nsource: ${next.source} (${next.evidence})`;
         process.stdout.write(`FAILED  ${next.title}\n${details.replaceAll(/^/gm, "          ")}\n`);
       }
     }

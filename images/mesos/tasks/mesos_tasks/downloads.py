@@ -7,6 +7,8 @@ import os
 import subprocess
 from pathlib import Path
 
+from .releases import Release
+
 # The response code that indicates a successful transfer, for each scheme.
 SUCCESS = {"http": "200", "https": "200", "ftp": "226", "ftps": "226"}
 
@@ -15,7 +17,9 @@ class FetchError(Exception):
     """Raised when a file cannot be fetched."""
 
 
-def download(uri: str, target: Path, frameworks_home: str | None, stall_seconds: float | None) -> None:
+def download(
+    uri: str, target: Path, frameworks_home: str | None, stall_seconds: float | None, release: Release
+) -> None:
     """Downloads `uri` to `target`. Raises FetchError, OSError or CalledProcessError on failure."""
     scheme, has_scheme, rest = uri.partition("://")
     if not has_scheme:
@@ -31,7 +35,7 @@ def download(uri: str, target: Path, frameworks_home: str | None, stall_seconds:
     elif scheme in SUCCESS:
         _curl(uri, target, SUCCESS[scheme], stall_seconds)
     else:
-        _hadoop(uri, target)
+        _hadoop(uri, target, release)
 
 
 def copy(source: Path, target: Path) -> None:
@@ -41,7 +45,8 @@ def copy(source: Path, target: Path) -> None:
 def _curl(url: str, target: Path, success: str, stall_seconds: float | None) -> None:
     # Make curl behave like libcurl in Mesos: no .curlrc, no brace expansion and no User-Agent.
     command = ["curl", "--disable", "--globoff", "--user-agent", "", "--location", "--silent", "--show-error"]
-    command += ["--write-out", "%{stderr}%{response_code}", "--config", "-"]
+    # Unlike the curl command, the libcurl of Mesos' time follows any number of redirects.
+    command += ["--max-redirs", "-1", "--write-out", "%{stderr}%{response_code}", "--config", "-"]
     if stall_seconds is not None:
         command += ["--speed-limit", "1", "--speed-time", str(int(stall_seconds))]
     # Keep the URL off the command line, because it may contain a password.
@@ -51,15 +56,17 @@ def _curl(url: str, target: Path, success: str, stall_seconds: float | None) -> 
         curl = subprocess.run(command, input=config.encode(), stdout=file, stderr=subprocess.PIPE, check=False)
     error_message, _, code = curl.stderr.decode(errors="replace").rpartition("\n")
     if curl.returncode != 0:
-        raise FetchError(error_message or f"curl exited with status {curl.returncode}")
+        raise FetchError(f"Error downloading resource: {error_message or f'curl exited with status {curl.returncode}'}")
     if code != success:
-        raise FetchError(f"the server answered {code}")
+        protocol = "FTP" if url.startswith("ftp") else "HTTP"
+        raise FetchError(f"Error downloading resource, received {protocol} return code {code}")
 
 
-def _hadoop(uri: str, target: Path) -> None:
+def _hadoop(uri: str, target: Path, release: Release) -> None:
     home = os.environ.get("HADOOP_HOME")
     client = f"{home}/bin/hadoop" if home else "hadoop"
     try:
         subprocess.run([client, "fs", "-copyToLocal", uri, target], check=True)
     except FileNotFoundError as error:
-        raise FetchError(f"schemes other than file, {', '.join(SUCCESS)} need a Hadoop client: {error}") from error
+        cause = "Hadoop client is not available" if release.has("hadoop_message") else f"Failed to execute '{client}'"
+        raise FetchError(f"Failed to create HDFS client: {cause}") from error

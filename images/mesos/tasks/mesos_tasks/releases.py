@@ -61,6 +61,31 @@ CHANGES: dict[str, tuple[str, str, str]] = {
         "the kill policy of a KILL call also applies to Docker tasks",
         "src/docker/executor.cpp",
     ),
+    "hadoop_message": (
+        "1.5.0",
+        "the fetcher's log says that the Hadoop client is not available; before, it named the failed command",
+        "src/hdfs/hdfs.cpp, commit db89e7250",
+    ),
+    "nested_check_output": (
+        "1.5.0",
+        "the output of a group's command check goes to the executor's stderr; before, it was dropped",
+        "src/checks/checker_process.cpp, commit 0a01bc38e",
+    ),
+    "group_kill_retry": (
+        "1.6.0",
+        "a group's task gets its SIGKILL even if the agent restarts during the grace period",
+        "src/launcher/default_executor.cpp",
+    ),
+    "archive_parent_refused": (
+        "1.7.3",
+        "libarchive refuses an entry with .. in its name, as tar did before 1.7.0",
+        "3rdparty/stout/include/stout/archiver.hpp, commit 792f01f37",
+    ),
+    "last_acknowledgement": (
+        "1.7.3, 1.10.0",
+        "the default and Docker executors wait for their last update to be acknowledged; before, they waited 1 s",
+        "src/launcher/default_executor.cpp, src/docker/executor.cpp, commits 683dfc1ff and 457c38967",
+    ),
 }
 
 

@@ -35,6 +35,11 @@ class FinalStatusTest(unittest.TestCase):
             {**memory, "message": "Command terminated with signal Killed: Too much"},
         )
 
+    def test_reports_a_launch_error_only_if_there_is_no_exit_status(self) -> None:
+        self.assertEqual(group_task_final_status(None, None, "No such user")["message"], "No such user")
+        status = group_task_final_status({"exit_status": 1 << 8}, None, "Failed to fetch")
+        self.assertEqual(status["message"], "Command exited with status 1")
+
     def test_reports_a_final_state_even_if_the_exit_status_is_unknown(self) -> None:
         self.assertEqual(group_task_final_status(None, StopReason.KILLED), {"state": "TASK_KILLED"})
         self.assertEqual(group_task_final_status(None, None)["state"], "TASK_FAILED")
