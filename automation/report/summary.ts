@@ -107,9 +107,11 @@ export function sameCommits(cells: readonly CellResult[]): string[] {
   ];
 }
 
-/** Why a cell did not pass: the reason for its verdict, and the likely cause according to its evidence. */
-export function explanation({ reason, cause }: CellResult): string {
-  return cause === null || cause.id === unknownCause ? reason : `${reason}\nlikely cause: ${cause.text}`;
+/** Why a cell did not pass: the reason for its verdict, the likely cause, and what differs from a passing cell. */
+export function explanation(cell: CellResult): string {
+  const { reason, cause } = cell;
+  const likely = cause === null || cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
+  return [reason, ...likely, ...differenceLines(cell)].join("\n");
 }
 
 /** Formats a failed cell's comparison with a passing one: a heading, followed by indented lines. */
@@ -126,7 +128,7 @@ export function comparisonLines(
   const heading = {
     found: `first difference from ${other}:`,
     minor: `differences from ${other} (none had a visible effect):`,
-    none: `no difference from ${other}:`,
+    none: `Mesos did the same as in ${other}:`,
     unknown: `cannot be compared with ${other}:`,
   }[outcome];
   const texts = findings.map(({ text }, i) => (outcome === "found" && i > 0 ? `also: ${text}` : text));
@@ -197,7 +199,9 @@ function withoutJunit(cells: readonly CellResult[]): string[] {
 
 /** Builds one troubleshooting hint that covers all the cells that failed for an unknown reason. */
 function unexplained(cells: readonly CellResult[]): string[] {
-  const unknown = cells.filter(({ cause }) => cause?.id === unknownCause);
+  const unknown = cells.filter(
+    ({ cause, difference }) => cause?.id === unknownCause && difference?.outcome !== "found",
+  );
   const [first, second] = unknown;
   if (first === undefined) return [];
   const [which, its] =

@@ -13,6 +13,7 @@ export interface WireChange extends Fact {
 export interface ChangeTable<Name extends string> {
   /** Whether this version has the new behaviour. */
   readonly has: (name: Name, version: string) => boolean;
+  readonly get: (name: Name) => WireChange;
   /** Lists all changes in the table, oldest first. */
   readonly all: () => readonly WireChange[];
 }
@@ -36,6 +37,7 @@ export function changeTable<Name extends string>(
         atLeast(version, first) && lineOf(version) === lineOf(first);
       return atLeast(version, since) || backports.some(backported);
     },
+    get: (name) => rows[name],
     all: () => Object.values(rows),
   };
 }

@@ -1,7 +1,7 @@
 import { atLeast, findVersion } from "../versions";
 import { change, changeTable } from "./change";
 
-const { has, all } = changeTable({
+const { has, get, all } = changeTable({
   lettersInIds: change(
     "0.21.0-rc1",
     "ids of agents and offers carry a letter: -S1, -O1",
@@ -169,6 +169,9 @@ export const wireChanges = all;
 
 /** Whether a Mesos version includes the named protocol change. */
 export const hasWireChange = has;
+
+/** Looks up a protocol change by its name. */
+export const wireChange = get;
 
 /** The name prefix of the ZooKeeper znode in which a master publishes its MasterInfo. */
 export type MasterInfoLabel = "info" | "json.info";

@@ -14,6 +14,7 @@ import {
 } from "../options";
 import type { ViewOptions } from "../progress/choose";
 import type { BisectCommandOptions } from "./bisect";
+import type { CompareCommandOptions } from "./compare";
 import type { ReportCommandOptions } from "./report";
 import type { RunCommandOptions } from "./run";
 
@@ -106,6 +107,19 @@ export function addMatrixCommands(root: Command, act: Act): void {
       act(async (i) =>
         (await import("./bisect.js")).bisectCommand(file, { ...options, ...root.opts<ViewOptions>() }, i),
       ),
+    );
+  root
+    .command("compare")
+    .description("show the first difference between what two cells exchanged with Mesos, also across runs")
+    .argument(
+      "<cell>",
+      "a cell such as mesos=1.11.0 from its newest run, RUN/mesos=1.11.0, or a cell's folder",
+    )
+    .argument("<other>", "the cell to compare it with, usually one that passed")
+    .addOption(new Option("--out <dir>", "folder of the runs").default(defaultOut))
+    .addOption(json)
+    .action((cell: string, other: string, options: CompareCommandOptions) =>
+      act(async () => (await import("./compare.js")).compareCommand(cell, other, options)),
     );
   root
     .command("report")

@@ -2,6 +2,7 @@ import { cpSync, lstatSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError } from "../../../config/problems/problem";
 import { beginReports, readReport, writeReports } from "../../matrix/results/run-folder";
+import { withDifferences } from "../../matrix/results/differences";
 import { mergeReports, type Shard } from "../../matrix/results/merge";
 import { printReport } from "./report";
 
@@ -18,9 +19,11 @@ export function mergeCommand(folders: readonly string[], options: MergeCommandOp
   const out = path.resolve(options.out);
   const shards = folders.map((folder) => ({ folder, report: readReport(folder) }));
   requireEmptyFolder(out);
-  const report = mergeReports(shards, out);
-  beginReports(report, out);
+  const merged = mergeReports(shards, out);
+  beginReports(merged, out);
   for (const shard of shards) copyCells(shard, out);
+  // The nearest passing cell may have been in another shard.
+  const report = withDifferences(merged);
   writeReports(report, out);
   printReport(report, options);
   return report.exitCode;

@@ -5,7 +5,7 @@ import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../config/spec";
 import { sourceHas } from "../../../mesos/images/availability";
 import { twinOf } from "../../../mesos/versions";
 import { oneOf } from "../../../config/problems/wording";
-import type { CellResult, RunReport } from "../../report/run-report";
+import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
 import { maxProbes, nextStep, type Found, type VersionStatus } from "./search";
 import { isNewer, seriesBetween, type Member } from "./series";
@@ -18,6 +18,7 @@ import {
   type Tested,
 } from "./earlier-results";
 import { fingerprint } from "../results/cell-basics";
+import { differenceOf } from "../results/differences";
 import { hadFramework, judgeContact } from "../results/verdicts";
 
 const axis = "mesos";
@@ -62,11 +63,18 @@ export interface Bisection {
    * of them may have introduced the change.
    */
   readonly withoutImage: readonly string[];
+  /** What Mesos did differently on the failing version of the final pair. Absent if nothing was recorded. */
+  readonly difference?: CellDifference;
   /** Every version that was considered, oldest first. */
   readonly tested: readonly Tested[];
   /** The number of cells that ran for this search. */
   readonly cells: number;
   readonly exitCode: number;
+}
+
+interface Probe {
+  readonly cell: CellResult;
+  readonly report: RunReport;
 }
 
 type Answer = Found | { readonly kind: "impossible" | "interrupted"; readonly why: string };
@@ -123,7 +131,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     else tested.set(version, found);
   };
   for (const { version } of series) reuse(version);
-  const probes = new Map<string, { readonly cell: CellResult; readonly report: RunReport }>();
+  const probes = new Map<string, Probe>();
   const end = (answer: Answer): Bisection => ({
     schema: 1,
     matrix: chosen.matrix,
@@ -134,6 +142,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     alike:
       answer.kind === "found" ? (series.find(({ version }) => version === answer.first)?.alike ?? []) : [],
     withoutImage: answer.kind === "found" ? leftOut(absent, answer) : [],
+    ...(answer.kind === "found" ? differenceOfPair([answer.before, answer.first], probes) : {}),
     tested: series.flatMap(({ version }) => tested.get(version) ?? []),
     cells,
     exitCode: answer.kind === "found" ? 0 : answer.kind === "interrupted" ? 130 : 1,
@@ -185,6 +194,19 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
         `bisect: ${version} cannot be tested, so it is left out: ${cell.reason.split(/ \(|; |\n/)[0] ?? ""}`,
       );
   }
+}
+
+/** Compares the two versions of the answer. Both ran in this search, because `versionToRetest` sees to that. */
+function differenceOfPair(
+  pair: readonly string[],
+  probes: ReadonlyMap<string, Probe>,
+): Pick<Bisection, "difference"> {
+  const [failed, passed] = ["failed", "passed"].map((verdict) => {
+    const probe = pair.map((version) => probes.get(version)).find((one) => one?.cell.verdict === verdict);
+    return probe && { cell: probe.cell, out: probe.report.out };
+  });
+  const difference = failed && passed && differenceOf(failed, passed);
+  return difference === undefined ? {} : { difference };
 }
 
 /**

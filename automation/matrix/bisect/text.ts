@@ -1,5 +1,5 @@
 import { printableLines } from "../../../config/problems/wording";
-import { marks } from "../../report/summary";
+import { differenceLines, marks } from "../../report/summary";
 import { rowWithReason } from "../../report/formats/table";
 import type { Bisection } from "./bisect";
 import { isConclusive, type Tested } from "./earlier-results";
@@ -31,7 +31,7 @@ export function bisectionText(result: Bisection, columns = 80): string {
     .join("\n");
 }
 
-function answerLines({ answer, alike, good, bad, tested, withoutImage }: Bisection): string[] {
+function answerLines({ answer, alike, good, bad, tested, withoutImage, difference }: Bisection): string[] {
   const of = (version: string): Tested | undefined => tested.find((one) => one.version === version);
   if (answer.kind === "interrupted") return ["interrupted"];
   if (answer.kind !== "found")
@@ -49,7 +49,7 @@ function answerLines({ answer, alike, good, bad, tested, withoutImage }: Bisecti
   const lines = (versions: readonly string[], line: (list: string) => string): string[] =>
     versions.length === 0 ? [] : [line(versions.join(", "))];
   return [
-    ...[before, first].flatMap((version) => failure(of(version))),
+    ...[before, first].flatMap((version) => failure(of(version), differenceLines({ difference }))),
     `the test ${result(before)} on ${before} and ${result(first)} on ${first}${same}`,
     ...(flaky.length + untested.length === 0 ? [`so the change came with ${first}`] : []),
     ...lines(untested, (list) => `the change may also be in ${list}, which could not be tested`),
@@ -66,12 +66,13 @@ function answerLines({ answer, alike, good, bad, tested, withoutImage }: Bisecti
 }
 
 /** The full explanation of why a version did not pass. */
-function failure(tested: Tested | undefined): string[] {
+function failure(tested: Tested | undefined, difference: readonly string[] = []): string[] {
   if (tested === undefined || tested.verdict === "passed") return [];
   const { version, verdict, reason, cause, logs } = tested;
   const details = [
     ...reason.split("\n"),
     ...(cause === null ? [] : `likely cause: ${cause}`.split("\n")),
+    ...difference,
     ...(logs === null ? [] : [`logs: ${logs}`]),
   ];
   return [`${version}: ${verdict}`, ...details.map((line) => `  ${line}`), ""];

@@ -2,6 +2,7 @@ import { errorMessage } from "../../../engine/error-message";
 import { isoTime, secondsBetween, type Clock } from "./timeline";
 import { beginReports, writeData, writeReports } from "./run-folder";
 import { unstarted, type CellBasics } from "./cell-basics";
+import { withDifferences } from "./differences";
 import { hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
 
@@ -80,7 +81,7 @@ export class RunRecord {
 
   /** Writes all reports. A write failure becomes a warning, so that the verdicts are not lost. */
   end(): RunReport {
-    const report = this.#report();
+    const report = withDifferences(this.#report());
     this.#guarded(() => {
       writeReports(report, this.out);
     });

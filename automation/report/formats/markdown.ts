@@ -5,6 +5,7 @@ import { code, codeBlock, tableRow } from "./markdown-text";
 import type { CellResult, DrillResult, RunReport } from "../run-report";
 import {
   badTests,
+  differenceLines,
   explanation,
   headline,
   labelOf,
@@ -119,14 +120,19 @@ function markedLabel(cell: CellResult): string {
 }
 
 function detail(cell: CellResult): string {
-  const reason = readable(explanation(cell), longestReason).split("\n");
+  const reason = readable(explanation({ ...cell, difference: undefined }), longestReason).split("\n");
+  const difference = differenceLines(cell).map((line) => readableLine(line, longestReason));
   const tail = cell.testTail.slice(-linesOfTail).map((line) => readableLine(line, longestLine));
   const cut = reason.length - linesOfReason;
   return [
     "",
     `#### ${markedLabel(cell)}: ${code(oneLine(cell.displayName, longestName))}`,
     "",
-    codeBlock([...reason.slice(0, linesOfReason), ...(cut > 0 ? [`… and ${cut} more lines`] : [])]),
+    codeBlock([
+      ...reason.slice(0, linesOfReason),
+      ...(cut > 0 ? [`… and ${cut} more lines`] : []),
+      ...difference,
+    ]),
     ...(cell.drill === undefined ? [] : [claimCounts(cell.drill), "", claimBlock(cell.drill)]),
     ...testsOf(cell),
     ...(tail.length === 0

@@ -1,0 +1,106 @@
+import { existsSync, statSync } from "node:fs";
+import * as path from "node:path";
+import { ConfigError } from "../../../config/problems/problem";
+import { oneOf, printable, printableLines } from "../../../config/problems/wording";
+import { compareExchanges } from "../../exchange/difference/compare";
+import { exchangeFile, readExchange } from "../../exchange/message";
+import { recordOf } from "../../matrix/results/differences";
+import { runFolders } from "../../matrix/results/previous-runs";
+import { dataFile, readReport } from "../../matrix/results/run-folder";
+import { escapedJson } from "../../report/formats/json";
+import type { CellResult } from "../../report/run-report";
+import { comparisonLines } from "../../report/summary";
+import { print } from "../messages";
+
+export interface CompareCommandOptions {
+  readonly out: string;
+  readonly json?: boolean;
+}
+
+/** A record, and its cell's result if it is still in its run's folder. */
+interface Located {
+  readonly record: string;
+  readonly cell?: CellResult | undefined;
+  readonly run?: string;
+}
+
+/** `mesos-matrix compare CELL OTHER`: shows what Mesos did differently in two cells, of the same run or not. */
+export function compareCommand(one: string, other: string, options: CompareCommandOptions): number {
+  const [first, second] = [locate(one, options.out), locate(other, options.out)];
+  const isReversed = first.cell?.verdict === "passed" && second.cell?.verdict === "failed";
+  const [failed, passed] = isReversed ? [second, first] : [first, second];
+  const nameOf = ({ record, cell, run }: Located): string =>
+    cell === undefined
+      ? record
+      : `${cell.displayName}${failed.run === passed.run ? "" : ` in run ${run ?? ""}`}`;
+  const names = { failed: nameOf(failed), passed: nameOf(passed) };
+  const comparison = compareExchanges(readExchange(failed.record), readExchange(passed.record), {
+    failure: failed.cell?.reason ?? "",
+    names,
+  });
+  if (options.json === true) {
+    const about = ({ record, cell, run }: Located): object => ({
+      record: path.resolve(record),
+      run: run ?? null,
+      displayName: cell?.displayName ?? null,
+      verdict: cell?.verdict ?? null,
+    });
+    const value = { schema: 1, cell: about(failed), against: about(passed), ...comparison };
+    process.stdout.write(`${escapedJson(JSON.stringify(value, null, 2))}\n`);
+    return 0;
+  }
+  const against = passed.cell?.verdict === "passed" ? `${names.passed}, which passed` : names.passed;
+  const lines = [
+    `${names.failed}: ${failed.cell?.verdict ?? "verdict not known"}`,
+    ...comparisonLines(comparison, against).map((line) => `  ${line}`),
+  ];
+  print(`${lines.map(printableLines).join("\n")}\n`);
+  return 0;
+}
+
+/** Resolves a record file, a cell's folder, or a cell's name with an optional run in front. */
+function locate(given: string, out: string): Located {
+  const located = existsSync(given) ? byPath(given) : byName(given, out);
+  if (existsSync(located.record)) return located;
+  if (existsSync(path.join(given, dataFile)))
+    throw mistake(given, "is a whole run", `add one of its cells: ${cellsOf(given)}`);
+  throw mistake(given, `has no ${exchangeFile}`, "run the cell again, without test.record: false");
+}
+
+function byPath(given: string): Located {
+  const record = statSync(given).isDirectory() ? path.join(given, exchangeFile) : given;
+  const folder = path.dirname(path.resolve(record));
+  if (!existsSync(path.join(folder, "..", dataFile))) return { record };
+  const { run, cells } = readReport(path.dirname(folder));
+  return { record, run, cell: cells.find(({ name }) => name === path.basename(folder)) };
+}
+
+function byName(given: string, out: string): Located {
+  // The run ends at the last slash before the first axis, because an axis' value may contain slashes too.
+  const [, run, name = ""] = /^(?:([^=]*)\/)?(.*)$/s.exec(given) ?? [];
+  const folders =
+    run === undefined
+      ? runFolders(out)
+      : [run, path.join(out, run)].filter((one) => existsSync(path.join(one, dataFile)));
+  for (const folder of folders) {
+    const report = readReport(folder);
+    const cell = report.cells.find(({ displayName, started }) => displayName === name && started !== null);
+    if (cell !== undefined) return { record: recordOf({ cell, out: folder }), cell, run: report.run };
+  }
+  const [newest] = folders;
+  if (newest !== undefined) throw mistake(given, "is not a cell that ran", `choose ${cellsOf(newest)}`);
+  throw mistake(
+    given,
+    `is neither a folder nor a cell of a run in ${out}`,
+    "give a cell's folder, or name the folder of the runs with --out",
+  );
+}
+
+function cellsOf(folder: string): string {
+  const { cells } = readReport(folder);
+  return oneOf(cells.slice(0, 6).map(({ displayName }) => printable(path.join(folder, displayName))));
+}
+
+function mistake(given: string, message: string, cure: string): ConfigError {
+  return new ConfigError([{ place: { file: given, line: 0, column: 0 }, path: "", message, cure }]);
+}

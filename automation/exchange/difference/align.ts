@@ -1,0 +1,64 @@
+import type { Exchange, Message } from "../message";
+import { castRoles, type Role } from "./roles";
+import { last } from "./thread";
+import { threadsOf, type Threads } from "./threads";
+
+/** A message next to its counterpart in the other record. At least one of them is present. */
+export interface Row {
+  readonly failed?: Message;
+  readonly passed?: Message;
+}
+
+/**
+ * Lays two records side by side. Every message is in exactly one row. The failed record keeps its order, and a
+ * message of the passing one that has no counterpart follows its predecessor.
+ */
+export function alignExchanges(failed: Exchange, passed: Exchange): Row[] {
+  const [here, there] = [threadsOf(failed), threadsOf(passed)];
+  const { roles } = castRoles(here.threads, there.threads);
+  const places = new Map(keysOf(here, roles, "failed").map((key, index) => [key, index]));
+  const partners = new Map<number, Message>();
+  const followers = new Map<number, Row[]>();
+  let previous = -1;
+  for (const [index, key] of keysOf(there, roles, "passed").entries()) {
+    const [message, place] = [passed.messages[index], places.get(key)];
+    if (message === undefined) continue;
+    if (place !== undefined) {
+      partners.set(place, message);
+      previous = place;
+    } else if (followers.has(previous)) followers.get(previous)?.push({ passed: message });
+    else followers.set(previous, [{ passed: message }]);
+  }
+  const rows = failed.messages.flatMap((message, index) => {
+    const partner = partners.get(index);
+    return [{ failed: message, ...(partner && { passed: partner }) }, ...(followers.get(index) ?? [])];
+  });
+  return [...(followers.get(-1) ?? []), ...rows];
+}
+
+/** Gives each message a unique key, which is the same for its counterpart. */
+function keysOf({ moments, acknowledges }: Threads, roles: readonly Role[], side: keyof Role): string[] {
+  const wanted = new Map<number, string>();
+  for (const [part, role] of roles.entries()) {
+    if (role[side][0]?.kind === "call") continue;
+    for (const [nth, { kind, opening, replies }] of role[side].entries()) {
+      const opens = opening.message.kind !== "event" && kind !== "framework";
+      if (opens && !wanted.has(opening.index)) wanted.set(opening.index, `${part}.${nth}`);
+      for (const { index, mark, stage } of replies)
+        if (!wanted.has(index)) wanted.set(index, `${part}.${nth} ${stage === last ? "end" : mark}`);
+    }
+  }
+  const keys: string[] = [];
+  const byId = new Map<number | undefined, string>();
+  const counts = new Map<string, number>();
+  for (const { index, message } of moments) {
+    const { id, kind, type, inReplyTo } = message;
+    const parent = kind === "response" ? byId.get(inReplyTo) : keys[acknowledges.get(index)?.index ?? -1];
+    const key = parent === undefined ? (wanted.get(index) ?? `${kind} ${type}`) : `${parent} ${kind}`;
+    const count = counts.get(key) ?? 0;
+    counts.set(key, count + 1);
+    keys.push(`${key}/${count}`);
+    byId.set(id, `${key}/${count}`);
+  }
+  return keys;
+}

@@ -1,0 +1,26 @@
+import type { Json, JsonObject } from "../message";
+
+// A body is whatever a client sent, so every access must tolerate any shape.
+
+export function isObject(value: Json | undefined): value is JsonObject {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function valueAt(value: Json | undefined, ...path: string[]): Json | undefined {
+  let found = value;
+  for (const key of path) found = isObject(found) ? found[key] : undefined;
+  return found;
+}
+
+export function textAt(value: Json | undefined, ...path: string[]): string {
+  const found = valueAt(value, ...path);
+  return typeof found === "string" ? found : "";
+}
+
+export function listAt(value: Json | undefined, ...path: string[]): readonly Json[] {
+  const found = valueAt(value, ...path);
+  return Array.isArray(found) ? (found as readonly Json[]) : [];
+}
+
+/** The depth at which a walk through a body stops. No Mesos message comes close. */
+export const deepest = 32;

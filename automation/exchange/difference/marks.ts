@@ -1,0 +1,32 @@
+import type { Reply, Thread } from "./thread";
+
+/** The occurrences of one mark among the threads of a role. */
+export interface Seen {
+  /** The first occurrence. */
+  readonly reply: Reply;
+  readonly thread: Thread;
+  readonly replies: Reply[];
+  /** How many threads got it. */
+  threads: number;
+  /** The longest that a thread waited for it, in milliseconds. */
+  delay: number;
+}
+
+export type Marks = ReadonlyMap<string, Seen>;
+
+export function marksOf(threads: readonly Thread[]): Marks {
+  const marks = new Map<string, Seen & { latest?: Thread }>();
+  for (const thread of threads) {
+    for (const reply of thread.replies) {
+      const seen = marks.get(reply.mark) ?? { reply, thread, replies: [], threads: 0, delay: 0 };
+      marks.set(reply.mark, seen);
+      seen.replies.push(reply);
+      if (seen.latest === thread) continue;
+      seen.latest = thread;
+      seen.threads++;
+      seen.delay = Math.max(seen.delay, reply.time - thread.opening.time);
+      if (reply.index < seen.reply.index) Object.assign(seen, { reply, thread });
+    }
+  }
+  return marks;
+}
