@@ -7,6 +7,7 @@ const { cacheDir, ownPulumiHome, versions } = require("../../launch/layout");
 const { run } = require("../../launch/run");
 const { buildGoBinary, goBinaryPath, placeBinary } = require("./go-build");
 const { binaries } = require("./binaries");
+const { errorLines, requireGo } = require("./download-failure");
 const { Precondition } = require("../../launch/precondition");
 
 /** @typedef {import("./binaries").Plugin} Plugin */
@@ -64,9 +65,12 @@ async function providePlugin(name, cli, say) {
     fs.writeFileSync(path.join(folder, "origin"), "official\n");
     return;
   }
+  await requireGo(obstacle, [
+    `${cli} plugin install resource ${name} ${versions[name]}   # once this works, run the set-up again`,
+  ]);
   const replacement = name === "docker" ? "the same provider, bridged by us" : "a stand-in of our own";
   const time = name === "docker" ? "about 2 minutes" : "under a minute";
-  say(`${obstacle}; building ${replacement} from Go modules, ${time} the first time`);
+  say(`${obstacle}\nbuilding ${replacement} from Go modules, ${time} the first time`);
   const file = await buildGoBinary(binaries[name]);
   placeBinary(file, folder);
   fs.writeFileSync(path.join(folder, "origin"), `${file}\n`);
@@ -83,9 +87,11 @@ async function install(name, cli, say) {
   say(`installing Pulumi's ${name} plugin ${versions[name]}`);
   const env = { PULUMI_HOME: ownPulumiHome, PULUMI_SKIP_UPDATE_CHECK: "true" };
   const command = [cli, "plugin", "install", "resource", name, versions[name]];
-  const { code, stderr } = await run(command, { env, timeout: 600 });
+  const ended = await run(command, { env, timeout: 600 });
   const exists = fs.existsSync(path.join(pluginDir(name), `pulumi-resource-${name}`));
-  return code === 0 && exists ? undefined : `Pulumi cannot install it (${stderr.trim().split("\n").at(-1)})`;
+  return ended.code === 0 && exists
+    ? undefined
+    : `Pulumi cannot download its ${name} plugin ${versions[name]}:\n${errorLines(ended)}`;
 }
 
 /**

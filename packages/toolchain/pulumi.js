@@ -12,6 +12,7 @@ const { buildGoBinary, goBinaryPath, placeBinary } = require("./go-build");
 const { binaries } = require("./binaries");
 const { Precondition } = require("../../launch/precondition");
 const { readDecision, writeDecision } = require("../../launch/decision");
+const { errorLines, requireGo } = require("./download-failure");
 const { fetchThroughProxy } = require("./proxy");
 const { providePlugins, ownPluginsPresent } = require("./plugins");
 
@@ -32,7 +33,7 @@ function pulumiPresent(full = false) {
  * @param {{full?: boolean}} [options] full: if the CLI has to be built, include all commands
  */
 async function providePulumi(say, { full = false } = {}) {
-  const pulumiRoot = (await suitablePulumi()) ?? (await ownPulumi(say, full));
+  const pulumiRoot = (await suitablePulumi(say)) ?? (await ownPulumi(say, full));
   const pulumiHome = await providePlugins(pulumiRoot, say);
   writeDecision({ pulumiRoot, pulumiHome, from: provided() });
 }
@@ -61,19 +62,47 @@ function builtRoot(cli) {
   );
 }
 
-/** @returns {Promise<string | undefined>} the folder whose bin/ holds a CLI that is new enough and can run Node programs */
-async function suitablePulumi() {
-  for (const folder of [...(process.env.PATH ?? "").split(path.delimiter), ...fetchedByPulumi()]) {
+/**
+ * @param {(line: string) => void} say
+ * @returns {Promise<string | undefined>} the folder whose bin/ holds a CLI that is new enough and can run Node programs
+ */
+async function suitablePulumi(say) {
+  for (const folder of new Set([...(process.env.PATH ?? "").split(path.delimiter), ...fetchedByPulumi()])) {
     const candidate = path.join(folder, "pulumi");
     if (!path.isAbsolute(folder) || !fs.existsSync(candidate)) continue;
     const real = fs.realpathSync(candidate);
     const bin = path.dirname(real);
-    if (bin === path.join(root, "bin") || path.basename(bin) !== "bin") continue;
-    if (!fs.existsSync(path.join(bin, "pulumi-language-nodejs"))) continue;
+    if (bin === path.join(root, "bin")) continue;
+    if (!fs.existsSync(path.join(bin, "pulumi-language-nodejs"))) {
+      say(`not using ${candidate}: there is no pulumi-language-nodejs next to it`);
+      continue;
+    }
     const { code, stdout } = await run([real, "version"], { env: { PULUMI_SKIP_UPDATE_CHECK: "true" } });
-    if (code === 0 && isSuitable(stdout.trim())) return path.dirname(bin);
+    const version = stdout.trim();
+    if (code === 0 && isSuitable(version)) {
+      say(`using Pulumi ${version} in ${bin}`);
+      return rootOf(bin);
+    }
+    say(`not using ${candidate}: ${code === 0 ? `it is ${version}` : "it does not run"}`);
   }
   return undefined;
+}
+
+/**
+ * Returns a folder whose bin/ is the given one, because the Automation API looks for the CLI only there. GitHub's
+ * pulumi/actions installs it in a folder such as `3.259.0/x64`, which gets a link in our cache.
+ * @param {string} bin
+ */
+function rootOf(bin) {
+  if (path.basename(bin) === "bin") return path.dirname(bin);
+  const name = crypto.createHash("sha256").update(bin).digest("hex").slice(0, 16);
+  const folder = path.join(cacheDir, "pulumi-links", name);
+  fs.mkdirSync(folder, { recursive: true });
+  const draft = path.join(folder, `bin.${process.pid}`);
+  fs.rmSync(draft, { force: true });
+  fs.symlinkSync(bin, draft);
+  fs.renameSync(draft, path.join(folder, "bin"));
+  return folder;
 }
 
 /** Lists the CLIs downloaded by the npm package `pulumi` or the Automation API, newest first. */
@@ -108,13 +137,20 @@ async function ownPulumi(say, full) {
   const built = builtRoot(slim ? binaries.pulumi : binaries.fullPulumi);
   for (const folder of [fetched, built]) if (complete(folder)) return folder;
   say(`getting the Pulumi CLI ${versions.pulumi} (there is none yet of ${oldestPulumi} or newer)`);
-  const obstacle = await fetchByNpm();
-  if (obstacle === undefined && complete(fetched)) return fetched;
+  const hasCurl = (await run(["curl", "--version"])).code !== 127;
+  const failure = hasCurl ? await fetchByNpm() : "Pulumi's installer needs curl, which is not on PATH";
+  if (failure === undefined && complete(fetched)) return fetched;
+  const obstacle = failure ?? `npm's ${installer} did not put the Pulumi CLI into ${fetched}`;
+  await requireGo(obstacle, [
+    hasCurl
+      ? "https://www.pulumi.com/docs/iac/download-install/   # fix the download or install Pulumi, then run the set-up again"
+      : "https://curl.se/download.html   # install curl, then run the set-up again",
+  ]);
   if (!slim) {
-    say(`${obstacle}; building it from Go modules, about 4 minutes the first time`);
+    say(`${obstacle}\nbuilding it from Go modules, about 4 minutes the first time`);
     return build(binaries.fullPulumi);
   }
-  say(`${obstacle}; building what we use of it from Go modules, about 2 minutes the first time`);
+  say(`${obstacle}\nbuilding what we use of it from Go modules, about 2 minutes the first time`);
   try {
     return await build(binaries.pulumi);
   } catch (error) {
@@ -136,8 +172,10 @@ async function fetchByNpm() {
     ...fetchThroughProxy(process.env),
   };
   const command = ["npm", "exec", "--yes", `--package=${installer}`, "--", "pulumi", "version"];
-  const { code, stderr } = await run(command, { env, timeout: 600 });
-  return code === 0 ? undefined : `npm's ${installer} cannot get it (${stderr.trim().split("\n").at(-1)})`;
+  const ended = await run(command, { env, timeout: 600 });
+  return ended.code === 0
+    ? undefined
+    : `npm's ${installer} cannot download the Pulumi CLI:\n${errorLines(ended)}`;
 }
 
 /** @param {import("./go-build").GoBinary} cli */

@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
 import {
+  appendFileSync,
   chmodSync,
   cpSync,
   existsSync,
   mkdirSync,
   readFileSync,
   readdirSync,
+  realpathSync,
+  rmSync,
   utimesSync,
   writeFileSync,
 } from "node:fs";
@@ -27,7 +30,10 @@ const allPlugins = [
 
 describe("Pulumi setup", () => {
   let machine: Machine;
-  beforeEach(() => (machine = new Machine()));
+  beforeEach(() => {
+    machine = new Machine();
+    machine.program("curl", "");
+  });
   afterEach(() => machine[Symbol.dispose]());
 
   /** Runs the Pulumi step of the setup. The fake machine has no npm unless a test adds one. */
@@ -84,13 +90,54 @@ describe("Pulumi setup", () => {
       machine.bin,
     ].join(":");
     const { code, stderr, stdout } = await provide({ PATH });
-    assert.deepEqual({ code, stderr, stdout }, { code: 0, stderr: "", stdout: "" });
+    assert.deepEqual({ code, stderr }, { code: 0, stderr: "" });
+    assert.match(
+      stdout,
+      /^not using \S+old\/bin\/pulumi: it is v3\.99\.0\nusing Pulumi v3\.250\.0 in \S+good\/bin\n$/,
+    );
     const { pulumiRoot, pulumiHome } = decision();
     assert.deepEqual(
       { pulumiRoot, pulumiHome },
       { pulumiRoot: path.join(machine.folder, "opt/good"), pulumiHome: null },
     );
     assert.ok(!existsSync(path.join(machine.cache, "pulumi-home")));
+  });
+
+  it("uses the CLI that pulumi/actions puts first on PATH, in a folder that is not called bin", async () => {
+    const pinned = path.join(machine.make("tools/pulumi/3.259.0"), "x64");
+    cpSync(pulumi("pinned", "v3.259.0"), pinned, { recursive: true });
+    const PATH = [pinned, pulumi("runner", "v3.280.0"), machine.bin].join(":");
+    assert.equal((await provide({ PATH })).stdout, `using Pulumi v3.259.0 in ${realpathSync(pinned)}\n`);
+    assert.equal((await provide({ PATH })).code, 0);
+    assert.equal(realpathSync(path.join(decision().pulumiRoot, "bin")), realpathSync(pinned));
+  });
+
+  it("names curl if Pulumi's installer would fail without it", async () => {
+    rmSync(path.join(machine.bin, "curl"));
+    machine.program("npm", "exit 1");
+    const { code, stderr } = await provide();
+    assert.equal(code, 1);
+    assert.match(stderr, /^Pulumi's installer needs curl, which is not on PATH.*install curl/s);
+    assert.deepEqual(machine.calls(), []);
+  });
+
+  it("shows the installer's own error, which is not its last line", async () => {
+    machine.program(
+      "npm",
+      "echo 'curl: (22) returned error: 403' >&2; echo 'Command failed: /bin/sh' >&2; exit 1",
+    );
+    const { code, stderr } = await provide();
+    assert.equal(code, 1);
+    assert.match(stderr, /cannot download the Pulumi CLI:\n {2}curl: \(22\) returned error: 403\n/);
+  });
+
+  it("shows why a plugin cannot be downloaded", async () => {
+    const folder = pulumi("good", "v3.250.0", []);
+    const refusal = `[ "$2" != install ] || { printf 'error: rate limit exceeded\\nsee above\\n' >&2; exit 1; }`;
+    appendFileSync(path.join(folder, "pulumi"), refusal);
+    const { code, stderr } = await provide({ PATH: `${folder}:${machine.bin}` });
+    assert.equal(code, 1);
+    assert.match(stderr, /cannot download its docker plugin [\d.]+:\n {2}error: rate limit exceeded\n/);
   });
 
   it("uses the newest CLI in ~/.pulumi/versions if none is on PATH", async () => {
@@ -138,11 +185,11 @@ describe("Pulumi setup", () => {
     assert.equal(code, 0, stderr);
     assert.match(
       stdout,
-      /getting the Pulumi CLI 3.*\nnpm's pulumi@.* cannot get it \(pulumi: fetch failed\); building what we use of it from Go modules/,
+      /getting the Pulumi CLI 3.*\nnpm's pulumi@.* cannot download the Pulumi CLI:\n {2}pulumi: fetch failed\nbuilding what we use of it from Go modules/,
     );
     assert.match(
       stdout,
-      /docker plugin .* cannot be downloaded either; building the same provider, bridged by us/,
+      /docker plugin .* cannot be downloaded either\nbuilding the same provider, bridged by us/,
     );
     const { pulumiRoot, pulumiHome } = decision();
     assert.deepEqual(readdirSync(path.join(pulumiRoot, "bin")), ["pulumi", "pulumi-language-nodejs"]);
@@ -203,7 +250,7 @@ describe("Pulumi setup", () => {
   it("prints download links for Go and Pulumi if neither is available", async () => {
     const { code, stderr } = await provide();
     assert.equal(code, 1);
-    assert.match(stderr, /pulumi cannot be downloaded and there is no Go .*https:\/\/go\.dev\/dl/s);
+    assert.match(stderr, /cannot download the Pulumi CLI.*pulumi\.com\/docs.*https:\/\/go\.dev\/dl/s);
     assert.ok(!existsSync(path.join(machine.cache, "toolchain.json")), "no decision was recorded");
   });
 
@@ -228,7 +275,7 @@ describe("Pulumi setup", () => {
       JSON.stringify({ ...decision(), from: "versions of last year" }),
     );
     const { stderr } = await machine.setup(debianUser, ["--only", "pulumi"], { PATH });
-    assert.match(stderr, /pulumi: the Pulumi CLI and its plugins.*\n.*done in/);
+    assert.match(stderr, /pulumi: the Pulumi CLI and its plugins.*\n.*using Pulumi.*\n.*done in/);
   });
 });
 
