@@ -29,6 +29,7 @@ import { defaultIdleTimeout } from "./warm/policy";
 import { WarmClusters } from "./warm/warm-clusters";
 import { buildTest } from "./test-build";
 import { setPulumiEnvironment } from "../pulumi/environment";
+import { installPlugins } from "../pulumi/plugins";
 import { defaultOut } from "../system/paths";
 import type { RunEvent } from "./events";
 import type { Keep, Progress } from "../worker/protocol";
@@ -154,7 +155,11 @@ async function runChosen(
         text: "only clusters on this machine can be reused; every cell gets a new one",
       });
     subnets = await subnetCapacity(target, warm?.idleSubnets());
-    return [await prepareCells({ run, test, cells: here }, how), here, test];
+    const preparation = await prepareCells({ run, test, cells: here }, how);
+    // Another program for the machines does not need Google's plugins.
+    if (target !== undefined)
+      await installPlugins(options.hostsProgram === undefined ? [target.kind] : [], how);
+    return [preparation, here, test];
   };
   const [prepared, cells, test] = await prepare().catch((error: unknown) => {
     const reason = errorMessage(error);

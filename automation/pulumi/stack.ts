@@ -20,6 +20,7 @@ import { silenceDebugLog } from "./debug-log";
 import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
 import { PreconditionError } from "../../engine/precondition";
+import { noPulumi } from "./plugins";
 import { catchRefusal, takeRefusal } from "./program-refusal";
 import { withoutDeadAgent } from "./ssh-agent";
 import { stackFolder } from "./stack-folder";
@@ -33,10 +34,7 @@ function pulumiCommand(): Promise<PulumiCommand> {
   command ??= PulumiCommand.get(root === undefined ? {} : { root }).then(
     withShortErrors,
     (error: unknown) => {
-      throw new PreconditionError(
-        "no Pulumi CLI was found\nrun the set-up (node packages/toolchain/setup.js), or install Pulumi and put it on PATH",
-        { cause: error },
-      );
+      throw new PreconditionError(noPulumi, { cause: error });
     },
   );
   return command;

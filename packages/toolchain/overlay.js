@@ -10,7 +10,7 @@ const { must } = require("../../launch/run");
 const leftOut = [
   /^cmd\/pulumi\/config\/config_env.*\.go$/,
   /^cmd\/pulumi\/operations\/watch\.go$/,
-  /^cmd\/pulumi\/plugin\/(plugin_install|plugin_run|rpc)\.go$/,
+  /^cmd\/pulumi\/plugin\/(plugin_run|rpc)\.go$/,
   /^cmd\/pulumi\/stack\/stack_(drift|history_events|migrate|schedule|webhook).*\.go$/,
   /^go\/common\/util\/securestore\/(keyring|probe_linux|tpm.*)\.go$/,
 ];

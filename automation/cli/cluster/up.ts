@@ -18,6 +18,7 @@ import { tempFolder } from "../../system/temp-folders";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
 import { isKnown } from "../../pulumi/backend";
+import { installPlugins } from "../../pulumi/plugins";
 import { reachCluster } from "../../cluster/connect";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { withVariables } from "../../matrix/cell/test-variables";
@@ -96,6 +97,7 @@ export async function upCommand(
     warn(refusal);
     return 2;
   }
+  await installPlugins([spec.target.kind], { say, signal });
   const prepared = change.after;
   using _hold = isTemporary ? holdCluster(spec.name, "test", { work: "up" }) : undefined;
   interruption.cleaning = () =>

@@ -5,6 +5,7 @@ import type { Ownership } from "../../../plan/inputs";
 import { planChange } from "../../cluster/change";
 import { holdCluster } from "../../inventory/hold";
 import { newOwnership } from "../../inventory/ownership";
+import { installPlugins } from "../../pulumi/plugins";
 import { changeWarm } from "../../inventory/warm-record";
 import { machineCapacity } from "../../matrix/capacity";
 import { saveBlueprint } from "../../matrix/warm/blueprint";
@@ -97,8 +98,8 @@ function planner(
 ): (name: string, ownership: Ownership) => Promise<ClusterChange> {
   // The cluster is planned once for each warm candidate, but its notes are always the same.
   let noted = false;
-  return (name, ownership) =>
-    planChange(
+  return async (name, ownership) => {
+    const change = await planChange(
       { ...spec, name },
       {
         deployed: undefined,
@@ -111,4 +112,7 @@ function planner(
         signal,
       },
     );
+    await installPlugins([spec.target.kind], { say, signal });
+    return change;
+  };
 }
