@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { errorMessage } from "../engine/error-message";
+import { survivingKill } from "../engine/survive-kill";
 import type { ReadinessPlan } from "../plan/types";
 import { proveReady } from "./prove";
 import { newClusterVariable, reportVariable } from "./variables";
@@ -10,16 +11,17 @@ import { newClusterVariable, reportVariable } from "./variables";
  * timeout.
  */
 async function main(): Promise<number> {
-  const plan = JSON.parse(await text(process.stdin)) as ReadinessPlan;
-  const cancel = new AbortController();
-  process.once("SIGTERM", () => {
-    cancel.abort();
-  });
-  const options = {
-    signal: cancel.signal,
-    onProgress: (line: string) => void process.stderr.write(`${line}\n`),
-  };
+  const input = await text(process.stdin);
+  const plan = JSON.parse(input) as ReadinessPlan;
   const isNew = process.env[newClusterVariable] !== undefined;
+  // The first check of a local cluster changes nothing and opens no connection to a host, so it can simply be killed.
+  return isNew && plan.hosts.every(({ kind }) => kind === "local")
+    ? check(plan, isNew, new AbortController().signal)
+    : survivingKill(input, (signal) => check(plan, isNew, signal));
+}
+
+async function check(plan: ReadinessPlan, isNew: boolean, signal: AbortSignal): Promise<number> {
+  const options = { signal, onProgress: (line: string) => void process.stderr.write(`${line}\n`) };
   const failure = isNew ? undefined : await (await import("./rollout.js")).rollOut(plan, options);
   const proof = failure ?? (await proveReady(plan, options));
   if ("ready" in proof) {

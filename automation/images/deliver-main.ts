@@ -1,6 +1,7 @@
 import { text } from "node:stream/consumers";
 import type { SshLogin } from "../../config/spec";
 import { HostError, SshLink } from "../../engine/ssh/link";
+import { survivingKill } from "../../engine/survive-kill";
 import { deliver } from "./deliver";
 import type { Registry } from "./registry/login";
 
@@ -16,16 +17,16 @@ interface Order {
  * input and writes progress to standard error. Prints the image's id on that host if it differs from the local id.
  */
 async function main(): Promise<number> {
-  const { id, reference, registry, host } = JSON.parse(await text(process.stdin)) as Order;
-  const cancel = new AbortController();
-  process.once("SIGTERM", () => {
-    cancel.abort();
-  });
+  const input = await text(process.stdin);
+  return survivingKill(input, (signal) => carryOut(JSON.parse(input) as Order, signal));
+}
+
+async function carryOut({ id, reference, registry, host }: Order, signal: AbortSignal): Promise<number> {
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
   try {
-    const link = await SshLink.open(host, cancel.signal);
+    const link = await SshLink.open(host, signal);
     try {
-      const delivery = { say, signal: cancel.signal, registry };
+      const delivery = { say, signal, registry };
       const delivered = await deliver({ id, reference }, { key: host.key, engine: link.engine }, delivery);
       if (delivered.id !== id) process.stdout.write(delivered.id);
     } finally {

@@ -71,7 +71,7 @@ func endsWith(t *testing.T, ended <-chan error, parts ...string) {
 func TestCancelEndsAllThatTheCommandStarted(t *testing.T) {
 	t.Parallel()
 	target := startSSHD(t)
-	for token, inputs := range map[string]values{localCommand: {}, remoteCommand: {"connection": target.connection()}} {
+	for token, inputs := range map[string]values{remoteCommand: {"connection": target.connection()}} {
 		t.Run(token, func(t *testing.T) {
 			t.Parallel()
 			e, dir := newEngine(t), t.TempDir()
@@ -90,7 +90,7 @@ func TestCancelEndsAllThatTheCommandStarted(t *testing.T) {
 func TestCancelLetsTheCommandTidyUp(t *testing.T) {
 	t.Parallel()
 	target := startSSHD(t)
-	for token, inputs := range map[string]values{localCommand: {}, remoteCommand: {"connection": target.connection()}} {
+	for token, inputs := range map[string]values{remoteCommand: {"connection": target.connection()}} {
 		t.Run(token, func(t *testing.T) {
 			t.Parallel()
 			e, dir := newEngine(t), t.TempDir()
@@ -107,7 +107,7 @@ func TestCancelLetsTheCommandTidyUp(t *testing.T) {
 func TestCancelKillsACommandThatDoesNotListen(t *testing.T) {
 	t.Parallel()
 	target := startSSHD(t)
-	for token, inputs := range map[string]values{localCommand: {}, remoteCommand: {"connection": target.connection()}} {
+	for token, inputs := range map[string]values{remoteCommand: {"connection": target.connection()}} {
 		t.Run(token, func(t *testing.T) {
 			t.Parallel()
 			e, dir := newEngine(t), t.TempDir()
@@ -118,6 +118,29 @@ func TestCancelKillsACommandThatDoesNotListen(t *testing.T) {
 			endsWith(t, ended, "ended early")
 			within(t, 20*time.Second, "the family is gone", func() bool { return alive(dir) == 0 })
 		})
+	}
+}
+
+// single is a command of one process, which leaves its id in a folder as the first of a family does.
+func single(dir string) string {
+	return `cd ` + dir + `; echo $$ >one; exec sleep 300`
+}
+
+func TestCancelKillsALocalCommandButNotItsChildren(t *testing.T) {
+	t.Parallel()
+	e, dir := newEngine(t), t.TempDir()
+	child := `sh -c 'echo $$ >two; until [ -e go ]; do sleep 0.1; done; echo outlived >&2'`
+	command := `cd ` + dir + `; trap 'touch tidied' TERM INT; echo $$ >one; ` + child + ` & wait`
+	ended := e.begin(localCommand, values{"create": command}, 0)
+	within(t, 20*time.Second, "both are up", func() bool { return alive(dir) == 2 })
+	_ = e.server.Cancel()
+	within(t, 20*time.Second, "only the child is left", func() bool { return alive(dir) == 1 })
+	if err := os.WriteFile(filepath.Join(dir, "go"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	endsWith(t, ended, "ended early: context canceled", "stderr:\noutlived")
+	if exists(filepath.Join(dir, "tidied")) {
+		t.Error("the command got a signal that it could handle")
 	}
 }
 
@@ -135,7 +158,7 @@ func TestCancelSendsSignalsOfTheProtocolWhereThereIsNoShell(t *testing.T) {
 func TestTimeoutOfTheResourceEndsTheCommand(t *testing.T) {
 	t.Parallel()
 	e, dir := newEngine(t), t.TempDir()
-	ended := e.begin(localCommand, values{"create": family(dir)}, 1)
+	ended := e.begin(localCommand, values{"create": single(dir)}, 1)
 	endsWith(t, ended, "ended early: context deadline exceeded")
 	within(t, 20*time.Second, "the family is gone", func() bool { return alive(dir) == 0 })
 }
@@ -183,7 +206,7 @@ func TestAPlugin(t *testing.T) {
 			t.Parallel()
 			plugin, conn, exited := startPlugin(t)
 			dir := t.TempDir()
-			inputs, err := structpb.NewStruct(values{"create": family(dir)})
+			inputs, err := structpb.NewStruct(values{"create": single(dir)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -195,7 +218,7 @@ func TestAPlugin(t *testing.T) {
 				})
 				ended <- err
 			}()
-			within(t, 30*time.Second, "the family is up", func() bool { return alive(dir) == 3 })
+			within(t, 30*time.Second, "the command is up", func() bool { return alive(dir) == 1 })
 			if err := c.end(plugin, conn); err != nil {
 				t.Fatal(err)
 			}

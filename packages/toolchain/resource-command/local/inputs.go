@@ -1,5 +1,5 @@
-// Package local runs commands on the machine that Pulumi runs on. It needs a Unix: a command is started as the leader
-// of a process group of its own, so that cancelling it ends all that it started.
+// Package local runs commands on the machine that Pulumi runs on. As in the official plugin, a cancelled command gets
+// SIGKILL, and the processes that it started get no signal.
 package local
 
 import (

@@ -19,7 +19,10 @@ func run(ctx context.Context, command string, in ProcessInputs, out *ProcessOutp
 	}
 	printed := output.NewStreams(ctx, output.Mode(in.Logging))
 	process.Stdout, process.Stderr = printed.Stdout, printed.Stderr
-	err = runGroup(ctx, process)
+	err = process.Run()
+	if err != nil && ctx.Err() != nil {
+		err = fmt.Errorf("ended early: %w", context.Cause(ctx))
+	}
 	printed.Close()
 	if err != nil {
 		return output.Failure(ctx, err, command, printed)
@@ -37,7 +40,7 @@ func prepare(ctx context.Context, command string, in ProcessInputs, previous *Pr
 		words = append([]string{}, *in.Interpreter...)
 	}
 	words = append(words, command)
-	process := exec.Command(words[0], words[1:]...)
+	process := exec.CommandContext(ctx, words[0], words[1:]...)
 
 	process.Env = os.Environ()
 	if in.Environment != nil {
