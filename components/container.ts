@@ -17,6 +17,12 @@ const containerOptions: pulumi.CustomResourceOptions = {
 };
 
 /**
+ * Java 8 allocates a table with an entry for every possible descriptor, so Marathon aborts on an engine that sets no
+ * limit. The value is low because an engine in a container or without root cannot exceed its own limit.
+ */
+const marathonLimits = [{ name: "nofile", soft: 16_384, hard: 16_384 }];
+
+/**
  * If a volume's directory is bind-mounted, the volume itself is also mounted at this path. Otherwise `docker volume
  * prune` would consider the volume unused.
  */
@@ -70,6 +76,7 @@ export function planContainer(
       ...(plan.publish.length === 0 ? {} : { ports: portsOf(plan) }),
       ...(plan.capabilities.length === 0 ? {} : { capabilities: { adds: [...plan.capabilities] } }),
       ...(plan.securityOptions === undefined ? {} : { securityOpts: [...plan.securityOptions] }),
+      ...(plan.role === "marathon" ? { ulimits: marathonLimits } : {}),
       ...(plan.hostProcesses ? { pidMode: "host" } : {}),
       ...(plan.sharesMounts === true ? { mounts: volumes.map(({ path }) => sharedMount(path)) } : {}),
       volumes: [
@@ -96,6 +103,8 @@ export function planContainer(
     },
     host.names.options(host.key(plan.key), {
       ...containerOptions,
+      // Keep a Marathon that was created without the limit. It gets the limit when something else replaces it.
+      ...(plan.role === "marathon" ? { ignoreChanges: ["ulimits"] } : {}),
       ...host.options,
       parent,
       dependsOn: after,

@@ -196,6 +196,14 @@ describe("MesosCluster with Marathon", () => {
     }
   });
 
+  it("limits the open files of Marathon, and of no other container", () => {
+    const limited = graph.filter(
+      ({ type, inputs }) => type === containerType && inputs.ulimits !== undefined,
+    );
+    assert.deepEqual(limited.map(({ name }) => name).sort(), ["marathon-1", "marathon-2"]);
+    assert.deepEqual(limited[0]?.inputs.ulimits, [{ name: "nofile", soft: 16_384, hard: 16_384 }]);
+  });
+
   it("deploys the apps only after Marathon is ready", () => {
     const commands = graph.filter(({ type }) => type === commandType);
     const apps = commands.filter(({ name }) => name.endsWith("-applied"));
