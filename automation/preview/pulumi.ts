@@ -54,6 +54,7 @@ function operationOf(event: EngineEvent): PulumiOperation | undefined {
   if (operation === undefined) return undefined;
   const [type, name] = typeAndName(metadata.urn);
   const properties = metadata.diffs ?? [];
+  if (operation === "update" && onlyPluginChanged(type, properties)) return undefined;
   return {
     kind: kindOf(type, name),
     type,
@@ -61,4 +62,16 @@ function operationOf(event: EngineEvent): PulumiOperation | undefined {
     operation,
     properties: [...properties].sort(),
   };
+}
+
+/**
+ * Whether an update of a provider only records another build or version of its plugin, as after a switch from the
+ * stand-ins to the official plugins. No resource changes because of that.
+ */
+function onlyPluginChanged(type: string, properties: readonly string[]): boolean {
+  if (!type.startsWith("pulumi:providers:")) return false;
+  // Each build of the Docker plugin fills in defaults of its own, so only the settings that we pass count.
+  return type === "pulumi:providers:docker"
+    ? !properties.some((name) => /^(?:host|sshOpts)\b/.test(name))
+    : properties.every((name) => /^(?:version$|pluginDownloadURL$|__)/.test(name));
 }

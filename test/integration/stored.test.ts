@@ -46,6 +46,22 @@ describe("pulumi preview on a stack from an earlier release", () => {
     });
   }
 
+  it("ignores another build of a plugin, but not another address of the engine", async () => {
+    const stored = storedStacks[1]!;
+    const withProviders = (inputs: object, type = "pulumi:providers:"): Deployment => {
+      const state = stateOf(stored);
+      const { resources } = state.deployment as { resources: { type: string; inputs?: object }[] };
+      for (const one of resources) if (one.type.startsWith(type)) one.inputs = { ...one.inputs, ...inputs };
+      return state;
+    };
+    assert.deepEqual(
+      await operationsOn(withProviders({ "__pulumi-go-provider-version": "v0.1.0" }), stored),
+      [],
+    );
+    const moved = withProviders({ host: "unix:///elsewhere.sock" }, "pulumi:providers:docker");
+    assert.deepEqual(await operationsOn(moved, stored), ["update engine host"]);
+  });
+
   it("plans to replace a command resource whose triggers have changed", async () => {
     const stored = storedStacks[1]!;
     const text = JSON.stringify(stateOf(stored)).replaceAll(
