@@ -53,7 +53,7 @@ export function retire({ cluster, host, containers, sharing = [] }: RetirementPl
     for (const { name } of servers.toSorted((a, b) => Number(a.last) - Number(b.last)))
       await leaveEnsemble(name, engine);
     if (leaving.length > 0) {
-      await docker(["stop", "--time", String(graceSeconds), ...leaving], { engine, timeout: stopTimeout });
+      await docker(["stop", "-t", String(graceSeconds), ...leaving], { engine, timeout: stopTimeout });
     }
     return leaving.sort();
   });

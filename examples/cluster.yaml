@@ -58,7 +58,7 @@ cluster:
   # Provides the native library for JVM frameworks to `up -- CMD` and `env`. Set it to true or to a quoted version.
   # libmesos: true
   # Optional services and apps, which are created only if you configure them.
-  # marathon: { version: "1.8.222", count: 1 }
+  # marathon: { version: "1.8.244", count: 1 }
   # mesosDns: { version: "0.7.0-rc2", domain: mesos }
   # loadBalancer: { image: haproxy, groups: [external], mode: events }
   # apps: [{ id: /web, cmd: python3 -m http.server $PORT0, cpus: 0.1, mem: 32, instances: 2 }]

@@ -40,7 +40,7 @@ export function handOver(
       for (const { container, host } of plan.nodes
         .filter(({ key }) => going.has(key))
         .toSorted((a, b) => last(a) - last(b))) {
-        await docker(["restart", "--time", "1", container], { engine: linkOf(links, host).engine });
+        await docker(["restart", "-t", "1", container], { engine: linkOf(links, host).engine });
         now = await leader();
       }
       return now !== undefined && !going.has(now);

@@ -3,7 +3,7 @@
 # and the DOCKER_ variables.
 matrix:
   image: node:24-trixie
-  services: [docker:28-dind]
+  services: [docker:29-dind]
   variables:
     DOCKER_HOST: tcp://docker:2376
     DOCKER_TLS_CERTDIR: /certs
