@@ -19,21 +19,35 @@ const baseImagePresent = () => present(baseImage);
 async function provideBaseImage(say) {
   if (!(await present(official))) {
     say(`pulling ${official}`);
-    if ((await run(["docker", "pull", "--quiet", official], { timeout: 180 })).code !== 0)
-      return makeBaseImage(say);
+    // The base image is for the engine's own platform, whatever the user's shell prefers.
+    const env = { DOCKER_DEFAULT_PLATFORM: "" };
+    const { code, stderr } = await run(["docker", "pull", "--quiet", official], { env, timeout: 180 });
+    if (code !== 0) return makeBaseImage(reasonOf(stderr), say);
   }
   await must(["docker", "tag", official, baseImage]);
 }
 
-/** @param {(line: string) => void} say */
-async function makeBaseImage(say) {
+/** Returns the engine's error message on one line. @param {string} stderr */
+function reasonOf(stderr) {
+  return stderr.replace("Error response from daemon: ", "").trim().replace(/\s+/g, " ") || "no reason given";
+}
+
+/** @param {string} reason why the image could not be pulled @param {(line: string) => void} say */
+async function makeBaseImage(reason, say) {
+  const failure = `${official} cannot be pulled (${reason})`;
   if (!debian.isRoot() || process.platform !== "linux") {
-    throw new Precondition(`no image registry answers for ${official}, and only root on Linux can make it`, [
-      `docker pull ${official}                            # shows why the registry does not answer`,
-      "sudo node packages/toolchain/setup.js --only base-image   # on Linux: makes it with debootstrap",
+    if (/toomanyrequests|too many requests|rate limit/i.test(reason))
+      throw new Precondition(failure, [
+        "docker login   # raises Docker Hub's rate limit; or try again later",
+      ]);
+    const bootstrap =
+      "sudo node packages/toolchain/setup.js --only base-image   # or make it with debootstrap";
+    throw new Precondition(failure, [
+      `docker pull ${official}   # once the engine reaches a registry`,
+      ...(process.platform === "linux" ? [bootstrap] : []),
     ]);
   }
-  say("no registry answers: making it with debootstrap, about a minute");
+  say(`${failure}: making it with debootstrap, about a minute`);
   const archive = await debian.minimalSystem();
   await must(["docker", "import", "--message", "Debian bookworm by debootstrap", archive, baseImage], {
     timeout: 300,

@@ -55,6 +55,15 @@ describe("base image setup", () => {
     assert.deepEqual(machine.left("tmp"), []);
   });
 
+  it("shows the engine's reason for a failed pull, and does not suggest sudo for a rate limit", async () => {
+    const limit = "toomanyrequests: You have reached your unauthenticated pull rate limit.";
+    machine.program("docker", `[ "$1" != pull ] || echo "Error response from daemon: ${limit}" >&2; exit 1`);
+    const { code, stderr } = await image(debianUser);
+    assert.equal(code, 3);
+    assert.ok(stderr.includes(`cannot be pulled (${limit}). Run:\n    docker login `), stderr);
+    assert.doesNotMatch(stderr, /sudo/);
+  });
+
   it("prints the commands to run if the build needs root", async () => {
     machine.program("docker", offline);
     const { code, stderr } = await image(debianUser);
