@@ -1,10 +1,10 @@
 import type { ResolvedImage } from "../../plan/inputs";
-import { engineVersion } from "../../engine/docker-queries";
 import { PreconditionError } from "../../engine/precondition";
 import { buildPrefix } from "./build/docker-build";
 import { findImage, loadedImages } from "./engine-images";
 import { dockerSource } from "../../engine/docker-source";
 import { type WorkOptions, dockerStream } from "../../engine/docker-stream";
+import { enginePlatform, samePlatform } from "./platform";
 import type { Registry } from "./registry/login";
 import { measured } from "./transfer-progress";
 import { isConverted } from "./registry/schema-1/converted-name";
@@ -67,7 +67,7 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
   await refuseOtherPlatform(reference, own.platform, host);
   const say = (line: string): void => delivery.say(`${host.key}: ${line}`);
   for (const digest of published) {
-    const failure = await pull(digest, delivery.registry, { ...delivery, say }, host.engine);
+    const failure = await pull(digest, delivery.registry, { say, signal: delivery.signal }, host.engine);
     const pulled = failure === undefined ? await idOnHost([digest]) : undefined;
     if (pulled !== undefined) return { how: "pulled", id: pulled };
     say(`its engine cannot pull from the registry (${failure?.engineMessage ?? "it got a different image"})`);
@@ -83,9 +83,8 @@ async function refuseOtherPlatform(
   own: string,
   { key, engine }: ImageHost,
 ): Promise<void> {
-  const { Os, Arch } = await engineVersion({ engine });
-  const platform = `${Os}/${Arch}`;
-  if (own === platform || own.startsWith(`${platform}/`)) return;
+  const platform = await enginePlatform(engine);
+  if (samePlatform(own, platform)) return;
   throw new PreconditionError(
     `host ${key} runs ${platform} containers, but ${reference} is for ${own}\nuse hosts of one architecture`,
   );

@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { engineVersion, inspectImages } from "../../engine/docker-queries";
+import { inspectImages } from "../../engine/docker-queries";
 import type { DockerImage } from "../../engine/docker-types";
 import type { WorkOptions } from "../../engine/docker-stream";
 import { PreconditionError } from "../../engine/precondition";
 import { copyIntoContext, withContextFolder } from "./build/context";
 import { buildPrefix, dockerBuild, type DockerBuild } from "./build/docker-build";
 import { withBuildLock } from "./one-builder";
+import { enginePlatform } from "./platform";
 
 /**
  * A version number that is included in every image's content hash. Increase it when the same input files
@@ -44,8 +45,7 @@ export async function findImage(reference: string, engine?: string): Promise<Eng
     // Use the engine's platform if the image reports none, because the image was pulled for that platform. With
     // containerd's image store, a pull skips layers that another image has already unpacked, and the engine then
     // reports no metadata even though it can run the image.
-    const { Os, Arch } = await engineVersion({ engine });
-    return { ...names, content: found.Id, platform: `${Os}/${Arch}` };
+    return { ...names, content: found.Id, platform: await enginePlatform(engine) };
   }
   const platform = [found.Os, found.Architecture, found.Variant ?? ""].filter((part) => part !== "");
   return { ...names, content: contentOf(found), platform: platform.join("/") };
@@ -56,11 +56,6 @@ function contentOf({ Created, RootFS, Config }: DockerImage): string {
   const parts = [Created, RootFS.Layers, Env, Entrypoint, Cmd, User, WorkingDir];
   // Normalise missing values, because engines represent them in different ways.
   return JSON.stringify(parts.map((part) => part ?? ""));
-}
-
-/** The architecture of the engine's containers (`amd64`, `arm64`), which may differ from this machine's. */
-export async function engineArchitecture(): Promise<string> {
-  return (await engineVersion()).Arch;
 }
 
 export interface BuildContext {
@@ -80,6 +75,8 @@ export interface BuildContext {
   readonly known?: Readonly<Record<string, string>>;
   /** Set to `host` if the build must reach loopback addresses on the host. Defaults to the engine's network. */
   readonly network?: "host" | undefined;
+  /** Adds files to the context's folder just before a build. They are not hashed, so they must follow from `files`. */
+  readonly generate?: ((folder: string) => Promise<void>) | undefined;
 }
 
 /** Extracts the image names and ids from the output of `docker load`. */
@@ -98,6 +95,7 @@ export async function buildOnce(context: BuildContext, options: WorkOptions): Pr
     options.say(`building ${name}`);
     return withContextFolder(async (folder) => {
       await copyIntoContext(folder, files);
+      await context.generate?.(folder);
       const headline = `the ${name} image cannot be built:`;
       return build({ reference, name, headline, context: folder, base: args.BASE, args, network }, options);
     });

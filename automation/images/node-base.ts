@@ -4,7 +4,9 @@ import { referencesFor } from "../../config/images/references";
 import { PreconditionError } from "../../engine/precondition";
 import { packageRoot } from "../system/paths";
 import { baseImage } from "./debian-base";
-import { buildOnce, engineArchitecture } from "./engine-images";
+import { buildOnce } from "./engine-images";
+import { architectureOf, enginePlatform } from "./platform";
+import { unavailable } from "./registry/failures";
 import { found, isFailed, lookUp, type Found, type ImageOptions } from "./registry/look-up";
 
 const officialNode = "node:24-bookworm-slim";
@@ -25,23 +27,22 @@ export interface NodeImage {
 }
 
 /**
- * Builds a Node-based image unless the engine already has it. If this machine runs Linux and has the engine's
- * architecture, the build uses the Node binary that npm installed with this package. Elsewhere, such as on macOS, a
- * Node image is pulled.
+ * Builds a Node-based image unless the engine already has it. If npm has installed a Node binary for the image's
+ * platform along with this package, the build uses that. Otherwise a Node image is pulled.
  */
 export async function buildOnNode(
   { name, what, folder, files }: NodeImage,
   options: ImageOptions,
 ): Promise<Found> {
-  const architecture = await engineArchitecture();
+  const platform = options.platform ?? (await enginePlatform());
+  const architecture = architectureOf(platform);
   const packaged = `node-linux-${architecture === "amd64" ? "x64" : architecture}`;
   const candidates = [
     path.join(packageRoot, "node_modules", packaged),
     path.join(packageRoot, "dist", packaged),
   ];
   const node = candidates.find((candidate) => existsSync(path.join(candidate, "bin", "node")));
-  const base =
-    node === undefined ? await registryNode(what, architecture, options) : await baseImage(options);
+  const base = node === undefined ? await registryNode(what, platform, options) : await baseImage(options);
   const ours =
     node === undefined
       ? { files: { Dockerfile: path.join(folder, "Dockerfile.on-node") } }
@@ -54,12 +55,11 @@ export async function buildOnNode(
   return found(built.reference, built, "build");
 }
 
-async function registryNode(what: string, architecture: string, options: ImageOptions): Promise<string> {
+async function registryNode(what: string, platform: string, options: ImageOptions): Promise<string> {
   const references = referencesFor(officialNode, options.registry);
-  const answer = await lookUp(references, { ...options, refresh: false });
+  const answer = await lookUp(references, { ...options, platform, refresh: false });
   if (!isFailed(answer)) return answer.id;
-  throw new PreconditionError(
-    `${what} needs Node for the engine's ${architecture} containers, and no registry serves ${references.join(" or ")}\n` +
-      "pull it on a machine that reaches a registry, and load it here",
-  );
+  const remedy = "pull it on a machine that reaches a registry, and load it here";
+  const { message } = await unavailable(answer, { ...options, platform }, remedy);
+  throw new PreconditionError(`${what} needs Node for ${platform}: ${message}`);
 }

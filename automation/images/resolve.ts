@@ -1,8 +1,12 @@
 import type { ClusterSpec } from "../../config/spec";
+import { clusterdVersions } from "../../mesos/images/clusterd";
 import type { PlanInputs, ResolvedImage } from "../../plan/inputs";
 import { DockerError, NoEngineError } from "../../engine/docker";
 import { PreconditionError } from "../../engine/precondition";
+import { requireRunnable } from "./emulation";
 import { findImage } from "./engine-images";
+import { processorOf, samePlatform, x86 } from "./platform";
+import { requireEmulation } from "./sources/apache/apache";
 import type { WorkOptions } from "../../engine/docker-stream";
 import { wantsDockerProxy } from "../../plan/containers/docker-tasks";
 import { withSoftware } from "./sources/agent-software";
@@ -17,6 +21,8 @@ import { hasFiles, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 
 export interface ResolveOptions extends WorkOptions {
+  /** The platform of the cluster's hosts (`targetPlatform`). Undefined for a cluster on the local engine. */
+  readonly platform?: string | undefined;
   /** Previously resolved images. Each image is reused as long as its settings are unchanged. */
   readonly kept?: PlanInputs["images"] | undefined;
   /** Whether to resolve every image again, even if it is pinned or the engine already has it. Default: false. */
@@ -53,14 +59,16 @@ export async function resolveImages(
   spec: ClusterSpec,
   resolving: ResolveOptions,
 ): Promise<PlanInputs["images"]> {
-  const { say, signal, refresh = false } = resolving;
-  const options = { say, signal, refresh, registry: registryOf(spec.registry) };
+  const { say, signal, platform, refresh = false } = resolving;
+  const options = { say, signal, refresh, platform, registry: registryOf(spec.registry) };
   const inTurn = async (some: readonly ImageRequest[]): Promise<PlanInputs["images"]> => {
     const images: Record<string, ResolvedImage> = {};
     for (const request of some) {
-      const answer = await resolve(request, options, resolving).catch((error: unknown) => {
-        throw explained(error, request);
-      });
+      const answer = await resolve(request, options, resolving)
+        .then((found) => usable(found, request, options))
+        .catch((error: unknown) => {
+          throw explained(error, request);
+        });
       const image = { asked: request.asked, ...answer };
       const before = resolving.kept?.[request.owner];
       if (before?.asked === image.asked && before.id !== image.id)
@@ -72,6 +80,8 @@ export async function resolveImages(
   const all = requests(spec).filter(
     ({ owner }) => owner !== "dockerProxy" || resolving.dockerProxy !== false,
   );
+  const apache = all.find(({ source }) => source?.kind === "apache");
+  if (apache !== undefined) await checkApache(apache, options);
   // Resolve ZooKeeper's image in parallel with the other images. This saves time, because it shares no layers with
   // them and each build uses only one CPU.
   const zookeeper = inTurn(all.filter(({ owner }) => owner === "zookeeper"));
@@ -159,6 +169,34 @@ function requests(spec: ClusterSpec): ImageRequest[] {
   ];
 }
 
+/** Refuses Apache's releases, before any image is built, if the hosts or the engine cannot run them. */
+async function checkApache(request: ImageRequest, options: ImageOptions): Promise<void> {
+  const { platform = x86 } = options;
+  if (!samePlatform(platform, x86)) {
+    throw new PreconditionError(
+      `image: apache is for x86-64, but the hosts are ${processorOf(platform)}\nuse x86-64 hosts, or Clusterd (mesos: "${clusterdVersions().at(-1) ?? ""}")`,
+    );
+  }
+  await requireEmulation(options).catch((error: unknown) => {
+    throw explained(error, request);
+  });
+}
+
+/** Returns the image if the hosts or the local engine can run it. @throws PreconditionError */
+async function usable(
+  image: Answer,
+  { owner }: ImageRequest,
+  { platform, signal }: ImageOptions,
+): Promise<Answer> {
+  if (platform === undefined) await requireRunnable(image, `${owner}: ${image.reference}`, signal);
+  else if (!samePlatform(image.platform, platform)) {
+    throw new PreconditionError(
+      `${owner}: ${image.reference} is for ${processorOf(image.platform)}, but the hosts are ${processorOf(platform)}\nuse an image for ${platform}`,
+    );
+  }
+  return image;
+}
+
 /**
  * Converts a failed docker command or an unreadable file to a PreconditionError. Such errors are not bugs in
  * mesos-matrix, so only the cells that need this image should fail.
@@ -179,10 +217,11 @@ async function resolve(
     const reusable = await canReusePinned(kept, request, options);
     if (reusable) return kept;
   }
-  const known = resolving.known?.get(request.asked);
+  const key = `${options.platform ?? ""}${request.asked}`;
+  const known = resolving.known?.get(key);
   if (known !== undefined) return known;
   const found = request.find(options);
-  resolving.known?.set(request.asked, found);
+  resolving.known?.set(key, found);
   return found;
 }
 
@@ -197,7 +236,9 @@ async function canReusePinned(
   options: ImageOptions,
 ): Promise<boolean> {
   if (hasFiles(source) || hasFiles(twinSource)) return false;
-  if ((await findImage(kept.id)) !== undefined) return true;
+  const present = await findImage(kept.id);
+  // The cluster may have moved to hosts with another processor.
+  if (present !== undefined) return samePlatform(present.platform, options.platform ?? present.platform);
   if (kept.digest === undefined) return false;
   const failure = await pullOrConvert(kept.digest, options);
   if (failure === undefined && (await findImage(kept.id)) !== undefined) return true;

@@ -1,7 +1,11 @@
+import { readFile } from "node:fs/promises";
+import * as path from "node:path";
 import { docker, DockerError, DockerTimeoutError, NoEngineError } from "../../../engine/docker";
 import { dockerStream, type WorkOptions } from "../../../engine/docker-stream";
 import { currentContext } from "../../../engine/docker-address";
-import { engineVersion, inspectImages } from "../../../engine/docker-queries";
+import { inspectImages } from "../../../engine/docker-queries";
+import { installEmulator, requireRunnable } from "../emulation";
+import { enginePlatform, samePlatform } from "../platform";
 import { containerProxy } from "../proxy/container-proxy";
 import { proxyRemedy, type ProxySettings } from "../proxy/settings";
 import { BuildError, shortened } from "./build-error";
@@ -27,6 +31,8 @@ export interface DockerBuild {
   readonly dockerfile?: string;
   /** The id or name of the base image, which is passed to our Dockerfiles as the `BASE` argument. */
   readonly base?: string | undefined;
+  /** The platform to build for, if there is no `base` to take it from. Defaults to the engine's. */
+  readonly platform?: string | undefined;
   readonly args?: Readonly<Record<string, string>>;
   /** Set to `host` if build steps must reach this machine's loopback address. */
   readonly network?: "host" | undefined;
@@ -41,12 +47,16 @@ interface Command {
 export async function dockerBuild(build: DockerBuild, options: WorkOptions): Promise<void> {
   const proxy = await containerProxy();
   const base = build.base === undefined ? undefined : await namedBase(build.base);
+  const platform = base?.platform ?? build.platform;
+  // An image that only adds files can be built without emulation.
+  if (base?.platform !== undefined && (await hasCommands(build)))
+    await requireRunnable({ id: base.id, platform: base.platform }, `building ${build.name}`, options.signal);
   const buildArgs = { ...build.args, ...(base === undefined ? {} : { BASE: base.name }) };
   const args = [
     // Without --force-rm the legacy builder keeps the container of a failed step.
     ...["build", "--force-rm", "--tag", build.reference],
     ...(build.dockerfile === undefined ? [] : ["--file", build.dockerfile]),
-    ...(base?.platform === undefined ? [] : ["--platform", base.platform]),
+    ...(platform === undefined ? [] : ["--platform", platform]),
     ...(build.network === "host" || proxy.loopback ? ["--network", "host"] : []),
     // Pass only the names of the proxy variables. The docker client reads the values from its environment, and Docker
     // leaves them out of the image's history.
@@ -114,14 +124,25 @@ async function run(
     throw new BuildError(
       build.headline,
       { ...failure, output },
-      remedy(output.join("\n"), failure.step, proxy),
+      remedy(output.join("\n"), failure.step, build, proxy),
     );
   } finally {
     clearInterval(reminder);
   }
 }
 
-function remedy(output: string, step: BuildStep | undefined, proxy: ProxySettings): string | undefined {
+async function hasCommands({ context, dockerfile }: DockerBuild): Promise<boolean> {
+  return /^RUN /m.test(await readFile(dockerfile ?? path.join(context, "Dockerfile"), "utf8"));
+}
+
+function remedy(
+  output: string,
+  step: BuildStep | undefined,
+  { platform }: DockerBuild,
+  proxy: ProxySettings,
+): string | undefined {
+  if (platform !== undefined && output.includes("exec format error"))
+    return `The engine cannot run programs for ${platform}. Run: ${installEmulator(platform)}`;
   if (/no space left on device|enough free space/i.test(output))
     return "The engine's disk is full; docker system df shows what uses it.";
   // Suggest proxy settings only for RUN steps. The engine pulls base images itself, with its own proxy
@@ -145,16 +166,15 @@ async function engineBuilderName(): Promise<string> {
 /**
  * Finds a name for the base image, because BuildKit cannot use an image id. BuildKit queries Docker Hub unless a
  * local image matches both the name and the target platform. Names with our own prefix are preferred, because a
- * pull cannot change what they point to.
+ * pull cannot change what they point to. The platform is undefined if it is the engine's.
  */
-async function namedBase(base: string): Promise<{ name: string; platform: string | undefined }> {
+async function namedBase(base: string): Promise<{ id: string; name: string; platform: string | undefined }> {
   const [image] = await inspectImages([base]);
-  if (image === undefined) return { name: base, platform: undefined };
+  if (image === undefined) return { id: base, name: base, platform: undefined };
   const ours = image.RepoTags?.find((tag) => tag.startsWith(buildPrefix));
   const name = ours ?? `${buildPrefix}base:${image.Id.replace("sha256:", "").slice(0, 12)}`;
   if (ours === undefined) await docker(["tag", image.Id, name]);
   const platform = `${image.Os}/${image.Architecture}`;
-  const { Os, Arch } = await engineVersion();
-  const isDefault = platform === `${Os}/${Arch}` && (process.env.DOCKER_DEFAULT_PLATFORM ?? "") === "";
-  return { name, platform: isDefault ? undefined : platform };
+  const isDefault = image.Architecture === "" || samePlatform(platform, await enginePlatform());
+  return { id: image.Id, name, platform: isDefault ? undefined : platform };
 }

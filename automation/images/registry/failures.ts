@@ -1,9 +1,8 @@
 import { PreconditionError } from "../../../engine/precondition";
 import { proxySettings } from "../proxy/settings";
 import { registryHost } from "./login";
-import type { ImageOptions } from "./look-up";
 import { nearTags } from "./near-tags";
-import { isFailedDownload, type PullFailure } from "./pull";
+import { isFailedDownload, type PullFailure, type PullOptions } from "./pull";
 import { listTags, placeOf, repositoryOf } from "./tags";
 
 /**
@@ -19,7 +18,7 @@ export class MissingImageError extends PreconditionError {}
  */
 export async function unavailable(
   failures: readonly PullFailure[],
-  options: ImageOptions,
+  options: PullOptions,
   alternatives: string,
   subject = "",
 ): Promise<PreconditionError> {
@@ -37,7 +36,7 @@ export async function unavailable(
 
 async function sentence(
   { reference, why, engineMessage }: PullFailure,
-  options: ImageOptions,
+  options: PullOptions,
 ): Promise<string> {
   const repository = repositoryOf(reference);
   const tag = reference.slice(repository.length + 1);
@@ -51,7 +50,7 @@ async function sentence(
     case "damaged":
       return `a layer of ${reference} is truncated or does not match its digest, so nothing was loaded\nTry again. If that fails too, the copy in ${placeOf(repository).host} or in a mirror is damaged.`;
     case "platform":
-      return `${reference} has no image for the engine's platform (${engineMessage})`;
+      return `${reference} has no image for ${options.platform ?? "the engine's platform"} (${engineMessage})`;
     case "limited":
       return `${placeOf(repository).host} refuses ${reference} because of its rate limit\nWait, log in with docker login, or name a mirror as registry:.`;
     case "unreachable":
@@ -65,7 +64,7 @@ function proxyHint(): string {
     : "\nThe Docker engine pulls with its own proxy settings, not with https_proxy (docker info shows them).";
 }
 
-async function near(repository: string, tag: string, options: ImageOptions): Promise<string> {
+async function near(repository: string, tag: string, options: PullOptions): Promise<string> {
   const list = await listTags(repository, options.registry);
   if ("why" in list) return `, and its tags cannot be listed: ${list.why}`;
   if (list.tags.length === 0) return `: ${repository} has no tags at all`;
@@ -74,7 +73,7 @@ async function near(repository: string, tag: string, options: ImageOptions): Pro
   return `\nthe tags near ${tag} are ${tags.join(", ")}${more}`;
 }
 
-function denied(repository: string, { registry }: ImageOptions): string {
+function denied(repository: string, { registry }: PullOptions): string {
   const { host } = placeOf(repository);
   if (registry?.login !== undefined && registryHost(registry.address) === host) {
     return `${host} refuses the login of ${registry.login.username}\nCheck username and password under registry:.`;

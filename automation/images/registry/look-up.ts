@@ -1,7 +1,9 @@
 import type { RegistrySpec } from "../../../config/spec";
 import type { ResolvedImage } from "../../../plan/inputs";
 import { plainValue } from "../../system/secrets";
-import { findImage, type EngineImage } from "../engine-images";
+import type { EngineImage } from "../engine-images";
+import { enginePlatform, x86 } from "../platform";
+import { findFor, pullFor } from "./for-platform";
 import { engineInfo } from "../../../engine/docker-queries";
 import type { Registry } from "./login";
 import { isFailedDownload, pull, type PullFailure, type PullOptions } from "./pull";
@@ -40,18 +42,18 @@ export async function lookUp(
   references: readonly string[],
   options: ImageOptions,
 ): Promise<Found | readonly PullFailure[]> {
-  const local = options.refresh ? undefined : await onEngine(references);
+  const local = options.refresh ? undefined : await onEngine(references, options);
   if (local !== undefined) return local;
   const failures: PullFailure[] = [];
   for (const reference of references) {
     const failure = await pullOrConvert(reference, options);
-    const present = await findImage(reference);
-    if (failure === undefined && present !== undefined) return found(reference, present, "registry");
+    const present = await findFor(reference, options.platform);
+    if (failure === undefined && present !== undefined) return found(present.reference, present, "registry");
     // If the pull failed but the engine has what may be a local build of the image, keep using that build.
     if (
       failure !== undefined &&
       failure.why !== "unreachable" &&
-      present !== undefined &&
+      present?.reference === reference &&
       mayBeLocalBuild(present)
     )
       return found(reference, present, "engine");
@@ -67,14 +69,23 @@ export async function pullOrConvert(
   reference: string,
   options: ImageOptions,
 ): Promise<PullFailure | undefined> {
-  const failure = await pull(reference, options.registry, options);
-  return failure?.why === "schema-1" ? convert(reference, await engineInfo(), options) : failure;
+  const download = async (platform: string | undefined): Promise<PullFailure | undefined> => {
+    const failure = await pull(reference, options.registry, { ...options, platform });
+    return failure?.why === "schema-1" ? convert(reference, await engineInfo(), options) : failure;
+  };
+  if (options.platform !== undefined) return pullFor(reference, options.platform, download, options);
+  const failure = await download(undefined);
+  // Most images from the years of Mesos exist only for x86-64, which the engine may be able to emulate.
+  return failure?.why === "platform" && (await enginePlatform()) !== x86 ? download(x86) : failure;
 }
 
-async function onEngine(references: readonly string[]): Promise<Found | undefined> {
+async function onEngine(
+  references: readonly string[],
+  { platform }: ImageOptions,
+): Promise<Found | undefined> {
   for (const reference of references) {
-    const image = await findImage(reference);
-    if (image !== undefined) return found(reference, image, "engine");
+    const image = await findFor(reference, platform);
+    if (image !== undefined) return found(image.reference, image, "engine");
   }
   return undefined;
 }
@@ -123,7 +134,7 @@ export async function publishedOrBuilt(
   fallback: Fallback | undefined,
   options: ImageOptions,
 ): Promise<Found | readonly PullFailure[]> {
-  const present = (await onEngine(references)) ?? (await fallback?.before());
+  const present = (await onEngine(references, options)) ?? (await fallback?.before());
   if (present !== undefined && !options.refresh) return present;
   const answer = await lookUp(references, options);
   if (!isFailed(answer)) return answer;

@@ -13,6 +13,11 @@ export type Refusal = "absent" | "denied" | "schema-1" | "platform" | "limited" 
 export interface PullOptions extends WorkOptions {
   /** The registry to use instead of Docker Hub. */
   readonly registry: Registry | undefined;
+  /**
+   * The platform that the image must have, such as that of the hosts. If undefined, the image is for the local engine:
+   * native if there is a choice, and emulated otherwise.
+   */
+  readonly platform?: string | undefined;
 }
 
 export interface PullFailure {
@@ -29,7 +34,7 @@ const texts: readonly (readonly [RegExp, Refusal])[] = [
     /verification failed for digest|digest did not match|unexpected commit (?:digest|size)|short read|^unexpected EOF|blob.*unexpected EOF/i,
     "damaged",
   ],
-  [/no matching manifest/i, "platform"],
+  [/no matching manifest|no match for platform|the specified platform/i, "platform"],
   [/toomanyrequests|too many requests|rate limit/i, "limited"],
   [
     /unauthorized|no basic auth|authentication required|access denied|is denied|forbidden|incorrect username/i,
@@ -58,14 +63,15 @@ export function refusalOf(engineMessage: string): Refusal {
 export async function pull(
   reference: string,
   registry: Registry | undefined,
-  options: WorkOptions,
+  options: Omit<PullOptions, "registry">,
   engine?: string,
 ): Promise<PullFailure | undefined> {
   options.say(`pulling ${reference}`);
+  const platform = options.platform === undefined ? [] : ["--platform", options.platform];
   const own = registry !== undefined && placeOf(reference).host === registryHost(registry.address);
   try {
     await withLogin(own ? registry : undefined, async (config) =>
-      dockerStream(["pull", reference], {
+      dockerStream(["pull", ...platform, reference], {
         timeout: pullTimeout,
         signal: options.signal,
         config,

@@ -3,6 +3,7 @@ import { docker } from "../../../engine/docker";
 import { packageRoot } from "../../system/paths";
 import { baseImage } from "../debian-base";
 import { buildOnce } from "../engine-images";
+import { enginePlatform } from "../platform";
 import type { ImageOptions } from "../registry/look-up";
 
 const folder = path.join(packageRoot, "images", "cgroup-view");
@@ -20,7 +21,7 @@ export async function cgroupViewLibrary(processor: string, options: ImageOptions
     {
       name: "cgroup-view",
       files: Object.fromEntries(names.map((name) => [name, path.join(folder, name)])),
-      args: { BASE: await baseImage(options), PROCESSOR: processor },
+      args: { BASE: await baseImage(options, await enginePlatform()), PROCESSOR: processor },
     },
     options,
   );

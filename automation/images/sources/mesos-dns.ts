@@ -5,10 +5,12 @@ import type { MesosDnsSpec } from "../../../config/spec";
 import { mesosDnsBuilt, mesosDnsImages } from "../../../mesos/services/mesos-dns";
 import { packageRoot } from "../../system/paths";
 import { PreconditionError } from "../../../engine/precondition";
-import { baseImage, localBase } from "../debian-base";
+import { baseImage, presentBase } from "../debian-base";
 import { buildOnce, buildReference, findImage, type BuildContext } from "../engine-images";
+import { enginePlatform, samePlatform } from "../platform";
 import { unavailable } from "../registry/failures";
 import { found, isFailed, publishedOrBuilt, type Found, type ImageOptions } from "../registry/look-up";
+import { machineOf } from "./install-tree/elf";
 import { isOwn, ownImage } from "./user-image";
 
 const customImageExample = 'image: { custom: { repository: my/mesos-dns, tag: "{version}" } }';
@@ -26,7 +28,7 @@ export async function mesosDnsImage(
   if (image !== undefined && isOwn(image)) return ownImage(image, options);
   const tag = mesosDnsImages.tags[release];
   const buildable = image === undefined && release === mesosDnsBuilt;
-  const ofModule = { before: () => findExistingBuild(), make: () => built(release, options) };
+  const ofModule = { before: () => findExistingBuild(options), make: () => built(release, options) };
   if (tag === undefined) {
     if (buildable) return built(release, options);
     throw new PreconditionError(
@@ -54,14 +56,22 @@ async function built(release: string, options: ImageOptions): Promise<Found> {
       `Mesos-DNS ${release} is not built yet\nrun: node packages/toolchain/setup.js --only mesos-dns`,
     );
   }
+  // The set-up compiles the program for this machine's processor.
+  const platform = `linux/${(await machineOf(program())) ?? ""}`;
+  const wanted = options.platform ?? (await enginePlatform());
+  if (!samePlatform(platform, wanted)) {
+    throw new PreconditionError(
+      `Mesos-DNS ${release} was built here for ${platform}, not ${wanted}\nwrite mesosDns: { ${customImageExample} }`,
+    );
+  }
   const image = await buildOnce(context(await baseImage(options)), options);
   return found(image.reference, image, "build");
 }
 
-async function findExistingBuild(): Promise<Found | undefined> {
-  const base = await findImage(localBase);
+async function findExistingBuild(options: ImageOptions): Promise<Found | undefined> {
+  const base = await presentBase(options);
   if (base === undefined || !existsSync(program())) return undefined;
-  const reference = buildReference(context(base.id));
+  const reference = buildReference(context(base));
   const image = await findImage(reference);
   return image === undefined ? undefined : found(reference, image, "build");
 }

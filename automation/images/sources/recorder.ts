@@ -16,7 +16,7 @@ const buildSeconds = 300;
 /** Returns the image that captures a master's traffic, or why it is unavailable. Never rejects. */
 export async function prepareRecorder(
   registry: RegistrySpec | undefined,
-  options: WorkOptions,
+  options: WorkOptions & { readonly platform?: string | undefined },
 ): Promise<Recorder> {
   const timeout = AbortSignal.timeout(buildSeconds * 1000);
   const signal = AbortSignal.any([timeout, ...(options.signal === undefined ? [] : [options.signal])]);
@@ -25,7 +25,7 @@ export async function prepareRecorder(
   );
   try {
     const limited = { say: options.say, signal, registry: registryOf(registry) };
-    const args = { BASE: await baseImage(limited) };
+    const args = { BASE: await baseImage(limited, options.platform) };
     const { id, reference } = await buildOnce({ name: "recorder", files, args }, limited);
     return { image: { id, reference } };
   } catch (error) {

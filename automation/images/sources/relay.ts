@@ -14,6 +14,6 @@ export function relayImage(options: ImageOptions): Promise<Found> {
   const folder = path.join(packageRoot, "images", "relay");
   return buildOnNode(
     { name: "relay", what: "the relay into the engine's network", folder, files: {} },
-    options,
+    { ...options, platform: undefined },
   );
 }

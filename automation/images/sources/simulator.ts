@@ -3,8 +3,8 @@ import { packageRoot } from "../../system/paths";
 import type { Answer, Found, ImageOptions } from "../registry/look-up";
 import { buildOnNode } from "../node-base";
 
-/** Caches the simulator's image for this process, because the same image serves every Mesos version. */
-let built: Promise<Found> | undefined;
+/** Caches the simulator's image for each platform, because the same image serves every Mesos version. */
+const built = new Map<string | undefined, Promise<Found>>();
 
 /** The simulator's image, configured to act as Mesos `version`. */
 export function simulatorImage(version: string, options: ImageOptions): Promise<Answer> {
@@ -13,11 +13,14 @@ export function simulatorImage(version: string, options: ImageOptions): Promise<
 
 /** Returns the simulator's image together with `env`, the variables that select what is simulated. */
 export async function simulatedImage(env: Answer["env"], options: ImageOptions): Promise<Answer> {
-  built ??= build(options).catch((error: unknown) => {
-    built = undefined;
-    throw error;
-  });
-  return { ...(await built), env };
+  const image =
+    built.get(options.platform) ??
+    build(options).catch((error: unknown) => {
+      built.delete(options.platform);
+      throw error;
+    });
+  built.set(options.platform, image);
+  return { ...(await image), env };
 }
 
 function build(options: ImageOptions): Promise<Found> {

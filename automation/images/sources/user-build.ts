@@ -4,6 +4,7 @@ import type { OwnImage } from "../../../config/spec";
 import { PreconditionError } from "../../../engine/precondition";
 import { contentHash, filesBelow } from "../content-hash";
 import { build, findImage } from "../engine-images";
+import { enginePlatform, samePlatform } from "../platform";
 import { found, type Found, type ImageOptions } from "../registry/look-up";
 
 /** Builds the user's Dockerfile. The image is reused for as long as that file and the build context are unchanged. */
@@ -25,15 +26,28 @@ export async function userBuild(
   // Docker also reads a Dockerfile that is outside the context, or that a link in it points to.
   if (!names.includes(path.relative(context, file)) || (await lstat(file)).isSymbolicLink())
     files.push({ name: dockerfile, file: await realpath(file) });
-  const hash = await contentHash(files, dockerfile, JSON.stringify(Object.entries(args).sort()));
+  const platform = await otherPlatform(options);
+  const settings = [
+    JSON.stringify(Object.entries(args).sort()),
+    ...(platform === undefined ? [] : [platform]),
+  ];
+  const hash = await contentHash(files, dockerfile, ...settings);
   const reference = `mesos-matrix/build:${hash}`;
   const present = options.refresh ? undefined : await findImage(reference);
   if (present !== undefined) return found(reference, present, "build");
   options.say(`building ${reference} of ${context}`);
   const headline = "build: the image cannot be built:";
   const built = await build(
-    { reference, name: reference, headline, context, dockerfile: file, args },
+    { reference, name: reference, headline, context, dockerfile: file, args, platform },
     options,
   );
   return found(reference, built, "build");
+}
+
+/** The platform to build for, unless it is the engine's. A local cluster follows `docker build` in the user's shell. */
+async function otherPlatform({
+  platform = process.env.DOCKER_DEFAULT_PLATFORM,
+}: ImageOptions): Promise<string | undefined> {
+  if (platform === undefined || platform === "") return undefined;
+  return samePlatform(platform, await enginePlatform()) ? undefined : platform;
 }

@@ -5,7 +5,7 @@ import { apacheLibrary } from "../../../mesos/images/apache";
 import { nearestOf, sourceHas } from "../../../mesos/images/availability";
 import { isTagOf, type ImageVendor, vendorTags } from "../../../mesos/images/images";
 import { twinOf } from "../../../mesos/versions";
-import { engineArchitecture } from "../engine-images";
+import { samePlatform, x86 } from "../platform";
 import { unavailable } from "../registry/failures";
 import { isFailed, lookUp, type Found, type ImageOptions } from "../registry/look-up";
 import { byNumbers } from "../registry/near-tags";
@@ -31,7 +31,7 @@ export async function vendorsImage(
   const known = await lookUp(references(tags), options);
   if (!isFailed(known)) return withTwin(known, vendor, version);
   if (known.some(isFailedDownload)) throw await unavailable(known, options, "");
-  if (usual && known.every(({ why }) => why === "unreachable") && (await canBeBuilt(version))) {
+  if (usual && known.every(({ why }) => why === "unreachable") && canBeBuilt(version, options)) {
     options.say(
       `no registry answers for ${references(tags).join(" or ")}, so Mesos ${version} is built here`,
     );
@@ -51,7 +51,7 @@ export async function vendorsImage(
   )
     throw noImage(version, usual ? undefined : vendor, failures);
   const alternatives = [
-    ...((await canBeBuilt(version)) ? ["image: apache builds this release here"] : []),
+    ...(canBeBuilt(version, options) ? ["image: apache builds this release here"] : []),
     ...(hasNone ? [`the nearest versions of ${vendor} are ${nearestOf(vendor, version).join(", ")}`] : []),
     otherSources,
   ];
@@ -86,8 +86,8 @@ function withTwin(image: Found, vendor: ImageVendor, version: string): Found {
 }
 
 /** Whether this Mesos version can be built locally. Apache publishes the Mesos library for x86-64 only. */
-async function canBeBuilt(version: string): Promise<boolean> {
-  return apacheLibrary(version) !== undefined && (await engineArchitecture()) === "amd64";
+function canBeBuilt(version: string, { platform = x86 }: ImageOptions): boolean {
+  return apacheLibrary(version) !== undefined && samePlatform(platform, x86);
 }
 
 /**

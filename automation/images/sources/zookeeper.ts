@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { ZookeeperSpec } from "../../../config/spec";
 import { defaultZookeeper } from "../../../mesos/services/zookeeper";
 import { packageRoot } from "../../system/paths";
-import { baseImage, localBase } from "../debian-base";
+import { baseImage, presentBase } from "../debian-base";
 import { buildOnce, buildReference, findImage, type BuildContext } from "../engine-images";
 import { unavailable } from "../registry/failures";
 import { found, isFailed, publishedOrBuilt, type Found, type ImageOptions } from "../registry/look-up";
@@ -47,7 +47,7 @@ export async function packagedZookeeper(options: ImageOptions): Promise<Found> {
 }
 
 async function findExistingBuild(options: ImageOptions): Promise<Found | undefined> {
-  if ((await findImage(localBase)) === undefined) return undefined;
+  if ((await presentBase(options)) === undefined) return undefined;
   const reference = await packagedZookeeperReference(options);
   const image = await findImage(reference);
   return image === undefined ? undefined : found(reference, image, "build");

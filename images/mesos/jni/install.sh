@@ -1,12 +1,10 @@
 #!/usr/bin/env bash
-# Installs the JNI library for executors, and prepares a portable copy for tests to use. Run it after ../build.sh.
-# Usage: ./install.sh COMPILED_LIBRARY RELEASE...
+# Installs the JNI library for executors, and completes the portable copy for tests to use. Run it after ../compile.sh.
+# Usage: ./install.sh RELEASE...
 set -euo pipefail
-here=$(cd "$(dirname "$0")" && pwd)
-library=$1
-shift
+portable=/opt/mesos-matrix/libmesos
 
-install -m 644 "$library" /usr/lib/libmesos.so
+install -m 644 "$portable/libmesos.so" /usr/lib/libmesos.so
 # An agent sets MESOS_NATIVE_JAVA_LIBRARY for executors only if it finds a library named after its release. Create a
 # link for every release, because the agent may be upgraded. Some builds, such as 1.6.1, look in /usr/lib64.
 for release; do
@@ -14,11 +12,8 @@ for release; do
 done
 
 # Build the portable copy. Once a release's files are added to mesos/, it needs only the system's glibc and libstdc++.
-portable=/opt/mesos-matrix/libmesos
 system=/usr/lib/x86_64-linux-gnu
 mkdir -p "$portable/mesos/sasl2"
-install -m 644 "$library" "$portable/libmesos.so"
-gcc -O1 -Wall -Wextra -Werror -s -o "$portable/check" "$here/check.c"
 cd "$portable/mesos"
 find /usr/lib/mesos -maxdepth 1 -type f -name '*.so.*' -exec cp -t . {} +
 cp -L "$system"/{libz.so.1,libsasl2.so.2,libevent{,_core,_pthreads}-2.1.so.7} .
@@ -27,8 +22,3 @@ for old in 2.0.so.5 2.1.so.6; do
   for name in libevent libevent_pthreads; do ln -s "$name-2.1.so.7" "$name-$old"; done
 done
 ln -s libsasl2.so.2 libsasl2.so.3
-# Use empty stubs for Subversion and APR, because their dependencies would override libraries in the JVM's process.
-# Mesos needs them only for diffs in the replicated log.
-for name in libapr-1.so.0 libsvn_{delta,subr}-1.so.{0,1}; do
-  gcc -shared -nostdlib -Wl,-soname,"$name" -o "$name" -x c /dev/null
-done

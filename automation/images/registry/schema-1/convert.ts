@@ -8,6 +8,7 @@ import { packageRoot } from "../../../system/paths";
 import { shortened } from "../../build/build-error";
 import { baseImage } from "../../debian-base";
 import { buildOnce, loadedImages, type BuiltImage } from "../../engine-images";
+import { enginePlatform } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
 import { measured } from "../../transfer-progress";
 import { refusalOf, type PullFailure, type PullOptions } from "../pull";
@@ -25,7 +26,10 @@ export async function skopeoImage(options: PullOptions): Promise<BuiltImage> {
   const files = Object.fromEntries(
     ["Dockerfile", "convert.sh"].map((name) => [name, path.join(folder, name)]),
   );
-  return buildOnce({ name: "skopeo", files, args: { BASE: await baseImage(options) } }, options);
+  return buildOnce(
+    { name: "skopeo", files, args: { BASE: await baseImage(options, await enginePlatform()) } },
+    options,
+  );
 }
 
 /**

@@ -4,12 +4,14 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { PassThrough } from "node:stream";
 import { apacheLibrary, apacheVersions, type ApacheLibrary } from "../../../../mesos/images/apache";
-import { docker, DockerError, NoEngineError } from "../../../../engine/docker";
+import { DockerError, NoEngineError } from "../../../../engine/docker";
 import { dockerStream } from "../../../../engine/docker-stream";
 import { PreconditionError } from "../../../../engine/precondition";
 import { packageRoot } from "../../../system/paths";
+import { commit } from "../../commit";
 import { filesBelow } from "../../content-hash";
 import { baseImage } from "../../debian-base";
+import { requireRunnable } from "../../emulation";
 import {
   buildOnce,
   buildReference,
@@ -18,9 +20,11 @@ import {
   type BuildContext,
   type BuiltImage,
 } from "../../engine-images";
+import { enginePlatform, x86 } from "../../platform";
 import { containerProxy, withoutClientProxies } from "../../proxy/container-proxy";
 import { passwordRedaction, proxySettings, type ProxySettings } from "../../proxy/settings";
 import { found, type Found, type ImageOptions } from "../../registry/look-up";
+import { crossCompile } from "./cross-compile";
 import { pipFailure } from "./pip-failures";
 import { pipSettings } from "./pip-settings";
 
@@ -48,6 +52,7 @@ export async function apacheImage(version: string, options: ImageOptions): Promi
   }
   const reference = await apacheReference(version, options);
   const image = await findOrBuild(reference, options, async () => {
+    await requireEmulation(options);
     const { id } = await programsImage(options);
     return releaseImage(reference, library, id, options);
   });
@@ -65,13 +70,20 @@ export async function apacheReference(version: string, options: ImageOptions): P
  * The build context of the image that all releases share: Debian, the library's dependencies, and our
  * programs.
  */
-async function programsContext(options: ImageOptions): Promise<BuildContext> {
-  const base = await baseImage(options);
+async function programsContext(options: ImageOptions, compileOn?: string): Promise<BuildContext> {
+  const base = await baseImage(options, x86);
   const names = await filesBelow(folder, (relative) => !excluded.test(relative));
+  const files = Object.fromEntries(names.map((name) => [name, path.join(folder, name)]));
   return {
     name: "apache-programs",
-    files: Object.fromEntries(names.map((name) => [name, path.join(folder, name)])),
+    files,
     args: { BASE: base, RELEASES: apacheVersions().join(" ") },
+    generate: async (context) => {
+      const platform = compileOn ?? (await enginePlatform());
+      if (platform === x86) return;
+      await requireEmulation(options);
+      await crossCompile(files, platform, context, options);
+    },
   };
 }
 
@@ -98,9 +110,22 @@ export function libraryOrder(
   };
 }
 
-/** Returns the base image that all Mesos releases share, building it if necessary. */
-export async function programsImage(options: ImageOptions): Promise<BuiltImage> {
-  return buildOnce(await programsContext(options), options);
+/**
+ * Returns the base image that all Mesos releases share, building it if necessary.
+ * @param compileOn the platform on which the compiler runs; defaults to the engine's
+ */
+export async function programsImage(options: ImageOptions, compileOn?: string): Promise<BuiltImage> {
+  return buildOnce(await programsContext(options, compileOn), options);
+}
+
+/** Checks that the engine can build and run Apache's releases. @throws NoEmulationError */
+export async function requireEmulation(options: ImageOptions): Promise<void> {
+  if ((await enginePlatform()) === x86) return;
+  await requireRunnable(
+    { id: await baseImage(options, x86), platform: x86 },
+    "image: apache",
+    options.signal,
+  );
 }
 
 /**
@@ -117,13 +142,14 @@ export async function releaseImage(
   const { version } = wanted;
   options.say(`building Mesos ${version}: downloading its library with pip`);
   const { input, loopback, redact } = libraryOrder(wanted, await containerProxy());
+  const emulated = (await enginePlatform()) !== x86;
   const container = `mesos-matrix-build-${randomUUID()}`;
   const stdin = new PassThrough();
   stdin.write(`${input}\n`);
   let committed: Promise<unknown> | undefined;
   const commitAndFinish = async (): Promise<void> => {
     try {
-      await commit(container, reference);
+      await commit(container, reference, ["--change", `CMD ${JSON.stringify(defaultCommand)}`]);
     } finally {
       stdin.end();
     }
@@ -134,6 +160,8 @@ export async function releaseImage(
       dockerStream(
         [
           ...["run", "--rm", "--interactive", "--name", container, "--log-driver", "none"],
+          // Name the platform on other engines, because the client's warning would hide pip's errors.
+          ...(emulated ? ["--platform", x86] : []),
           ...(loopback ? ["--network", "host"] : []),
           ...[programs, "python3", "/opt/mesos-matrix/release/library.py"],
         ],
@@ -159,19 +187,4 @@ export async function releaseImage(
     throw new PreconditionError(`image: apache: Mesos ${version} cannot be built: ${why}`);
   }
   return builtImage(reference);
-}
-
-/**
- * Commits the container without pausing it. The container is idle anyway, and pausing needs the cgroup freezer, which
- * some engines lack.
- */
-async function commit(container: string, reference: string): Promise<void> {
-  const args = ["--change", `CMD ${JSON.stringify(defaultCommand)}`, container, reference];
-  try {
-    await docker(["commit", "--no-pause", ...args], { timeout: 300 });
-  } catch (error) {
-    // Fall back to `--pause=false`. Docker 29 deprecates that flag, but older clients do not know `--no-pause`.
-    if (!(error instanceof DockerError) || !error.message.includes("unknown flag")) throw error;
-    await docker(["commit", "--pause=false", ...args], { timeout: 300 });
-  }
 }

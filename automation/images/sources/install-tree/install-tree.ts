@@ -8,7 +8,8 @@ import { packageRoot } from "../../../system/paths";
 import { PreconditionError } from "../../../../engine/precondition";
 import { baseImage } from "../../debian-base";
 import { contentHash } from "../../content-hash";
-import { engineArchitecture, findImage } from "../../engine-images";
+import { findImage } from "../../engine-images";
+import { architectureOf, enginePlatform } from "../../platform";
 import { unavailable } from "../../registry/failures";
 import { readTree, type InstallTree } from "./layout";
 import { sharedLibraries } from "./libraries";
@@ -28,7 +29,7 @@ export async function installTreeImage(
 ): Promise<Found> {
   const tree = await readTree(source.folder, [role === "master" ? masterProgram : agentProgram(version)]);
   const libraries = await librariesOf(tree, options);
-  await refuseOtherProcessor(tree);
+  await refuseOtherProcessor(tree, options);
   const base = source.base === undefined ? await baseImage(options) : await givenBase(source.base, options);
   const own = path.join(packageRoot, "images", "install-tree");
   const packed = [
@@ -87,12 +88,15 @@ async function saslModules(library: string | undefined): Promise<string[]> {
   return names.filter((name) => name.includes(".so")).map((name) => path.join(folder, name));
 }
 
-async function refuseOtherProcessor({ folder, binaries }: InstallTree): Promise<void> {
-  const engine = await engineArchitecture();
+async function refuseOtherProcessor(
+  { folder, binaries }: InstallTree,
+  { platform }: ImageOptions,
+): Promise<void> {
+  const engine = architectureOf(platform ?? (await enginePlatform()));
   const other = binaries.find(({ machine }) => machine !== engine);
   if (other === undefined) return;
   throw new PreconditionError(
-    `installTree: ${path.join(folder, other.file)} is built for ${other.machine}, and the engine's containers run on ${engine}`,
+    `installTree: ${path.join(folder, other.file)} is built for ${other.machine}, and the ${platform === undefined ? "engine's" : "hosts'"} containers run on ${engine}`,
   );
 }
 
