@@ -1,13 +1,19 @@
 import * as os from "node:os";
+import type { HostFacts } from "../../config/compatibility/rule";
 import type { ClusterSpec } from "../../config/spec";
+import { NoEngineError } from "../../engine/docker";
 import { wantsDockerProxy } from "../../plan/containers/docker-tasks";
 import type { Role } from "../../plan/types";
+import { engineFacts } from "../cluster/engine-review";
 import type { Capacity } from "./work-queue";
 
 const mebibyte = 1024 * 1024;
 
 /** The peak memory of a cell's own processes: its worker, the Pulumi CLI and its plugins. */
 const processes = 700 * mebibyte;
+
+/** The memory that the engine's machine needs for its kernel, the engine and its page cache. */
+const engineReserve = 400 * mebibyte;
 
 /**
  * The estimated memory of each kind of container. Tasks are excluded, because we cannot know what a framework
@@ -55,4 +61,42 @@ export function machineCapacity(concurrency: number | "auto"): Capacity {
     slots: concurrency === "auto" ? os.availableParallelism() : concurrency,
     memory: process.availableMemory(),
   };
+}
+
+/**
+ * Returns the capacity for cells on a target. The local engine may have fewer processors and less memory than this
+ * machine, if it is in a virtual machine or remote.
+ */
+export async function runCapacity(
+  concurrency: number | "auto",
+  target: ClusterSpec["target"] | undefined,
+): Promise<Capacity> {
+  const machine = machineCapacity(concurrency);
+  return target?.kind === "local" ? withinEngine(machine, concurrency, await engineSize()) : machine;
+}
+
+/** Limits this machine's capacity by the engine's. A concurrency that the user chose is kept. */
+export function withinEngine(machine: Capacity, concurrency: number | "auto", engine: HostFacts): Capacity {
+  return {
+    ...machine,
+    slots: concurrency === "auto" ? Math.min(machine.slots, engine.cpus ?? Infinity) : machine.slots,
+    engineMemory: memoryForContainers(engine),
+  };
+}
+
+/** The memory that the local engine has for our containers, in bytes. */
+export async function engineMemory(): Promise<number> {
+  return memoryForContainers(await engineSize());
+}
+
+function memoryForContainers({ memory = Infinity }: HostFacts): number {
+  return memory * mebibyte - engineReserve;
+}
+
+function engineSize(): Promise<HostFacts> {
+  return engineFacts().catch((error: unknown) => {
+    // Each cell reports a missing engine when it starts.
+    if (error instanceof NoEngineError) return {};
+    throw error;
+  });
 }

@@ -23,7 +23,7 @@ import { runCells, testSlots, type Attempt, type QueuedCell } from "./schedule";
 import { longestFirst, type Timings } from "./order";
 import { hostsProgram, makePools, onPool, removePools, type Pool } from "./machines";
 import { prepareCells, type Preparation, type Prepared } from "./preparation";
-import { cellMemory, machineCapacity } from "./capacity";
+import { cellMemory, containerMemory, machineCapacity, runCapacity } from "./capacity";
 import { chooseCells, type ChosenCell, type Selection } from "./selection";
 import { defaultIdleTimeout } from "./warm/policy";
 import { WarmClusters } from "./warm/warm-clusters";
@@ -179,9 +179,15 @@ async function runChosen(
     decided.flatMap((turn) => (turn.decided === undefined ? [turn.cell] : [])),
     common,
   );
-  const machine = machineCapacity(options.concurrency ?? "auto");
+  const startable = decided.find((turn) => turn.decided === undefined)?.cell.cluster.target;
+  const machine = await runCapacity(options.concurrency ?? "auto", startable);
   const memory = warm?.memory ?? machine.memory;
-  const room = { memory, slots: Math.min(machine.slots, subnets, testSlots(matrix.test)), jobs: subnets };
+  const room = {
+    ...machine,
+    memory,
+    slots: Math.min(machine.slots, subnets, testSlots(matrix.test)),
+    jobs: subnets,
+  };
   if (testSlots(matrix.test) < Math.min(machine.slots, cells.length))
     onEvent({ kind: "note", text: "the cells take turns, because test.parallel is false" });
   if (subnets < Math.min(machine.slots, cells.length))
@@ -322,7 +328,14 @@ function turnOf(
 ): QueuedMatrixCell {
   const missing = typeof found === "string" ? found : undefined;
   const images = typeof found === "string" ? undefined : found;
-  const common = { displayName: about.displayName, about, cell, images, memory: cellMemory(cell.cluster) };
+  const common = {
+    displayName: about.displayName,
+    about,
+    cell,
+    images,
+    memory: cellMemory(cell.cluster),
+    engineMemory: containerMemory(cell.cluster),
+  };
   if (cell.refused.length > 0) return { ...common, decided: judgeRefused(cell.refused, strict) };
   return { ...common, decided: missing === undefined ? undefined : judgeMissing(missing) };
 }

@@ -2,6 +2,8 @@
 export interface Needs {
   /** Peak memory in bytes. */
   readonly memory: number;
+  /** The part of that memory which is on the Docker engine's machine. Default: none; in a capacity, no limit. */
+  readonly engineMemory?: number;
 }
 
 /** The resources that may be in use at once. */
@@ -19,20 +21,26 @@ export interface Capacity extends Needs {
  */
 export async function runQueued<Work extends Needs>(
   all: readonly Work[],
-  { slots, memory, jobs = Infinity }: Capacity,
+  { slots, memory, engineMemory = Infinity, jobs = Infinity }: Capacity,
   run: (work: Work, freeSlot: () => void) => Promise<void>,
 ): Promise<void> {
   const running = new Set<Promise<void>>();
   const inSlots = new Set<number>();
   const errors: unknown[] = [];
   let used = 0;
+  let usedOnEngine = 0;
   let wake = (): void => undefined;
   const fits = (work: Work): boolean =>
-    running.size === 0 || (inSlots.size < slots && running.size < jobs && used + work.memory <= memory);
+    running.size === 0 ||
+    (inSlots.size < slots &&
+      running.size < jobs &&
+      used + work.memory <= memory &&
+      usedOnEngine + (work.engineMemory ?? 0) <= engineMemory);
   for (const [index, work] of all.entries()) {
     while (!fits(work)) await new Promise<void>((resolve) => (wake = resolve));
     if (errors.length > 0) break;
     used += work.memory;
+    usedOnEngine += work.engineMemory ?? 0;
     inSlots.add(index);
     const freeSlot = (): void => {
       inSlots.delete(index);
@@ -44,6 +52,7 @@ export async function runQueued<Work extends Needs>(
       })
       .finally(() => {
         used -= work.memory;
+        usedOnEngine -= work.engineMemory ?? 0;
         running.delete(ended);
         freeSlot();
       });

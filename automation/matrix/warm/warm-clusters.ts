@@ -21,7 +21,7 @@ import {
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { cellName } from "../../system/names";
 import type { CellOutcome } from "../../worker/protocol";
-import { cellMemory, containerMemory } from "../capacity";
+import { cellMemory, containerMemory, engineMemory } from "../capacity";
 import { ensureCaretaker } from "./caretaker";
 import { takeFailure } from "./failures";
 import { evictionOrder } from "./policy";
@@ -157,7 +157,8 @@ export class WarmClusters {
     const { matrix, test, idleTimeout } = this.options;
     const { cluster, displayName } = cell;
     const needed = (): number => [...this.#running.values()].reduce((a, b) => a + b, cellMemory(cluster));
-    while (needed() + memoryOf(this.#idle()) > this.memory) {
+    const onEngine = (await engineMemory()) - containerMemory(cluster);
+    while (needed() + memoryOf(this.#idle()) > this.memory || memoryOf(this.#all()) > onEngine) {
       if (!(await this.#evict(() => true, "memory", progress))) break;
     }
     // Give the cluster its own run id and no owning process, because it outlives this run.
