@@ -75,10 +75,16 @@ export async function docker(args: readonly string[], options: DockerOptions = {
   return options.both === true ? `${stdout}${stderr}` : stdout;
 }
 
-/** Returns the DOCKER_API_VERSION variable for an engine, if an earlier command showed that the engine needs it. */
-export function apiVariable(engine?: string): { readonly DOCKER_API_VERSION?: string } {
+/**
+ * Returns the DOCKER_API_VERSION variable for an engine, if an earlier command showed that the engine needs it. Also
+ * clears the user's DOCKER_DEFAULT_PLATFORM, with which the client refuses to run our images of any other platform.
+ */
+export function apiVariable(engine?: string): Readonly<Record<string, string>> {
   const version = pinnedApis.get(engine);
-  return version === undefined ? {} : { DOCKER_API_VERSION: version };
+  return {
+    ...(version === undefined ? {} : { DOCKER_API_VERSION: version }),
+    ...(process.env.DOCKER_DEFAULT_PLATFORM === undefined ? {} : { DOCKER_DEFAULT_PLATFORM: "" }),
+  };
 }
 
 /**

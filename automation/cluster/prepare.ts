@@ -9,6 +9,7 @@ import { changingPrograms, withLivingContainers } from "../../plan/living-contai
 import type { ClusterPlan } from "../../plan/types";
 import { gcpPorts } from "../hosts/gcp/ports";
 import type { WorkOptions } from "../../engine/docker-stream";
+import { targetPlatform } from "../hosts/platform";
 import { prepareRemote } from "../hosts/prepare";
 import { prepareAccess } from "./engine-access";
 import { unavailableRights } from "./engine-rights";
@@ -32,7 +33,8 @@ export async function findImages(
   resolving: ResolveOptions,
 ): Promise<PlanInputs["images"]> {
   const dockerProxy = resolving.refresh === true || !(await keepsEngineSocket(spec, resolving.say));
-  return resolveImages(spec, { ...resolving, dockerProxy });
+  const platform = await targetPlatform(spec.target, resolving.signal);
+  return resolveImages(spec, { ...resolving, dockerProxy, platform });
 }
 
 /** Finds a free network or free ports for a cluster, and plans it. Only `planChange` calls this. */

@@ -38,11 +38,13 @@ export async function prepareSite(
 }
 
 async function toolsOnHosts(
-  { hosts, readiness }: ClusterPlan,
+  { hosts, readiness, network, images }: ClusterPlan,
   links: HostLinks,
   options: ImageOptions,
 ): Promise<FaultSite["tools"]> {
-  const image = await drillToolsImage(options);
+  // On hosts, every image has their platform. On the local engine the masters may be emulated, but the tools are not.
+  const platform = network === undefined ? images.masters?.platform.split("/", 2).join("/") : undefined;
+  const image = await drillToolsImage({ ...options, platform });
   const withMesos = hosts.filter(({ key }) =>
     readiness.nodes.some(({ host, role }) => host === key && (role === "master" || role === "agent")),
   );

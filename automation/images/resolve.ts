@@ -80,8 +80,7 @@ export async function resolveImages(
   const all = requests(spec).filter(
     ({ owner }) => owner !== "dockerProxy" || resolving.dockerProxy !== false,
   );
-  const apache = all.find(({ source }) => source?.kind === "apache");
-  if (apache !== undefined) await checkApache(apache, options);
+  await checkPlatform(spec, options);
   // Resolve ZooKeeper's image in parallel with the other images. This saves time, because it shares no layers with
   // them and each build uses only one CPU.
   const zookeeper = inTurn(all.filter(({ owner }) => owner === "zookeeper"));
@@ -169,17 +168,26 @@ function requests(spec: ClusterSpec): ImageRequest[] {
   ];
 }
 
-/** Refuses Apache's releases, before any image is built, if the hosts or the engine cannot run them. */
-async function checkApache(request: ImageRequest, options: ImageOptions): Promise<void> {
-  const { platform = x86 } = options;
+/**
+ * Refuses Apache's releases, before any image is built, if the hosts or the engine cannot run them.
+ * @throws PreconditionError
+ */
+export async function checkPlatform(
+  spec: ClusterSpec,
+  { say, signal, platform = x86 }: ResolveOptions,
+): Promise<void> {
+  const request = requests(spec).find(({ source }) => source?.kind === "apache");
+  if (request === undefined) return;
   if (!samePlatform(platform, x86)) {
     throw new PreconditionError(
       `image: apache is for x86-64, but the hosts are ${processorOf(platform)}\nuse x86-64 hosts, or Clusterd (mesos: "${clusterdVersions().at(-1) ?? ""}")`,
     );
   }
-  await requireEmulation(options).catch((error: unknown) => {
-    throw explained(error, request);
-  });
+  await requireEmulation({ say, signal, refresh: false, registry: registryOf(spec.registry) }).catch(
+    (error: unknown) => {
+      throw explained(error, request);
+    },
+  );
 }
 
 /** Returns the image if the hosts or the local engine can run it. @throws PreconditionError */

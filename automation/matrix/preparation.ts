@@ -5,12 +5,15 @@ import type { PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { WorkOptions } from "../../engine/docker-stream";
 import { impliedEnvironment } from "../../engine/container-environment";
+import { HostError } from "../../engine/ssh/link";
 import { LibmesosError, prepareLibmesos } from "../cluster/libmesos";
 import type { Recorder } from "../exchange/recording";
 import { type Answer, registryOf } from "../images/registry/look-up";
 import { drillToolsImage } from "../images/sources/drill-tools";
 import { prepareRecorder } from "../images/sources/recorder";
-import { resolveImages, type ResolveOptions } from "../images/resolve";
+import { targetPlatform } from "../hosts/platform";
+import { enginePlatform, x86 } from "../images/platform";
+import { checkPlatform, resolveImages, type ResolveOptions } from "../images/resolve";
 import { PreconditionError } from "../../engine/precondition";
 import { readContents } from "../system/secrets";
 import type { ChosenCell } from "./selection";
@@ -54,11 +57,17 @@ export async function prepareCells(
   const secrets = wanted.flatMap(({ cell }) => contentsOf(cell.cluster)).filter(({ secret }) => secret);
   readContents([...secretVariables(test.env, "test"), ...secrets]);
   if (wanted.length === 0) return { images, testImage: undefined, libmesos };
-  const testImage = await prepareTest(test, run, options);
+  const clusters = wanted.map(({ cell }) => cell.cluster);
+  const platform = await platformOf(clusters, options);
+  const resolving = { ...options, platform, known: new Map<string, Promise<Answer>>() };
+  const refusals = await Promise.allSettled(clusters.map((cluster) => checkPlatform(cluster, resolving)));
+  const mayStart = refusals.some(({ status }) => status === "fulfilled");
+  const emulated =
+    clusters.some(({ libmesos: version }) => version !== undefined) && (await enginePlatform()) !== x86;
+  const testImage = await prepareTest(test, run, { ...options, platform: emulated ? x86 : undefined });
   // Build this alongside the cells' images, which take much longer on a first run.
   const recorder =
-    test.record === false ? undefined : prepareRecorder(wanted[0]?.cell.cluster.registry, options);
-  const resolving = { ...options, known: new Map<string, Promise<Answer>>() };
+    test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
   const libmesosOf = libmesosOnce(test, testImage, options);
   const stopped = (): boolean => options.signal?.aborted === true;
   const prepare = async ({ cell, index }: ChosenCell): Promise<void> => {
@@ -73,7 +82,12 @@ export async function prepareCells(
         cell.drill !== undefined &&
         needsNetworkTools(cell.drill.name, cell.cluster.target.kind === "local")
       )
-        await drillToolsImage({ ...options, refresh: false, registry: registryOf(cell.cluster.registry) });
+        await drillToolsImage({
+          ...options,
+          platform,
+          refresh: false,
+          registry: registryOf(cell.cluster.registry),
+        });
     } catch (error) {
       if (stopped()) return;
       if (!(error instanceof PreconditionError) || error instanceof LibmesosError) throw error;
@@ -88,6 +102,19 @@ export async function prepareCells(
   const prepared = { images, testImage, libmesos, recorder: await recorder };
   for (const end of ends) if (end.status === "rejected") throw end.reason;
   return prepared;
+}
+
+/** Returns the platform of the cells' hosts. All cells have the same target. */
+async function platformOf(
+  [first]: readonly ClusterSpec[],
+  { signal }: WorkOptions,
+): Promise<string | undefined> {
+  if (first === undefined) return undefined;
+  return targetPlatform(first.target, signal).catch((error: unknown) => {
+    // Each cell reports an unreachable host when it starts, and an interrupted run starts none.
+    if (error instanceof HostError || signal?.aborted === true) return undefined;
+    throw error;
+  });
 }
 
 /** Prepares each release of libmesos once, however many cells use it. */

@@ -21,7 +21,7 @@ import { plainValue } from "../system/secrets";
 export async function prepareTest(
   test: TestSpec,
   run: string,
-  options: WorkOptions,
+  { platform, ...options }: WorkOptions & { readonly platform?: string | undefined },
 ): Promise<string | undefined> {
   const [program = ""] = test.command;
   const source = process.cwd();
@@ -33,7 +33,10 @@ export async function prepareTest(
       `there is no program ${show(program)} for the test on this machine\n${where(program)}`,
     );
   }
-  const found = await lookUp([test.image], { ...options, registry: undefined, refresh: false });
+  const settings = { ...options, registry: undefined, refresh: false };
+  // The platform is only a preference, because an image may bring a libmesos of its own.
+  const preferred = platform === undefined ? [] : await lookUp([test.image], { ...settings, platform });
+  const found = isFailed(preferred) ? await lookUp([test.image], settings) : preferred;
   if (isFailed(found)) {
     throw new PreconditionError(
       `test.image: ${test.image} is not on the Docker engine, and could not be pulled\nbuild or load it first`,

@@ -26,6 +26,7 @@ import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { planChange } from "../../cluster/change";
 import { readRecord } from "../../inventory/cluster-record";
 import { readDeployed } from "../../inventory/deployed";
+import { targetPlatform } from "../../hosts/platform";
 import { resolveImages } from "../../images/resolve";
 import {
   type CellJob,
@@ -176,7 +177,8 @@ async function upgradeOf(
   { signal }: AttemptOptions,
 ): Promise<ClusterUpgrade> {
   const spec = upgradedCluster(cluster, to);
-  return { spec, after, images: await resolveImages(spec, { say: () => undefined, signal }) };
+  const platform = await targetPlatform(spec.target, signal);
+  return { spec, after, images: await resolveImages(spec, { say: () => undefined, signal, platform }) };
 }
 
 /**
