@@ -1,46 +1,42 @@
-// `npm run docs:picture`: runs examples/state-json.yaml, and saves a screenshot of its report for the README.
-// Needs Docker and Chromium. Set CHROMIUM if the browser is not called `chromium` on your PATH.
+// `npm run docs:picture`: runs examples/first-update.yaml, and saves a screenshot of its report for the README.
+// Needs Docker and Chromium.
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
-import { pathToFileURL } from "node:url";
 import { packageRoot } from "../../automation/system/paths";
+import { startBrowser } from "./chromium";
 
-const scratch = mkdtempSync(path.join(tmpdir(), "report-picture-"));
-try {
-  screenshot(runExample(), path.join(packageRoot, "docs", "report.png"));
-} finally {
-  rmSync(scratch, { recursive: true, force: true });
+void main();
+
+async function main(): Promise<void> {
+  const scratch = mkdtempSync(path.join(tmpdir(), "report-picture-"));
+  try {
+    writeFileSync(path.join(packageRoot, "docs", "report.png"), await screenshot(runExample(scratch)));
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
 }
 
 /** Runs the example matrix and returns the path of its HTML report. */
-function runExample(): string {
-  const args = ["run", "examples/state-json.yaml", "--json", "--out", path.join(scratch, "runs")];
+function runExample(out: string): string {
+  const args = ["run", "examples/first-update.yaml", "--json", "--out", out];
   const { status, stdout } = spawnSync(path.join(packageRoot, "bin", "mesos-matrix"), args, {
     cwd: packageRoot,
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
   });
-  assert.equal(
-    status,
-    5,
-    "the example's test should fail from Mesos 1.8 on, and nothing else should go wrong",
-  );
+  assert.equal(status, 5, "the example's test should fail on Mesos 1.11.0, and nothing else should go wrong");
   return path.join((JSON.parse(stdout) as { out: string }).out, "report.html");
 }
 
-function screenshot(page: string, file: string): void {
-  const args = [
-    ...["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--hide-scrollbars"],
-    ...["--disable-background-networking", "--disable-component-update", "--disable-sync"],
-    // Disable Chromium's sandbox when running as root, because Chromium otherwise refuses to start.
-    ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []),
-    `--user-data-dir=${path.join(scratch, "profile")}`,
-    ...["--window-size=1200,790", "--force-device-scale-factor=0.75"],
-    `--screenshot=${file}`,
-    pathToFileURL(page).href,
-  ];
-  execFileSync(process.env.CHROMIUM ?? "chromium", args, { stdio: "pipe", timeout: 120_000 });
+/** Shows the page from the matrix to the end of the failed cell. */
+async function screenshot(page: string): Promise<Buffer> {
+  await using browser = await startBrowser();
+  await browser.open(page, 1100);
+  const edge = (selector: string, side: string): Promise<number> =>
+    browser.evaluate(`document.querySelector("${selector}").getBoundingClientRect().${side}`);
+  const bottom = await edge(".cell:has(.step.first)", "bottom");
+  return await browser.screenshot((await edge("#matrix", "top")) - 16, bottom + 16);
 }

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { htmlReport } from "../../report/formats/html";
-import { readReport } from "../../matrix/results/run-folder";
+import { readReport, recordsIn } from "../../matrix/results/run-folder";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { commentLimit, markdownReport } from "../../report/formats/markdown";
@@ -18,7 +18,7 @@ const renderers: Readonly<Record<ReportFormat, (report: RunReport, limit: number
   json: jsonReport,
   junit: junitReport,
   markdown: (report: RunReport, limit: number) => markdownReport(report, limit),
-  html: htmlReport,
+  html: (report: RunReport) => htmlReport(report, recordsIn(report.out)),
 };
 
 export interface ReportCommandOptions {
@@ -32,8 +32,8 @@ export interface ReportCommandOptions {
 export function reportCommand(folder: string, options: ReportCommandOptions): number {
   const report = readReport(folder);
   // The folder may have been moved since the run, for example by downloading it from a CI job.
-  const isTable = options.format === "table" && options.json !== true;
-  printReport(isTable ? { ...report, out: path.resolve(folder) } : report, options);
+  const readsFolder = ["table", "html"].includes(options.format) && options.json !== true;
+  printReport(readsFolder ? { ...report, out: path.resolve(folder) } : report, options);
   return 0;
 }
 

@@ -4,7 +4,9 @@ import { errorMessage } from "../../../engine/error-message";
 import { ConfigError, type Problem } from "../../../config/problems/problem";
 import { printable, show } from "../../../config/problems/wording";
 import { PreconditionError } from "../../../engine/precondition";
+import { exchangeFile, readExchange } from "../../exchange/message";
 import { htmlReport } from "../../report/formats/html";
+import type { Records } from "../../report/formats/html-exchange";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { markdownReport } from "../../report/formats/markdown";
@@ -56,7 +58,12 @@ export function writeReports(report: RunReport, folder: string): void {
   writeData(report, folder);
   replaceFile(path.join(folder, "junit.xml"), junitReport(report));
   replaceFile(path.join(folder, "report.md"), markdownReport(report));
-  replaceFile(path.join(folder, "report.html"), htmlReport(report));
+  replaceFile(path.join(folder, "report.html"), htmlReport(report, recordsIn(folder)));
+}
+
+/** Reads the cells' records from a run's folder. */
+export function recordsIn(folder: string): Records {
+  return (cell) => readExchange(path.join(folder, cell, exchangeFile));
 }
 
 /** Reads a run's `report.json`. @throws ConfigError listing every problem */

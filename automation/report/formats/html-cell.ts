@@ -1,4 +1,5 @@
 import { claimList } from "./html-drill";
+import { exchangeSections, type Records } from "./html-exchange";
 import { joinRemedy } from "../../../config/problems/wording";
 import { anchor, verdictWord } from "./html-matrix";
 import { phaseSummary } from "./html-timeline";
@@ -24,36 +25,45 @@ const maxTests = 200;
 const maxExpanded = 5;
 
 /** Renders the cells' details in two sections: cells that did not pass, and cells that passed. */
-export function cellSections(report: RunReport): { readonly why: Markup; readonly passed: Markup } {
+export function cellSections(
+  report: RunReport,
+  records: Records,
+): { readonly why: Markup; readonly passed: Markup } {
+  const exchangeOf = exchangeSections(records);
   const bad = report.cells.filter(needsReason);
   const good = report.cells.filter((cell) => !needsReason(cell));
   const section = (id: string, title: string, cells: readonly CellResult[]): Markup =>
     cells.length === 0
       ? markup``
       : markup`<section aria-labelledby="${id}"><h2 id="${id}">${title}</h2>
-${cells.map((cell) => card(cell, report, needsReason(cell) && bad.length <= maxExpanded))}</section>
+${cells.map((cell) => card(cell, report, exchangeOf(cell), needsReason(cell) && bad.length <= maxExpanded))}</section>
 `;
   return { why: section("why", troubleHeading(bad), bad), passed: section("passed", "What passed", good) };
 }
 
 /** Renders one cell's details as a collapsible card, headed by its verdict and reason. */
-function card(cell: CellResult, report: RunReport, open: boolean): Markup {
+function card(cell: CellResult, report: RunReport, exchange: Markup, open: boolean): Markup {
   const time =
     cell.started === null ? markup`` : markup` <small>${duration(cell.seconds)}${reuseMark(cell)}</small>`;
   const why =
     cell.reason === ""
       ? markup``
       : markup`\n<span class="short">${oneLine(joinRemedy(cell.reason), longestName)}</span>`;
+  const [first] = cell.difference?.outcome === "found" ? cell.difference.findings : [];
+  const differs =
+    first === undefined
+      ? ""
+      : markup`\n<span class="short">First difference: ${oneLine(first.text, longestName)}</span>`;
   // Put the anchor inside the details element, so that the browser expands the element when the user follows a link
   // to it.
   return markup`<details class="cell v-${standingOf(cell)}"${open ? markup` open` : markup``}>
-<summary><h3>${verdictWord(cell)} ${oneLine(cell.displayName, longestName)}${time}</h3>${why}</summary>
+<summary><h3>${verdictWord(cell)} ${oneLine(cell.displayName, longestName)}${time}</h3>${why}${differs}</summary>
 <div id="${anchor(cell)}" class="body">
 <div class="pair">
 <div>${failureDetails(cell)}</div>
 <div>${logs(cell)}</div>
 </div>
-${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p>
+${exchange}${more(cell, report)}<p class="back"><a href="#matrix">Back to the matrix</a></p>
 </div>
 </details>
 `;

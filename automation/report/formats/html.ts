@@ -1,6 +1,9 @@
 import { joinRemedy } from "../../../config/problems/wording";
 import { createHash } from "node:crypto";
 import { cellSections } from "./html-cell";
+import type { Records } from "./html-exchange";
+import { script } from "./html-script";
+import { hasPackedSteps } from "./html-sequence";
 import { matrixOverview } from "./html-matrix";
 import { timeline } from "./html-timeline";
 import { markup, type Markup } from "./markup";
@@ -12,15 +15,18 @@ import { duration, oneLine } from "../text";
 const longestText = 500;
 
 /**
- * Renders the report as a self-contained HTML file. It uses no scripts or network access, and its Content
- * Security Policy forbids both. Links point to files in the run's folder.
+ * Renders the report as a self-contained HTML file. Its Content Security Policy forbids network access, and all
+ * scripts except the one that unpacks long exchanges. Links point to files in the run's folder.
  */
-export function htmlReport(report: RunReport): string {
+export function htmlReport(report: RunReport, records: Records = () => undefined): string {
   const [tone, mark] = overall(report);
   const title = `${report.matrix}: ${headline(report)}`;
   const took = (Date.parse(report.ended) - Date.parse(report.started)) / 1000;
   const simulated = report.cells.some((cell) => cell.simulated);
-  const { why, passed } = cellSections(report);
+  const { why, passed } = cellSections(report, records);
+  const isPacked = [why, passed].some(hasPackedSteps);
+  const scripts = isPacked ? ` script-src ${hashOf(script)};` : "";
+  const policy = `default-src 'none'; style-src ${hashOf(stylesheet)};${scripts} base-uri 'none'; form-action 'none'`;
   return markup`<!doctype html>
 <html lang="en">
 <head>
@@ -49,7 +55,7 @@ ${why}
 ${timeline(report)}
 ${passed}
 </main>
-<footer><p>Written by mesos-matrix; the data is in <a href="report.json">report.json</a>.</p></footer>
+<footer><p>Written by mesos-matrix; the data is in <a href="report.json">report.json</a>.</p></footer>${isPacked ? markup`\n<script>${script}</script>` : ""}
 </body>
 </html>
 `.text;
@@ -66,8 +72,9 @@ function shares({ cells }: RunReport): Markup {
   return markup`<svg class="shares" aria-hidden="true" focusable="false">${parts}</svg>`;
 }
 
-const styleHash = createHash("sha256").update(stylesheet.text).digest("base64");
-const policy = `default-src 'none'; style-src 'sha256-${styleHash}'; base-uri 'none'; form-action 'none'`;
+function hashOf({ text }: Markup): string {
+  return `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+}
 
 function readableTime(iso: string): string {
   return `${iso.slice(0, 10)} ${iso.slice(11, 19)} UTC`;

@@ -15,6 +15,11 @@ export function markup(parts: TemplateStringsArray, ...values: readonly Value[])
   );
 }
 
+/** Escapes text for an element's content only. This is much faster than `markup` for JSON, which is full of quotes. */
+export function elementText(text: string): Markup {
+  return new Markup(text.replace(notXml, "").replace(/[&<>]/g, (char) => entities[char] ?? ""));
+}
+
 const entities: Readonly<Record<string, string>> = {
   "&": "&amp;",
   "<": "&lt;",

@@ -81,6 +81,38 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 .events { border-collapse: collapse; font-size: .85rem; } .events th, .events td { padding: .2rem .8rem .2rem 0; text-align: left; vertical-align: top; }
 .events td:first-child { white-space: nowrap; } .files { margin: .25rem 0; }
 
+.difference { border-left: .25rem solid var(--line); background: var(--soft); border-radius: 0 .4rem .4rem 0; padding: .5rem .75rem; margin: .75rem 0; }
+.difference.found { border-color: var(--warn); background: var(--warn-soft); } .difference.found h4, .difference.found a { color: var(--warn); }
+.difference h4, .difference p { margin: .1rem 0; } .difference h4::first-letter { text-transform: uppercase; }
+.difference a { font-size: .85rem; white-space: nowrap; margin-left: .4rem; } .difference .also { font-size: .9rem; } .incomplete { border-color: var(--warn); font-size: .9rem; }
+.exchange { --columns: repeat(2, minmax(0, 1fr)); --clock: 4.25rem; border: 1px solid var(--line); border-radius: .4rem; margin: .25rem 0 .75rem; font-size: .85rem; }
+.exchange.alone { --columns: minmax(0, 1fr); max-width: 48rem; }
+.ends, .step > summary, .contents { display: grid; grid-template-columns: var(--columns); column-gap: .5rem; padding-right: 1rem; }
+.half { display: grid; grid-template-columns: var(--clock) minmax(0, 1fr); position: relative; }
+.ends { position: sticky; top: 0; z-index: 1; padding-block: .4rem; background: var(--soft); border-bottom: 1px solid var(--line); border-radius: .4rem .4rem 0 0; }
+.end { display: flex; justify-content: space-between; align-items: baseline; gap: .5rem; margin: 0 -.6rem; text-align: center; }
+.step > summary { list-style: none; scroll-margin: 30vh 0; outline-offset: -3px; } .step > summary::-webkit-details-marker { display: none; }
+.step > summary:hover, .step[open] > summary { background: var(--soft); }
+.step time { align-self: end; padding-right: .6rem; text-align: right; color: var(--quiet); font-size: .75rem; font-variant-numeric: tabular-nums; white-space: nowrap; }
+.lane { --wire: var(--quiet); position: relative; display: flex; gap: .5rem; align-items: baseline; justify-content: space-between; min-height: 1.85rem; padding: .15rem .8rem 0; border-inline: 2px solid var(--line); color: var(--quiet); }
+.lane.sent { --wire: var(--link); } .lane.good { --wire: var(--good); } .lane.bad { --wire: var(--bad); } .lane.routine { --wire: var(--create); }
+.label { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; } .label b { color: var(--text); font-weight: 600; margin-right: .2rem; }
+.good .label b, .bad .label b { color: var(--wire); } .routine .label b { color: inherit; font-weight: 400; }
+.lane.event, .lane.response { flex-direction: row-reverse; }
+.lane:has(.label)::before { content: ""; position: absolute; inset: auto 0 .3rem; border-top: 1px solid var(--wire); } .lane.response:has(.label)::before { border-top-style: dashed; }
+.lane:has(.label)::after { content: ""; position: absolute; left: 0; bottom: calc(.3rem - 3.5px); border: 4px solid transparent; border-left: 0; border-right: 8px solid var(--wire); }
+.lane.sent:has(.label)::after { left: auto; right: 0; scale: -1; }
+.step.first > summary, .step.marked > summary { box-shadow: inset .25rem 0 var(--warn); } .step.first > summary { background: var(--warn-soft); }
+.caption { grid-column: 1 / -1; padding: .2rem .75rem 0; color: var(--warn); font-size: .75rem; font-weight: 700; }
+.contents { padding: .25rem .5rem .5rem; background: var(--soft); border-bottom: 1px solid var(--line); } .contents p { margin: .25rem; color: var(--quiet); font-size: .75rem; }
+.contents pre { max-height: none; background: var(--ground); font-size: .75rem; } .contents .head { color: var(--quiet); } mark { background: var(--warn-soft); color: var(--warn); font-weight: 700; }
+.fold > summary, .gap, .search { margin: 0; padding: .3rem .75rem; } .fold > summary { background: var(--soft); color: var(--link); outline-offset: -3px; scroll-margin-top: 3rem; }
+.fold > summary small { margin: 0 .5rem; } .fold .fold > summary { padding-left: 1.75rem; border-top: 1px solid var(--line); }
+.gap { color: var(--warn); border-block: 1px dashed var(--warn); } .search { color: var(--quiet); border-bottom: 1px solid var(--line); }
+.search input { font: inherit; width: 16rem; max-width: 100%; margin: 0 .5rem; padding: .15rem .5rem; color: var(--text); background: var(--ground); border: 1px solid var(--create); border-radius: .3rem; }
+
+@media (max-width: 60rem) { .exchange { --clock: 3.6rem; font-size: .8rem; } .step time { font-size: .7rem; padding-right: .3rem; } .paired .end span small { display: none; } }
+@media (max-width: 40rem) { .paired { --clock: .9rem; } .paired time { visibility: hidden; } }
 @media (max-width: 48rem) { body { padding: 1rem; } .verdict { font-size: 1.6rem; } .pair { grid-template-columns: minmax(0, 1fr); }
   .tiles { grid-template-columns: repeat(auto-fill, minmax(10rem, 1fr)); }
   .grid td { min-width: 5.5rem; } .grid th, .grid thead td, .grid td a, .grid td.none { padding: .35rem .5rem; font-size: .9rem; }

@@ -1,0 +1,85 @@
+import { listAt, textAt, valueAt } from "../../exchange/difference/json";
+import type { Json, Message } from "../../exchange/message";
+
+/** What a message's arrow says. */
+export interface Label {
+  readonly title: string;
+  readonly detail: string;
+  /** `routine` is for messages that rarely matter, such as heartbeats. */
+  readonly tone: "plain" | "routine" | "good" | "bad";
+}
+
+const routine = new Set(["HEARTBEAT", "ACKNOWLEDGE", "DECLINE"]);
+const maxListed = 4;
+
+/** Returns a function that labels the messages of one record. It calls a task by its name, if no other has that name. */
+export function labeller(messages: readonly Message[]): (message: Message) => Label {
+  const owners = new Map<string, string | undefined>();
+  for (const task of messages.flatMap(operationsOf).flatMap(tasksOf)) {
+    const [id, name] = [textAt(task, "task_id", "value"), textAt(task, "name")];
+    owners.set(name, name === "" || (owners.has(name) && owners.get(name) !== id) ? undefined : id);
+  }
+  const names = new Map([...owners].map(([name, id]) => [id, name]));
+  const taskIn = (holder: Json | undefined): string => {
+    const id = textAt(holder, "task_id", "value");
+    return names.get(id) ?? id;
+  };
+  return (message) => labelOf(message, taskIn);
+}
+
+function labelOf(message: Message, taskIn: (holder: Json | undefined) => string): Label {
+  const { kind, type, status, body } = message;
+  if (kind === "response") {
+    const failed = Number(status) >= 400;
+    const detail = failed && typeof body === "string" && body !== "" ? body : `for ${type}`;
+    return { title: String(status ?? "record"), detail, tone: failed ? "bad" : "plain" };
+  }
+  const content = kind === "request" ? undefined : valueAt(body, type.toLowerCase());
+  const state = textAt(content, "status", "state");
+  if (type === "UPDATE" && state !== "") {
+    const update = valueAt(content, "status");
+    const why = textAt(update, "message") || textAt(update, "reason");
+    return { title: state, detail: joined([taskIn(update), why], ": "), tone: toneOf(state) };
+  }
+  const operations = operationsOf(message).map((one) =>
+    joined([textAt(one, "type"), listed(tasksOf(one).map(taskIn))], " "),
+  );
+  const offers = listAt(content, "offers").length;
+  const detail = joined(
+    [
+      listed(operations),
+      taskIn(content),
+      listed(listAt(content, "tasks").map(taskIn)),
+      textAt(content, "framework_info", "name"),
+      textAt(content, "message"),
+      offers === 0 ? "" : `${offers} ${offers === 1 ? "offer" : "offers"}`,
+    ],
+    " ",
+  );
+  return { title: type, detail, tone: type === "ERROR" ? "bad" : routine.has(type) ? "routine" : "plain" };
+}
+
+function toneOf(state: string): Label["tone"] {
+  if (/^TASK_(?:RUNNING|FINISHED)$/.test(state)) return "good";
+  return /^TASK_(?:LOST|FAILED|ERROR|DROPPED|GONE|UNREACHABLE|UNKNOWN)/.test(state) ? "bad" : "plain";
+}
+
+function operationsOf({ body }: Message): readonly Json[] {
+  return listAt(body, "accept", "operations");
+}
+
+function tasksOf(operation: Json): Json[] {
+  return [
+    ...listAt(operation, "launch", "task_infos"),
+    ...listAt(operation, "launch_group", "task_group", "tasks"),
+  ];
+}
+
+function listed(items: readonly string[]): string {
+  const more = items.length - maxListed;
+  return items.slice(0, maxListed).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+function joined(parts: readonly string[], separator: string): string {
+  return parts.filter((part) => part !== "").join(separator);
+}
