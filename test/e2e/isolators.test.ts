@@ -157,7 +157,8 @@ needsRoot("read the host's cgroups and mounts").describe(
       execFileSync("dpkg-deb", ["-x", globSync(`${folder}/*.deb`)[0]!, folder]);
       const ipam = { type: "host-local", subnet: "198.18.9.0/24", routes: [{ dst: "0.0.0.0/0" }] };
       const network = {
-        cniVersion: "0.3.0",
+        // Mesos finds no address in the results of later versions, so executors could not resolve their host name.
+        cniVersion: "0.2.0",
         name: "inner",
         type: "bridge",
         bridge: "inner0",

@@ -59,12 +59,12 @@ def listen(environment: Mapping[str, str], receive: Receiver) -> tuple[str, int]
         abort(f"Failed to bind on {ip}:{port}: {error.strerror}")
     threading.Thread(target=server.serve_forever, args=(None,), daemon=True).start()
     return (
-        environment.get("LIBPROCESS_ADVERTISE_IP", ip),
+        _reachable(environment.get("LIBPROCESS_ADVERTISE_IP", ip)),
         int(environment.get("LIBPROCESS_ADVERTISE_PORT", server.server_address[1])),
     )
 
 
-def reachable(ip: str) -> str:
+def _reachable(ip: str) -> str:
     """Replaces the wildcard address with the address of this host's name."""
     if ip != "0.0.0.0":
         return ip
