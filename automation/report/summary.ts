@@ -127,9 +127,9 @@ export function comparisonLines(
 ): string[] {
   const heading = {
     found: `first difference from ${other}:`,
-    minor: `differences from ${other} (none had a visible effect):`,
+    minor: `differences from ${other}, without a visible effect:`,
     none: `Mesos did the same as in ${other}:`,
-    unknown: `cannot be compared with ${other}:`,
+    unknown: `incomplete comparison with ${other}:`,
   }[outcome];
   const texts = findings.map(({ text }, i) => (outcome === "found" && i > 0 ? `also: ${text}` : text));
   return [heading, ...[...texts, ...notes].map((line) => `  ${line}`)];

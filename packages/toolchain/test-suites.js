@@ -141,6 +141,15 @@ const release = {
     forTests,
   ),
   frameworks: scriptSuite("the example frameworks on each release", ["node", "test/releases/frameworks.js"]),
+  "frameworks-twice": scriptSuite("two runs of each example framework show no difference", [
+    "node",
+    "test/releases/frameworks-twice.js",
+  ]),
+  differences: scriptSuite(
+    "the summary names ten planted differences between releases",
+    ["node", "test/differences/main.js"],
+    forTests,
+  ),
   "framework-drills": scriptSuite("three example frameworks in every drill", [
     "node",
     "test/releases/framework-drills.js",

@@ -32,6 +32,7 @@ describe("mesos-matrix bisect", function () {
     assert.ok(result.answer.kind === "found");
     assert.equal(result.answer.first, "1.8.0-rc1");
     assert.equal(result.answer.before, "1.7.3");
+    assert.equal(result.difference?.against.displayName, "mesos=1.7.3");
     assert.ok(
       result.cells <= Math.ceil(Math.log2(result.versions)) + 2,
       `${result.cells} cells of ${result.versions}`,
@@ -42,6 +43,10 @@ describe("mesos-matrix bisect", function () {
 
     const again = await cli(args, { cwd });
     assert.equal(again.code, 0, again.stderr);
+    assert.match(
+      again.stdout,
+      /^ {2}first difference from mesos=1\.7\.3, which passed:\n {4}Mesos answered GET \/state\.json with 404 instead of 200 \(removed in 1\.8\.0\)$/m,
+    );
     assert.match(
       again.stdout,
       /^the test passes on 1\.7\.3 and fails on 1\.8\.0-rc1\nso the change came with 1\.8\.0-rc1$/m,

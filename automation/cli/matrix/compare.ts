@@ -69,6 +69,8 @@ function locate(given: string, out: string): Located {
 
 function byPath(given: string): Located {
   const record = statSync(given).isDirectory() ? path.join(given, exchangeFile) : given;
+  if (!record.endsWith(".jsonl"))
+    throw mistake(given, "is not a record", `give a cell's folder, or its ${exchangeFile}`);
   const folder = path.dirname(path.resolve(record));
   if (!existsSync(path.join(folder, "..", dataFile))) return { record };
   const { run, cells } = readReport(path.dirname(folder));

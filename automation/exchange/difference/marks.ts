@@ -10,6 +10,8 @@ export interface Seen {
   threads: number;
   /** The longest that a thread waited for it, in milliseconds. */
   delay: number;
+  /** The same, but counted from the thread's previous reply, by that reply's mark. */
+  readonly delayAfter: Map<string, number>;
 }
 
 export type Marks = ReadonlyMap<string, Seen>;
@@ -17,14 +19,23 @@ export type Marks = ReadonlyMap<string, Seen>;
 export function marksOf(threads: readonly Thread[]): Marks {
   const marks = new Map<string, Seen & { latest?: Thread }>();
   for (const thread of threads) {
-    for (const reply of thread.replies) {
-      const seen = marks.get(reply.mark) ?? { reply, thread, replies: [], threads: 0, delay: 0 };
+    for (const [i, reply] of thread.replies.entries()) {
+      const seen = marks.get(reply.mark) ?? {
+        reply,
+        thread,
+        replies: [],
+        threads: 0,
+        delay: 0,
+        delayAfter: new Map<string, number>(),
+      };
       marks.set(reply.mark, seen);
       seen.replies.push(reply);
       if (seen.latest === thread) continue;
       seen.latest = thread;
       seen.threads++;
       seen.delay = Math.max(seen.delay, reply.time - thread.opening.time);
+      const { mark, time } = thread.replies[i - 1] ?? { mark: "", time: reply.time };
+      seen.delayAfter.set(mark, Math.max(seen.delayAfter.get(mark) ?? 0, reply.time - time));
       if (reply.index < seen.reply.index) Object.assign(seen, { reply, thread });
     }
   }

@@ -150,20 +150,24 @@ function isStalled({ reply, thread }: Seen, next: Seen, part: Part): boolean {
 }
 
 /** Finds a thread that waited for a reply much longer than the other side had to. */
-function waiting(
-  { reply, delay }: Seen,
-  side: SideName,
-  { scene, role, busyUntil }: Part,
-): Thread | undefined {
+function waiting(seen: Seen, side: SideName, { scene, role, busyUntil }: Part): Thread | undefined {
+  const { reply, delay, delayAfter } = seen;
   // The reply may answer something that only the other test did.
   if ((scene[opposite[side]].own[0]?.opening.index ?? Infinity) < reply.index) return undefined;
+  const isPast = ({ mark, stage = 0 }: Reply): boolean =>
+    mark === reply.mark || stage > (reply.stage ?? last);
   return role[side].find(({ kind, opening, replies, settled, until }) => {
-    const from = kind === "framework" ? Math.max(opening.time, busyUntil[side]) : opening.time;
-    const isPast = ({ mark, stage = 0 }: Reply): boolean =>
-      mark === reply.mark || stage > (reply.stage ?? last);
+    if (settled || replies.some(isPast)) return false;
     // A framework may kill a task at any time, and not only because it has run out of patience.
     const slack = until?.message.type === "KILL" ? 8000 : 3000;
-    return !settled && (until?.time ?? scene[side].end) - from > 2 * delay + slack && !replies.some(isPast);
+    const isOverdue = (from: number, usual = Infinity): boolean =>
+      (until?.time ?? scene[side].end) - from > 2 * usual + slack;
+    if (kind === "framework") return isOverdue(Math.max(opening.time, busyUntil[side]), delay);
+    const latest = replies.at(-1);
+    return (
+      isOverdue(opening.time, delay) ||
+      (latest !== undefined && isOverdue(latest.time, delayAfter.get(latest.mark)))
+    );
   });
 }
 
@@ -185,7 +189,7 @@ function explained(
   replies: Partial<Record<SideName, Reply>>,
 ): Candidate {
   const { thread, text } = found;
-  const identity = `${thread.kind} ${thread.keys[1] ?? ""} ${replies.failed?.mark ?? ""} ${replies.passed?.mark ?? ""}`;
+  const identity = `${thread.kind} ${thread.keys[1] ?? thread.label} ${replies.failed?.mark ?? ""} ${replies.passed?.mark ?? ""}`;
   const quote = replies.failed === undefined ? "" : quotation(replies.failed);
   const common = { ...found, kind: "outcome" as const, identity };
   const ofTarget = targetChange(thread, scene);

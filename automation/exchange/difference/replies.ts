@@ -58,6 +58,7 @@ export function eventReplies(moment: Moment): Reply[] {
   const content = valueAt(body, type.toLowerCase());
   if (type === "ERROR") return [{ ...moment, mark: type, bad: true, text: textAt(content, "message") }];
   if (type === "FAILURE") {
+    if (valueAt(content, "status") === 0) return [];
     const of = valueAt(content, "executor_id") === undefined ? "an agent" : "an executor";
     return [{ ...moment, mark: `FAILURE of ${of}` }];
   }

@@ -17,8 +17,8 @@ export interface Unshared {
 export function fieldCandidates(scene: Scene): Candidate[] {
   return scene.roles.flatMap(({ failed, passed: [partner] }) =>
     failed
-      // The other threads cover the contents of these calls.
-      .filter(({ kind, label }) => kind !== "call" || (label !== "ACCEPT" && label !== "SUBSCRIBE"))
+      // Other threads cover the contents of ACCEPT and SUBSCRIBE, and no release changed ACKNOWLEDGE.
+      .filter(({ kind, label }) => kind !== "call" || !["ACCEPT", "SUBSCRIBE", "ACKNOWLEDGE"].includes(label))
       .flatMap((thread) =>
         unsharedIn(thread, scene).map(({ name, change, text }) => ({
           kind: "field" as const,

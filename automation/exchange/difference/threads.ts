@@ -1,4 +1,4 @@
-import type { Exchange, Json, Message } from "../message";
+import type { Exchange, Json } from "../message";
 import { listAt, textAt, valueAt } from "./json";
 import { excerpt, withoutIds, withoutNumbers } from "./mask";
 import { eventReplies, operationReply, responseReply, updateReply } from "./replies";
@@ -106,9 +106,9 @@ class Sorter {
 
   #ask(kind: "call" | "request", moment: Moment): void {
     const { id, type, url = "", body, protocol } = moment.message;
-    const query = kind === "request" ? (url.split("?")[1] ?? "") : "";
-    const keys = [withoutIds(`${type}?${query}`), withoutNumbers(type)];
-    const thread = this.#open(kind, excerpt(type), keys, moment, body);
+    const isPlain = /^[A-Z_]{1,60}$/.test(type);
+    const keys = isPlain ? [type] : [withoutIds(`${type}?${url.split("?")[1] ?? ""}`), withoutNumbers(type)];
+    const thread = this.#open(kind, isPlain ? type : excerpt(type), keys, moment, body);
     thread.settled = protocol === "libmesos";
     this.#asked.set(id, thread);
   }
@@ -125,8 +125,7 @@ class Sorter {
 
   #call(moment: Moment): void {
     const { id, type, body } = moment.message;
-    const framework =
-      type === "SUBSCRIBE" ? this.#subscribe(moment) : this.#byId.get(textAt(body, "framework_id", "value"));
+    const framework = type === "SUBSCRIBE" ? this.#subscribe(moment) : this.#frameworkOf(moment);
     if (framework?.gone === true) return;
     this.#ask("call", moment);
     if (framework === undefined) return;
@@ -150,9 +149,7 @@ class Sorter {
     if (this.#pending?.thread.label === label && this.#pending.thread.replies.length === 0)
       return this.#pending;
     const thread = this.#open("framework", label, [withoutIds(name), withoutNumbers(name), ""], moment, sent);
-    const maps = { tasks: new Map(), operations: new Map(), updates: new Map() };
-    this.#pending = { thread, own: [thread], ...maps, latest: moment, gone: false };
-    this.#frameworks.push(this.#pending);
+    this.#pending = this.#register(thread);
     return this.#pending;
   }
 
@@ -205,7 +202,7 @@ class Sorter {
 
   #event(moment: Moment): void {
     const { type, body } = moment.message;
-    const framework = this.#receiver(moment.message);
+    const framework = this.#frameworkOf(moment);
     if (framework === undefined || framework.gone) return;
     framework.latest = moment;
     if (type === "SUBSCRIBED") {
@@ -220,12 +217,31 @@ class Sorter {
     } else framework.thread.replies.push(...eventReplies(moment));
   }
 
-  #receiver({ inReplyTo = -1, type, body }: Message): Framework | undefined {
-    const subscriber = this.#byCall.get(inReplyTo);
-    if (subscriber !== undefined) return subscriber;
-    if (type === "SUBSCRIBED")
-      return this.#byId.get(textAt(body, "subscribed", "framework_id", "value")) ?? this.#pending;
-    return this.#frameworks.at(-1);
+  #frameworkOf(moment: Moment): Framework | undefined {
+    const {
+      inReplyTo = -1,
+      type,
+      body,
+      framework: id = textAt(body, "framework_id", "value"),
+    } = moment.message;
+    const known = this.#byCall.get(inReplyTo) ?? this.#byId.get(id);
+    if (known !== undefined) return known;
+    if (id === "" || type === "SUBSCRIBED")
+      return moment.message.kind === "event" ? this.#pending : undefined;
+    // It subscribed before the test began, as Marathon does.
+    const framework = this.#register(
+      this.#open("query", "a running framework", ["framework"], moment, undefined),
+    );
+    framework.thread.settled = true;
+    this.#byId.set(id, framework);
+    return framework;
+  }
+
+  #register(thread: Thread): Framework {
+    const maps = { tasks: new Map(), operations: new Map(), updates: new Map() };
+    const framework = { thread, own: [thread], ...maps, latest: thread.opening, gone: false };
+    this.#frameworks.push(framework);
+    return framework;
   }
 
   #update(framework: Framework, moment: Moment, status: Json | undefined): void {
@@ -235,8 +251,9 @@ class Sorter {
     if (uuid !== "") framework.updates.set(`${id} ${uuid}`, update);
     const task = framework.tasks.get(id);
     if (task === undefined) {
-      // The answer to a question about a task that this test never launched.
-      if (!this.#hadGap) reply(this.#open("query", `"${excerpt(id)}"`, [""], moment, undefined), update);
+      // The task was launched before the test, or never. Only its end does not depend on timing.
+      if (!this.#hadGap && update.stage === last)
+        reply(this.#open("query", `"${excerpt(id)}"`, [""], moment, undefined), update);
       return;
     }
     const thread = task.current;

@@ -12,11 +12,10 @@ export function replyText(thread: Thread, { mark }: Reply): string {
         : `sent ${what} for ${thread.label}`;
     case "framework":
       return `sent ${what}`;
-    case "query":
-      return `sent ${what} for the unknown task ${thread.label}`;
     case "displaced":
       return `sent ${what} for the unreachable task ${thread.label}`;
     case "task":
+    case "query":
     case "kill":
     case "operation":
       return `sent ${what} for ${thread.label}`;

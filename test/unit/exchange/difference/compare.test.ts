@@ -194,6 +194,19 @@ describe("the first difference", () => {
     assert.match(first(run(5), run(1)), /TASK_FAILED for "job-0" 5 of 6 times, instead of 1 of 6$/);
   });
 
+  it("follows a framework that subscribed before the test", () => {
+    const run = (state: string): Exchange => new Script().start("app").update("app", state).end();
+    assert.match(first(run("FAILED"), run("FINISHED")), /^found: .*"app" instead of TASK_FINISHED$/);
+  });
+
+  it("counts a wait from the task's last update, if tasks start slowly", () => {
+    const slow = (): Script => recent().offer().launch("job").wait(25_000).update("job", "RUNNING");
+    assert.match(
+      first(slow().wait(10_000).end(), slow().update("job", "FINISHED").end()),
+      /never sent TASK_FINISHED/,
+    );
+  });
+
   it("matches tasks whose names are random", () => {
     const run = (name: string, state: string): Exchange =>
       recent()

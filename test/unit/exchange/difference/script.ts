@@ -97,6 +97,7 @@ export class Script {
     this.#add({
       kind: "event",
       type,
+      framework: this.#frameworkId().value,
       inReplyTo: this.#stream,
       body: { type, [type.toLowerCase()]: content },
     });
@@ -119,7 +120,7 @@ export class Script {
     return { messages: this.messages, gaps: this.#gaps, versions, ended: new Date(this.#now).toISOString() };
   }
 
-  #frameworkId(): Json {
+  #frameworkId(): { value: string } {
     return { value: `${this.id}-000${this.#frameworks}` };
   }
 

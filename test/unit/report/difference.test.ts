@@ -1,0 +1,163 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { exchangeFile, type Exchange } from "../../../automation/exchange/message";
+import { nearestPassing } from "../../../automation/matrix/results/differences";
+import { readReport } from "../../../automation/matrix/results/run-folder";
+import { RunRecord } from "../../../automation/matrix/results/run-record";
+import { verdictTable } from "../../../automation/report/formats/table";
+import type { CellResult, RunReport, Verdict } from "../../../automation/report/run-report";
+import { packageRoot } from "../../../automation/system/paths";
+import { recordText, Script } from "../exchange/difference/script";
+import { placedCell } from "./fixtures";
+
+const cell = (mesos: string, index: number, verdict: Verdict, more = {}): CellResult =>
+  placedCell(
+    { mesos, ...more },
+    index,
+    verdict,
+    verdict === "failed" ? "the test ended with exit code 1" : "",
+  );
+
+describe("the cell that a failed one is compared with", () => {
+  const nearest = (failed: CellResult, ...others: CellResult[]): string | undefined =>
+    nearestPassing(failed, [failed, ...others])?.displayName;
+
+  it("is the closest passing version, in the order of releases", () => {
+    const others = [cell("1.4.3", 1, "passed"), cell("1.9.0", 2, "passed"), cell("1.10.0", 3, "failed")];
+    assert.equal(nearest(cell("1.11.0", 0, "failed"), ...others), "mesos=1.9.0");
+  });
+
+  it("agrees on the other axes if possible, and always on the drill", () => {
+    const failed = cell("1.11.0", 0, "failed", { timings: "fast", drill: "agent-lost" });
+    const far = cell("1.4.3", 1, "passed", { timings: "fast", drill: "agent-lost" });
+    const near = cell("1.10.0", 2, "passed", { timings: "default", drill: "agent-lost" });
+    assert.equal(nearest(failed, near, far), far.displayName);
+    assert.equal(nearest(failed, near), near.displayName);
+    assert.equal(
+      nearest(failed, cell("1.11.0", 3, "passed", { timings: "fast", drill: "leader-dies" })),
+      undefined,
+    );
+  });
+
+  it("is never one that may not have been tested", () => {
+    assert.equal(
+      nearest(cell("1.11.0", 0, "failed"), { ...cell("1.9.0", 1, "passed"), untested: true }),
+      undefined,
+    );
+  });
+});
+
+describe("the first difference in a run's reports", function () {
+  this.timeout(60_000);
+  let out: string;
+  beforeEach(() => (out = mkdtempSync(path.join(os.tmpdir(), "mm difference "))));
+  afterEach(() => rmSync(out, { recursive: true }));
+
+  type Recorded = readonly [CellResult, Exchange | undefined];
+  const passes = (name = "web"): Recorded => [
+    cell("1.4.3", 0, "passed"),
+    new Script("1.4.3").subscribe().start(name).teardown(),
+  ];
+  const fails = (name = "web"): Recorded => [
+    cell("1.11.0", 1, "failed"),
+    new Script().subscribe().offer().launch(name).update(name, "STARTING").teardown(),
+  ];
+  const sentence =
+    'Mesos sent TASK_STARTING for "web" before TASK_RUNNING (new in 1.5.0), and the framework then called TEARDOWN';
+
+  function run(id: string, ...cells: Recorded[]): RunReport {
+    const about = {
+      run: id,
+      matrix: "m",
+      out: path.join(out, id),
+      cells: cells.map(([one]) => one),
+      total: 2,
+    };
+    const record = new RunRecord(about, () => 0);
+    for (const [result, exchange] of cells) {
+      mkdirSync(path.join(about.out, result.name));
+      if (exchange !== undefined)
+        writeFileSync(path.join(about.out, result.name, exchangeFile), recordText(exchange));
+      record.add(result);
+    }
+    return record.end();
+  }
+
+  const cli = (...words: string[]): ReturnType<typeof spawnSync> & { stdout: string; stderr: string } =>
+    spawnSync(process.execPath, [path.join(packageRoot, "dist/automation/cli/main.js"), ...words], {
+      cwd: out,
+      encoding: "utf8",
+    });
+  const text = (id: string, file: string): string => readFileSync(path.join(out, id, file), "utf8");
+
+  it("appears in the table, in Markdown, in JUnit and in report.json", () => {
+    const report = run("a", passes(), fails());
+    const lines = `first difference from mesos=1.4.3, which passed:\n  ${sentence}`;
+    assert.ok(verdictTable(report).includes(lines.replaceAll(/^/gm, "  ")), verdictTable(report));
+    assert.ok(text("a", "report.md").includes(lines));
+    assert.ok(text("a", "junit.xml").replaceAll("&quot;", '"').includes(lines));
+    assert.deepEqual(
+      readReport(path.join(out, "a")).cells.map(({ difference }) => difference?.findings[0]?.change?.since),
+      [undefined, "1.5.0"],
+    );
+  });
+
+  it("keeps text from the wire as text", () => {
+    const name = "<b>```\n\u001b[2J@all";
+    const table = verdictTable(run("a", passes(name), fails(name)));
+    assert.match(table, /TASK_STARTING for "<b>``` \S+@all" before/);
+    assert.ok(!table.includes("\u001b"));
+    assert.match(text("a", "report.md"), /^````text$/m);
+    assert.doesNotMatch(text("a", "junit.xml"), /<b>/);
+  });
+
+  it("says that Mesos did the same only if both records are complete, and nothing if there are none", () => {
+    const [same, failed] = [passes()[1], fails()[0]];
+    assert.match(
+      verdictTable(run("a", passes(), [failed, same])),
+      /Mesos did the same as in mesos=1.4.3, which passed:\n +look at the test itself/,
+    );
+    const cut = new Script("1.4.3").subscribe().gap("the disk is full").end();
+    assert.match(
+      verdictTable(run("b", passes(), [failed, cut])),
+      /incomplete comparison with mesos=1.4.3.*\n +the record of mesos=1.11.0 is incomplete: the disk is full/,
+    );
+    assert.equal(run("c", [passes()[0], undefined], [failed, undefined]).cells[1]?.difference, undefined);
+  });
+
+  it("is found by merge if the two cells ran in different shards", () => {
+    run("a", passes());
+    assert.equal(run("b", fails()).cells[0]?.difference, undefined);
+    const { stdout, status } = cli("merge", "a", "b", "--out", "whole");
+    assert.equal(status, 5);
+    assert.ok(stdout.includes(sentence), stdout);
+  });
+
+  it("is printed by compare, for cells of different runs in either order", () => {
+    run("a", passes());
+    run("b", fails());
+    const expected = `mesos=1.11.0 in run b: failed\n  first difference from mesos=1.4.3 in run a, which passed:\n    ${sentence}\n`;
+    assert.equal(cli("compare", "mesos=1.4.3", "mesos=1.11.0", "--out", ".").stdout, expected);
+    const { stdout } = cli("compare", "b/mesos=1.11.0", "a/cell-0", "--json");
+    const { outcome, against } = JSON.parse(stdout) as { outcome: string; against: { run: string } };
+    assert.deepEqual([outcome, against.run], ["found", "a"]);
+  });
+
+  it("is refused by compare for something that is not a recorded cell", () => {
+    run("a", passes(), [fails()[0], undefined]);
+    const refusals = {
+      a: /is a whole run[^]*a\/mesos=1.4.3/,
+      "a/mesos=1.9.0": /is not a cell that ran[^]*a\/mesos=1.4.3/,
+      "a/cell-1": /has no exchange.jsonl/,
+      "a/report.json": /is not a record/,
+    };
+    for (const [given, message] of Object.entries(refusals)) {
+      const { status, stderr } = cli("compare", given, "a/cell-0");
+      assert.equal(status, 2, stderr);
+      assert.match(stderr, message);
+    }
+  });
+});
