@@ -163,13 +163,13 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
    * Declares an SSH host's setup scripts. Resources that use the returned connection wait for the scripts to finish.
    */
   #setUp(connection: HostConnection, host: HostPlan): HostConnection {
-    const { shell, dependsOn = [], onMachine } = connection;
+    const { shell, dependsOn = [], onMachine, adoptRemoteCommands } = connection;
     const setup = this.#plan.setups.find((one) => one.host === host.key);
     if (shell === undefined || setup === undefined || host.kind !== "ssh") return connection;
     const key = `${host.key}@${host.ip}`;
     const ready = new SshHost(
       this.names.name(key),
-      { ...setup, key: host.key, cluster: this.#plan.cluster, shell, onMachine },
+      { ...setup, key: host.key, cluster: this.#plan.cluster, shell, onMachine, adoptRemoteCommands },
       this.names.options(key, { parent: this, dependsOn: [...dependsOn] }),
     );
     return { ...connection, dependsOn: [...dependsOn, ready] };

@@ -213,6 +213,8 @@ export interface SshHostSpec {
   /** The host's name, unique in the cluster, such as `h1`. */
   readonly name: string;
   readonly login: SshLogin;
+  /** The parts of `login` that are only defaults, and so give way to the user's ssh configuration. */
+  readonly omitted?: readonly ("port" | "user")[];
   /** The IPv4 address that the other hosts use to reach this host. Defaults to the resolved SSH address. */
   readonly privateAddress: string | undefined;
   /** The roles that may run on this host. */

@@ -37,12 +37,23 @@ export async function withHosts<T>(
  * Opens an ssh connection to each host, passes the connections to `work` in the same order as `hosts`, and closes
  * them afterwards.
  */
-export async function withLinks<T>(
+export function withLinks<T>(
   hosts: readonly Reachable[],
   work: (links: readonly SshLink[]) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const tries = await Promise.allSettled(hosts.map((host) => SshLink.open(host, signal)));
+  return withOpenedLinks(
+    hosts.map((host) => SshLink.open(host, signal)),
+    work,
+  );
+}
+
+/** Like `withLinks`, for connections that the caller is already opening. */
+export async function withOpenedLinks<T>(
+  opening: readonly Promise<SshLink>[],
+  work: (links: readonly SshLink[]) => Promise<T>,
+): Promise<T> {
+  const tries = await Promise.allSettled(opening);
   const links = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
   try {
     throwCombined(tries.flatMap((one) => (one.status === "rejected" ? [one.reason as unknown] : [])));

@@ -40,7 +40,7 @@ export interface ProgramOwner {
 export async function changeInProgram(spec: ClusterSpec, owner: ProgramOwner = {}): Promise<ClusterChange> {
   const { run = `stack-${spec.name}`, cell = spec.name, expires } = owner;
   const say = (line: string): void => void pulumi.log.info(line);
-  if (spec.target.kind !== "local") await refuseDeadAgent();
+  if (spec.target.kind === "gcp") await refuseDeadAgent();
   const deployed = await readDeployed(spec.name, "program");
   const options = {
     ownership: { run, cell, expires },

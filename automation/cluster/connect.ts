@@ -3,6 +3,7 @@ import { PreconditionError } from "../../engine/precondition";
 import { Relay } from "../../engine/relay/relay";
 import { RelayTunnels } from "../../engine/relay/tunnels";
 import type { SshLink } from "../../engine/ssh/link";
+import { ownAddress } from "../../engine/ssh/own-address";
 import { sshTunnels } from "../../engine/ssh/tunnels";
 import type { ClusterPlan, SshHostPlan } from "../../plan/types";
 import { provideRelayImage } from "../images/sources/relay";
@@ -71,13 +72,15 @@ async function relayImageFor(
 async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLink[]): Promise<Reached> {
   const [first] = links;
   if (first === undefined) throw new Error("the cluster has no hosts");
-  const [endpoints, connection] = await Promise.all([
+  const [endpoints, { address }] = await Promise.all([
     throughTunnels(plan, own, (key) => sshTunnels(links.find(({ host }) => host.key === key) ?? first)),
-    first.run("sh", "-c", 'echo "$SSH_CONNECTION"'),
+    ownAddress(
+      links,
+      plan.hosts.flatMap((host) => (host.kind === "ssh" ? host.ip : [])),
+    ),
   ]);
   return {
-    // `hostIp` is the address that this machine's ssh connection comes from, as seen by the remote host.
-    endpoints: { ...endpoints, hostIp: connection.split(" ")[0] ?? "" },
+    endpoints: { ...endpoints, hostIp: address },
     own,
     lost: Promise.race(links.map((link) => link.ended.then(() => `host ${link.host.key}`))),
   };

@@ -9,6 +9,7 @@ import { registryOf } from "../images/registry/look-up";
 import { readContents } from "../system/secrets";
 import { connections } from "../hosts/provider-connections";
 import { withKeyRemoval } from "../hosts/key-removal";
+import { withRemoteCommands } from "../hosts/remote-commands";
 import { usesCopiedKey } from "../inventory/login-files";
 import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
 import { contentsOf } from "../../plan/contents";
@@ -51,7 +52,8 @@ export async function clusterArgs(
   if (pulumi.runtime.isDryRun()) relyOnRecordedHosts(spec.name);
   else if (spec.target.kind !== "gcp") recordHosts(plan);
   const contents = readContents(contentsOf(spec));
-  const hosts = made === undefined ? await connections(plan) : gcpConnections(spec.name, made);
+  const reached = made === undefined ? await connections(plan) : gcpConnections(spec.name, made);
+  const hosts = spec.target.kind === "local" ? reached : await withRemoteCommands(spec.name, reached);
   const hasKeys =
     made !== undefined || plan.hosts.some((host) => host.kind === "ssh" && usesCopiedKey(host.login));
   return {

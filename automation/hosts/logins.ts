@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { SshHostSpec, SshLogin } from "../../config/spec";
+import { pinnedLine } from "../../engine/ssh/login";
 import { writeLoginFile } from "../inventory/login-files";
 
 /**
@@ -30,8 +31,8 @@ function absolute(file: string): string {
  * Writes a known_hosts file with only the pinned key. The file must persist, because Pulumi's providers read
  * it on every connection.
  */
-function pinned({ address, port }: SshLogin, hostKey: string): string {
-  const line = `${port === 22 ? address : `[${address}]:${port}`} ${hostKey}\n`;
+function pinned(login: SshLogin, hostKey: string): string {
+  const line = pinnedLine(login, hostKey);
   const name = createHash("sha256").update(line).digest("hex").slice(0, 16);
   return writeLoginFile("known_hosts", name, line);
 }

@@ -1,6 +1,4 @@
 import { LABEL } from "../../plan/labels";
-import { lookup } from "node:dns/promises";
-import { isIPv4 } from "node:net";
 import type { ClusterSpec, SshHostSpec } from "../../config/spec";
 import { wantedPorts } from "../../plan/addresses-and-ports";
 import type { PortsOf, RemoteHost, RemoteInputs } from "../../plan/inputs";
@@ -8,18 +6,23 @@ import { hostNeeds } from "../../plan/hosts/preparation";
 import { trafficOf } from "../../plan/hosts/traffic";
 import { choosePorts, covers, portsFrom, type PortTaken, type TakenPorts } from "../../plan/ports";
 import { listContainers } from "../../engine/docker-queries";
-import { throwCombined, withLinks } from "../../engine/hosts";
+import { throwCombined, withOpenedLinks } from "../../engine/hosts";
+import { engineProblem, forwardingProblem } from "../../engine/ssh/forwarding";
 import { HostError, type SshLink } from "../../engine/ssh/link";
 import { where } from "../../engine/ssh/login";
+import { ownAddress } from "../../engine/ssh/own-address";
 import { reserve, reservedByOther } from "../system/reservation";
 import type { WorkOptions } from "../../engine/docker-stream";
 import { checkPortsBetweenHosts } from "./between-hosts";
 import { checkHost, type HostCheck } from "./check";
 import { mountProblems } from "./mounts";
-import { usableLogin } from "./logins";
+import { hostAddress } from "./host-address";
+import { logIn } from "./log-in";
 import { poolHosts } from "./hosts-of-stack";
-import { remoteShell } from "./provider-login";
 import { addressProblems, survey, type Survey } from "./survey";
+
+/** The port with which forwarding is tried. */
+const masterPort = 5050;
 
 /** The result of inspecting a reachable host. */
 interface InspectedHost {
@@ -41,12 +44,13 @@ interface Existing {
  * Inspects each host in the cluster's target, and chooses the ports to use on that host.
  * @throws HostError listing the problems of all hosts
  */
-export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOptions): Promise<RemoteInputs> {
+export async function prepareRemote(spec: ClusterSpec, work: WorkOptions): Promise<RemoteInputs> {
+  const { say } = work;
   const { target } = spec;
   if (target.kind !== "ssh") throw new Error("a target on this machine has no hosts");
   const hosts = target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom);
-  return withLinks(
-    hosts.map((host) => ({ key: host.name, login: usableLogin(host) })),
+  return withOpenedLinks(
+    hosts.map((host) => logIn(host, spec, work)),
     async (links) => {
       const tries = await Promise.allSettled(
         hosts.flatMap((host, i) => {
@@ -61,9 +65,18 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
           ...check.problems,
           ...addressProblems(link, host.ip, found),
         ]),
+        ...duplicates(seen),
       ]);
       for (const { check } of seen) for (const plan of check.plans) say(plan);
-      const inputs = reservePorts(spec, seen);
+      const caller = await ownAddress(
+        links,
+        seen.map(({ host }) => host.ip),
+      );
+      if (!caller.reached) {
+        const value = caller.address === "" ? "is empty" : `(${caller.address}) may not work`;
+        say(`the hosts cannot connect to this machine, so MESOS_MATRIX_HOST_IP ${value}`);
+      }
+      const inputs = reservePorts(spec, seen, caller.address);
       // Do not test connections to hosts that are already part of the cluster, because their firewalls do not yet
       // accept traffic from newly added hosts.
       const alreadyRunning = seen.filter(({ containers }) =>
@@ -80,16 +93,23 @@ export async function prepareRemote(spec: ClusterSpec, { say, signal }: WorkOpti
       );
       return inputs;
     },
-    signal,
   );
 }
 
+/** Finds hosts that are one machine under two names, or that have the same address in different networks. */
+function duplicates(seen: readonly InspectedHost[]): HostError[] {
+  return seen.flatMap(({ link, host }) => {
+    const first = seen.find((other) => other.host.ip === host.ip)?.link ?? link;
+    if (first === link) return [];
+    return new HostError(
+      `${where(link.host)}: its address ${host.ip} is also that of ${where(first.host)}\n  list each machine once, or set privateAddress: to an address of its own`,
+    );
+  });
+}
+
 /** Chooses ports and reserves them, so that clusters created at the same time do not pick the same ports. */
-function reservePorts(spec: ClusterSpec, seen: readonly InspectedHost[]): RemoteInputs {
-  const machines = {
-    hosts: seen.map(({ host }) => host),
-    callerIp: seen[0]?.survey.caller ?? "",
-  };
+function reservePorts(spec: ClusterSpec, seen: readonly InspectedHost[], callerIp: string): RemoteInputs {
+  const machines = { hosts: seen.map(({ host }) => host), callerIp };
   const containers = wantedPorts(spec, machines);
   const of = (key: string): InspectedHost => {
     const found = seen.find(({ link }) => link.host.key === key);
@@ -145,38 +165,27 @@ async function inspectHost(
     survey(link),
     checkHost(link, spec),
     mountProblems(link, spec, { roles }),
-    // Check that Pulumi can log in too. Pulumi has its own SSH client, which supports fewer features than the ssh
-    // command.
-    remoteShell(link.host),
   ]);
-  const check = { ...lacks, problems: [...lacks.problems, ...unmounted] };
+  const ip = privateAddress ?? (await hostAddress(link, spec.name, found));
+  const expectsEngine = lacks.problems.length + lacks.plans.length === 0;
+  const blocked =
+    (await forwardingProblem(link, ip, masterPort)) ??
+    (expectsEngine ? await engineProblem(link) : undefined);
+  const check = {
+    ...lacks,
+    problems: [...lacks.problems, ...unmounted, ...(blocked === undefined ? [] : [blocked])],
+  };
   // Ignore a Docker error if the host failed its check or needs preparing, because Docker may be missing.
   const hostIsReady = check.problems.length + check.plans.length === 0;
   const containers = await existing(link.engine).catch((error: unknown) => {
     if (hostIsReady) throw error;
     return [];
   });
-  const ip = privateAddress ?? (await addressOf(link));
   // If the cluster needs cgroup v1, treat the host as a cgroup v1 host. This is safe, because a cgroup v2 host will
   // either be rebooted with cgroup v1 or be rejected.
   const cgroupV2 = found.cgroupV2 && !hostNeeds(spec).cgroupV1;
   const host = { name, roles, ip, login: link.host.login, cgroupV2, hostsFile: found.hostsFile };
   return { link, host, survey: found, check, containers };
-}
-
-async function addressOf({ host }: SshLink): Promise<string> {
-  const { address } = host.login;
-  if (isIPv4(address)) return address;
-  try {
-    return (await lookup(address, { family: 4 })).address;
-  } catch (error) {
-    // The name does not resolve on this machine, yet ssh connected, so ssh must have used a jump host or a
-    // config alias.
-    const remedy = "set privateAddress: to the IPv4 address that the other hosts use to reach it";
-    throw new HostError(`${where(host)}: ${address} does not resolve to an IPv4 address\n  ${remedy}`, {
-      cause: error,
-    });
-  }
 }
 
 async function existing(engine: string): Promise<Existing[]> {

@@ -8,8 +8,8 @@ export interface Survey {
   readonly addresses: readonly string[];
   /** The TCP and UDP ports in use. */
   readonly listening: ReadonlySet<number>;
-  /** This machine's address, as the host sees it. */
-  readonly caller: string;
+  /** The host's own IPv4 address at which the ssh connection arrived, if any. */
+  readonly called: string | undefined;
   /** Whether the host has cgroup v2 and no v1 hierarchy. */
   readonly cgroupV2: boolean;
   /** The host's /etc/hosts entries, as a map from name to IPv4 address. */
@@ -18,7 +18,7 @@ export interface Survey {
 
 /** Gathers facts about a host. The host needs only a shell for this. */
 export async function survey(link: SshLink): Promise<Survey> {
-  const [sockets, routes, mounts, hosts, caller] = await Promise.all([
+  const [sockets, routes, mounts, hosts, connection] = await Promise.all([
     link.try("cat", "/proc/net/tcp", "/proc/net/tcp6", "/proc/net/udp", "/proc/net/udp6"),
     link.try("cat", "/proc/net/fib_trie"),
     link.try("cat", "/proc/mounts"),
@@ -29,7 +29,10 @@ export async function survey(link: SshLink): Promise<Survey> {
     addresses: ownAddresses(routes.stdout),
     listening: listeningPorts(sockets.stdout),
     hostsFile: hostsEntries(hosts.stdout),
-    caller: caller.split(" ")[0] ?? "",
+    called: connection
+      .split(" ")
+      .slice(2, 3)
+      .find((address) => isIPv4(address)),
     cgroupV2: /^\S+ \S+ cgroup2 /m.test(mounts.stdout) && !/^\S+ \S+ cgroup /m.test(mounts.stdout),
   };
 }

@@ -33,6 +33,13 @@ export function hasOwnProvider(state: readonly OwnResource[], cluster: string): 
   });
 }
 
+/** Whether an earlier release has set up the cluster's hosts, with remote commands. */
+export async function hasRemoteCommands(cluster: string): Promise<boolean> {
+  return (await ownState()).some(
+    ({ urn }) => urn.includes(":SshHost$command:remote:Command::") && (ownerOf(urn) ?? cluster) === cluster,
+  );
+}
+
 /** Counts the resources of a type that the current stack already has for a cluster or host pool. */
 export async function existingCount(owner: string, type: string): Promise<number> {
   const state = await ownState();

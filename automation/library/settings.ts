@@ -166,9 +166,9 @@ export interface RegistrySettings {
 
 /** SSH login settings. They apply to all hosts if set on the target, or to a single host if set on that host. */
 export interface SshLoginSettings {
-  /** @default "root" */
+  /** By default, the `User` in your ssh configuration, root and your local name are tried. */
   readonly user?: pulumi.Input<string>;
-  /** @default 22 */
+  /** Defaults to the `Port` in your ssh configuration, or else 22. */
   readonly port?: pulumi.Input<number>;
   /** The path of a private key. By default, the ssh agent and the default key files are tried. */
   readonly identity?: pulumi.Input<string>;
@@ -198,7 +198,7 @@ export interface SshTargetSettings extends SshLoginSettings {
 }
 
 export interface SshHostSettings extends SshLoginSettings {
-  /** The host's name or IPv4 address, for ssh. */
+  /** The host's name, alias or IPv4 address, for ssh. It may also be written as `user@host:port`. */
   readonly address: pulumi.Input<string>;
   /** @default "h1", "h2", ... */
   readonly name?: pulumi.Input<string>;

@@ -37,6 +37,7 @@ export function compare(
   for (const [id, found] of theirs) {
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
+    if (onlyTransportChanged(found, pulumi)) continue;
     const change = explanation(found, uncertain, circumstances);
     if (change !== undefined) {
       more.push(change);
@@ -62,6 +63,20 @@ export function compare(
  */
 function onlyPathChanged({ operation, properties }: PulumiOperation): boolean {
   return operation === "update" && properties.length === 1 && properties[0] === "interpreter";
+}
+
+/**
+ * Whether an operation changes only how Pulumi reaches a host: the path of a helper in the provider's ssh options, or a
+ * setup script that moves from an earlier release's remote command to a local one. A changed login shows in the plan.
+ */
+function onlyTransportChanged(found: PulumiOperation, all: readonly PulumiOperation[]): boolean {
+  const { type, name, operation, properties } = found;
+  if (type === "pulumi:providers:docker") return operation === "update" && properties.join() === "sshOpts";
+  const twins = all.filter((one) => one.name === name).map((one) => `${one.type} ${one.operation}`);
+  return (
+    twins.includes("command:local:Command create") &&
+    twins.some((one) => /^command:remote:Command (?:update|delete)$/.test(one))
+  );
 }
 
 /** Whether an operation is only a consequence of other operations, and so needs no explanation. */

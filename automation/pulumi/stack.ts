@@ -21,6 +21,7 @@ import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
 import { PreconditionError } from "../../engine/precondition";
 import { noPulumi } from "./plugins";
+import { helperVariables } from "../../engine/ssh/helpers";
 import { catchRefusal, takeRefusal } from "./program-refusal";
 import { withoutDeadAgent } from "./ssh-agent";
 import { stackFolder } from "./stack-folder";
@@ -66,7 +67,7 @@ async function options(name: string, env: Readonly<Record<string, string>>): Pro
   return {
     workDir,
     pulumiCommand: cli,
-    envVars: env,
+    envVars: { ...helperVariables(), ...env },
     projectSettings: { name: project, runtime: "nodejs" },
   };
 }
@@ -124,6 +125,7 @@ export async function projectStack(name: string): Promise<Stack | undefined> {
       // Put our Node first on PATH. Pulumi runs the project's program with the first Node that it finds,
       // which may be too old.
       envVars: {
+        ...helperVariables(),
         ...(await withoutDeadAgent()),
         PATH: [path.dirname(process.execPath), process.env.PATH].join(":"),
       },

@@ -20,6 +20,8 @@ export interface HostConnection {
   readonly login?: pulumi.Input<SshLogin>;
   /** The SSH connection for running setup scripts on the host. If undefined, no scripts are run. */
   readonly shell?: RemoteShell;
+  /** See `SshHostArgs.adoptRemoteCommands`. */
+  readonly adoptRemoteCommands?: boolean;
   /** The dependencies shared by all resources on the host. */
   readonly dependsOn?: readonly pulumi.Resource[];
   /**
@@ -33,8 +35,12 @@ export interface RemoteShell {
   readonly host: pulumi.Input<string>;
   readonly port: number;
   readonly user: string;
-  /** An OpenSSH private key. If undefined, the ssh agent is used. */
+  /** An OpenSSH private key. If undefined, `identity` is used, or else the keys that ssh finds by itself. */
   readonly privateKey: pulumi.Input<string> | undefined;
-  /** The pinned host key (`ssh-ed25519 AAAA...`). No other key is accepted. */
-  readonly hostKey: pulumi.Input<string>;
+  /** The pinned host key (`ssh-ed25519 AAAA...`). No other key is accepted. If undefined, known_hosts decides. */
+  readonly hostKey: pulumi.Input<string> | undefined;
+  /** The absolute path of a private key. */
+  readonly identity?: string | undefined;
+  /** The absolute path of a known_hosts file to use instead of the user's own. */
+  readonly knownHosts?: string | undefined;
 }

@@ -1,5 +1,7 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { helperCommand } from "../../engine/ssh/helpers";
+import type { ScriptOrder } from "../../engine/ssh/script-main";
 import { firewallVariables, type FirewallPlan } from "../../plan/hosts/firewall";
 import { checkVariables, prepareVariables, type HostNeeds } from "../../plan/hosts/preparation";
 import { aliasesFromParent } from "../child-names";
@@ -18,6 +20,11 @@ export interface SshHostArgs {
   readonly firewall: FirewallPlan | undefined;
   /** Options that tie resources to the machine's lifetime. Undefined if this stack never replaces the machine. */
   readonly onMachine: OnMachine | undefined;
+  /**
+   * Whether the stack may have the remote commands with which earlier releases ran these scripts. Default: true. If it
+   * has them and this is false, their deletion removes the host's firewall rules.
+   */
+  readonly adoptRemoteCommands?: boolean | undefined;
 }
 
 /** Checks or prepares a machine for a cluster. Resources on the machine depend on this component. */
@@ -52,38 +59,49 @@ export class SshHost extends pulumi.ComponentResource {
    * Declares a script that runs after the previously declared script, and reruns whenever its text or variables change.
    */
   #do(name: ScriptName, create: string, variables: Record<string, string>, undo?: string): void {
-    const { shell, onMachine } = this.#args;
-    this.#last = new command.remote.Command(
+    const { onMachine, adoptRemoteCommands = true } = this.#args;
+    this.#last = new command.local.Command(
       `${this.#name}-${name}`,
       {
-        connection: {
-          host: shell.host,
-          port: shell.port,
-          user: shell.user,
-          ...(shell.privateKey === undefined ? {} : { privateKey: pulumi.secret(shell.privateKey) }),
-          hostKey: shell.hostKey,
-          dialErrorLimit: name === "rebooted" ? bootAttempts : dialAttempts,
-          perDialTimeout: 10,
-        },
+        interpreter: helperCommand("script-main.js"),
         create,
-        stdin: script([name], variables),
+        stdin: orderFor(this.#args, script([name], variables), name === "rebooted"),
         ...(undo === undefined ? {} : { delete: undo }),
         // When the script reruns, do not pass its previous output in environment variables.
         addPreviousOutputInEnv: false,
       },
+      { parent: this, ...(this.#last === undefined ? {} : { dependsOn: [this.#last] }), ...onMachine },
+    );
+    if (undo !== undefined && adoptRemoteCommands) this.#disarm(name, this.#last);
+  }
+
+  /**
+   * Keeps the remote command of an earlier release, but without any script, once its successor has taken over. Dropping
+   * it would run its delete script, and the provider cannot turn it into a local command. Updating or deleting a command
+   * without scripts does not connect to anything.
+   */
+  #disarm(name: ScriptName, successor: pulumi.Resource): void {
+    new command.remote.Command(
+      `${this.#name}-${name}`,
+      { connection: { host: "unused.invalid" } },
       {
         parent: this,
         aliases: aliasesFromParent(this.#opts, (former) => `${former}-${name}`),
-        ...(this.#last === undefined ? {} : { dependsOn: [this.#last] }),
-        ...onMachine,
+        dependsOn: [successor],
+        ...this.#args.onMachine,
       },
     );
   }
 }
 
-/**
- * The limits on SSH connection attempts. With a backoff of up to 5 s, `dialAttempts` covers an outage of about half a
- * minute, and `bootAttempts` covers a ten-minute reboot.
- */
-const dialAttempts = 8;
-const bootAttempts = 120;
+/** Builds the helper's standard input, which is a secret if it contains a private key. */
+function orderFor({ key, shell }: SshHostArgs, text: string, booting: boolean): pulumi.Output<string> {
+  const { port, user, identity, knownHosts } = shell;
+  const order = pulumi
+    .all([shell.host, shell.hostKey, shell.privateKey])
+    .apply(([address, hostKey, privateKey]) => {
+      const login = { address, port, user, identity, hostKey, knownHosts };
+      return JSON.stringify({ key, login, privateKey, script: text, booting } satisfies ScriptOrder);
+    });
+  return shell.privateKey === undefined ? order : pulumi.secret(order);
+}

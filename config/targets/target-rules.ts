@@ -1,5 +1,6 @@
 import type { Finding, Rule } from "../problems/fault";
 import { nearest } from "../problems/nearest";
+import { destinationOf } from "./destination";
 import { placesFinding } from "./gcp-rules";
 import { gcpFields } from "./gcp-schema";
 import { placements } from "./agent-placement";
@@ -35,13 +36,19 @@ export const firewallRule: Rule<string> = (word) =>
       };
 
 /** Checks a host's address. It is passed to ssh, so it must not look like an option or contain shell syntax. */
-export const addressRule: Rule<string> = (address) =>
-  /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?$/.test(address)
-    ? undefined
-    : {
-        message: `${show(address)} is neither a host's name nor an IPv4 address`,
-        cure: "write what ssh connects to, such as 192.0.2.10 or node1.example.org",
-      };
+export const addressRule: Rule<string> = (text) => {
+  const { user, address, port } = destinationOf(text);
+  if (text.includes("://") || !/^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,252}[A-Za-z0-9])?$/.test(address)) {
+    return {
+      message: `${show(text)} is neither a host's name nor an IPv4 address`,
+      cure: "write what ssh connects to, such as 192.0.2.10, an alias or admin@node1.example.org:2222",
+    };
+  }
+  return (
+    (user === undefined ? undefined : loginUserRule(user)) ??
+    (port === undefined ? undefined : portRule(port))
+  );
+};
 
 export const ipRule: Rule<string> = (address) =>
   /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?!$)|$)){4}$/.test(address)

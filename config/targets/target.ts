@@ -1,4 +1,5 @@
 import type { Fault } from "../problems/fault";
+import { destinationOf } from "./destination";
 import { buildGcp } from "./gcp-schema";
 import { placements } from "./agent-placement";
 import { targetSchema, type TargetInput } from "./target-schema";
@@ -48,16 +49,21 @@ export function buildTarget(input: TargetInput = "local", needed = 1): TargetSpe
  */
 export function buildHost(input: HostInput, index: number, common: LoginInput = {}): SshHostSpec {
   const host = typeof input === "string" ? { address: input } : input;
+  const written = destinationOf(host.address);
+  const port = host.port ?? written.port ?? common.port;
+  const user = host.user ?? written.user ?? common.user;
+  const omitted = (["port", "user"] as const).filter((key) => ({ port, user })[key] === undefined);
   return {
     name: host.name ?? `h${index + 1}`,
     login: {
-      address: host.address,
-      port: host.port ?? common.port ?? 22,
-      user: host.user ?? common.user ?? "root",
+      address: written.address,
+      port: port ?? 22,
+      user: user ?? "root",
       identity: host.identity ?? common.identity,
       hostKey: host.hostKey,
       knownHosts: host.knownHosts ?? common.knownHosts,
     },
+    ...(omitted.length === 0 ? {} : { omitted }),
     privateAddress: host.privateAddress,
     roles: (host.roles ?? placements) as readonly Placement[],
   };
@@ -84,9 +90,25 @@ export function targetFaults(view: View): Fault[] {
       const cure = `add ${role} to the roles of a host, or give a host without roles`;
       return { path: hosts, at: "value", message: `no host may run ${name}`, cure };
     });
+  const given = typeof data === "object" ? (data.hosts ?? []) : [];
   return [
+    ...given.flatMap((host, i) => contradictions(host, [...hosts, i])),
     ...twice("name", ({ name }) => name),
     ...twice("address", ({ login }) => `${login.address}:${login.port}`),
     ...unplaced,
   ];
+}
+
+/** Finds a user or port that a host has both in its address and as a key, with different values. */
+function contradictions(host: HostInput, path: Fault["path"]): Fault[] {
+  if (typeof host === "string") return [];
+  const written = destinationOf(host.address);
+  return (["user", "port"] as const)
+    .filter((key) => host[key] !== undefined && written[key] !== undefined && host[key] !== written[key])
+    .map((key) => ({
+      path: [...path, key],
+      at: "value",
+      message: `${show(host.address)} already has another ${key}`,
+      cure: `remove the ${key} here or from the address`,
+    }));
 }

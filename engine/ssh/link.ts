@@ -1,19 +1,32 @@
-import type { ChildProcess } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
 import { shellQuoted } from "../../plan/hosts/shell";
-import { collect, runProgram, startProgram } from "../program";
-import { sshFailure } from "./failure";
-import { type Reachable, sshOptions, sshDestination } from "./login";
+import { type ProgramResult, runProgram } from "../program";
+import { type FailureKind, sshFailure } from "./failure";
+import { pathOption, type Reachable, sshOptions, sshDestination, where } from "./login";
+import { type CommandResult, type RunOptions, ShellSession } from "./session";
+import { type SshSettings, sshSettings } from "./settings";
 
 /** Thrown if one of a cluster's hosts is unusable. The message names the host, the cause and the remedy. */
 export class HostError extends Error {
   override readonly name = "HostError";
 }
+
+/** Thrown if a login fails. */
+export class LoginError extends HostError {
+  constructor(
+    readonly kind: FailureKind,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
 const loginSeconds = 40;
 
-const engineSocket = "/var/run/docker.sock";
+export const engineSocket = "/var/run/docker.sock";
 
 /**
  * A multiplexed ssh connection that carries all of this process's traffic to a host: commands, the Docker API
@@ -21,43 +34,69 @@ const engineSocket = "/var/run/docker.sock";
  * even if it is killed.
  */
 export class SshLink {
+  /** The arguments of the forwards that were added to the user's own connection, which outlives this one. */
+  readonly #borrowed: string[] = [];
+
   private constructor(
     readonly host: Reachable,
-    readonly folder: string,
-    readonly child: ChildProcess,
+    private readonly folder: string,
+    private readonly session: ShellSession,
+    /** The control socket of the user's own connection, if that is used instead of a new one. */
+    private readonly shared: string | undefined,
   ) {}
 
   /** @throws HostError if the login fails */
   static async open(host: Reachable, signal?: AbortSignal): Promise<SshLink> {
+    const settings = await sshSettings(sshDestination(host.login));
+    try {
+      return await SshLink.#logIn(host, settings, undefined, signal);
+    } catch (error) {
+      // If the login needs a password or a second factor, the user may have a ControlMaster that has passed it.
+      const shared = settings.get("controlpath");
+      const isDenied = error instanceof LoginError && error.kind === "denied";
+      if (!isDenied || shared === undefined || (await control(shared, ["check"])).code !== 0) throw error;
+      return SshLink.#logIn(host, settings, shared, signal);
+    }
+  }
+
+  static async #logIn(
+    host: Reachable,
+    settings: SshSettings,
+    shared: string | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<SshLink> {
     // Create a private folder for the sockets. Its name is short, because socket paths are limited in length.
     const folder = await mkdtemp(path.join(socketFolder(), "mm-"));
-    const args = [
-      ...["-T", "-oControlMaster=yes", `-oControlPath=${path.join(folder, "c")}`, "-oControlPersist=no"],
-      ...["-oStreamLocalBindUnlink=yes", "-L", `${path.join(folder, "docker")}:${engineSocket}`],
-      ...sshOptions(host.login),
+    const socket = shared ?? path.join(folder, "c");
+    const session = new ShellSession("ssh", [
+      ...[`-oControlMaster=${shared === undefined ? "yes" : "no"}`, pathOption("ControlPath", socket)],
+      ...["-oControlPersist=no", "-oStreamLocalBindUnlink=yes", "-E", path.join(folder, "log")],
+      ...sshOptions(host.login, settings),
       ...sshDestination(host.login),
-      // Run `cat` on the host to confirm the login: it has succeeded once `cat` echoes our input. `cat` then keeps
-      // running until this process exits.
-      "cat",
-    ];
-    const { child } = startProgram("ssh", args, { stdio: "pipe", detached: true });
-    const link = new SshLink(host, folder, child);
+      // Every login shell understands this command. It is the only one that the login shell sees.
+      "sh",
+    ]);
+    const link = new SshLink(host, folder, session, shared);
     try {
-      await loggedIn(link, child, signal);
+      const answer = await session.run(":", { timeout: loginSeconds, signal });
+      signal?.throwIfAborted();
+      if (typeof answer === "string") throw await link.#loginError(settings, answer === "timeout");
+      await link.#forward("-L", `${link.engineSocket}:${engineSocket}`);
+      return link;
     } catch (error) {
       await link.close();
       throw error;
     }
-    // Unreference the ssh process, so that an idle connection does not keep this process alive.
-    child.unref();
-    for (const stream of [child.stdin, child.stdout, child.stderr])
-      (stream as unknown as { unref(): void }).unref();
-    return link;
   }
 
   /** The address at which the local docker client reaches the host's engine. */
   get engine(): string {
-    return `unix://${path.join(this.folder, "docker")}`;
+    return `unix://${this.engineSocket}`;
+  }
+
+  /** The local socket that leads to the host's engine. */
+  get engineSocket(): string {
+    return path.join(this.folder, "docker");
   }
 
   /** Runs a command on the host and returns its stdout. @throws HostError if the exit code is not 0 */
@@ -70,98 +109,89 @@ export class SshLink {
   }
 
   /** Runs a command on the host without throwing if it fails. Arguments are quoted, so they arrive unchanged. */
-  try(...argv: readonly string[]): Promise<{ code: number; stdout: string; stderr: string }> {
-    return this.#control(["--", argv.map(shellQuoted).join(" ")]);
+  try(...argv: readonly string[]): Promise<CommandResult> {
+    return this.shell(argv.map(shellQuoted).join(" "), { timeout: 60 });
+  }
+
+  /** Runs a command line of sh on the host. @throws HostError if the connection ends first */
+  async shell(line: string, options: RunOptions): Promise<CommandResult> {
+    const answer = await this.session.run(line, options);
+    if (typeof answer !== "string") return answer;
+    const why = answer === "timeout" ? "ssh did not answer in time" : "the ssh connection was lost";
+    throw new HostError(`${where(this.host)}: ${why}`);
+  }
+
+  /** What ssh has reported so far, such as why it could not forward a connection. */
+  log(): Promise<string> {
+    return readFile(path.join(this.folder, "log"), "utf8").catch(() => "");
   }
 
   /** Forwards a local Unix socket to an address that the host can reach, and returns the socket's path. */
   async forward(address: string, port: number): Promise<string> {
     const socket = path.join(this.folder, `${address}-${port}`);
-    await this.#request("forward", ["-L", `${socket}:${address}:${port}`]);
+    await this.#forward("-L", `${socket}:${address}:${port}`);
     return socket;
   }
 
   /** Forwards loopback port `local` to an address that the host can reach. */
   async publish(address: string, port: number, local: number): Promise<void> {
-    await this.#request("forward", ["-L", `127.0.0.1:${local}:${address}:${port}`]);
+    await this.#forward("-L", `127.0.0.1:${local}:${address}:${port}`);
   }
 
   /** Opens a SOCKS proxy on a loopback port. Its connections originate from the host. */
   async proxy(local: number): Promise<void> {
-    await this.#request("forward", ["-D", `127.0.0.1:${local}`]);
+    await this.#forward("-D", `127.0.0.1:${local}`);
   }
 
   /** Resolves when the connection is lost or closed. */
   get ended(): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.child.exitCode !== null || this.child.signalCode !== null) resolve();
-      else this.child.once("exit", () => resolve());
-    });
+    return this.session.ended;
   }
 
   async close(): Promise<void> {
-    // Keep the process alive until ssh has exited.
-    this.child.ref();
-    this.child.stdin?.end();
-    this.child.kill();
-    await this.ended;
+    const borrowed = this.#borrowed.splice(0);
+    if (this.shared !== undefined && borrowed.length > 0) await control(this.shared, ["cancel", ...borrowed]);
+    await this.session.close();
     await rm(this.folder, { recursive: true, force: true });
   }
 
-  async #request(what: string, args: readonly string[]): Promise<void> {
-    const { code, stderr } = await this.#control(["-O", what, ...args]);
-    if (code === 0) return;
-    throw new HostError(`${this.host.key}: ssh cannot ${what} ${args.join(" ")}: ${stderr.trim()}`);
+  async #forward(...args: readonly string[]): Promise<void> {
+    const { code, stderr } = await control(this.shared ?? path.join(this.folder, "c"), ["forward", ...args]);
+    if (code === undefined) throw new HostError(`${this.host.key}: ssh did not answer in time`);
+    if (code !== 0)
+      throw new HostError(`${this.host.key}: ssh cannot forward ${args.join(" ")}: ${stderr.trim()}`);
+    if (this.shared !== undefined) this.#borrowed.push(...args);
   }
 
-  async #control(args: readonly string[]): Promise<{ code: number; stdout: string; stderr: string }> {
-    const [options, rest] = args[0] === "--" ? [[], args.slice(1)] : [args, []];
-    const argv = [
-      `-S${path.join(this.folder, "c")}`,
-      "-oBatchMode=yes",
-      ...options,
-      ...sshDestination(this.host.login),
-      ...rest,
-    ];
-    const { code, stdout, stderr } = await runProgram("ssh", argv, { timeout: 60 });
-    if (code === undefined) throw new HostError(`${this.host.key}: ssh did not answer in time`);
-    return { code, stdout, stderr };
+  async #loginError(settings: SshSettings, timedOut: boolean): Promise<HostError> {
+    const { startError, output } = this.session;
+    if (startError !== undefined)
+      return new HostError(`there is no ssh on PATH (${startError.message})\n  install OpenSSH's client`);
+    const log = await this.log();
+    // ssh passes on the exit code of the host's command, and has 255 for its own errors. It creates its control socket
+    // once it has logged in, and the socket stays if ssh is killed.
+    const accepted = timedOut
+      ? existsSync(path.join(this.folder, "c"))
+      : ![255, null].includes(this.session.exitCode);
+    const attempt = {
+      ...this.host,
+      settings,
+      output,
+      accepted,
+      log: timedOut ? `${log}\nConnection timed out` : log,
+    };
+    const { kind, message } = await sshFailure(attempt);
+    return new LoginError(kind, message);
   }
+}
+
+/** Sends a request to a running ssh. The user's configuration is not read, because its forwards would be sent along. */
+function control(socket: string, request: readonly string[]): Promise<ProgramResult> {
+  const args = ["-F", "/dev/null", pathOption("ControlPath", socket), "-O", ...request, "host"];
+  return runProgram("ssh", args, { timeout: 60 });
 }
 
 /** Picks a folder for sockets. Their paths must fit in about 100 bytes and be safe in ssh options and Docker URLs. */
 function socketFolder(): string {
   return /^[\w./-]{1,55}$/.test(os.tmpdir()) ? os.tmpdir() : "/tmp";
-}
-
-/** Waits for the remote `cat` to echo our input. @throws HostError with an explanation of ssh's error */
-async function loggedIn(link: SshLink, child: ChildProcess, signal: AbortSignal | undefined): Promise<void> {
-  const stderr = collect(child.stderr, 20_000);
-  const timedOut = { yes: false };
-  const stop = (): void => {
-    child.kill();
-  };
-  const timer = setTimeout(() => {
-    timedOut.yes = true;
-    stop();
-  }, loginSeconds * 1000);
-  signal?.addEventListener("abort", stop);
-  try {
-    const echoed = await new Promise<boolean>((resolve, reject) => {
-      child.once("error", (error) => {
-        reject(new HostError(`there is no ssh on PATH (${error.message})\n  install OpenSSH's client`));
-      });
-      child.once("exit", () => resolve(false));
-      child.stdout?.once("data", () => resolve(true));
-      child.stdin?.write("\n");
-    });
-    signal?.throwIfAborted();
-    if (!echoed)
-      throw new HostError(
-        await sshFailure(link.host, timedOut.yes ? `${stderr()}\nConnection timed out` : stderr()),
-      );
-  } finally {
-    clearTimeout(timer);
-    signal?.removeEventListener("abort", stop);
-  }
 }

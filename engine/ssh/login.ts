@@ -1,4 +1,5 @@
 import type { SshLogin } from "../../config/spec";
+import type { SshSettings } from "./settings";
 
 /** An ssh host: its name in messages (`key`, such as `h1`) and its login settings. */
 export interface Reachable {
@@ -6,29 +7,70 @@ export interface Reachable {
   readonly login: SshLogin;
 }
 
-/** The timeout for both the TCP connection and the ssh handshake. */
-const connectSeconds = 10;
+/** The timeout for both the TCP connection and the ssh handshake, unless the user's configuration sets one. */
+const connectSeconds = 7;
 
-/** The options for every ssh process that we start. They disable prompts and reject unknown host keys. */
-export function sshOptions(login: SshLogin): string[] {
-  const { identity, knownHosts } = login;
+/** Settings that suit an interactive login but would break ours, with the values that turn them off. */
+const interactive = {
+  ClearAllForwardings: "yes",
+  ForkAfterAuthentication: "no",
+  ForwardX11: "no",
+  PermitLocalCommand: "no",
+  SessionType: "default",
+  StdinNull: "no",
+};
+
+/** Other ways in which ssh may come to trust a host key. They are off if the cluster's file says which keys to trust. */
+const otherTrust = {
+  GlobalKnownHostsFile: "none",
+  KnownHostsCommand: "none",
+  NoHostAuthenticationForLocalhost: "no",
+  UpdateHostKeys: "no",
+  VerifyHostKeyDNS: "no",
+};
+
+/**
+ * The options for every login. They leave the route, the keys and the trusted hosts to the user's configuration, unless
+ * the cluster's file sets them. There are no prompts, so an unknown host key is rejected by default.
+ */
+export function sshOptions(login: SshLogin, settings: SshSettings): string[] {
+  const { identity, knownHosts, hostKey } = login;
+  // Set only what this ssh has listed, because an older one fails on an option that it does not know.
+  const known = (options: Readonly<Record<string, string>>): string[] =>
+    Object.entries(options).flatMap(([name, value]) =>
+      settings.has(name.toLowerCase()) ? [`-o${name}=${value}`] : [],
+    );
   return [
+    "-T",
     "-oBatchMode=yes",
-    "-oStrictHostKeyChecking=yes",
-    `-oConnectTimeout=${connectSeconds}`,
+    // At this level ssh says why a login or a forward failed, and little else.
+    "-oLogLevel=INFO",
+    "-oRemoteCommand=none",
+    ...known(interactive),
+    ...(Number(settings.get("connecttimeout")) > 0 ? [] : [`-oConnectTimeout=${connectSeconds}`]),
     // Send keepalives, so that a dead host is detected within half a minute.
     "-oServerAliveInterval=10",
     "-oServerAliveCountMax=3",
     ...(identity === undefined ? [] : ["-oIdentitiesOnly=yes", ...identityOption(identity)]),
     ...(knownHosts === undefined
       ? []
-      : [pathOption("UserKnownHostsFile", knownHosts), "-oGlobalKnownHostsFile=none"]),
+      : ["-oStrictHostKeyChecking=yes", pathOption("UserKnownHostsFile", knownHosts), ...known(otherTrust)]),
+    // Without this, ssh would look the pinned key up under the HostName of an alias.
+    ...(hostKey === undefined ? [] : [`-oHostKeyAlias=${pinnedName(login)}`, "-oCheckHostIP=no"]),
   ];
 }
 
+/** The content of a known_hosts file that accepts only this key for the host. */
+export function pinnedLine(login: SshLogin, hostKey: string): string {
+  return `${pinnedName(login)} ${hostKey}\n`;
+}
+
+function pinnedName({ address, port }: SshLogin): string {
+  return port === 22 ? address : `[${address}]:${port}`;
+}
+
 /**
- * Formats an ssh option whose value is a path. Spaces and `%` are escaped, because ssh treats them specially. Paths
- * without these characters are left unquoted, so that they still match the values stored in existing stacks.
+ * Formats an ssh option whose value is a path. Spaces and `%` are escaped, because ssh treats them specially.
  */
 export function pathOption(name: string, file: string): string {
   const escaped = file.replaceAll("%", "%%");

@@ -9,8 +9,3 @@ export async function output(program: string, args: readonly string[], input = "
 export async function needsNoPassphrase(file: string): Promise<boolean> {
   return (await output("ssh-keygen", ["-y", "-P", "", "-f", file])) !== "";
 }
-
-/** Returns a key's fingerprint, or an empty string on failure. This works even if the key is encrypted. */
-export async function fingerprint(file: string): Promise<string> {
-  return (await output("ssh-keygen", ["-l", "-f", file])).split(" ")[1] ?? "";
-}

@@ -14,7 +14,7 @@ const { Precondition } = require("../../launch/precondition");
  * The Debian packages for emulated test hosts. One list imitates a typical rented server, and the other adds Docker.
  */
 const packages = {
-  system: ["openssh-server", "iproute2", "procps", "ca-certificates"],
+  system: ["openssh-server", "iproute2", "procps", "ca-certificates", "tcsh"],
   docker: ["docker.io", "iptables"],
 };
 

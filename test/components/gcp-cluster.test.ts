@@ -50,7 +50,9 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
   });
 
   it("places each master in a different zone", () => {
-    const masters = of("docker:index/container:Container").filter((r) => r.name.startsWith("master-"));
+    const masters = of("docker:index/container:Container")
+      .filter((r) => r.name.startsWith("master-"))
+      .sort((a, b) => a.name.localeCompare(b.name));
     const addresses = masters.map(({ inputs }) => /--ip=(\S+?)"/.exec(JSON.stringify(inputs.command))?.[1]);
     assert.deepEqual(addresses, ["10.201.0.11", "10.201.0.12", "10.201.0.13"]);
     const zones = of("gcp:compute/instance:Instance").map(({ inputs }) => inputs.zone);
@@ -82,11 +84,11 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
   });
 
   it("allows only the cluster's own machines to reach its ports", () => {
-    const rules = of("command:remote:Command").filter((r) => r.name.endsWith("-firewall"));
+    const rules = of("command:local:Command").filter((r) => r.name.endsWith("-firewall"));
     assert.equal(rules.length, 3);
     for (const { inputs } of rules)
       for (const n of [1, 2, 3])
-        assert.match(String(inputs.stdin), new RegExp(`-bar -s 10.201.0.1${n} -j RETURN`));
+        assert.match(JSON.stringify(inputs.stdin), new RegExp(`-bar -s 10.201.0.1${n} -j RETURN`));
   });
 
   it("tells Pulumi that deleting a machine also deletes the resources on it", async () => {
@@ -96,7 +98,8 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
       "command:remote:Command",
     ];
     const images = of("command:local:Command").filter(({ name }) => name.startsWith("image-"));
-    const onMachines = [...types.flatMap(of), ...images];
+    const scripts = of("command:local:Command").filter(({ name }) => /-(?:check|firewall)$/.test(name));
+    const onMachines = [...types.flatMap(of), ...images, ...scripts];
     assert.ok(images.length >= 3);
     assert.ok(onMachines.length > 20 + images.length);
     for (const resource of onMachines) {

@@ -159,7 +159,7 @@ describe("component construction through the package's public exports", () => {
         });
       });
       assert.deepEqual(
-        graph.map(({ name }) => name),
+        graph.filter(({ type }) => type !== "command:remote:Command").map(({ name }) => name),
         ["h1", "h1-prepare", "h1-check"],
       );
       assert.doesNotMatch(

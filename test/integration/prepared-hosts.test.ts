@@ -65,10 +65,7 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
     assert.match(preview, /host h1 \(\S+\): will install Docker from Debian's packages/);
     assert.match(preview, /host h3 \(\S+\): will let jane into the group docker/);
     for (const step of ["prepare", "check", "firewall"])
-      assert.match(
-        preview,
-        new RegExp(`\\+ .*command:remote:Command +${stack.name}/h1@\\S+-${step} +create`),
-      );
+      assert.match(preview, new RegExp(`\\+ .*command:local:Command +${stack.name}/h1@\\S+-${step} +create`));
   });
 
   it("starts a cluster on hosts that expose only their SSH port", async () => {
@@ -95,7 +92,7 @@ needsLab.describe("pulumi up on unprepared hosts @long", function () {
       "same",
     ]);
     const state = await stack.must("stack", "export");
-    assert.match(state, /command:remote:Command/);
+    assert.match(state, /script-main\.js/);
     assert.doesNotMatch(state, /PRIVATE KEY/);
   });
 

@@ -69,7 +69,8 @@ describe(`updating a stack created by release 0.1 (${release})`, function () {
       await run(root, ["mesos-matrix", "preview", file(2), "--detailed-exitcode"]);
       // Ignore the `ready` and `retired` command resources, which Pulumi replaces whenever the list of
       // containers changes.
-      return lost(before, after).filter((key) => !/^(ready|retired)(@|$)/.test(key));
+      // A host's check has no effect on the host, and is now a local command.
+      return lost(before, after).filter((key) => !/^(ready|retired)(@|$)|-check$/.test(key));
     } finally {
       await run(root, ["mesos-matrix", "down", name]);
     }

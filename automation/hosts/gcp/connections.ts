@@ -3,7 +3,7 @@ import type { HostConnection } from "../../../components/hosts/connection";
 import type { GcpHosts, MadeHost } from "../../../components/hosts/gcp-hosts";
 import type { SshLogin } from "../../../config/spec";
 import { writeLoginFile } from "../../inventory/login-files";
-import { sshConnection } from "../provider-connections";
+import { directOptions, engineUrl } from "../provider-connections";
 import { recordMadeHost, relyOnRecordedHosts } from "../../inventory/host-record";
 import { usableLogin } from "../logins";
 
@@ -15,15 +15,12 @@ export function gcpConnections(cluster: string, made: GcpHosts): Record<string, 
   return Object.fromEntries(
     made.hosts.map((host): [string, HostConnection] => {
       const login = loginOf(cluster, host, made.privateKey);
-      const provider = login.apply((known) => {
-        const { engine = "", sshOptions = [] } = sshConnection(known, cluster);
-        return pulumi.all([engine, pulumi.output(sshOptions)]);
-      });
+      const reachable = login.apply((known) => ({ key: host.name, login: known }));
       return [
         host.name,
         {
-          engine: provider.apply(([engine]) => engine),
-          sshOptions: provider.apply(([, words]) => words),
+          engine: reachable.apply(engineUrl),
+          sshOptions: reachable.apply((known) => directOptions(known, cluster)),
           login,
           shell: {
             host: host.address,

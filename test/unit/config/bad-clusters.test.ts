@@ -240,6 +240,21 @@ const cases: readonly Case[] = [
     { path: "target.hosts[0]", message: /neither a host's name nor/, cure: /192\.0\.2\.10/ },
   ],
   [
+    "an address with a port that does not exist",
+    `target: { kind: ssh, hosts: [«root@a:70000] }\n${MESOS}`,
+    { path: "target.hosts[0]", message: /70000 is not a port/, cure: /65535/ },
+  ],
+  [
+    "an address with a user that ssh would parse as an option",
+    `target: { kind: ssh, hosts: [«-oProxyCommand=x@a] }\n${MESOS}`,
+    { path: "target.hosts[0]", message: /not a valid user name/, cure: /root/ },
+  ],
+  [
+    "a host with two different users",
+    `target: { kind: ssh, hosts: [{ address: ann@a, user: «jane }] }\n${MESOS}`,
+    { path: "target.hosts[0].user", message: /already has another user/, cure: /remove the user/ },
+  ],
+  [
     "a user name with shell syntax",
     `target: { kind: ssh, hosts: [10.0.0.1], user: «"$(id)" }\n${MESOS}`,
     { path: "target.user", message: /not a valid user name/, cure: /such as root/ },

@@ -134,6 +134,21 @@ describe("cluster config", () => {
     assert.deepEqual([target.hosts[1].name, target.hosts[1].roles], ["h2", ["agent"]]);
   });
 
+  it("reads user@host:port, and leaves what the file omits to the ssh configuration", () => {
+    const hosts = "[jane@a:2200, b:2200, { address: ann@c }, d]";
+    const { target } = cluster(clusterFile(`${MESOS}\ntarget: { kind: ssh, hosts: ${hosts} }`));
+    assert.ok(target.kind === "ssh");
+    assert.deepEqual(
+      target.hosts.map(({ login, omitted }) => [login.user, login.address, login.port, omitted]),
+      [
+        ["jane", "a", 2200, undefined],
+        ["root", "b", 2200, ["user"]],
+        ["ann", "c", 22, ["port"]],
+        ["root", "d", 22, ["port", "user"]],
+      ],
+    );
+  });
+
   it("does not need a cluster-wide version if every role sets its own", () => {
     const spec = cluster(clusterFile("masters: { version: 1.11.0 }\nagents: [{ version: 1.10.0 }]"));
     assert.equal(spec.masters.version, "1.11.0");

@@ -1,0 +1,78 @@
+// Pulumi runs this program for each of a host's setup scripts (see components/hosts/ssh-host.ts), because the command
+// provider's own ssh client ignores the user's configuration. The argument is the command that reads the script.
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import * as os from "node:os";
+import * as path from "node:path";
+import { text } from "node:stream/consumers";
+import { setTimeout as pause } from "node:timers/promises";
+import { shellQuoted } from "../../plan/hosts/shell";
+import { HostError, LoginError, SshLink } from "./link";
+import { pinnedLine, type Reachable } from "./login";
+
+/** The program's standard input. Stacks store it, so later releases must still understand it. */
+export interface ScriptOrder extends Reachable {
+  /** The text of a private key, to use instead of the login's `identity`. */
+  readonly privateKey: string | undefined;
+  readonly script: string;
+  /** Whether the host is rebooting. */
+  readonly booting: boolean;
+}
+
+/** How many seconds to wait for a host that does not answer, for one that reboots, and for a script. */
+const seconds = { outage: 30, boot: 600, script: 3600 };
+
+const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
+async function main(command: string): Promise<number> {
+  const order = JSON.parse(await text(process.stdin)) as ScriptOrder;
+  try {
+    const link = await patiently(order);
+    try {
+      const line = `printf %s ${shellQuoted(order.script)} | { ${command}\n} 2>&1`;
+      return (await link.shell(line, { timeout: seconds.script, onLine: say })).code;
+    } finally {
+      await link.close();
+    }
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    say(error.message);
+    return 3;
+  }
+}
+
+async function patiently(order: ScriptOrder): Promise<SshLink> {
+  const deadline = performance.now() + (order.booting ? seconds.boot : seconds.outage) * 1000;
+  for (let tries = 1; ; tries++) {
+    try {
+      return await logIn(order);
+    } catch (error) {
+      // A host that is booting may also deny logins for a while (pam_nologin).
+      const mayPass = error instanceof LoginError && (order.booting || error.kind === "away");
+      if (!mayPass || performance.now() > deadline) throw error;
+      if (tries === 1) say(`waiting for ${order.key} to accept a login`);
+      await pause(Math.min(tries, 5) * 1000);
+    }
+  }
+}
+
+/** ssh reads keys only from files, so those that came as text are written to a private folder during the login. */
+async function logIn({ key, login, privateKey }: ScriptOrder): Promise<SshLink> {
+  const folder = await mkdtemp(path.join(os.tmpdir(), "mm-"));
+  const file = async (name: string, content: string): Promise<string> => {
+    await writeFile(path.join(folder, name), `${content.trim()}\n`, { mode: 0o600 });
+    return path.join(folder, name);
+  };
+  try {
+    const { hostKey } = login;
+    const identity = privateKey === undefined ? login.identity : await file("key", privateKey);
+    const knownHosts =
+      hostKey === undefined ? login.knownHosts : await file("known_hosts", pinnedLine(login, hostKey));
+    return await SshLink.open({ key, login: { ...login, identity, knownHosts } });
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+void main(process.argv[2] ?? "").then((code) => {
+  process.exitCode = code;
+});

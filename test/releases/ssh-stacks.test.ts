@@ -1,0 +1,86 @@
+// These tests let each released commit create a real stack on a lab host. They need the git history, and run with
+// `npm run test:release released-stacks`.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+import { root, Scratch, start, uniqueName } from "../e2e/harness";
+import { clusterImages } from "../lab/images";
+import { Lab } from "../lab/lab";
+import { tracesOn, UserSsh } from "../lab/user-ssh";
+import { needsLab } from "../needs-root";
+
+for (const release of ["51ae3a4", "24683eb", "8f4ca927"]) {
+  needsLab.describe(`a stack on an ssh host that ${release} created`, function () {
+    this.timeout(1_200_000);
+    const name = uniqueName("ssh-old");
+    let scratch: Scratch;
+    let user: UserSsh;
+    let lab: Lab;
+
+    const run = async (tree: string, ...args: string[]): Promise<void> => {
+      const program = path.relative(root, path.join(tree, "bin", "mesos-matrix"));
+      const { code, stdout, stderr } = await start([program, ...args], { cwd: tree, seconds: 600 }).ended;
+      assert.equal(code, 0, `${args.join(" ")}\n${stdout}${stderr}`);
+    };
+    const file = (agents: number): string => {
+      const { address, hostKey } = lab.host(1);
+      const cluster = {
+        mesos: { version: "1.11.0", image: release === "51ae3a4" ? "simulator" : "apache" },
+        agents: [{ count: agents }],
+        target: { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }], prepare: true },
+      };
+      return scratch.file(
+        `${name}.yaml`,
+        JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }),
+      );
+    };
+    const sshdFiles = (): Promise<string> => lab.host(1).must("ls", "/etc/ssh/sshd_config.d");
+    const assertRemoved = async (): Promise<void> => {
+      await run(root, "down", name);
+      assert.deepEqual([await tracesOn(lab.host(1)), await sshdFiles()], [[], ""]);
+    };
+
+    before(async () => {
+      scratch = new Scratch();
+      const old = path.join(scratch.path, "old");
+      mkdirSync(old);
+      execFileSync("tar", ["-x", "-C", old], {
+        input: execFileSync("git", ["archive", release], { cwd: root, maxBuffer: 2 ** 28 }),
+      });
+      execFileSync("cp", ["-a", path.join(root, "node_modules"), old]);
+      lab = await Lab.start([{ images: await clusterImages() }]);
+      // Log the arguments of every setup script, which is run as `sh -s ACTION`.
+      const logger = '#!/bin/sh\n[ "$1" != -s ] || echo "$2" >>/var/actions\nexec /bin/sh "$@"\n';
+      lab.host(1).write("/usr/local/bin/sh", logger, 0o755);
+      user = new UserSsh();
+    });
+    beforeEach(() => run(path.join(scratch.path, "old"), "up", file(1)));
+    after(async () => {
+      user[Symbol.dispose]();
+      await lab[Symbol.asyncDispose]();
+      scratch[Symbol.dispose]();
+    });
+
+    it("is removed completely", assertRemoved);
+
+    it("keeps its containers, firewall and sshd settings through an update, and is then removed", async () => {
+      const containers = async (): Promise<string[]> =>
+        (await tracesOn(lab.host(1))).filter((line) => !line.startsWith("-A"));
+      const actions = (): string => readFileSync(path.join(lab.host(1).root, "var/actions"), "utf8");
+      const before = await containers();
+      lab.host(1).write("/var/actions", "");
+      await run(root, "preview", file(1), "--detailed-exitcode");
+      await run(root, "up", file(2));
+      await run(root, "preview", file(2), "--detailed-exitcode");
+      const after = await containers();
+      assert.deepEqual(
+        before.filter((id) => !after.includes(id)),
+        [],
+      );
+      assert.deepEqual(actions().split("\n").filter(Boolean), ["prepare", "apply"]);
+      await assertRemoved();
+      assert.deepEqual(actions().split("\n").filter(Boolean), ["prepare", "apply", "remove", "undo"]);
+    });
+  });
+}
