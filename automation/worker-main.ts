@@ -66,7 +66,9 @@ async function work(job: Job): Promise<Answers[keyof Answers]> {
 async function runJob(job: Job): Promise<Answers[keyof Answers]> {
   switch (job.kind) {
     case "cell":
-      return (await import("./matrix/cell/run.js")).runCell(job, cancel.signal, progress);
+      return (await import("./matrix/cell/run.js")).runCell(job, cancel.signal, progress, (text) =>
+        send({ kind: "progress", phase: "test", text, warning: true }),
+      );
     case "up":
       return up(job);
     case "hosts":

@@ -5,11 +5,6 @@ export interface OperatorTask {
   readonly agent_id?: Id;
   readonly name?: string;
   readonly state: string;
-  /**
-   * The task state in the agent's most recent status update. It can lag behind `state` until the framework acknowledges
-   * that update.
-   */
-  readonly status_update_state?: string;
   readonly statuses?: readonly {
     readonly source?: string;
     readonly reason?: string;

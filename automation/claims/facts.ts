@@ -7,6 +7,7 @@ import type { OperatorTask } from "../../readiness/operator-state";
 import type { Claim } from "../report/run-report";
 import { oneLine } from "../report/text";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
+import type { Testimony } from "./witness";
 
 /** The state of the cluster at the end of a drill (a fault injection), when recovery is checked. */
 export interface Aftermath {
@@ -32,6 +33,8 @@ export interface Facts {
   /** The ids of frameworks that use the scheduler driver, not the HTTP API. */
   readonly drivers: ReadonlySet<string>;
   readonly after: Aftermath;
+  /** What the frameworks sent and received. It covers at least the time that `history` does. */
+  readonly testimony: Testimony;
   /** The frameworks and tasks that the claims ignore, because they are not the test's. */
   readonly earlier: Earlier;
   readonly waive: readonly ClaimId[];
@@ -45,6 +48,7 @@ export const failed = (message: string): Finding => ({ outcome: "failed", messag
 /** A failure that the framework did not cause, as far as Mesos shows. */
 export const clusterFailed = (message: string): Finding => ({ outcome: "failed", message, blame: "cluster" });
 export const skipped = (message: string): Finding => ({ outcome: "skipped", message });
+export const notChecked = (why: string): Finding => skipped(`could not be checked: ${why}`);
 
 /**
  * Combines findings into the most serious one, and counts the others of its kind. A failure of the cluster comes

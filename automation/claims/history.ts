@@ -59,8 +59,6 @@ export interface TaskHistory {
   readonly framework: string;
   readonly agent: string;
   readonly changes: readonly TaskChange[];
-  /** The status update for which the agent is still awaiting an acknowledgement. */
-  readonly pending: { readonly state: string; readonly since: number } | undefined;
 }
 
 export interface TaskChange {
@@ -184,35 +182,23 @@ function tasksAfter(known: History["tasks"], { at, state }: MasterObservation): 
     // Skip tasks that had ended before they were first seen.
     if (before === undefined && !current.has(task)) continue;
     const change = { at, state: task.state, lost: isLost(task), reason: task.statuses?.at(-1)?.reason };
-    const waiting = current.has(task) ? unacknowledged(task) : undefined;
-    const since = before?.pending?.state === waiting ? before?.pending?.since : undefined;
     next.set(key, {
       id: task.task_id.value,
       name: task.name ?? "",
       framework: task.framework_id.value,
       agent: task.agent_id?.value ?? "",
       changes: withChange(before?.changes ?? [], change),
-      pending: waiting === undefined ? undefined : { state: waiting, since: since ?? at },
     });
   }
   for (const [key, task] of known) {
     if (listed.has(key)) continue;
     const unknown = { at, state: "unknown", lost: false, reason: undefined };
     const changes = isActive(task.changes.at(-1)?.state ?? "") ? [...task.changes, unknown] : task.changes;
-    next.set(key, { ...task, changes, pending: undefined });
+    next.set(key, { ...task, changes });
   }
   return next;
 }
 
 function withChange(changes: readonly TaskChange[], change: TaskChange): readonly TaskChange[] {
   return changes.at(-1)?.state === change.state ? changes : [...changes, change];
-}
-
-/**
- * Returns the state in the task's unacknowledged status update, if there is one. An agent holds back later
- * updates until the current one is acknowledged. The master lists a task as completed only after its final
- * update is acknowledged. Source: Master::acknowledge in apache/mesos src/master/master.cpp.
- */
-function unacknowledged({ state, status_update_state: sent }: OperatorTask): string | undefined {
-  return sent !== state || !isActive(state) ? sent : undefined;
 }

@@ -13,7 +13,8 @@ import { awaitedClaim, reportsRecovery } from "./judge";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
 import { drillResult } from "./result";
 import { hasReacted } from "./subscription";
-import { acknowledgeMilliseconds } from "./updates";
+import { acknowledgeMilliseconds, isOverdue, owedUpdates } from "./updates";
+import type { Witness } from "./witness";
 
 /** Records what the masters report. Recording starts just before a fault and ends when this object is disposed of. */
 export interface Monitor extends AsyncDisposable {
@@ -50,7 +51,7 @@ const stableMilliseconds = acknowledgeMilliseconds + 1000;
 export async function monitorCluster(
   plan: ReadinessPlan,
   links: HostLinks,
-  { earlier, waive }: Pick<Facts, "earlier" | "waive">,
+  { earlier, waive, witness }: Pick<Facts, "earlier" | "waive"> & { readonly witness: Witness },
   signal: AbortSignal,
 ): Promise<Monitor> {
   const stop = new AbortController();
@@ -114,11 +115,15 @@ export async function monitorCluster(
     judge: (drill, options) => {
       const collectFacts = async (): Promise<Facts> => {
         const after = await observeAftermath(plan, links);
+        // Keep the history as it is now, so that the record explains all of it.
+        const known = history;
+        const testimony = await witness.testify();
         return {
           drill,
           nodes: plan.nodes,
           before,
-          history,
+          history: known,
+          testimony,
           drivers: drivers ?? new Set(),
           after,
           earlier,
@@ -148,8 +153,12 @@ async function settle(
       if (open !== undefined && open.title !== reported) onProgress?.(`waiting until ${open.title}`);
       reported = open?.title;
       stableSince = open === undefined ? (stableSince ?? facts.after.at) : undefined;
-      const stable = stableSince !== undefined && facts.after.at - stableSince >= stableMilliseconds;
-      return { state: stable ? "ready" : "waiting", value: facts };
+      const end = (stableSince ?? Infinity) + stableMilliseconds;
+      // An update that was sent shortly before the end gets its full time, after which it is either answered or overdue.
+      const undecided =
+        testEnded?.aborted !== true &&
+        owedUpdates(facts).some(({ since }) => since < end && !isOverdue(since, facts));
+      return { state: facts.after.at >= end && !undecided ? "ready" : "waiting", value: facts };
     },
     { timeoutSeconds: within, pauseMilliseconds: 500, signal },
   );

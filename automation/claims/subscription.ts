@@ -4,6 +4,7 @@ import {
   failed,
   type Facts,
   type Finding,
+  notChecked,
   passed,
   shown,
   sinceFault,
@@ -35,7 +36,7 @@ export function timedOut({ changes }: FrameworkHistory): boolean {
 }
 
 function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
-  const { before, history, drill, drivers } = facts;
+  const { before, history, drill, drivers, testimony } = facts;
   const name = shown(framework.name);
   const state = framework.changes.at(-1)?.state;
   const term = history.leaders.at(-1)?.term ?? "";
@@ -43,10 +44,12 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
     subscription?.startsWith(term),
   );
   const longer = `set a failover_timeout longer than its ${framework.failoverSeconds} s`;
-  if (timedOut(framework)) return failed(`Mesos removed ${name} while it was disconnected; ${longer}`);
-  // Count a removal as a deliberate teardown only if the framework has a failover timeout. Without a timeout,
-  // the master also removes a framework that crashed.
-  const toreDown = state === "removed" && framework.failoverSeconds >= 1;
+  const toreDown = state === "removed" && !("missing" in testimony) && testimony.tornDown.has(framework.id);
+  if (timedOut(framework) && !toreDown)
+    return failed(`Mesos removed ${name} while it was disconnected; ${longer}`);
+  // The master also removes a framework that crashed, and only the record tells that from a teardown.
+  if (again !== undefined && state === "removed" && "missing" in testimony)
+    return notChecked(`${name} subscribed again and was then removed, but ${testimony.missing}`);
   if (again !== undefined && (state === "subscribed" || toreDown))
     return passed(
       `${name} subscribed again with its old id ${sinceFault(again.at, facts)} after the fault began`,
@@ -63,6 +66,7 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
     );
   const stay = "keep it running until the drill is over";
   if (toreDown) return failed(`${name} was torn down during the drill; ${stay}`);
+  if (state === "removed" && "missing" in testimony) return failed(`${name} ended during the drill; ${stay}`);
   if (state === "removed") return failed(`Mesos removed ${name} during the drill; ${stay}, and ${longer}`);
   if (state === "disconnected") {
     if (again !== undefined) return failed(`${name} subscribed again, but then disconnected; ${stay}`);

@@ -1,14 +1,18 @@
+import { oneLine } from "../report/text";
 import {
   failed,
   type Facts,
   type Finding,
   isSubscribed,
+  notChecked,
   ownFrameworks,
   passed,
   shown,
   skipped,
   worstOf,
 } from "./facts";
+import type { FrameworkHistory } from "./history";
+import type { OpenUpdate } from "./ledger";
 
 /**
  * An unacknowledged update is tolerated for this long, because its acknowledgement may still be in transit.
@@ -17,22 +21,66 @@ export const acknowledgeMilliseconds = 2000;
 
 /** Checks the claim that every status update was acknowledged. */
 export function updatesClaim(facts: Facts): Finding {
-  const { history, after, drill, drivers } = facts;
+  const { testimony, drivers } = facts;
   const subscribed = ownFrameworks(facts).filter(isSubscribed);
   if (subscribed.length === 0)
     return skipped("no framework of the test is subscribed, so none receives updates");
-  const open = [...history.tasks.values()].flatMap(({ id, framework, pending }) => {
-    const owner = subscribed.find((one) => one.id === framework);
-    if (owner === undefined || pending === undefined) return [];
-    // A framework cannot acknowledge while it is disconnected, and the fault may block the update or its answer.
-    const since = Math.max(pending.since, owner.changes.at(-1)?.at ?? 0, Date.parse(drill.ended));
-    if (after.at - since < acknowledgeMilliseconds) return [];
-    const remedy = drivers.has(framework)
-      ? "return from statusUpdate, or call acknowledgeStatusUpdate if acknowledgements are explicit"
-      : "send ACKNOWLEDGE for every update that has a uuid";
-    return failed(
-      `Mesos still waits for ${shown(owner.name)} to acknowledge ${pending.state} of task ${shown(id)}; ${remedy}`,
-    );
+  if ("missing" in testimony) return notChecked(testimony.missing);
+  const overdue = owedUpdates(facts).filter(({ since }) => isOverdue(since, facts));
+  const findings = overdue.map(({ owner, update: { state, task, refusal } }) => {
+    const what = `${shown(state)} of task ${shown(task)}`;
+    if (owner === undefined) return notChecked(`it is not known which framework got ${what}`);
+    const remedy =
+      refusal !== undefined
+        ? `the master answered its ACKNOWLEDGE with ${oneLine(refusal, 120)}`
+        : drivers.has(owner.id)
+          ? "return from statusUpdate, or call acknowledgeStatusUpdate if acknowledgements are explicit"
+          : "send ACKNOWLEDGE for every update that has a uuid";
+    return failed(`Mesos still waits for ${shown(owner.name)} to acknowledge ${what}; ${remedy}`);
   });
-  return worstOf(open, passed("no missing acknowledgement holds up a task"));
+  const any = subscribed.some(({ id }) => testimony.acknowledged.has(id));
+  return worstOf(
+    findings,
+    passed(
+      any ? "no missing acknowledgement holds up a task" : "no acknowledgement fell due during the drill",
+    ),
+  );
+}
+
+export function isOverdue(since: number, { testimony }: Facts): boolean {
+  return "until" in testimony && testimony.until - since >= acknowledgeMilliseconds;
+}
+
+interface OwedUpdate {
+  readonly update: OpenUpdate;
+  /** Undefined if it could be one of several frameworks. */
+  readonly owner: FrameworkHistory | undefined;
+  /** The time from which nothing kept the framework from answering. */
+  readonly since: number;
+}
+
+/** Returns the open updates that the current leader sent to the test's subscribed frameworks. */
+export function owedUpdates(facts: Facts): OwedUpdate[] {
+  const { testimony, after, drill, history } = facts;
+  if ("missing" in testimony) return [];
+  const subscribed = new Map(
+    ownFrameworks(facts)
+      .filter(isSubscribed)
+      .map((one) => [one.id, one]),
+  );
+  const frameworksOf = ({ framework, task, agent }: OpenUpdate): string[] =>
+    framework === undefined
+      ? [...history.tasks.values()].flatMap((one) =>
+          one.id === task && one.agent === agent ? one.framework : [],
+        )
+      : [framework];
+  return testimony.open.flatMap((update) => {
+    const ids = frameworksOf(update);
+    if (update.master !== after.leader || (ids.length > 0 && !ids.some((id) => subscribed.has(id))))
+      return [];
+    const owner = ids.length === 1 ? subscribed.get(ids[0] ?? "") : undefined;
+    // A framework cannot acknowledge while it is disconnected, and the fault may block the update or its answer.
+    const since = Math.max(update.since, owner?.changes.at(-1)?.at ?? 0, Date.parse(drill.ended));
+    return { update, owner, since };
+  });
 }

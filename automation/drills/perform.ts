@@ -5,6 +5,7 @@ import { faultsOf } from "../../plan/drills/faults";
 import { faultText, undoText } from "../../plan/drills/wording";
 import type { ClusterPlan } from "../../plan/types";
 import { monitorCluster } from "../claims/monitor";
+import type { Witness } from "../claims/witness";
 import type { DrillOutcome } from "../worker/protocol";
 import { readEarlier } from "./earlier";
 import { type Effect, effectiveSeconds, effectOf } from "./effects";
@@ -26,6 +27,7 @@ export interface PerformOptions extends Pick<Subject, "needsFramework"> {
   readonly signal: AbortSignal;
   /** A signal that aborts when the test exits. The fault is then undone early, but recovery is still checked. */
   readonly testEnded: AbortSignal;
+  readonly witness: Witness;
   /** How many seconds to wait for the drill's trigger, such as a running task. */
   readonly momentSeconds: number;
   /** Called with a description of each completed step. */
@@ -64,7 +66,7 @@ export async function performDrill(
   await using monitor = await monitorCluster(
     plan.readiness,
     links,
-    { ...subject, waive: drill.waive ?? [] },
+    { ...subject, waive: drill.waive ?? [], witness: options.witness },
     signal,
   );
   // Prefer the state on which the claims are based, because the framework may have left since the moment.

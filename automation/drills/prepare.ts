@@ -37,14 +37,18 @@ export async function prepareSite(
   };
 }
 
+/** On hosts, every image has their platform. On the local engine the masters may be emulated, but the tools are not. */
+export function toolsPlatform({ network, images }: ClusterPlan): string | undefined {
+  return network === undefined ? images.masters?.platform.split("/", 2).join("/") : undefined;
+}
+
 async function toolsOnHosts(
-  { hosts, readiness, network, images }: ClusterPlan,
+  plan: ClusterPlan,
   links: HostLinks,
   options: ImageOptions,
 ): Promise<FaultSite["tools"]> {
-  // On hosts, every image has their platform. On the local engine the masters may be emulated, but the tools are not.
-  const platform = network === undefined ? images.masters?.platform.split("/", 2).join("/") : undefined;
-  const image = await drillToolsImage({ ...options, platform });
+  const { hosts, readiness } = plan;
+  const image = await drillToolsImage({ ...options, platform: toolsPlatform(plan) });
   const withMesos = hosts.filter(({ key }) =>
     readiness.nodes.some(({ host, role }) => host === key && (role === "master" || role === "agent")),
   );

@@ -1,13 +1,17 @@
 import type { DrillSpec } from "../../config/drills/drill-spec";
 import { withHosts } from "../../engine/hosts";
 import type { ClusterPlan } from "../../plan/types";
+import { reportsRecovery } from "../claims/judge";
+import { witnessOf } from "../claims/witness";
+import { recordExchange } from "../cluster/recording";
 import type { Registry } from "../images/registry/login";
+import { prepareRecorder } from "../images/sources/recorder";
 import { holdCluster } from "../inventory/hold";
 import { requireOwnEngine } from "../inventory/own-engine";
 import type { DrillOutcome } from "../worker/protocol";
 import type { FaultSite } from "./network-tools";
 import { performDrill, type PerformOptions } from "./perform";
-import { prepareSite } from "./prepare";
+import { prepareSite, toolsPlatform } from "./prepare";
 
 /** How many seconds to wait for a framework that the user starts separately. */
 export const momentSeconds = 300;
@@ -25,14 +29,24 @@ export function drillCluster(
   options: SiteOptions & Pick<PerformOptions, "onStep" | "onWaiting">,
 ): Promise<DrillOutcome> {
   const testEnded = new AbortController().signal;
-  return withSite(plan, drill, options, (site) =>
-    performDrill(plan, drill, site, {
+  return withSite(plan, drill, options, async (site) => {
+    const { signal, say, registry } = options;
+    // Older masters get no claim that reads the record.
+    const recorder = reportsRecovery(plan.readiness.nodes)
+      ? await prepareRecorder(undefined, { signal, say, registry, platform: toolsPlatform(plan) })
+      : undefined;
+    signal.throwIfAborted();
+    await using recording = recorder && recordExchange(plan, { recorder, secrets: [], signal });
+    using witness = witnessOf(recording, testEnded);
+    await recording?.begin();
+    return await performDrill(plan, drill, site, {
       ...options,
       testEnded,
+      witness,
       needsFramework: false,
       momentSeconds,
-    }),
-  );
+    });
+  });
 }
 
 /**

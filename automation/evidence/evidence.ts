@@ -1,4 +1,5 @@
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
+import type { Exchange } from "../exchange/message";
 import type { EngineStop, TestOutcome, UpOutcome } from "../worker/protocol";
 
 /** One line that a container or a test wrote. */
@@ -34,7 +35,6 @@ export interface FrameworkState {
   readonly name?: string;
   readonly role?: string;
   readonly roles?: readonly string[];
-  readonly pid?: string;
   readonly hostname?: string;
   readonly tasks?: readonly unknown[];
   readonly completed_tasks?: readonly unknown[];
@@ -143,6 +143,8 @@ export interface Evidence {
   /** The last lines of the `*.log` files that the test wrote. */
   readonly testLogs?: readonly { readonly file: string; readonly lines: readonly string[] }[];
   readonly engineStop?: EngineStop | undefined;
+  /** What the test and the masters sent each other. Undefined if it was not recorded. */
+  readonly exchange?: Exchange | undefined;
   /** The name of the folder in which the evidence is saved. Defaults to the cluster's name. */
   readonly folder?: string;
 }

@@ -7,6 +7,7 @@ import { inspectContainers } from "../../engine/docker-queries";
 import type { DockerContainer } from "../../engine/docker-types";
 import { getAsUser, type Asked } from "../../engine/authorized-get";
 import { linkOf, withHosts, type HostLink, type HostLinks } from "../../engine/hosts";
+import { exchangeFile, readExchange } from "../exchange/message";
 import type { EngineStop, UpOutcome } from "../worker/protocol";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {
@@ -20,6 +21,7 @@ import {
   type TestEvidence,
 } from "./evidence";
 import { containerStatusOf } from "./inspect";
+import { withoutOwnRequests } from "./own-requests";
 import { taskOutputs } from "./task-output";
 import { zookeeperTree } from "./zookeeper-tree";
 
@@ -84,8 +86,19 @@ export async function gather(
   });
   const { inspected, answers, warnings, remembered, tasks } = found;
   const engine = [...readEngineEvents(path.join(out, engineEventsFile)), ...remembered];
+  const exchange = test && readExchange(path.join(out, exchangeFile));
   return {
-    evidence: { plan, up, test, nodes: nodes.flat(), tasks, engine, engineStop, folder: path.basename(out) },
+    evidence: {
+      plan,
+      up,
+      test,
+      nodes: nodes.flat(),
+      tasks,
+      engine,
+      engineStop,
+      exchange,
+      folder: path.basename(out),
+    },
     inspected,
     answers,
     zookeeper,
@@ -177,10 +190,11 @@ async function pastEventsOn(cluster: string, engine: string, warnings: string[])
 
 async function logOf(container: string, { engine }: HostLink, warnings: string[]): Promise<LogLine[]> {
   try {
-    return (await timedLines(container, maxLines, engine)).map((line) => {
+    const lines = (await timedLines(container, maxLines, engine)).map((line) => {
       const stamp = line.split(" ", 1)[0] ?? "";
       return { at: moment(stamp), text: line.slice(stamp.length + 1) };
     });
+    return withoutOwnRequests(lines);
   } catch (error) {
     warnings.push(`the log of ${container} could not be saved: ${errorMessage(error)}`);
     return [];

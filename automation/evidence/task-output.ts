@@ -1,3 +1,8 @@
+import { getAsUser } from "../../engine/authorized-get";
+import { type HostLinks, withHosts } from "../../engine/hosts";
+import type { ClusterPlan } from "../../plan/types";
+import { queryNode, queryTarget } from "../../readiness/ask";
+import { observe } from "../../readiness/observe";
 import type { MesosState, TaskOutput } from "./evidence";
 
 /** The maximum number of tasks per agent whose output is saved. Failed tasks take priority. */
@@ -13,6 +18,7 @@ export async function taskOutputs(
   agent: string,
   state: MesosState,
   ask: AgentFetcher,
+  isWanted: (id: string) => boolean = () => true,
 ): Promise<TaskOutput[]> {
   const frameworks = [...(state.frameworks ?? []), ...(state.completed_frameworks ?? [])];
   const executors = frameworks.flatMap(({ executors: now = [], completed_executors: before = [] }) => [
@@ -22,7 +28,10 @@ export async function taskOutputs(
   const tasks = executors.flatMap(({ directory, tasks: now = [], completed_tasks: before = [] }) =>
     [...now, ...before].map((task) => ({ ...task, directory })),
   );
-  const chosen = tasks.toSorted((a, b) => rank(a.state) - rank(b.state)).slice(0, maxTasks);
+  const chosen = tasks
+    .filter(({ id }) => isWanted(id))
+    .toSorted((a, b) => rank(a.state) - rank(b.state))
+    .slice(0, maxTasks);
   return Promise.all(
     chosen.map(async ({ id, state: end, directory }) => {
       // Try the task's own folder first. In a task group, each task has a separate folder in the executor's sandbox.
@@ -33,6 +42,46 @@ export async function taskOutputs(
       return { id, agent, state: end, stdout: await output("stdout"), stderr: await output("stderr") };
     }),
   );
+}
+
+/** Asks a running cluster's agents for the last line that one of these failed tasks wrote. */
+export function lastLineOfFailed(
+  { readiness }: ClusterPlan,
+  ids: ReadonlySet<string>,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const nodes = readiness.nodes.filter(({ role }) => role === "agent");
+  const work = async (links: HostLinks): Promise<string | undefined> => {
+    for (const seen of await observe({ ...readiness, nodes }, links, signal, ["agent"])) {
+      signal.throwIfAborted();
+      const agent = await queryTarget(seen, links);
+      const state = await queryNode(seen, "/state", links).catch(() => undefined);
+      if (agent === undefined || state === undefined) continue;
+      const ask: AgentFetcher = async (path) => {
+        const { status, body } = await getAsUser(agent, path);
+        return status === 200 ? body : undefined;
+      };
+      const outputs = await taskOutputs(seen.node.key, state as MesosState, ask, (id) => ids.has(id));
+      const failed = outputs.filter((task) => task.state === "TASK_FAILED");
+      const line = failed.map(lastOwnLine).findLast((one) => one !== undefined);
+      if (line !== undefined) return line;
+    }
+    return undefined;
+  };
+  return withHosts(readiness.hosts, work, signal);
+}
+
+/** Matches the lines that an executor (from mesos-matrix or from Mesos) adds to a task's output. */
+const executorLine =
+  /^\[mesos-[\w-]+\] |^[IWEF]\d{4} \d\d:\d\d:\d\d|^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) /;
+
+export const linesOf = (text: string): string[] => text.split("\n").filter((line) => line.trim() !== "");
+
+/** Returns the last line of output that came from the task itself rather than from its executor. */
+export function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
+  const isOwn = (line: string): boolean =>
+    !executorLine.test(line) && !/^Command (?:exited|terminated) with /.test(line);
+  return linesOf(stderr).findLast(isOwn) ?? linesOf(stdout).findLast(isOwn);
 }
 
 const ends = ["TASK_FAILED", "TASK_LOST", "TASK_GONE", "TASK_KILLED", "TASK_RUNNING"];

@@ -207,7 +207,8 @@ async function runChosen(
     let onSuperseded: Disposable | undefined;
     const onProgress = (news: Progress): void => {
       if (news.phase === "test") onSuperseded ??= addAbortListener(superseded, () => testStop.abort());
-      onEvent({ ...news, kind: "phase", cell: about.displayName });
+      if (news.warning === true) onEvent({ kind: "note", text: `${about.displayName}: ${news.text}` });
+      else onEvent({ ...news, kind: "phase", cell: about.displayName });
       // If the cluster is local, let the next cell start during the cleanup. Do not do this on remote hosts,
       // because we cannot tell whether they have enough memory for another cluster.
       if (news.phase === "destroy" && cell.cluster.target.kind === "local") onCleanup();

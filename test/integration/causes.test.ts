@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { recordExchange } from "../../automation/cluster/recording";
 import { likelyCause } from "../../automation/evidence/causes/table";
 import { listenToEngine, pastEngineEvents, type Listening } from "../../automation/evidence/engine-events";
 import type { Evidence, TestEvidence } from "../../automation/evidence/evidence";
@@ -8,10 +9,13 @@ import { gather } from "../../automation/evidence/gather";
 import { keepEvidence } from "../../automation/evidence/keep";
 import { storyOf } from "../../automation/evidence/story";
 import { TestLines } from "../../automation/evidence/test-lines";
+import { exchangeFile } from "../../automation/exchange/message";
+import type { Recording } from "../../automation/exchange/recording";
+import { prepareRecorder } from "../../automation/images/sources/recorder";
 import { runChild } from "../../automation/system/child-process";
 import type { UpOutcome } from "../../automation/worker/protocol";
 import { docker } from "../../engine/docker";
-import { patient, uniqueName } from "../e2e/harness";
+import { patient, quietOptions, uniqueName } from "../e2e/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { ForeignClient, foreignKinds } from "./foreign-client";
 import { declineOffers } from "./planted-framework";
@@ -128,7 +132,9 @@ describe("likelyCause with faults injected into real containers", function () {
     const { plan } = cluster;
     const started = new Date().toISOString();
     const address = plan.containers.find((c) => c.key === master)?.address ?? "";
+    await using recording = await recorded(cluster);
     assert.ok((await declineOffers(`${address}:5050`, "*", { offers: 2, seconds: 60 })) >= 2);
+    await recording.stop();
     const outcome = { code: 1, signal: undefined, timedOut: false };
     const lines = [{ at: started, text: "no task within 60 s: timeout" }];
     const test = { started, ended: new Date().toISOString(), outcome, lines };
@@ -137,7 +143,7 @@ describe("likelyCause with faults injected into real containers", function () {
     assert.equal(cause.id, "offers", cause.text);
     assert.match(
       cause.text,
-      /the framework picky declined all \d+ offers and launched nothing\n.*at most cpus:1/,
+      /the framework picky declined (?:all|\d+ of) \d+ offers and launched nothing\n.*at most cpus:1/,
     );
   });
 
@@ -221,6 +227,7 @@ describe("likelyCause with faults injected into real containers", function () {
     const address = (key: string): string =>
       cluster.plan.containers.find((container) => container.key === key)?.address ?? "";
     const masters = `zk://${address("zookeeper-1")}:2181/mesos`;
+    await using _recording = await recorded(cluster);
     await using driver = new ForeignClient(kind, { cwd: cluster.folder, fifo: "/dev/null", masters });
     const outcome = { code: 1, signal: undefined, timedOut: true };
     // Leave the driver's output out of the diagnosis, because the Java and Go drivers do not log the address
@@ -301,4 +308,14 @@ describe("likelyCause with faults injected into real containers", function () {
 
 function jobOf({ spec, plan, folder }: PlantedCluster): Parameters<typeof gather>[0] {
   return { plan, out: path.join(folder, spec.name) };
+}
+
+/** Starts recording into the folder that `gather` reads. */
+async function recorded(cluster: PlantedCluster): Promise<Recording> {
+  const { plan, out } = jobOf(cluster);
+  mkdirSync(out, { recursive: true });
+  const recorder = await prepareRecorder(undefined, quietOptions);
+  const recording = recordExchange(plan, { recorder, secrets: [], file: path.join(out, exchangeFile) });
+  await recording.begin();
+  return recording;
 }

@@ -1,3 +1,4 @@
+import type { Message } from "../../exchange/message";
 import type { Evidence, LogLine, NodeEvidence } from "../evidence";
 
 /** A known cause of failure, and how to detect it. */
@@ -49,4 +50,14 @@ export function nodesWithRole(evidence: Evidence, role: NodeEvidence["plan"]["ro
  */
 export function failureMessageOf(test: Evidence["test"]): string | undefined {
   return test?.outcome?.complaint ?? test?.outcome?.message;
+}
+
+/** The recorded messages. They show what was sent, but not that anything else was not. */
+export function messagesOf({ exchange }: Evidence): readonly Message[] {
+  return exchange?.messages ?? [];
+}
+
+/** The recorded messages, or undefined if any may be missing. */
+export function completeExchange({ exchange }: Evidence): readonly Message[] | undefined {
+  return exchange?.gaps.every(({ minor }) => minor === true) === true ? exchange.messages : undefined;
 }

@@ -1,11 +1,8 @@
 import { taskFile, type TaskOutput } from "../evidence";
+import { lastOwnLine, linesOf } from "../task-output";
 import { failureMessageOf, type Cause } from "./cause";
 
 const bad = ["TASK_FAILED", "TASK_LOST", "TASK_GONE"];
-
-/** Matches the lines that an executor (from mesos-matrix or from Mesos) adds to a task's output. */
-const executorLine =
-  /^\[mesos-[\w-]+\] |^[IWEF]\d{4} \d\d:\d\d:\d\d|^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) /;
 
 /**
  * Matches test output that reports an unexpected task failure. Such output is required as evidence, because a test
@@ -51,20 +48,11 @@ export const failedTask: Cause = {
   },
 };
 
-const linesOf = (text: string): string[] => text.split("\n").filter((line) => line.trim() !== "");
-
 /** Returns the executor's closing message, such as `Command exited with status 3`. */
 function endOf({ stdout, stderr }: TaskOutput): string | undefined {
   return linesOf(`${stderr}\n${stdout}`)
     .flatMap((line) => /Command (?:exited|terminated) with .*?(?= \(pid|$)/.exec(line)?.[0] ?? [])
     .at(-1);
-}
-
-/** Returns the last line of output that came from the task itself rather than from its executor. */
-function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
-  const isOwn = (line: string): boolean =>
-    !executorLine.test(line) && !/^Command (?:exited|terminated) with /.test(line);
-  return linesOf(stderr).findLast(isOwn) ?? linesOf(stdout).findLast(isOwn);
 }
 
 /**

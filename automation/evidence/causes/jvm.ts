@@ -1,5 +1,6 @@
+import { oneLine } from "../../report/text";
 import type { Evidence, TaskOutput } from "../evidence";
-import { firstMatch, nodesWithRole, type Cause } from "./cause";
+import { completeExchange, firstMatch, nodesWithRole, type Cause } from "./cause";
 
 const notLoaded =
   /Failed to load native Mesos library|no mesos in java\.library\.path|Could not initialize class org\.apache\.mesos\.Mesos\w+Driver/;
@@ -68,16 +69,20 @@ export const unreachableScheduler: Cause = {
   title: "a libmesos scheduler that the master cannot connect to",
   source: "apache/mesos src/sched/sched.cpp, src/master/master.cpp",
   find: (evidence) => {
-    const lines = nodesWithRole(evidence, "master").flatMap(({ log }) => log.map(({ text }) => text));
-    // If the scheduler responded to an offer, the master can reach it.
-    if (lines.some((text) => /Processing (?:ACCEPT|DECLINE) call/.test(text))) return undefined;
-    const pids = lines.flatMap(
-      (text) => /Received SUBSCRIBE call for framework .* at (\S+@\S+)$/.exec(text)?.[1] ?? [],
+    const messages = (completeExchange(evidence) ?? []).filter(({ protocol }) => protocol === "libmesos");
+    // A master that does not lead drops every call.
+    const leaders = nodesWithRole(evidence, "master").filter(
+      ({ metrics }) => metrics["master/elected"] === 1,
     );
+    const attempts = new Map<string | undefined, number>();
+    for (const { type, pid, master } of messages)
+      if (type === "SUBSCRIBE" && leaders.some(({ plan }) => plan.key === master))
+        attempts.set(pid, (attempts.get(pid) ?? 0) + 1);
+    for (const { kind, pid } of messages) if (kind === "event") attempts.delete(pid);
     // Require at least three subscription attempts, because a slow master can cause a single retry.
-    const pid = pids.find((one) => pids.filter((other) => other === one).length > 2);
+    const [pid] = [...attempts].find(([, count]) => count > 2) ?? [];
     if (pid === undefined) return undefined;
-    const address = pid.split("@")[1] ?? "";
+    const address = oneLine(pid.split("@")[1] ?? "", 80);
     const remedy = address.startsWith(`${evidence.plan.network?.gateway}:`)
       ? "allow connections from the cluster's network in this machine's firewall"
       : "set LIBPROCESS_IP to MESOS_MATRIX_HOST_IP";

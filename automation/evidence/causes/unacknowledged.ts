@@ -1,7 +1,13 @@
-import type { Evidence, NodeEvidence } from "../evidence";
-import { firstLine, nodesWithRole, type Cause } from "./cause";
+import { Ledger, type OpenUpdate } from "../../claims/ledger";
+import { oneLine } from "../../report/text";
+import type { Evidence, TestEvidence } from "../evidence";
+import { type Cause, completeExchange, nodesWithRole } from "./cause";
 
-const remedy = "send ACKNOWLEDGE for each update that has a uuid";
+/**
+ * If a framework stays connected for this many seconds after a status update, it has had enough time to
+ * acknowledge the update.
+ */
+const enoughSeconds = 3;
 
 /**
  * Detects a framework that does not acknowledge status updates. Its tasks appear stuck, because an agent sends a
@@ -12,42 +18,62 @@ export const unacknowledged: Cause = {
   title: "a framework that does not acknowledge status updates",
   source: "apache/mesos docs/scheduler-http-api.md, src/slave/task_status_update_manager.cpp",
   find: (evidence) => {
-    // Do not blame the framework if a master died, because acknowledgements cannot be delivered without a leader.
-    if (evidence.engine.some(({ node, action }) => action === "die" && node.startsWith("master")))
-      return undefined;
-    const agents = nodesWithRole(evidence, "agent");
-    const again = firstLine(agents, /Resending task status update (TASK_\w+) .*for task (\S+) of framework/);
-    if (again === undefined) return neverAcknowledged(agents, evidence);
-    const [, state = "", task = ""] = again.match;
-    return `the framework does not acknowledge status updates: ${again.node.plan.key} reported ${state} of the task ${task} repeatedly, and nothing after it\n  ${remedy}`;
+    const { test } = evidence;
+    if (test === undefined) return undefined;
+    const ledger = new Ledger();
+    for (const message of completeExchange(evidence) ?? []) ledger.add(message);
+    const { open, acknowledged } = ledger.duties();
+    const ends = connectionEnds(evidence);
+    for (const update of open) {
+      const { framework, timesSent, refusal } = update;
+      // One open update among acknowledged ones held nothing up, unless the agent had to repeat it.
+      if (framework === undefined || (timesSent === 1 && acknowledged.has(framework))) continue;
+      const seconds = secondsToAnswer(
+        update,
+        test,
+        [update.master, framework].flatMap((key) => ends.get(key) ?? []),
+      );
+      if (seconds < enoughSeconds) continue;
+      const remedy =
+        refusal === undefined
+          ? "send ACKNOWLEDGE for each update that has a uuid"
+          : `the master answered its ACKNOWLEDGE with ${oneLine(refusal, 150)}`;
+      const sent = `Mesos sent ${oneLine(update.state, 40)} of the task ${oneLine(update.task, 80)}`;
+      return `the framework does not acknowledge status updates: ${sent}${timesSent === 1 ? "" : ` ${timesSent} times`}, and waited ${seconds} s for an answer\n  ${remedy}`;
+    }
+    return undefined;
   },
 };
 
-/**
- * If a framework stays connected for this many seconds after a status update, it has had enough time to
- * acknowledge the update.
- */
-const enoughSeconds = 3;
+function secondsToAnswer(
+  { since }: OpenUpdate,
+  { drill, ended }: TestEvidence,
+  ends: readonly number[],
+): number {
+  const until = Math.min(Date.parse(ended), ...ends.filter((end) => end >= since - 1000));
+  // A drill's fault may block the update or its answer.
+  const from =
+    drill === undefined || until < Date.parse(drill.started)
+      ? since
+      : Math.max(since, Date.parse(drill.ended));
+  return Math.floor((until - from) / 1000);
+}
 
 /**
- * Detects a status update that was not acknowledged and has not been resent yet. This case is common, because many
- * tests give up within the ten seconds that an agent waits before resending.
+ * Returns when each master stopped, by key, and when each framework left, by id. The record has messages only, so the
+ * end of a connection comes from the engine and from the masters' logs.
  */
-function neverAcknowledged(agents: readonly NodeEvidence[], evidence: Evidence): string | undefined {
-  const { test } = evidence;
-  if (test === undefined || firstLine(agents, /status update acknowledgement/) !== undefined)
-    return undefined;
-  const update = /Received (?:task )?status update (TASK_\w+) .*for task (\S+) of framework (\S+)/;
-  for (const { log, plan } of agents) {
-    const first = log.find(({ text }) => update.test(text));
-    if (first === undefined) continue;
-    const [, state = "", task = "", framework = ""] = update.exec(first.text) ?? [];
-    const left = [...nodesWithRole(evidence, "master").flatMap((master) => master.log), ...log].find(
-      ({ text }) => text.includes(framework) && /hut(?:ting)? down framework | disconnected$/.test(text),
-    );
-    const seconds = Math.floor((Date.parse(left?.at ?? test.ended) - Date.parse(first.at)) / 1000);
-    if (seconds >= enoughSeconds)
-      return `the framework does not acknowledge status updates: ${plan.key} reported ${state} of the task ${task}, and waited ${seconds} s for an answer\n  ${remedy}`;
-  }
-  return undefined;
+function connectionEnds(evidence: Evidence): Map<string, number[]> {
+  const stops = evidence.engine.filter(({ action }) => action === "die" || action === "pause");
+  const departures = nodesWithRole(evidence, "master").flatMap(({ log }) =>
+    log.flatMap(({ at, text }) => {
+      const [, gone, node = gone] =
+        /Framework (\S+) .* disconnected$|Removing framework (\S+)/.exec(text) ?? [];
+      return node === undefined ? [] : { node, at };
+    }),
+  );
+  const ends = new Map<string, number[]>();
+  for (const { node, at } of [...stops, ...departures])
+    ends.set(node, [...(ends.get(node) ?? []), Date.parse(at)]);
+  return ends;
 }

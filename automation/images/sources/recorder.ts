@@ -6,6 +6,7 @@ import type { Recorder } from "../../exchange/recording";
 import { packageRoot } from "../../system/paths";
 import { baseImage } from "../debian-base";
 import { buildOnce } from "../engine-images";
+import type { Registry } from "../registry/login";
 import { registryOf } from "../registry/look-up";
 
 const folder = path.join(packageRoot, "images", "recorder");
@@ -16,7 +17,7 @@ const buildSeconds = 300;
 /** Returns the image that captures a master's traffic, or why it is unavailable. Never rejects. */
 export async function prepareRecorder(
   registry: RegistrySpec | undefined,
-  options: WorkOptions & { readonly platform?: string | undefined },
+  options: WorkOptions & { readonly platform?: string | undefined; readonly registry?: Registry | undefined },
 ): Promise<Recorder> {
   const timeout = AbortSignal.timeout(buildSeconds * 1000);
   const signal = AbortSignal.any([timeout, ...(options.signal === undefined ? [] : [options.signal])]);
@@ -24,7 +25,7 @@ export async function prepareRecorder(
     ["Dockerfile", "collect.sh", "record.pl"].map((name) => [name, path.join(folder, name)]),
   );
   try {
-    const limited = { say: options.say, signal, registry: registryOf(registry) };
+    const limited = { say: options.say, signal, registry: options.registry ?? registryOf(registry) };
     const args = { BASE: await baseImage(limited, options.platform) };
     const { id, reference } = await buildOnce({ name: "recorder", files, args }, limited);
     return { image: { id, reference } };

@@ -1,8 +1,10 @@
 import { once } from "node:events";
 import type { DrillSpec } from "../../../config/drills/drill-spec";
 import { failureMessage } from "../../../engine/failure";
+import { witnessOf } from "../../claims/witness";
 import { performDrill } from "../../drills/perform";
 import { withSite } from "../../drills/running-cluster";
+import type { Recording } from "../../exchange/recording";
 import { registryOf } from "../../images/registry/look-up";
 import { located } from "../../inventory/host-addresses";
 import type { CellJob, DrillOutcome } from "../../worker/protocol";
@@ -23,6 +25,7 @@ export async function drillDuringTest(
   drill: DrillSpec,
   signal: AbortSignal,
   say: (text: string) => void,
+  recording: Recording | undefined,
 ): Promise<CellDrill> {
   const { name } = drill;
   const plan = located(change.after.plan);
@@ -32,12 +35,13 @@ export async function drillDuringTest(
     { source: "drill", out, onStep: say },
     async ({ testEnded, step, writeMarkerFile }) => {
       try {
+        using witness = witnessOf(recording, testEnded);
         const registry = registryOf(change.after.spec.registry);
         const outcome = await withSite(plan, drill, { signal, say, registry }, async (site) => {
           prepared.abort();
           await aborted(AbortSignal.any([begun.signal, testEnded]));
           const needsFramework = test.framework !== false;
-          const options = { signal, testEnded, needsFramework, onStep: step, onWaiting: say };
+          const options = { signal, testEnded, witness, needsFramework, onStep: step, onWaiting: say };
           // Give the drill no timeout, because the test's timeout already limits it.
           return performDrill(plan, drill, site, { ...options, momentSeconds: Infinity });
         }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));

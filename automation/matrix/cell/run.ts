@@ -23,6 +23,7 @@ import {
 import { drillPassed } from "../results/verdicts";
 import { saveBlueprint } from "../warm/blueprint";
 import { awaitSignature } from "../warm/signature";
+import { watchCrashLoops } from "./crash-loop-watch";
 import { CellRecorder } from "./recorder";
 import { runTest } from "./test";
 import { upgradeDuringTest } from "./upgrade";
@@ -35,6 +36,7 @@ export async function runCell(
   job: CellJob,
   signal: AbortSignal,
   onProgress: (phase: Phase, text: string, output?: LineBatch) => void,
+  warn: (text: string) => void,
 ): Promise<CellOutcome> {
   const { spec, plan } = job.change.after;
   mkdirSync(job.out, { recursive: true });
@@ -64,8 +66,10 @@ export async function runCell(
         ? undefined
         : upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
     const drill =
-      job.drill && (await (await import("./drill.js")).drillDuringTest(job, job.drill, signal, news));
+      job.drill &&
+      (await (await import("./drill.js")).drillDuringTest(job, job.drill, signal, news, recording));
     try {
+      using _loops = watchCrashLoops(recording, { plan, secrets }, warn);
       outcome = await runTest(job, {
         signal,
         onStart: drill?.begin,

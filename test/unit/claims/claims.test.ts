@@ -5,6 +5,7 @@ import { drillResult } from "../../../automation/claims/result";
 import { hasReacted } from "../../../automation/claims/subscription";
 import type { OperatorFramework } from "../../../readiness/operator-state";
 import { framework, scene, type Step, task, verdict } from "./scene";
+import { call, type Sent } from "./wire";
 
 const web = framework();
 const away = framework({}, { connected: false, registered_time: { nanoseconds: 0 } });
@@ -78,7 +79,11 @@ describe("the framework subscription check after a drill", () => {
   });
 
   it("passes if the framework resubscribed and finished between two polls", () => {
-    assert.match(after({ removed: [web] }), /^passed: web subscribed again/);
+    const wire = [call(4, "TEARDOWN")];
+    assert.match(
+      verdict("subscription", "leader-dies", elected({ removed: [web] }), { wire }),
+      /^passed: web subscribed again/,
+    );
   });
 
   it("suggests a different remedy for HTTP frameworks and driver-based frameworks", () => {
@@ -117,18 +122,26 @@ describe("the framework subscription check after a drill", () => {
   });
 
   it("fails if the framework exits during the drill, even if Mesos removes it immediately", () => {
-    const ending = (failover: number) => {
+    const ending = (failover: number, wire: Sent[] = []) => {
       const one = framework({ failover });
-      return verdict("subscription", "agent-lost", [
-        { second: -1, frameworks: [one] },
-        { second: 3, removed: [one] },
-      ]);
+      return verdict(
+        "subscription",
+        "agent-lost",
+        [
+          { second: -1, frameworks: [one] },
+          { second: 3, removed: [one] },
+        ],
+        { wire },
+      );
     };
     assert.match(
       ending(0),
       /^failed: Mesos removed web during the drill; .* set a failover_timeout longer than its 0 s$/,
     );
-    assert.match(ending(60), /^failed: web was torn down during the drill; keep it running/);
+    assert.match(
+      ending(60, [call(3, "TEARDOWN")]),
+      /^failed: web was torn down during the drill; keep it running/,
+    );
   });
 
   it("reports that the framework disconnected if its scheduler exits", () => {
@@ -238,30 +251,6 @@ describe("the lost task check after a drill", () => {
       /^failed: .* failover_timeout longer than 60 s$/,
     );
     assert.match(verdict("tasks", "connection-cut", [baseline, end]), /^passed/);
-  });
-});
-
-describe("the status update acknowledgement check after a drill", () => {
-  const since = (second: number, one: ReturnType<typeof task>) =>
-    verdict("updates", "agent-restarts", [
-      baseline,
-      ...[second, 9].map((s) => ({ ...baseline, second: s, tasks: [one] })),
-    ]);
-
-  it("fails if the framework has not acknowledged a terminal or superseded update", () => {
-    assert.match(
-      since(2, task("a.1", "FINISHED")),
-      /^failed: Mesos still waits for web to acknowledge TASK_FINISHED of task a\.1; send ACKNOWLEDGE/,
-    );
-    assert.match(
-      since(2, task("a.1", "RUNNING", 1, { status_update_state: "TASK_STARTING" })),
-      /^failed: .* TASK_STARTING/,
-    );
-  });
-
-  it("tolerates an update that was only just sent", () => {
-    assert.match(since(9, task("a.1", "FINISHED")), /^passed/);
-    assert.match(since(2, task("a.1")), /^passed/);
   });
 });
 

@@ -4,6 +4,7 @@ import { drillResult } from "../../../automation/claims/result";
 import { effectiveSeconds } from "../../../automation/drills/effects";
 import { drillProblem } from "../../../automation/drills/problem";
 import { at, framework, scene, type Step, task, verdict } from "./scene";
+import { update } from "./wire";
 
 const web = framework();
 const away = { ...web, connected: false };
@@ -47,8 +48,9 @@ describe("the claims in a cluster that had a framework before the test", () => {
     ];
     for (const end of ends) {
       const steps = [both, { ...end, second: 2 }, { ...end, second: 9 }];
-      assert.notEqual(blamed("agent-restarts", steps), undefined);
-      assert.equal(blamed("agent-restarts", steps, { earlier }), undefined);
+      const wire = end === ends[2] ? [{ ...update(2, "old.1", "FINISHED"), framework: "m" }] : [];
+      assert.notEqual(blamed("agent-restarts", steps, { wire }), undefined);
+      assert.equal(blamed("agent-restarts", steps, { earlier, wire }), undefined);
     }
   });
 
@@ -109,8 +111,9 @@ describe("what a framework could not prevent", () => {
 
   it("includes an update that waited while the fault lasted or the framework was disconnected", () => {
     const waiting = { ...baseline, second: 1, tasks: [task("a.1", "FINISHED")] };
+    const wire = [update(1, "a.1", "FINISHED")];
     const updates = (steps: Step[], seconds: number, now: number) =>
-      verdict("updates", "connection-cut", [baseline, ...steps], { seconds, after: { at: at(now) } });
+      verdict("updates", "connection-cut", [baseline, ...steps], { seconds, after: { at: at(now) }, wire });
     assert.match(updates([waiting], 30, 31), /^passed/);
     assert.match(updates([waiting], 30, 32), /^failed/);
     const late = [

@@ -1,11 +1,13 @@
 import type { Facts } from "../../../automation/claims/facts";
 import { type History, noHistory, withObservation, withNoResponse } from "../../../automation/claims/history";
 import { judgeClaims } from "../../../automation/claims/judge";
+import { Ledger } from "../../../automation/claims/ledger";
 import type { Claim } from "../../../automation/report/run-report";
 import type { DrillName } from "../../../config/drills/drill-spec";
 import { nothingEarlier } from "../../../plan/drills/earlier";
 import type { ReadinessNode } from "../../../plan/types";
 import type { OperatorFramework, OperatorTask } from "../../../readiness/operator-state";
+import { exchangeOf, type Sent } from "./wire";
 
 /** Converts seconds since the start of the fault to a timestamp in milliseconds. */
 export const at = (seconds: number) => Date.UTC(2026, 0, 31, 12, 0, 10) + seconds * 1000;
@@ -36,7 +38,6 @@ export function task(
     framework_id: { value: "f1" },
     agent_id: { value: `S${agent}` },
     state: `TASK_${state}`,
-    status_update_state: `TASK_${state}`,
     ...more,
   };
 }
@@ -58,6 +59,11 @@ interface Options extends Partial<Pick<Facts, "earlier" | "waive">> {
   readonly version?: string;
   readonly seconds?: number;
   readonly drivers?: readonly string[];
+  /** The recorded messages, or why the record is incomplete. */
+  readonly wire?: readonly Sent[];
+  readonly missing?: string;
+  /** When the test ended. */
+  readonly until?: number;
   readonly after?: Partial<Facts["after"]>;
 }
 
@@ -73,7 +79,12 @@ export function scene(name: DrillName, steps: readonly Step[], options: Options 
     ...{ key: `${role}-${n}`, container: "", host: "local", role, version, reports: version },
     ...(role === "master" ? { address: `10.0.0.${n}`, port: 5050 } : { address: `10.0.1.${n}`, port: 5051 }),
   });
+  const ledger = new Ledger();
+  for (const message of exchangeOf(at(0), options.wire ?? []).messages) ledger.add(message);
+  const now = options.after?.at ?? at(Math.max(seconds, last?.second ?? 0) + 1);
+  const { missing, until = now } = options;
   return {
+    testimony: missing === undefined ? { ...ledger.duties(), until } : { missing },
     drill: {
       name,
       targets: [name.startsWith("agent") ? "agent-1" : "master-1"],
@@ -88,7 +99,7 @@ export function scene(name: DrillName, steps: readonly Step[], options: Options 
     earlier,
     waive,
     after: {
-      at: at(Math.max(seconds, last?.second ?? 0) + 1),
+      at: now,
       leader: last?.master ?? "master-1",
       missing: [],
       agentTasks: new Map([1, 2].map((n) => [`agent-${n}`, on(n)])),

@@ -9,22 +9,6 @@ import { at, evidence, logLines } from "./fixtures";
 const exited = { status: "exited", exitCode: 1, restarts: 5, outOfMemory: false, error: "" };
 const test = evidence().test!;
 
-/**
- * Builds the diagnostic data for a failed cell. The agent's log contains a task's first status update, followed by
- * `lines`.
- */
-const afterUpdate = (...lines: string[]): Evidence =>
-  evidence({
-    nodes: {
-      "agent-1": {
-        log: logLines(
-          "task_status_update_manager.cpp:328] Received task status update TASK_STARTING (Status UUID: ca77cf7b) for task ok of framework 9811-0000",
-          ...lines,
-        ),
-      },
-    },
-  });
-
 /** Builds the diagnostic data for a test that failed with `message` on the given Mesos version. */
 const failedWith = (version: string, message: string): Evidence =>
   evidence({
@@ -50,57 +34,6 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
       },
     }),
     /bound to 127\.0\.0\.1, where no master can reach it\n {2}set LIBPROCESS_IP to MESOS_MATRIX_HOST_IP/,
-  ],
-  [
-    "loopback",
-    "a framework that registered from 127.0.0.1",
-    evidence({
-      nodes: {
-        "master-1": {
-          state: { frameworks: [{ name: "jvm", pid: "scheduler-0b3c@127.0.0.1:41321", tasks: [] }] },
-        },
-      },
-    }),
-    /bound to 127\.0\.0\.1:41321/,
-  ],
-  [
-    "unknown-call",
-    "an API call that was added in 1.9",
-    evidence({
-      test: {
-        ...test,
-        lines: logLines("HTTP 400: Failed to validate scheduler::Call: Expecting 'type' to be present"),
-      },
-    }),
-    /does not know the type of a call/,
-  ],
-  [
-    "unknown-call",
-    "a Mesos 1.9 API call that is mentioned in the test's output",
-    evidence({
-      nodes: { "master-1": { version: "1.8.1" } },
-      test: {
-        ...test,
-        lines: logLines(
-          "UPDATE_FRAMEWORK: 400 Failed to validate scheduler::Call: Expecting 'type' to be present",
-        ),
-      },
-    }),
-    /sends the call UPDATE_FRAMEWORK, which Mesos 1\.8\.1 does not know: it was added in 1\.9\.0-rc1$/,
-  ],
-  [
-    "missing-endpoint",
-    "an endpoint path in a source line that pytest prints",
-    evidence({
-      test: {
-        ...test,
-        lines: logLines(
-          '>       state = requests.get(MASTER + "/master/state.json", timeout=5)',
-          "E       requests.exceptions.HTTPError: 404 Client Error: Not Found",
-        ),
-      },
-    }),
-    /asks for \/state\.json, which Mesos 1\.11\.0 does not serve/,
   ],
   [
     "failed-task",
@@ -181,40 +114,6 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
       test: { ...test, lines: logLines("GET http://10.0.0.1:5050/master/state.json: 404 Not Found") },
     }),
     /asks for \/state\.json, which Mesos 1\.11\.0 does not serve: 1\.7\.3 was the last .*\n {2}use \/state instead$/,
-  ],
-  [
-    "missing-endpoint",
-    "an endpoint that no release has",
-    evidence({
-      test: {
-        ...test,
-        lines: logLines("POST http://10.192.16.21:5050/api/v2/scheduler: HTTP 404 Not Found"),
-      },
-    }),
-    /asks for \/api\/v2\/scheduler, which no Mesos serves\n {2}did you mean \/api\/v1\/scheduler\?$/,
-  ],
-  [
-    "missing-endpoint",
-    "a curl 404 whose path appears only in the test command",
-    evidence({
-      test: {
-        ...test,
-        command: ["curl", "--fail", "http://${MESOS_MATRIX_MASTER}/state.json"],
-        lines: logLines("curl: (22) The requested URL returned error: 404"),
-      },
-    }),
-    /asks for \/state\.json, which Mesos 1\.11\.0 does not serve/,
-  ],
-  [
-    "missing-endpoint",
-    "a URL and its 404 printed on separate lines",
-    evidence({
-      test: {
-        ...test,
-        lines: logLines("GET http://10.192.16.21:5050/master/stats", "HTTP Error 404: Not Found"),
-      },
-    }),
-    /asks for \/stats, which no Mesos serves/,
   ],
   [
     "unnamed-path",
@@ -407,20 +306,6 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     /the image of master-1 has no program mesos-master/,
   ],
   [
-    "offers",
-    "a task that is larger than its offers",
-    evidence({
-      nodes: {
-        "master-1": {
-          log: logLines(
-            "I0412 09:12:01.100000     1 master.cpp:6000] Sending status update TASK_ERROR for task t1 of framework f1 'Total resources cpus(*):8; mem(*):64 required by task and its executor is more than available cpus(*):1; mem(*):128'",
-          ),
-        },
-      },
-    }),
-    /a task asks for more than its offers contain \(asked: cpus\(\*\):8; mem\(\*\):64 - offered: cpus\(\*\):1/,
-  ],
-  [
     "failed-task",
     "a task that reuses an earlier task's id",
     evidence({
@@ -434,19 +319,6 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
       })),
     }),
     /its output is saved as task-once~2-\*\.log$/,
-  ],
-  [
-    "offers",
-    "a resource whose name is misspelt",
-    evidence({
-      test: {
-        ...test,
-        lines: logLines(
-          "Total resources cpu(allocated: *):0.1; mem(allocated: *):32 required by task and its executor is more than available cpus(allocated: *):2; mem(allocated: *):512",
-        ),
-      },
-    }),
-    /^a task asks for the resource cpu, which Mesos does not know\n {2}did you mean cpus\?$/,
   ],
   ...[
     "TypeError: Failed to parse URL from 10.192.16.21:5050/api/v1/scheduler",
@@ -463,41 +335,6 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
         /needs a URL.*\n.*write "http:\/\/\$\{MESOS_MATRIX_MASTER\}"/,
       ] as const,
   ),
-  [
-    "unacknowledged",
-    "an agent that keeps resending a status update",
-    evidence({
-      nodes: {
-        "agent-1": {
-          log: logLines(
-            "W1224 13:45:08.784327     9 task_status_update_manager.cpp:484] Resending task status update TASK_STARTING (Status UUID: c7ce66f9) for task ok of framework 481abd9f-0000",
-          ),
-        },
-      },
-      tasks: [{ id: "bad", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" }],
-    }),
-    /agent-1 reported TASK_STARTING of the task ok repeatedly, .*\n {2}send ACKNOWLEDGE for each/,
-  ],
-  [
-    "unacknowledged",
-    "a test that gives up before the agent resends a status update",
-    afterUpdate(),
-    /agent-1 reported TASK_STARTING of the task ok, and waited 20 s for an answer\n {2}send ACKNOWLEDGE/,
-  ],
-  [
-    "unknown-call",
-    "an API call that 1.4 cannot parse",
-    evidence({
-      nodes: { "master-1": { version: "1.4.3" } },
-      test: {
-        ...test,
-        lines: logLines(
-          "400 Failed to convert JSON into Call protobuf: Failed to find enum for 'UPDATE_FRAMEWORK'",
-        ),
-      },
-    }),
-    /sends the call UPDATE_FRAMEWORK, which Mesos 1\.4\.3 does not know/,
-  ],
   [
     "failed-task",
     "an assertion that lists the actual states before the expected one",
@@ -518,90 +355,6 @@ const recorded: readonly (readonly [id: string, what: string, Evidence, expected
     "a test that expects a status reason added in 1.6",
     failedWith("1.5.3", 'expected "REASON_MAX_COMPLETION_TIME_REACHED", got nil'),
     /names REASON_MAX_COMPLETION_TIME_REACHED, which Mesos 1\.5\.3 does not have: it was added in 1\.6\.0-rc1$/,
-  ],
-  [
-    "offers",
-    "a task that uses a different role than its offer",
-    evidence({
-      test: {
-        ...test,
-        lines: logLines(
-          "Total resources cpus(allocated: *):0.1; mem(allocated: *):32 required by task and its executor is more than available cpus(allocated: dev):2; mem(allocated: dev):512",
-        ),
-      },
-    }),
-    /allocated to the role \*, those of the offer to dev: copy their allocation_info$/,
-  ],
-  [
-    "offers",
-    "a task that omits the reservation of its offered resources",
-    evidence({
-      test: {
-        ...test,
-        lines: logLines(
-          "Total resources cpus(allocated: dev):0.1; mem(allocated: dev):32 required by task and its executor is more than available cpus(allocated: dev)(reservations: [(STATIC,dev)]):1; mem(allocated: dev)(reservations: [(STATIC,dev)]):512; ports(allocated: dev):[31000-32000]'",
-        ),
-      },
-    }),
-    /ports\(allocated: dev\):\[31000-32000\]\)\n {2}these resources are reserved, so copy the role and reservations/,
-  ],
-  [
-    "offers",
-    "two frameworks, choosing the one that keeps declining offers",
-    evidence({
-      test: { ...test, outcome: { code: undefined, signal: undefined, timedOut: true } },
-      nodes: {
-        "master-1": {
-          log: logLines(
-            ...["quick", "picky", "picky"].map(
-              (name) =>
-                `Processing DECLINE call for offers: [ o1 ] for framework f1 (${name}) with 5 seconds filter`,
-            ),
-          ),
-          state: { completed_frameworks: ["quick", "picky"].map((name) => ({ name, tasks: [] })) },
-        },
-      },
-    }),
-    /^the framework picky declined all 2 offers and launched nothing/,
-  ],
-  [
-    "offers",
-    "a framework that answers none of its offers",
-    evidence({
-      test: { ...test, outcome: { code: undefined, signal: undefined, timedOut: true } },
-      nodes: {
-        "master-1": {
-          log: logLines("Sending offers [ o1 ] to framework f1 (hello)"),
-          state: { frameworks: [{ name: "hello", tasks: [] }] },
-        },
-      },
-    }),
-    /^the framework hello got offers but answered none\n {2}it must ACCEPT or DECLINE each$/,
-  ],
-  [
-    "missing-endpoint",
-    "a misspelt endpoint path that appears only in the master's log",
-    evidence({
-      nodes: {
-        "master-1": {
-          log: logLines("http.cpp:1436] HTTP POST for /master/api/v1/schedulers from 10.0.0.1:51234"),
-        },
-      },
-    }),
-    /asks for \/api\/v1\/schedulers, which no Mesos serves\n {2}did you mean \/api\/v1\/scheduler\?$/,
-  ],
-  [
-    "offers",
-    "a framework that gets no offer because of a quota",
-    evidence({
-      nodes: {
-        "master-1": {
-          metrics: { "allocator/mesos/quota/roles/prod/resources/cpus/guarantee": 2 },
-          state: { frameworks: [{ name: "hello", tasks: [] }] },
-        },
-      },
-    }),
-    /^the framework hello got no offer\n {2}also check the quota of prod/,
   ],
   [
     "disk-full",
@@ -685,17 +438,6 @@ const lookalikes: readonly (readonly [what: string, Evidence])[] = [
     }),
   ],
   ["a variable named like an enum value", failedWith("1.4.3", "KeyError: 'HOST_PATH'")],
-  [
-    "a framework that lost its connection right after a status update",
-    {
-      ...afterUpdate(),
-      nodes: afterUpdate().nodes.map((node) =>
-        node.plan.role === "master"
-          ? { ...node, log: logLines("Framework 9811-0000 (mine) disconnected") }
-          : node,
-      ),
-    },
-  ],
   ["a task state that the cluster's Mesos release supports", failedWith("1.5.2", "no TASK_STARTING came")],
   [
     "a field that the cluster's Mesos release supports",
@@ -703,22 +445,6 @@ const lookalikes: readonly (readonly [what: string, Evidence])[] = [
   ],
   ['a common identifier such as "status_code"', failedWith("1.1.0", "where 500 = response.status_code")],
   ["a task state in a release without the v1 API", failedWith("0.22.1", "no TASK_FINISHED came")],
-  [
-    "a status update that was acknowledged",
-    afterUpdate("Received task status update acknowledgement (UUID: ca77cf7b) for task ok"),
-  ],
-  ["a framework that left right after a status update", afterUpdate("Shutting down framework 9811-0000")],
-  [
-    "a framework that declined some offers and ran its tasks",
-    evidence({
-      nodes: {
-        "master-1": {
-          log: logLines("Processing DECLINE call for offers: [ o1 ] for framework f1"),
-          state: { completed_frameworks: [{ name: "f", tasks: [], completed_tasks: [{}] }] },
-        },
-      },
-    }),
-  ],
   [
     "a task that the test expects to fail",
     evidence({
@@ -750,18 +476,6 @@ const lookalikes: readonly (readonly [what: string, Evidence])[] = [
     evidence({
       test: { ...test, lines: logLines("assertion failed: no framework id") },
       tasks: [{ id: "a", agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" }],
-    }),
-  ],
-  [
-    "a framework that had nothing to launch",
-    evidence({
-      test: { ...test, lines: logLines("AssertionError: assert 1 == 5") },
-      nodes: {
-        "master-1": {
-          log: logLines("Processing DECLINE call for offers: [ o1 ] for framework f1"),
-          state: { completed_frameworks: [{ name: "f", tasks: [], completed_tasks: [] }] },
-        },
-      },
     }),
   ],
   [
@@ -837,7 +551,8 @@ describe("likelyCause", () => {
   }
 
   it("knows exactly the causes that are listed in docs/reports.md", () => {
-    const text = readFileSync(path.join(packageRoot, "docs", "reports.md"), "utf8");
+    const page = readFileSync(path.join(packageRoot, "docs", "reports.md"), "utf8");
+    const text = page.split(/^## /m).find((section) => section.startsWith("Known causes")) ?? "";
     const rows = [...text.matchAll(/^\| `([a-z-]+)` +\| (.+?) +\|$/gm)].map(
       ([, id, title]) => `${id ?? ""}: ${title ?? ""}`,
     );

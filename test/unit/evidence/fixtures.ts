@@ -1,5 +1,6 @@
 import type { Evidence, LogLine, NodeEvidence } from "../../../automation/evidence/evidence";
 import { planCluster } from "../../../plan/cluster";
+import { exchangeOf, type Sent } from "../claims/wire";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";
 
 /** Returns the timestamp that is `seconds` after 2026-01-31 12:00 UTC. */
@@ -47,4 +48,9 @@ export function evidence(
       ...change.nodes?.[container.key],
     })),
   };
+}
+
+/** Builds the same with a complete record of these messages. The test runs from second 10 to 20. */
+export function recorded(wire: readonly Sent[], change: Parameters<typeof evidence>[0] = {}): Evidence {
+  return evidence({ exchange: exchangeOf(Date.parse(at(0)), wire), ...change });
 }

@@ -7,17 +7,9 @@ const { test, plan } = evidence();
 const printing = (line: string): Evidence => evidence({ test: { ...test!, lines: logLines(line) } });
 const withTask = (stderr: string, state = "TASK_FAILED"): Evidence =>
   evidence({ tasks: [{ id: "t1", agent: "agent-1", state, stdout: "", stderr }] });
-const masterLog = (...lines: string[]): Evidence =>
-  evidence({ nodes: { "master-1": { log: logLines(...lines) } } });
-const subscribes = (count: number, address: string): string[] =>
-  Array.from(
-    { length: count },
-    () => `master.cpp:2947] Received SUBSCRIBE call for framework 'f' at scheduler-0b3c@${address}`,
-  );
 
 const notLoaded = "Failed to load native Mesos library from /usr/java/packages/lib:/lib:/usr/lib";
 const unsupported = "java.lang.UnsupportedOperationException: ";
-const here = `${plan.network?.gateway}:40001`;
 
 describe("likelyCause for JVM frameworks", () => {
   const scenes: readonly (readonly [string, Evidence, RegExp])[] = [
@@ -50,16 +42,6 @@ describe("likelyCause for JVM frameworks", () => {
       ),
       /compiled for Java 21, but agent-1 has Java 17/,
     ],
-    [
-      "a scheduler that keeps resubscribing from the gateway address",
-      masterLog(...subscribes(3, here)),
-      /this machine's firewall/,
-    ],
-    [
-      "a scheduler that keeps resubscribing from another address",
-      masterLog(...subscribes(3, "192.0.2.7:40001")),
-      /set LIBPROCESS_IP/,
-    ],
   ];
   for (const [what, scene, expected] of scenes) {
     it(`suggests a fix for ${what}`, () => assert.match(likelyCause(scene).text, expected));
@@ -67,11 +49,6 @@ describe("likelyCause for JVM frameworks", () => {
 
   const lookalikes: readonly (readonly [string, Evidence])[] = [
     ["a task that finished without Java", withTask("sh: 1: java: not found", "TASK_FINISHED")],
-    ["a scheduler that retried once", masterLog(...subscribes(2, here))],
-    [
-      "a scheduler that retried and then answered an offer",
-      masterLog(...subscribes(3, here), "Processing DECLINE call for offers: [ o1 ] for framework f"),
-    ],
   ];
   for (const [what, scene] of lookalikes) {
     it(`reports no cause for ${what}`, () => assert.equal(likelyCause(scene).id, "unknown"));

@@ -1,0 +1,34 @@
+import type { Recording } from "../exchange/recording";
+import { type Duties, Ledger } from "./ledger";
+
+/** What the frameworks were seen to do up to a time, or why that is not known. */
+export type Testimony = (Duties & { readonly until: number }) | { readonly missing: string };
+
+/** Follows a recording for a drill's claims. */
+export interface Witness extends Disposable {
+  /** Waits until everything that was sent before this call is known. */
+  readonly testify: () => Promise<Testimony>;
+}
+
+/**
+ * @param recording undefined if recording is off
+ * @param testEnded no acknowledgement is owed after this has aborted
+ */
+export function witnessOf(recording: Recording | undefined, testEnded: AbortSignal): Witness {
+  const ledger = new Ledger();
+  let ended = Infinity;
+  testEnded.addEventListener("abort", () => (ended = Date.now()), { once: true });
+  const listening = recording?.listen((line) => {
+    if (line.kind !== "gap") ledger.add(line);
+  });
+  return {
+    testify: async () => {
+      if (recording === undefined) return { missing: "test.record is false" };
+      const until = Math.min(Date.now(), ended);
+      await recording.catchUp();
+      const gap = recording.gaps.find(({ minor }) => minor !== true);
+      return gap === undefined ? { ...ledger.duties(), until } : { missing: gap.text };
+    },
+    [Symbol.dispose]: () => listening?.[Symbol.dispose](),
+  };
+}

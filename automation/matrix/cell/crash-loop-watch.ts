@@ -1,0 +1,42 @@
+import { redact } from "../../../engine/redact";
+import type { ClusterPlan } from "../../../plan/types";
+import { type CrashLoop, CrashLoops, loopRounds, loopText } from "../../evidence/crash-loops";
+import { lastLineOfFailed } from "../../evidence/task-output";
+import type { Recording } from "../../exchange/recording";
+import { located } from "../../inventory/host-addresses";
+
+/** How many times a test's loops are reported. */
+const maxReports = 5;
+
+/** Reports a crash loop while the test runs: when it has become one, and again whenever it is ten times as long. */
+export function watchCrashLoops(
+  recording: Recording | undefined,
+  { plan, secrets }: { readonly plan: ClusterPlan; readonly secrets: readonly string[] },
+  warn: (text: string) => void,
+): Disposable {
+  const loops = new CrashLoops();
+  const stop = new AbortController();
+  let reports = 0;
+  const report = async (loop: CrashLoop): Promise<void> => {
+    const line = await lastLineOfFailed(located(plan), new Set(loop.tasks), stop.signal).catch(
+      () => undefined,
+    );
+    // Redact before the line is shortened, which could leave a part of a secret.
+    if (!stop.signal.aborted) warn(loopText(loop, line && redact(line, secrets)));
+  };
+  const listening = recording?.listen((message) => {
+    const loop = message.kind === "gap" ? undefined : loops.add(message);
+    if (
+      loop !== undefined &&
+      Number.isInteger(Math.log10(loop.rounds / loopRounds)) &&
+      reports++ < maxReports
+    )
+      void report(loop);
+  });
+  return {
+    [Symbol.dispose]: () => {
+      listening?.[Symbol.dispose]();
+      stop.abort();
+    },
+  };
+}

@@ -1,0 +1,113 @@
+import assert from "node:assert/strict";
+import { witnessOf } from "../../../automation/claims/witness";
+import type { Gap } from "../../../automation/exchange/message";
+import type { Recording } from "../../../automation/exchange/recording";
+import { at, framework, task, verdict } from "./scene";
+import { acknowledge, call, gap, request, response, type Sent, subscribe, update } from "./wire";
+
+const web = framework();
+const baseline = { second: -1, frameworks: [web], tasks: [task("a.1")] };
+const missing = "some packets were not captured";
+
+/** The fault lasts from second 0 to 5, and the claim is judged at second 10. */
+const updates = (wire: readonly Sent[], options: Parameters<typeof verdict>[3] = {}): string =>
+  verdict("updates", "agent-restarts", [baseline, { ...baseline, second: 9 }], { wire, ...options });
+
+describe("the claim that every status update is acknowledged", () => {
+  const running = update(6, "a.1", "RUNNING");
+  const answer = acknowledge(6, "a.1", "RUNNING");
+  const blame = /^failed: Mesos still waits for web to acknowledge TASK_RUNNING of task a\.1; /;
+
+  it("fails for a single TASK_RUNNING, also from before the fault", () => {
+    assert.match(updates([running]), blame);
+    assert.match(updates([{ ...running, second: -20 }]), /; send ACKNOWLEDGE for every update/);
+    assert.match(updates([running], { drivers: ["f1"] }), /; return from statusUpdate/);
+  });
+
+  it("holds once the update is acknowledged, and says if there was none", () => {
+    assert.equal(updates([running, answer]), "passed: no missing acknowledgement holds up a task");
+    assert.equal(updates([]), "passed: no acknowledgement fell due during the drill");
+    assert.match(updates([update(6, "a.1", "LOST", { uuid: undefined })]), /^passed/);
+  });
+
+  it("does not count an acknowledgement of another update, or one that the master refused", () => {
+    assert.match(updates([running, acknowledge(6, "a.1", "STARTING")]), blame);
+    assert.match(
+      updates([running, answer, response(6, "ACKNOWLEDGE", 400, "no Mesos-Stream-Id")]),
+      /^failed: .*the master answered its ACKNOWLEDGE with 400 no Mesos-Stream-Id$/,
+    );
+    assert.match(updates([running, answer, response(6, "ACKNOWLEDGE", 503)]), /^passed/);
+  });
+
+  it("asks for a second acknowledgement of a repeated update, unless the two crossed", () => {
+    assert.match(updates([running, answer, { ...running, second: 6.1 }]), /^passed/);
+    const early = [running, answer].map((one) => ({ ...one, second: -10 }));
+    assert.match(updates([...early, running]), blame);
+  });
+
+  it("excuses an update that was in flight", () => {
+    assert.match(updates([{ ...running, second: 8.5 }]), /^passed/, "just sent");
+    assert.match(updates([running], { until: at(6.5) }), /^passed/, "the test ended");
+    assert.match(updates([{ ...running, master: "master-2" }]), /^passed/, "its master ended");
+    assert.match(updates([{ ...running, second: 1 }, ...subscribe(6)]), /^passed/, "its connection ended");
+    assert.match(updates([{ ...running, second: 1 }, ...subscribe(6), running]), blame);
+  });
+
+  it("finds the framework by the task if the recording joined its stream late", () => {
+    const unowned = (message: Sent): Sent => ({ ...message, framework: undefined }) as unknown as Sent;
+    assert.match(updates([unowned(running)]), blame);
+    assert.match(updates([unowned(update(6, "b.1", "RUNNING"))]), /^skipped: could not be checked/);
+  });
+
+  it("is not checked without a complete record", () => {
+    for (const wire of [[], [running]])
+      assert.equal(updates(wire, { missing }), `skipped: could not be checked: ${missing}`);
+  });
+});
+
+describe("a framework that is removed after it has subscribed again", () => {
+  const steps = [baseline, { second: 4, master: "master-2", removed: [web] }];
+  const subscription = (options: Parameters<typeof verdict>[3]): string =>
+    verdict("subscription", "leader-dies", steps, options);
+
+  it("has come through the fault only if it was torn down", () => {
+    assert.match(subscription({ wire: [call(4, "TEARDOWN")] }), /^passed/);
+    assert.match(
+      subscription({ wire: request(4, "POST /master/teardown", 200, "frameworkId=f1") }),
+      /^passed/,
+    );
+    assert.match(subscription({ wire: [] }), /^failed: Mesos removed web/);
+  });
+
+  it("is not judged without a complete record", () => {
+    assert.match(subscription({ missing }), /^skipped: could not be checked: web subscribed again and was/);
+  });
+});
+
+describe("the witness of a drill", () => {
+  /** A stand-in for a recording, whose gaps appear only once it has caught up. */
+  function recordingWith(...late: Gap[]): Recording {
+    const gaps: Gap[] = [];
+    const done = (): Promise<void> => Promise.resolve();
+    const catchUp = (): Promise<void> => done().then(() => void gaps.push(...late));
+    const listen = (): Disposable => ({ [Symbol.dispose]: () => undefined });
+    return { gaps, catchUp, listen, begin: done, stop: done, [Symbol.asyncDispose]: done };
+  }
+  const never = new AbortController().signal;
+
+  it("knows nothing if recording is off, or the record has a gap that is not minor", async () => {
+    assert.deepEqual(await witnessOf(undefined, never).testify(), { missing: "test.record is false" });
+    assert.deepEqual(await witnessOf(recordingWith(gap), never).testify(), { missing });
+    assert.ok("until" in (await witnessOf(recordingWith({ ...gap, minor: true }), never).testify()));
+  });
+
+  it("covers no time after the test has ended", async () => {
+    const test = new AbortController();
+    const witness = witnessOf(recordingWith(), test.signal);
+    test.abort();
+    const ended = Date.now();
+    while (Date.now() === ended) await Promise.resolve();
+    const testimony = await witness.testify();
+    assert.ok("until" in testimony && testimony.until <= ended);
+  });
+});
