@@ -59,7 +59,7 @@ describe("downloading Pulumi's plugins", () => {
   });
 
   it("downloads each plugin once for two commands, and Google's only for target: gcp", async () => {
-    let answer = (_: boolean): void => undefined;
+    let answer: (isFound: boolean) => void = () => undefined;
     isServed = new Promise((resolve) => (answer = resolve));
     const first = install("local");
     await once(server, "request");
