@@ -48,7 +48,7 @@ export async function logIn(
  * Lists the users to try if the file names none. A running cluster keeps its user. Root, the documented default, comes
  * after a `User` in the ssh configuration, but before ssh's own default, the name of the local user.
  */
-export function usersToTry(names: { recorded: string | undefined; ssh: string; local: string }): string[] {
+function usersToTry(names: { recorded: string | undefined; ssh: string; local: string }): string[] {
   const { recorded, ssh, local } = names;
   const usual = ssh === local ? ["root", ssh] : [ssh, "root"];
   return [...new Set(recorded === undefined ? usual : [recorded, ...usual])];

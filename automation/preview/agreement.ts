@@ -71,7 +71,9 @@ function onlyPathChanged({ operation, properties }: PulumiOperation): boolean {
  */
 function onlyTransportChanged(found: PulumiOperation, all: readonly PulumiOperation[]): boolean {
   const { type, name, operation, properties } = found;
-  if (type === "pulumi:providers:docker") return operation === "update" && properties.join() === "sshOpts";
+  // Pulumi adds its built-in provider when the program looks for those remote commands in the state.
+  if (type === "pulumi:providers:pulumi") return true;
+  if (type === "pulumi:providers:docker") return operation === "update" && !properties.includes("host");
   const twins = all.filter((one) => one.name === name).map((one) => `${one.type} ${one.operation}`);
   return (
     twins.includes("command:local:Command create") &&

@@ -40,7 +40,7 @@ export interface RemoteShell {
   /** The pinned host key (`ssh-ed25519 AAAA...`). No other key is accepted. If undefined, known_hosts decides. */
   readonly hostKey: pulumi.Input<string> | undefined;
   /** The absolute path of a private key. */
-  readonly identity?: string | undefined;
+  readonly identity?: pulumi.Input<string | undefined>;
   /** The absolute path of a known_hosts file to use instead of the user's own. */
   readonly knownHosts?: string | undefined;
 }

@@ -96,10 +96,10 @@ export class SshHost extends pulumi.ComponentResource {
 
 /** Builds the helper's standard input, which is a secret if it contains a private key. */
 function orderFor({ key, shell }: SshHostArgs, text: string, booting: boolean): pulumi.Output<string> {
-  const { port, user, identity, knownHosts } = shell;
+  const { port, user, knownHosts } = shell;
   const order = pulumi
-    .all([shell.host, shell.hostKey, shell.privateKey])
-    .apply(([address, hostKey, privateKey]) => {
+    .all([shell.host, shell.hostKey, shell.privateKey, shell.identity])
+    .apply(([address, hostKey, privateKey, identity]) => {
       const login = { address, port, user, identity, hostKey, knownHosts };
       return JSON.stringify({ key, login, privateKey, script: text, booting } satisfies ScriptOrder);
     });

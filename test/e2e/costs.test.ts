@@ -33,7 +33,8 @@ const kinds = {
   docker: "starts of the docker client",
   question: "questions to the engine without a client",
   engine: "calls of Pulumi's provider to the Docker engine",
-  ssh: "starts of ssh",
+  ssh: "logins over ssh",
+  request: "starts of ssh that only read its settings or add a forward",
   session: "ssh sessions of Pulumi's provider",
   state: "writes of Pulumi's state",
 };
@@ -57,6 +58,9 @@ const unrelatedRequest = /^question \/containers\/[0-9a-f]{64}\/json$/;
  * therefore counted separately from the fixed number of ssh processes that mesos-matrix starts.
  */
 const sharedSession = /^ssh (.* -oControlMaster=auto -oControlPath=.* docker system dial-stdio)$/;
+
+/** Matches the starts of ssh that open no connection. */
+const sshRequest = /^ssh ((?:-G|.* -O forward) .*)$/;
 
 /** These tests count calls instead of timing them, so that a busy machine does not affect the result. */
 describe("mesos-matrix resource usage", () => {
@@ -134,7 +138,7 @@ describe("mesos-matrix resource usage", () => {
     const lines = readFileSync(log, "utf8").trim().split("\n");
     const all = lines
       .filter((line) => !unrelatedRequest.test(line))
-      .map((line) => line.replace(sharedSession, "session $1"));
+      .map((line) => line.replace(sharedSession, "session $1").replace(sshRequest, "request $1"));
     const calls = all.filter((line, i) => !polledRequest.test(line) || all.indexOf(line) === i);
     for (const [kind, limit] of Object.entries(limits)) {
       const own = calls.filter((line) => line.startsWith(`${kind} `));
@@ -146,8 +150,26 @@ describe("mesos-matrix resource usage", () => {
   it("makes a limited number of Docker and Pulumi calls over a cluster's lifetime", async () => {
     const name = uniqueName("costs");
     const up = ["up", "--mesos", "1.11.0", "--image", "apache", "--name", name];
-    await costs(up, { pulumi: 6, docker: 3, question: 17, engine: 60, ssh: 0, session: 0, state: 4 });
-    await costs(up, { pulumi: 0, docker: 2, question: 16, engine: 0, ssh: 0, session: 0, state: 0 });
+    await costs(up, {
+      pulumi: 6,
+      docker: 3,
+      question: 17,
+      engine: 60,
+      ssh: 0,
+      request: 0,
+      session: 0,
+      state: 4,
+    });
+    await costs(up, {
+      pulumi: 0,
+      docker: 2,
+      question: 16,
+      engine: 0,
+      ssh: 0,
+      request: 0,
+      session: 0,
+      state: 0,
+    });
     // A local `down` deliberately bypasses Pulumi. docs/outside-services.md explains how much time that
     // saves.
     await costs(["down", name], {
@@ -156,6 +178,7 @@ describe("mesos-matrix resource usage", () => {
       question: 14,
       engine: 0,
       ssh: 0,
+      request: 0,
       session: 0,
       state: 1,
     });
@@ -163,7 +186,16 @@ describe("mesos-matrix resource usage", () => {
 
   it("makes a limited number of Docker and Pulumi calls for a matrix cell", async () => {
     const file = scratch.file("matrix.yaml", matrixFile({ command: ["true"] }));
-    const limits = { pulumi: 6, docker: 7, question: 28, engine: 60, ssh: 0, session: 0, state: 5 };
+    const limits = {
+      pulumi: 6,
+      docker: 7,
+      question: 28,
+      engine: 60,
+      ssh: 0,
+      request: 0,
+      session: 0,
+      state: 5,
+    };
     await costs(["run", file, "--out", folder("runs")], limits);
   });
 
@@ -179,13 +211,23 @@ describe("mesos-matrix resource usage", () => {
     const file = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
     const up = ["up", scratch.file("cluster.yaml", file)];
     // This command usually opens 5 to 8 SSH sessions. Opening one per Docker request would take about 50.
-    await costs(up, { pulumi: 6, docker: 2, question: 12, engine: 0, ssh: 15, session: 20, state: 64 });
+    await costs(up, {
+      pulumi: 6,
+      docker: 2,
+      question: 12,
+      engine: 0,
+      ssh: 8,
+      request: 20,
+      session: 20,
+      state: 64,
+    });
     await costs(["down", name], {
       pulumi: 5,
       docker: 1,
       question: 14,
       engine: 0,
-      ssh: 1,
+      ssh: 2,
+      request: 4,
       session: 20,
       state: 54,
     });

@@ -4,9 +4,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { prepareRemote } from "../../automation/hosts/prepare";
 import { buildTarget } from "../../config/targets/target";
 import type { TargetInput } from "../../config/targets/target-schema";
+import { helperCommand } from "../../engine/ssh/helpers";
+import type { ScriptOrder } from "../../engine/ssh/script-main";
 import type { RemoteInputs } from "../../plan/inputs";
 import { Lab } from "../lab/lab";
-import { run } from "../lab/run";
+import { finish, run } from "../lab/run";
 import { configureSshd, UserSsh } from "../lab/user-ssh";
 import { needsLab } from "../needs-root";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
@@ -110,6 +112,22 @@ needsLab.describe("inspecting a host through the user's ssh configuration", () =
     await configureSshd(lab.host(1), "PubkeyAuthentication no");
     assert.equal((await inspect("box")).hosts[0]?.ip, lab.host(1).address);
     run("ssh", "-Ocheck", "box");
+  });
+
+  it("runs a setup script with a key as text, and passes on its output and exit code", async () => {
+    user.configure(`Host box\nHostName ${lab.host(1).address}`);
+    const login = { address: "box", port: 22, user: "root", identity: undefined, knownHosts: undefined };
+    const order: ScriptOrder = {
+      key: "h1",
+      login: { ...login, hostKey: lab.host(1).hostKey },
+      privateKey: readFileSync(lab.identity, "utf8"),
+      script: 'echo "it\'s $1"; echo failed >&2; exit 7',
+      booting: false,
+    };
+    const { code, stderr } = await finish([...helperCommand("script-main.js"), "sh -s apply"], {
+      input: JSON.stringify(order),
+    });
+    assert.deepEqual([code, stderr], [7, "it's apply\nfailed\n"]);
   });
 
   it("refuses one machine under two names", async () => {

@@ -22,6 +22,27 @@ describe("comparison of the predicted changes with Pulumi's preview", () => {
     assert.match(disagreements.join(), /update the readiness ready for interpreter, stdin, and nothing/);
   });
 
+  it("ignores a setup script that becomes a local command, but not one that is removed", () => {
+    const step = (type: string, name: string, operation: PulumiOperation["operation"]): PulumiOperation => ({
+      kind: undefined,
+      type,
+      name,
+      operation,
+      properties: [],
+    });
+    const found = [
+      step("pulumi:providers:pulumi", "default", "create"),
+      step("command:local:Command", "h1-prepare", "create"),
+      step("command:remote:Command", "h1-prepare", "update"),
+      step("command:remote:Command", "h1-firewall", "delete"),
+    ];
+    const { more } = compare([], found, { after: [], unknown: [], running: new Map() });
+    assert.deepEqual(
+      more.map(({ subject }) => subject),
+      ["h1-firewall"],
+    );
+  });
+
   it("reports a predicted change that Pulumi would not make", () => {
     const circumstances = { after: [], unknown: [], running: new Map() };
     const { disagreements } = compare(
