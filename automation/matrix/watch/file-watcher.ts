@@ -25,6 +25,8 @@ export interface WatcherOptions {
   readonly onError: (error: unknown) => void;
   /** The maximum number of files to watch. Default: 100,000. */
   readonly maxFiles?: number;
+  /** Whether one watcher covers the whole tree. Default: only on macOS, which cannot watch more than 4,096 paths. */
+  readonly recursive?: boolean;
 }
 
 /** What the entries of a folder inherit from it. */
@@ -57,14 +59,15 @@ export function kindOfChange(before: string | undefined, after: string | undefin
 
 /**
  * Watches a folder tree, without following the symbolic links in it. Each folder has its own watcher, because Node's
- * recursive mode on Linux watches every file, even in ignored folders. Events only trigger a rescan: changes are
+ * recursive mode on Linux watches every file, even in ignored folders. On macOS, one watcher covers all of them. Events only trigger a rescan: changes are
  * detected by comparing each file with its previous state.
  */
 export class FileWatcher {
   readonly #files = new Map<string, string>();
-  readonly #folders = new Map<string, Parent & { readonly watcher: FSWatcher }>();
+  readonly #folders = new Map<string, Parent & { readonly watcher: Pick<FSWatcher, "close"> }>();
   readonly #dirty = new Set<string>();
   readonly #above: Parent;
+  #treeWatcher: FSWatcher | undefined;
   #isFirstScan = true;
   #events = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -120,6 +123,7 @@ export class FileWatcher {
     this.#dirty.clear();
     for (const { watcher } of this.#folders.values()) watcher.close();
     this.#folders.clear();
+    this.#treeWatcher?.close();
   }
 
   #rescan(place: string, changes: FileChange[]): void {
@@ -174,22 +178,50 @@ export class FileWatcher {
     for (const entry of present) this.#scan(entry, folder, changes, true);
   }
 
-  #watch(folder: string): FSWatcher {
+  #watch(folder: string): Pick<FSWatcher, "close"> {
+    const { recursive = process.platform === "darwin" } = this.options;
+    if (!recursive) return this.#listen(folder, false);
+    // macOS watches a path rather than a folder, so this watcher also survives the replacement of the root.
+    this.#treeWatcher ??= this.#listen(this.root, true);
+    return { close: () => undefined };
+  }
+
+  #listen(folder: string, recursive: boolean): FSWatcher {
     try {
-      const watcher = watch(folder, (_, name) => {
-        this.#events++;
-        this.mark(path.join(folder, name ?? ""));
+      const watcher = watch(folder, { recursive }, (_, name) => {
+        const file = path.join(folder, name ?? "");
+        const watched = recursive ? this.#nearestWatched(file) : file;
+        // Do not count events in folders that we leave out, or a build would cause a scan of the whole tree.
+        if (watched === file) this.#events++;
+        this.mark(watched);
       });
-      return watcher.on("error", this.options.onError);
+      return watcher.on("error", (error) => this.options.onError(explained(error, folder)));
     } catch (error) {
-      if (!["ENOSPC", "EMFILE"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
-      throw new PreconditionError(
-        `cannot watch ${folder}: the system's limit on file watchers is reached\n` +
-          "add generated folders to .gitignore, or raise fs.inotify.max_user_watches and max_user_instances with sysctl",
-        { cause: error },
-      );
+      throw explained(error, folder);
     }
   }
+
+  /** Returns the file, or the folder above it that is new or left out. */
+  #nearestWatched(file: string): string {
+    const parent = path.dirname(file);
+    return file === this.root || parent === file || this.#folders.has(parent)
+      ? file
+      : this.#nearestWatched(parent);
+  }
+}
+
+function explained(error: unknown, folder: string): unknown {
+  if (!["ENOSPC", "EMFILE"].includes((error as NodeJS.ErrnoException).code ?? "")) return error;
+  const remedy =
+    process.platform === "linux"
+      ? "add generated folders to .gitignore, or raise fs.inotify.max_user_watches and max_user_instances with sysctl"
+      : "close other programs that watch files, or raise the limit of open files with ulimit -n";
+  return new PreconditionError(
+    `cannot watch ${folder}: the system's limit on file watchers is reached\n${remedy}`,
+    {
+      cause: error,
+    },
+  );
 }
 
 /**

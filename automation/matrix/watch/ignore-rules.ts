@@ -15,6 +15,7 @@ const builtIn = [
   ...[".git", ".hg", ".svn", "node_modules", ".mesos-matrix", ".idea", ".DS_Store"],
   ...["__pycache__", ".pytest_cache", ".tox", ".gradle"],
   ...["*~", ".*.sw?", "4913", ".#*", "\\#*#", "*___jb_tmp___", "*___jb_old___"],
+  ...["*.kate-swp", ".goutputstream-*"],
 ];
 
 const builtInPatterns = parsed(builtIn.join("\n"));

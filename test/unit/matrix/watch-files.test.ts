@@ -171,6 +171,28 @@ describe("project file watcher", () => {
     assert.deepEqual([...inspected], ["a/moved", "a/moved/2"]);
   });
 
+  // This is Node's recursive mode for Linux. That for macOS has not been run.
+  it("finds changes in old and new folders with a single watcher, as on macOS", async () => {
+    for (const name of ["a/deep/1", "left-out/deep/1"]) write(name);
+    const tree = new FileWatcher(scratch.path, {
+      recursive: true,
+      rules: [],
+      selects: (file) => file !== at("left-out"),
+      onChanges: (all) => seen.push(...all.map(({ kind, file }) => `${kind} ${scratch.nameOf(file)}`)),
+      onError: (error) => assert.ifError(error),
+    });
+    for (const name of ["left-out/deep/1", "a/deep/1", "new/deep/2"]) write(name, "other text");
+    await until("both changes are reported", () => seen[1]).finally(() => tree.close());
+    assert.deepEqual(seen.sort(), ["created new/deep/2", "modified a/deep/1"]);
+  });
+
+  it("ignores the temporary files of Kate and GNOME's editors", async () => {
+    await watch();
+    for (const name of [".main.c.kate-swp", ".goutputstream-X1Y2Z3", "main.c"]) write(name);
+    await until("a change is reported", () => seen[0]);
+    assert.deepEqual(await changes(), ["created main.c"]);
+  });
+
   describe("in a git repository", () => {
     it("watches tracked files that are ignored, but not their untracked neighbours", async () => {
       const tracked = ["build/deep/ü ber.txt", "fixture.json", "node_modules/patched/index.js"];
