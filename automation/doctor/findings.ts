@@ -112,14 +112,9 @@ function dockerFindings(machine: Machine): Finding[] {
     oldImages(engine.version),
     oldClients(engine),
     cgroup(engine.cgroup, machine),
-    /^(?:x86_64|amd64)$/.test(engine.architecture)
-      ? good("architecture", engine.architecture)
-      : warn(
-          "architecture",
-          `the engine's machine is ${engine.architecture}`,
-          "the images of apache, mesosphere, redjack and mesos are for x86_64, which this machine must emulate; the simulator runs on any",
-          "docker run --privileged --rm tonistiigi/binfmt --install amd64",
-        ),
+    // Whether another processor can emulate x86-64 is tried later, with a container.
+    good("architecture", engine.architecture),
+    ...engineSize(engine),
     engine.forwarding
       ? good("ip-forwarding", "containers reach other networks")
       : warn(
@@ -129,6 +124,13 @@ function dockerFindings(machine: Machine): Finding[] {
           "sysctl -w net.ipv4.ip_forward=1",
         ),
   ];
+}
+
+function engineSize({ cpus, memory: bytes }: Engine): Finding[] {
+  if (cpus === undefined || bytes === undefined) return [];
+  const summary = `the engine has ${cpus} ${cpus === 1 ? "processor" : "processors"} and ${(bytes / GIB).toFixed(1)} GiB of memory`;
+  const why = "that leaves little room for tasks; give its virtual machine at least 2 GiB";
+  return [bytes < 1.5 * GIB ? warn("engine-size", summary, why, "") : good("engine-size", summary)];
 }
 
 function oldImages(version: string): Finding {

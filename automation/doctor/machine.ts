@@ -46,6 +46,9 @@ export interface Engine {
   readonly oldestApi: string | undefined;
   readonly os: string;
   readonly architecture: string;
+  readonly cpus?: number | undefined;
+  /** The total memory in bytes. */
+  readonly memory?: number | undefined;
   readonly cgroup: "v1" | "v2" | undefined;
   readonly storage: string;
   readonly root: string;
@@ -113,6 +116,8 @@ async function engine(): Promise<Engine | string> {
       oldestApi: version.MinAPIVersion,
       os: info.OSType ?? "",
       architecture: info.Architecture ?? "",
+      cpus: info.NCPU,
+      memory: info.MemTotal,
       cgroup: cgroup === "1" ? "v1" : cgroup === "2" ? "v2" : undefined,
       storage: info.Driver ?? "",
       root: info.DockerRootDir ?? "",

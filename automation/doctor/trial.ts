@@ -21,6 +21,7 @@ import { relayImage } from "../images/sources/relay";
 import { newRunId } from "../system/names";
 import { packageRoot } from "../system/paths";
 import { ownProcess } from "../system/process-name";
+import { tryEmulation } from "./emulation";
 import { block, good, warn, type Finding } from "./finding";
 import type { TrialPlan } from "./trial-stack";
 
@@ -75,7 +76,10 @@ export async function tryMachine(work: Work): Promise<Finding[]> {
   } finally {
     if (image !== undefined) await remove(spec.name, image, work);
   }
-  return [...findings, await defaultImages(spec, work)];
+  const emulation = await tryEmulation(work);
+  const images =
+    emulation?.level === "warn" ? noImages(spec, "they need emulation") : await defaultImages(spec, work);
+  return [...findings, ...(emulation === undefined ? [] : [emulation]), images];
 }
 
 async function buildTrialImage(token: string, work: Work): Promise<string> {
@@ -136,14 +140,21 @@ async function reach({ name, subnet }: TrialPlan, token: string, work: Work): Pr
  * other reliable check. The first `up` would have to build these images anyway.
  */
 async function defaultImages(spec: ClusterSpec, work: Work): Promise<Finding> {
-  const images = `the images of a default cluster (Mesos ${spec.masters.version})`;
   try {
     await resolveImages(spec, work);
-    return good(imagesCheck, `${images} are ready`);
+    return good(imagesCheck, `${imagesOf(spec)} are ready`);
   } catch (error) {
     work.signal.throwIfAborted();
-    return warn(imagesCheck, `${images} are not available`, failureMessage(error), "");
+    return noImages(spec, failureMessage(error));
   }
+}
+
+function noImages(spec: ClusterSpec, why: string): Finding {
+  return warn(imagesCheck, `${imagesOf(spec)} are not available`, why, "");
+}
+
+function imagesOf({ masters }: ClusterSpec): string {
+  return `the images of a default cluster (Mesos ${masters.version})`;
 }
 
 async function remove(name: string, image: string, { say }: Work): Promise<void> {

@@ -8,9 +8,10 @@ import { judgeMachine } from "../../../automation/doctor/findings";
 import { imagesCheck } from "../../../automation/doctor/trial";
 import { inspectMachine, type Engine, type Machine } from "../../../automation/doctor/machine";
 
-const { dependencies } = JSON.parse(readFileSync(path.join(packageRoot, "package.json"), "utf8")) as {
-  readonly dependencies: Readonly<Record<string, string>>;
-};
+const manifest = JSON.parse(readFileSync(path.join(packageRoot, "package.json"), "utf8")) as Readonly<
+  Record<"dependencies" | "devDependencies", Readonly<Record<string, string>>>
+>;
+const dependencies = { ...manifest.dependencies, ...manifest.devDependencies };
 
 const engine: Engine = {
   version: "20.10.24+dfsg1",
@@ -110,11 +111,11 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
     [],
   ],
   [
-    "architecture",
+    "engine-size",
     "warn",
-    findingsForEngine({ architecture: "aarch64" }),
-    /x86_64/,
-    findingsForEngine({ architecture: "amd64" }),
+    findingsForEngine({ cpus: 2, memory: 2 ** 30 }),
+    /at least 2 GiB/,
+    findingsForEngine({ cpus: 2, memory: 1.9 * 2 ** 30 }),
   ],
   ["ip-forwarding", "warn", findingsForEngine({ forwarding: false }), /sysctl/, []],
   ["ssh", "warn", findingsFor({ ssh: false }), /openssh-client/, []],

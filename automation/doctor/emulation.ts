@@ -1,0 +1,22 @@
+import type { WorkOptions } from "../../engine/docker-stream";
+import { failureMessage } from "../../engine/failure";
+import { baseImage } from "../images/debian-base";
+import { installEmulator, NoEmulationError, requireRunnable } from "../images/emulation";
+import { enginePlatform, x86 } from "../images/platform";
+import { good, warn, type Finding } from "./finding";
+
+/** Runs an x86-64 program on the engine. Returns undefined if the engine needs no emulation for that. */
+export async function tryEmulation({ say, signal }: WorkOptions): Promise<Finding | undefined> {
+  if ((await enginePlatform()) === x86) return undefined;
+  try {
+    const id = await baseImage({ say, signal, registry: undefined }, x86);
+    await requireRunnable({ id, platform: x86 }, "doctor", signal);
+    return good("emulation", "ran an x86-64 program under emulation");
+  } catch (error) {
+    signal?.throwIfAborted();
+    if (!(error instanceof NoEmulationError))
+      return warn("emulation", "x86-64 emulation could not be tried", failureMessage(error), "");
+    const why = "Apache's releases and Marathon need that; Clusterd and the simulator do not";
+    return warn("emulation", "the engine cannot run x86-64 programs", why, installEmulator(x86));
+  }
+}
