@@ -151,8 +151,8 @@ function withReaction(first: Candidate, { failed }: Scene): Finding {
   if (first.stalled === true && wasIgnored(reply, next?.opening.time ?? failed.end))
     return { ...finding, text: `${finding.text}, and the framework did not acknowledge it` };
   if (next === undefined || (isProgress(next) && !failed.own.includes(next))) return finding;
-  // A sentence that begins with the framework's own mistake is long enough.
-  const then = finding.text.startsWith("the framework") ? "" : `, and the framework then ${actionText(next)}`;
+  // A sentence that already has two parts is long enough.
+  const then = finding.text.includes(", and ") ? "" : `, and the framework then ${actionText(next)}`;
   const text = finding.text + then;
   return { ...finding, text, reaction: next.opening.message.id };
 }

@@ -89,7 +89,7 @@ class Sorter {
     const newest = this.#frameworks.at(-1)?.thread.opening.index ?? 0;
     for (const framework of this.#frameworks)
       if (framework.latest.index < newest) this.#leave(framework, framework.latest);
-    forgiveRetries(this.#asked.values());
+    forgiveRetries([...this.#asked.values()]);
   }
 
   #open(
@@ -114,12 +114,12 @@ class Sorter {
   }
 
   #response(moment: Moment): void {
-    const { inReplyTo = -1, status = 0 } = moment.message;
+    const { inReplyTo = -1 } = moment.message;
     const thread = this.#asked.get(inReplyTo);
     if (thread === undefined) return;
-    // Which master leads is chance, and calls that are under way during a teardown may be refused.
+    // Calls that are under way during a teardown may be refused.
     const isLate = this.#byCall.get(inReplyTo)?.gone === true && thread.label !== "TEARDOWN";
-    if (status !== 307 && !isLate) thread.replies.push(responseReply(moment, thread.replies.length === 0));
+    if (!isLate) thread.replies.push(responseReply(moment, thread.replies.length === 0));
     thread.settled = true;
   }
 
@@ -260,8 +260,9 @@ class Sorter {
     const isRepeat = textAt(status, "reason") === "REASON_RECONCILIATION" && update.byChance !== true;
     if (thread === undefined || thread.settled || isRepeat) return;
     if (thread.kind === "kill") {
-      // The task may have ended by itself before the kill arrived.
+      // The task may have finished by itself before the kill arrived.
       if (update.mark.startsWith("TASK_KILL")) reply(thread, { ...update, bad: false });
+      else if (update.mark.startsWith("TASK_FAILED")) reply(thread, update);
       else thread.settled = update.stage === last;
       return;
     }
@@ -289,14 +290,19 @@ function taskKeys(task: Json, ordinal: number): string[] {
   return [`${name}\n${work}`, name, work, `${ordinal} ${withoutIds(program)}`];
 }
 
-/** Drops the refusals of a master that was not ready yet, if the same call or request succeeded later. */
-function forgiveRetries(asked: Iterable<Thread>): void {
+/** Drops the redirects and refusals of a master that was not leading or not ready, if the test overcame them. */
+function forgiveRetries(asked: readonly Thread[]): void {
+  const reachedLeader = asked.filter(
+    ({ replies: [response] }) => response !== undefined && response.mark !== "307",
+  );
+  const answered = new Set(reachedLeader.map(({ keys }) => keys[0]));
   const succeeded = new Set<string | undefined>();
-  for (const thread of [...asked].reverse()) {
+  for (const thread of asked.toReversed()) {
     const [response] = thread.replies;
     if (response === undefined) continue;
     const isRoutine = /^(?:ACKNOWLEDGE|DECLINE)$/.test(thread.label) && /^(?:403|503)$/.test(response.mark);
-    if (response.bad !== true) succeeded.add(thread.keys[0]);
+    if (response.mark === "307") thread.replies.length = answered.has(thread.keys[0]) ? 0 : 1;
+    else if (response.bad !== true) succeeded.add(thread.keys[0]);
     else if (isRoutine || (succeeded.has(thread.keys[0]) && /^(?:403|404|409|503)$/.test(response.mark)))
       thread.replies.length = 0;
   }

@@ -38,6 +38,7 @@ export function actionText({ kind, label }: Thread): string {
 }
 
 /** Quotes Mesos' explanation of a failure, if there is one. */
-export function quotation({ bad, text = "" }: Reply): string {
+export function quotation({ mark, bad, text = "" }: Reply): string {
+  if (text.startsWith(mark)) return "";
   return bad === true && text.trim() !== "" ? `, saying "${excerpt(text, 160)}"` : "";
 }

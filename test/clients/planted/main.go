@@ -11,6 +11,7 @@ import (
 
 	mesos "github.com/mesos/mesos-go/api/v1/lib"
 	"github.com/mesos/mesos-go/api/v1/lib/httpcli"
+	"github.com/mesos/mesos-go/api/v1/lib/httpcli/apierrors"
 	"github.com/mesos/mesos-go/api/v1/lib/httpcli/httpsched"
 	"github.com/mesos/mesos-go/api/v1/lib/resources"
 	"github.com/mesos/mesos-go/api/v1/lib/scheduler"
@@ -39,7 +40,11 @@ var checks = map[string]func(*framework){
 	},
 	"update-framework": func(f *framework) {
 		f.runTask("true", nil, mesos.TASK_FINISHED)
-		f.call(calls.UpdateFramework(f.info))
+		update := calls.UpdateFramework(f.info).With(calls.Framework(f.info.ID.Value))
+		// mesos-go also takes the master's empty 200 for an error.
+		if err := calls.CallNoData(context.Background(), f.caller, update); apierrors.CodeMalformedRequest.Matches(err) {
+			check(err)
+		}
 	},
 }
 

@@ -184,6 +184,20 @@ describe("the first difference", () => {
     );
   });
 
+  it("is a redirect, but only if the test did not follow it", () => {
+    const passed = new Script().get("/state").end();
+    assert.equal(first(new Script().get("/state", 307).get("/state").end(), passed), "none: ");
+    assert.match(first(new Script().get("/state", 307).end(), passed), /^found: .* 307 instead of 200$/);
+  });
+
+  it("is a task that fails when it is killed", () => {
+    const run = (state: string): Exchange => recent().start("web").kill("web").update("web", state).end();
+    assert.match(
+      first(run("FAILED"), run("KILLED")),
+      /^found: .*TASK_FAILED for "web" instead of TASK_KILLED$/,
+    );
+  });
+
   it("notices a failure that became the rule", () => {
     const run = (failures: number): Exchange => {
       const script = recent();
