@@ -33,7 +33,7 @@ export async function findImages(
   resolving: ResolveOptions,
 ): Promise<PlanInputs["images"]> {
   const dockerProxy = resolving.refresh === true || !(await keepsEngineSocket(spec, resolving.say));
-  const platform = await targetPlatform(spec.target, resolving.signal);
+  const platform = await targetPlatform(spec, resolving.signal);
   return resolveImages(spec, { ...resolving, dockerProxy, platform });
 }
 

@@ -1,11 +1,12 @@
 import type { ClusterSpec } from "../../config/spec";
-import { withLinks } from "../../engine/hosts";
+import { withOpenedLinks } from "../../engine/hosts";
 import { PreconditionError } from "../../engine/precondition";
+import { engineProblem, forwardingProblem } from "../../engine/ssh/forwarding";
+import type { SshLink } from "../../engine/ssh/link";
 import { processorOf, x86 } from "../images/platform";
 import { poolHosts } from "./hosts-of-stack";
-import { usableLogin } from "./logins";
-
-type Target = ClusterSpec["target"];
+import { logIn } from "./log-in";
+import { masterPort, prepareRemote } from "./prepare";
 
 /** Docker's names for the machine names of `uname -m`, if they differ. */
 const architectures: Readonly<Record<string, string>> = {
@@ -17,23 +18,30 @@ const architectures: Readonly<Record<string, string>> = {
 
 /**
  * Returns the platform that a target's images must have. Undefined for the local engine, which may also emulate
- * other platforms.
- * @throws HostError if a host cannot be reached; PreconditionError if the hosts differ
+ * other platforms. This is the first login, so it also refuses hosts that no cluster could use, before images are built.
+ * @throws HostError if a host or its engine cannot be reached; PreconditionError if the hosts differ
  */
 export async function targetPlatform(
-  target: Target,
+  spec: ClusterSpec,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
+  const { target } = spec;
   if (target.kind === "local") return undefined;
   // The rule for machineType refuses Google's Arm machines.
   if (target.kind === "gcp") return x86;
   const hosts = target.hostsFrom === undefined ? target.hosts : await poolHosts(target.hostsFrom);
-  // Ask the kernel rather than the engine, because Docker may not be installed yet.
-  const machines = await withLinks(
-    hosts.map((host) => ({ key: host.name, login: usableLogin(host) })),
-    (links) =>
-      Promise.all(links.map(async (link) => [link.host.key, await link.run("uname", "-m")] as const)),
-    signal,
+  const quiet = { say: () => undefined, signal };
+  const isBlocked = async (link: SshLink): Promise<boolean> =>
+    (await forwardingProblem(link, "127.0.0.1", masterPort)) !== undefined ||
+    (!target.prepare && (await engineProblem(link)) !== undefined);
+  const machines = await withOpenedLinks(
+    hosts.map((host) => logIn(host, spec, quiet)),
+    async (links) => {
+      // Leave the refusal to the full inspection, which lists every problem with its remedy.
+      if ((await Promise.all(links.map(isBlocked))).includes(true)) await prepareRemote(spec, quiet);
+      // Ask the kernel rather than the engine, because Docker may not be installed yet.
+      return Promise.all(links.map(async (link) => [link.host.key, await link.run("uname", "-m")] as const));
+    },
   );
   return commonPlatform(Object.fromEntries(machines));
 }

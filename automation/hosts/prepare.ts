@@ -22,7 +22,7 @@ import { poolHosts } from "./hosts-of-stack";
 import { addressProblems, survey, type Survey } from "./survey";
 
 /** The port with which forwarding is tried. */
-const masterPort = 5050;
+export const masterPort = 5050;
 
 /** The result of inspecting a reachable host. */
 interface InspectedHost {

@@ -110,7 +110,7 @@ async function platformOf(
   { signal }: WorkOptions,
 ): Promise<string | undefined> {
   if (first === undefined) return undefined;
-  return targetPlatform(first.target, signal).catch((error: unknown) => {
+  return targetPlatform(first, signal).catch((error: unknown) => {
     // Each cell reports an unreachable host when it starts, and an interrupted run starts none.
     if (error instanceof HostError || signal?.aborted === true) return undefined;
     throw error;

@@ -216,8 +216,8 @@ describe("mesos-matrix resource usage", () => {
       docker: 2,
       question: 12,
       engine: 0,
-      ssh: 8,
-      request: 20,
+      ssh: 9,
+      request: 24,
       session: 20,
       state: 64,
     });

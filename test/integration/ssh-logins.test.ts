@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
+import { targetPlatform } from "../../automation/hosts/platform";
 import { prepareRemote } from "../../automation/hosts/prepare";
+import type { ClusterSpec } from "../../config/spec";
 import { buildTarget } from "../../config/targets/target";
 import type { TargetInput } from "../../config/targets/target-schema";
 import { helperCommand } from "../../engine/ssh/helpers";
@@ -38,11 +40,12 @@ needsLab.describe("inspecting a host through the user's ssh configuration", () =
     user.configure(
       `Host box\n${settings}\nHostName ${lab.host(1).address}\nHost gate\nHostName ${lab.host(2).address}\nHost *\nIdentityFile ${lab.identity}`,
     );
-  const inspect = (...hosts: Hosts): Promise<RemoteInputs> => {
-    const target = buildTarget({ kind: "ssh", hosts, firewall: "unmanaged" });
-    const spec = { ...clusterSpec({ name: "logins", agents: [agentGroup({ count: 1 })] }), target };
-    return prepareRemote(spec, { say: (line) => said.push(line), signal: undefined });
-  };
+  const specOf = (...hosts: Hosts): ClusterSpec => ({
+    ...clusterSpec({ name: "logins", agents: [agentGroup({ count: 1 })] }),
+    target: buildTarget({ kind: "ssh", hosts, firewall: "unmanaged" }),
+  });
+  const inspect = (...hosts: Hosts): Promise<RemoteInputs> =>
+    prepareRemote(specOf(...hosts), { say: (line) => said.push(line), signal: undefined });
   const refusal = (pattern: string): RegExp =>
     new RegExp(`^HostError: host h1 \\(root@box\\): ${pattern}[^\\n]*$`);
 
@@ -54,6 +57,14 @@ needsLab.describe("inspecting a host through the user's ssh configuration", () =
     );
     await configureSshd(lab.host(1), "AllowStreamLocalForwarding no");
     await assert.rejects(inspect("box"), refusal(".*docker.sock\n  set AllowStreamLocalForwarding yes"));
+  });
+
+  it("follows the configuration, and refuses a host, in the login that precedes the images", async () => {
+    box("Port 2200");
+    await configureSshd(lab.host(1), "Port 2200");
+    assert.match((await targetPlatform(specOf("box"), undefined)) ?? "", /^linux\//);
+    await configureSshd(lab.host(1), "Port 2200", "AllowTcpForwarding no");
+    await assert.rejects(targetPlatform(specOf("box"), undefined), /AllowTcpForwarding/);
   });
 
   it("says that a forced command keeps it from running anything", async () => {

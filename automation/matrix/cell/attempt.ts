@@ -177,7 +177,7 @@ async function upgradeOf(
   { signal }: AttemptOptions,
 ): Promise<ClusterUpgrade> {
   const spec = upgradedCluster(cluster, to);
-  const platform = await targetPlatform(spec.target, signal);
+  const platform = await targetPlatform(spec, signal);
   return { spec, after, images: await resolveImages(spec, { say: () => undefined, signal, platform }) };
 }
 
