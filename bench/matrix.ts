@@ -24,6 +24,7 @@ export async function measureRun(bench: Bench): Promise<void> {
     progress(`run: round ${round} of ${rounds}`);
     await matrixByDocker(bench);
     await timeRun("run", bench);
+    await timeRun("run without a record", bench, { record: false });
   }
 }
 
@@ -37,9 +38,10 @@ export async function measureWarm(bench: Bench): Promise<void> {
     for (let round = 1; round <= rounds; round++) {
       progress(`warm: round ${round} of ${rounds}`);
       await untilReset(clusters);
-      const report = await timeRun("run --reuse: second run", bench, "--reuse");
+      const report = await timeRun("run --reuse: second run", bench, {}, "--reuse");
       if (report.cells.some(({ reused }) => reused !== true)) throw new Error("a cluster was not reused");
       await bench.samples.time(`after run --reuse${separator}reset all clusters`, () => untilReset(clusters));
+      await timeRun("run --reuse without a record", bench, { record: false }, "--reuse");
     }
     progress("warm: watch mode");
     await measureWatch(bench, clusters);
@@ -64,13 +66,13 @@ function inProject(bench: Bench, args: readonly string[]): Promise<{ stdout: str
   return execute(cliProgram, args, { ...limits, cwd: projectOf(bench) });
 }
 
-function runArguments(bench: Bench): string[] {
+function runArguments(bench: Bench, test: object = {}): string[] {
   const file = path.join(bench.folder, "matrix.yaml");
   const matrix = {
     name: bench.name,
     cluster,
     axes: { "masters.env.CELL": cells },
-    test: { command: testOf(bench) },
+    test: { command: testOf(bench), ...test },
   };
   writeFileSync(file, text("Matrix", matrix));
   return [
@@ -84,8 +86,13 @@ function runArguments(bench: Bench): string[] {
   ];
 }
 
-async function timeRun(what: string, bench: Bench, ...flags: string[]): Promise<RunReport> {
-  const args = [...runArguments(bench), ...flags];
+async function timeRun(
+  what: string,
+  bench: Bench,
+  test: object = {},
+  ...flags: string[]
+): Promise<RunReport> {
+  const args = [...runArguments(bench, test), ...flags];
   const report = JSON.parse(
     (await bench.samples.time(what, () => inProject(bench, args))).stdout,
   ) as RunReport;

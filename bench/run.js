@@ -6,6 +6,7 @@ const programs = new Map([
   ["failover", "bench/failover.js"],
   ["growth", "bench/growth.js"],
   ["plan", "bench/plan.js"],
+  ["record", "bench/record.js"],
   ["simulator", "packages/simulator/bench/main.js"],
   ["soak", "bench/soak.js"],
 ]);

@@ -7,7 +7,9 @@ import { cpuOf, type Samples, separator } from "./samples";
  */
 const pairs: readonly (readonly [ours: string, baseline?: string])[] = [
   ["run", "docker client: matrix"],
+  ["run", "run without a record"],
   ["run --reuse: second run", "docker client: matrix"],
+  ["run --reuse: second run", "run --reuse without a record"],
   ["run --watch: save to test"],
   ["run --watch: save to test, during the reset"],
   ["lend --reuse: warm", "lend: cold"],

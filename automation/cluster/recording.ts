@@ -21,10 +21,8 @@ export interface RecordingOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The longest that a cell waits for its recording, at the start and at the end. */
-const waitSeconds = 60;
-/** The same after Ctrl-C. */
-const hurriedSeconds = 2;
+/** The longest that a cell waits for its recording, in seconds. */
+const limits = { begin: 60, catchUp: 30, removal: 15, afterInterruption: 2 };
 
 /** The kernel holds packets back for up to a second, so another master's earlier messages may be that late. */
 const reorderMilliseconds = 2000;
@@ -66,7 +64,10 @@ class ClusterRecording implements Recording {
   }
 
   async begin(): Promise<void> {
-    const late = await this.#inTime(this.#attached.then(() => this.#catchUpTaps()));
+    const late = await this.#inTime(
+      limits.begin,
+      this.#attached.then(() => this.#catchUpTaps()),
+    );
     this.#decoder.isOpen = true;
     const { file } = this.#options;
     const versionsOf = (wanted: string): string[] =>
@@ -90,7 +91,10 @@ class ClusterRecording implements Recording {
   }
 
   async catchUp(): Promise<void> {
-    const late = await this.#inTime(this.#catchUpTaps().then(() => this.#decoder.drain()));
+    const late = await this.#inTime(
+      limits.catchUp,
+      this.#catchUpTaps().then(() => this.#decoder.drain()),
+    );
     if (late === undefined) return;
     this.#decoder.release(Infinity);
     this.#decoder.gap("cut-short", `the last messages may be missing: ${late}`);
@@ -113,7 +117,7 @@ class ClusterRecording implements Recording {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
-    await this.#ended;
+    await this.#inTime(limits.removal, this.#ended ?? Promise.resolve());
   }
 
   async #capture(onAttached: () => void): Promise<void> {
@@ -154,19 +158,19 @@ class ClusterRecording implements Recording {
   }
 
   /** Returns why the work did not finish, or undefined if it did. */
-  async #inTime(work: Promise<void>): Promise<string | undefined> {
+  async #inTime(limit: number, work: Promise<void>): Promise<string | undefined> {
     const { signal } = this.#options;
     const done = new AbortController();
     const after = (seconds: number, why: string): Promise<string> =>
       pause(seconds * 1000, why, { signal: done.signal });
     const interruption = async (): Promise<string> => {
       if (signal?.aborted !== true) await once(signal ?? new EventTarget(), "abort", { signal: done.signal });
-      return after(hurriedSeconds, "interrupted");
+      return after(limits.afterInterruption, "interrupted");
     };
     try {
       return await Promise.race([
         work.then(() => undefined),
-        after(waitSeconds, `timed out after ${waitSeconds} s`),
+        after(limit, `timed out after ${limit} s`),
         interruption(),
       ]);
     } catch (error) {
@@ -178,8 +182,7 @@ class ClusterRecording implements Recording {
 
   #report(line: Message | Gap): void {
     if (line.kind === "gap") this.gaps.push(line);
-    else if (line.kind === "event" && line.type === "SUBSCRIBED")
-      for (const tap of this.#taps) if (tap.master === line.master) tap.subscriptions++;
+    else for (const tap of this.#taps) tap.notice(line);
     this.#write(() => this.#file?.add(line));
     for (const listener of this.#listeners) listener(line);
   }

@@ -5,7 +5,7 @@
 #   P  seconds, microseconds, an IP packet
 #   S  seconds, microseconds, the request's number, packets dropped so far, connections accepted before the capture
 # An S frame follows every packet that was sent before it was requested. Request 1 is implied, and each line on
-# standard input is another.
+# standard input is another. The number is 0 once the address is gone, because the master may already run elsewhere.
 use strict;
 use warnings;
 use IPC::Open3;
@@ -79,8 +79,10 @@ sub take {
   my ($from_port, $to_port, $offset, $flags) = unpack 'a2 a2 x8 C C', substr($packet, $start, 14);
   if ("$from$from_port" ne $master && "$to$to_port" ne $master) {
     my $flow = "$from$from_port$to$to_port";
-    delete $outgoing{$flow} if $flags & 2;
-    if (!$outgoing{$flow}) {
+    if ($flags & 2) {
+      # A SYN replaces an earlier connection with the same ports.
+      return unless delete $outgoing{$flow};
+    } elsif (!$outgoing{$flow}) {
       my $head = substr($packet, $start + ($offset >> 4) * 4, 1024) // '';
       return unless $head =~ m{\APOST /\S+/mesos\.\S+ HTTP.*?libprocess\S* ?\S*@[\d.]+:$port\r}si;
       $outgoing{$flow} = 1;
@@ -93,8 +95,8 @@ sub read_log {
   sysread($errors, $log, 4096, length $log) or return fail();
   $accepted //= accepted_connections() if $log =~ /listening on/;
   return unless $seen && $log =~ /(\d+) packets? dropped by kernel/;
-  $output .= pack 'N/a', "S$seen" . pack('NN', $1, $accepted);
-  $answered = unpack 'x8 N', $seen;
+  (my $time, $answered) = unpack 'a8 N', $seen;
+  $output .= pack 'N/a', "S$time" . pack('N3', $gone ? 0 : $answered, $1, $accepted);
   ($seen, $log) = (undef, '');
 }
 

@@ -11,7 +11,9 @@ import {
 } from "node:fs";
 import { createServer, request } from "node:http";
 import { createRequire } from "node:module";
+import { connect } from "node:net";
 import * as path from "node:path";
+import { prepareRecorder } from "../../automation/images/sources/recorder";
 import { packageRoot } from "../../automation/system/paths";
 import { MesosCluster } from "../../components/mesos-cluster";
 import { planCluster } from "../../plan/cluster";
@@ -22,7 +24,7 @@ import { Lab } from "../lab/lab";
 import { run } from "../lab/run";
 import { needsLab } from "../needs-root";
 import { agentGroup, clusterSpec, planInputs } from "../unit/fixtures";
-import { cli, Scratch, uniqueName } from "./harness";
+import { cli, quietOptions, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 /**
@@ -93,6 +95,14 @@ describe("mesos-matrix resource usage", () => {
     answer.on("close", () => call.destroy());
     incoming.pipe(call);
   });
+  // `docker run --interactive`, which starts a cell's capture, takes over its connection.
+  engine.on("upgrade", ({ method = "", url = "", rawHeaders }, client, rest) => {
+    const upstream = connect({ path: engineSocket, allowHalfOpen: true });
+    const headers = rawHeaders.map((text, i) => (i % 2 === 0 ? `${text}: ` : `${text}\r\n`)).join("");
+    upstream.write(Buffer.concat([Buffer.from(`${method} ${url} HTTP/1.1\r\n${headers}\r\n`), rest]));
+    client.on("error", () => upstream.destroy()).pipe(upstream);
+    upstream.on("error", () => client.destroy()).pipe(client);
+  });
   const stacks = folder("state", ".pulumi", "stacks", "mesos-matrix");
   const states = watch(stacks, (_, file) => {
     if (/^[^.]+\.json$/.test(file ?? "")) note(`state ${file ?? ""}`);
@@ -102,6 +112,7 @@ describe("mesos-matrix resource usage", () => {
 
   before(async () => {
     images = await clusterImages();
+    await prepareRecorder(undefined, quietOptions);
     const bin = folder("bin");
     for (const name of ["docker", "ssh"]) counted(bin, name, run("which", name).trim());
     // Find the real Pulumi CLI, whose location the setup script has recorded in a file.
@@ -188,8 +199,8 @@ describe("mesos-matrix resource usage", () => {
     const file = scratch.file("matrix.yaml", matrixFile({ command: ["true"] }));
     const limits = {
       pulumi: 6,
-      docker: 7,
-      question: 28,
+      docker: 9,
+      question: 30,
       engine: 60,
       ssh: 0,
       request: 0,

@@ -13,7 +13,8 @@ export class Body {
   }
 
   get bytes(): Buffer | undefined {
-    return this.size > maxBody ? undefined : Buffer.concat(this.#parts);
+    if (this.size > maxBody) return undefined;
+    return this.#parts.length === 1 ? this.#parts[0] : Buffer.concat(this.#parts);
   }
 }
 

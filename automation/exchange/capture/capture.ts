@@ -96,7 +96,10 @@ export class Capture {
     while (at + 4 <= bytes.length && at + 4 + bytes.readUInt32BE(at) <= bytes.length) {
       const frame = bytes.subarray(at + 4, at + 4 + bytes.readUInt32BE(at));
       at += 4 + frame.length;
-      if (frame.length < 21) return this.#kill.abort();
+      if (frame.length < 21) {
+        this.#kill.abort();
+        return;
+      }
       const time = frame.readUInt32BE(1) * 1000 + frame.readUInt32BE(5) / 1000;
       if (frame[0] === "P".charCodeAt(0)) this.#sink.add(frame.subarray(9), time + this.#offset);
       else this.#marked(frame, time);

@@ -140,7 +140,10 @@ export class Connection {
       [answer.records, this.#streamed] = [new Records(), request];
       this.#emit({ role: "response", at, connection: this, request, head, body });
     }
-    if (answer.records === undefined) return body.add(bytes);
+    if (answer.records === undefined) {
+      body.add(bytes);
+      return;
+    }
     const records = answer.records.add(bytes);
     for (const record of records ?? [])
       this.#emit({ role: "record", at, connection: this, request, head, body: record });

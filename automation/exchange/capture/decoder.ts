@@ -75,11 +75,11 @@ export class Decoder {
     };
   }
 
-  /** Reports a gap, unless the same one was reported before. */
+  /** Reports a gap. A repeated one counts only if it is a new loss, after further messages. */
   gap(reason: Gap["reason"], text: string, minor = false): void {
-    if (!this.isOpen || this.#said.has(text) || (this.#said.size >= maxGaps && this.#said.has(reason)))
-      return;
-    this.#said.add(text);
+    const key = `${text} ${minor} ${reason === "cut-short" ? this.#last : ""}`;
+    if (!this.isOpen || this.#said.has(key) || (this.#said.size >= maxGaps && this.#said.has(reason))) return;
+    this.#said.add(key);
     if (!minor) this.#said.add(reason);
     const line = this.#secrets.text(text).replace(/\s+/g, " ").slice(0, 300);
     this.#options.onLine({ kind: "gap", reason, text: line, after: this.#last, ...(minor ? { minor } : {}) });
@@ -114,8 +114,10 @@ export class Decoder {
 
   #enqueue(part: Part): void {
     if (!this.isOpen) return;
-    if (this.#queuedBytes > maxQueued)
-      return this.gap("dropped", "messages arrived faster than they could be decoded");
+    if (this.#queuedBytes > maxQueued) {
+      this.gap("dropped", "messages arrived faster than they could be decoded");
+      return;
+    }
     this.#queue.push(part);
     this.#queuedBytes += part.body.size;
     if (this.#loading !== undefined || !isProtobuf(part)) return;

@@ -51,8 +51,8 @@ export class HttpReader implements Reader {
     this.#at = at;
     const isHandshake = this.#isFirst && bytes[0] === 0x16;
     this.#isFirst = false;
-    if (isHandshake) return this.#break("tls");
-    if (this.#parser === undefined) this.#resume(bytes.toString("latin1", 0, 32));
+    if (isHandshake) this.#break("tls");
+    else if (this.#parser === undefined) this.#resume(bytes.toString("latin1", 0, 32));
     if (this.#parser?.execute(bytes) instanceof Error) this.#break("not-http");
   }
 

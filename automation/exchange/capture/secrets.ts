@@ -5,7 +5,7 @@ const hidden = "[secret]";
 
 /** The names of headers, fields, variables and parameters whose values are credentials. */
 const secretName =
-  /(?:^|[^a-z])(?:secrets?|passw(?:or)?d|token|credentials?|authorization|cookie|(?:api|access|private)[-_]?key)$/i;
+  /(?:secrets?|passw(?:or)?d|token|credentials?|authorization|cookie|(?:api|access|private|secret)[-_]?key)$/i;
 
 /** The fields of a Credential or a Secret that only say which one it is. */
 const harmless: ReadonlySet<string> = new Set(["type", "principal", "reference"]);
@@ -14,6 +14,9 @@ const urlPassword = /(:\/\/[^\s/:@]*:)[^\s/]+@/g;
 const parameter = /(?<![\w.-])([\w.-]{1,64})=[^\s&"']+/g;
 /** Matches `"name": "value"` in text that is not valid JSON, even if the text ends within the value. */
 const quotedField = /(["']([\w.-]{1,64})["']\s*:\s*)(?:"(?:[^"\\]|\\.)*"?|'[^']*'?)/g;
+
+/** Matches JSON text that any of the rules above and below could apply to. Escapes may hide a declared value. */
+const suspicious = /secret|passw|token|credential|authorization|cookie|key|data|:\/\/|near: |\\/i;
 
 /** Removes credentials and the given secret values from what was on the wire. */
 export class Secrets {
@@ -24,6 +27,7 @@ export class Secrets {
       secret,
       JSON.stringify(secret).slice(1, -1),
       encodeURIComponent(Buffer.from(secret).toString()),
+      new URLSearchParams({ "": secret }).toString().slice(1),
       ...(secret.length < 4 ? [] : [Buffer.from(secret).toString("base64").replace(/=+$/, "")]),
     ]);
     this.#declared = redaction(forms);
@@ -37,12 +41,15 @@ export class Secrets {
         secretName.test(name) ? `${name}=${hidden}` : all,
       );
     if (!clean.includes(":")) return clean;
+    // Mesos' error for invalid JSON quotes the input from an arbitrary point on.
+    clean = clean.replace(/(syntax error at line \d+ near: ).+/, `$1${hidden}`);
     return clean.replace(quotedField, (all, start: string, name: string) =>
       secretName.test(name) || name === "data" ? `${start}"${hidden}"` : all,
     );
   }
 
-  headers(headers: Readonly<Record<string, string>>): Record<string, string> {
+  headers(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+    if (this.#isClean(headers)) return headers;
     return Object.fromEntries(
       Object.entries(headers).map(([name, value]) => [
         name,
@@ -51,13 +58,23 @@ export class Secrets {
     );
   }
 
+  json(value: Json): Json {
+    return this.#isClean(value) ? value : this.#clean(value, "", false);
+  }
+
+  /** Nearly all messages pass this check, which is much cheaper than visiting each field. */
+  #isClean(value: Json): boolean {
+    const text = JSON.stringify(value);
+    return !suspicious.test(text) && this.#declared(text) === text;
+  }
+
   /** @param name the name of the field that holds the value */
-  json(value: Json, name = "", isSecret = false): Json {
+  #clean(value: Json, name: string, isSecret: boolean): Json {
     if (typeof value === "string")
       return isSecret || this.#isEncoded(name, value) ? hidden : this.text(value);
     if (typeof value === "number") return isSecret ? hidden : value;
     if (typeof value !== "object" || value === null) return value;
-    if (Array.isArray(value)) return value.map((item: Json) => this.json(item, name, isSecret));
+    if (Array.isArray(value)) return value.map((item: Json) => this.#clean(item, name, isSecret));
     const fields = value as Readonly<Record<string, Json | undefined>>;
     const label = fields.name ?? fields.key;
     const clean: Record<string, Json> = {};
@@ -70,7 +87,7 @@ export class Secrets {
           // `value.data` is the content of a Secret, whatever the field that holds the Secret is called.
           (name === "value" && key === "data") ||
           (key === "value" && typeof label === "string" && isSecretName(label));
-      clean[/^[a-z][a-z_]*$/.test(key) ? key : this.text(key)] = this.json(field, key, hides);
+      clean[/^[a-z][a-z_]*$/.test(key) ? key : this.text(key)] = this.#clean(field, key, hides);
     }
     return clean;
   }

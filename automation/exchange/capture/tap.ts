@@ -4,11 +4,12 @@ import { inspectContainers } from "../../../engine/docker-queries";
 import { errorMessage } from "../../../engine/error-message";
 import type { HostLink } from "../../../engine/hosts";
 import { observeNode } from "../../../readiness/observe";
+import type { Message } from "../message";
 import { Capture, type CaptureSite } from "./capture";
 import type { Decoder } from "./decoder";
 
 /** Milliseconds between checks of whether a stopped master runs again. */
-const pollMilliseconds = 50;
+const pollMilliseconds = 150;
 
 /** Keeps one master's traffic flowing to the decoder, with a new capture each time that its container restarts. */
 export class Tap {
@@ -20,8 +21,9 @@ export class Tap {
   #state: "attaching" | "attached" | "failed" = "attaching";
   #closed = false;
   #failure: string | undefined;
-  /** How many SUBSCRIBED events of this master have been decoded. */
-  subscriptions = 0;
+  #dropped = 0;
+  /** The SUBSCRIBED events that the current capture has seen. */
+  #subscriptions = { since: 0, count: 0 };
   /** Resolves when the last container is gone. */
   readonly ended: Promise<void>;
 
@@ -39,14 +41,22 @@ export class Tap {
     return this.#failure;
   }
 
+  /** Call this for every decoded message. */
+  notice({ kind, type, master, at }: Message): void {
+    const isSubscription = kind === "event" && type === "SUBSCRIBED" && master === this.master;
+    if (isSubscription && Date.parse(at) >= this.#subscriptions.since) this.#subscriptions.count++;
+  }
+
   /** Waits until all of the master's packets so far have reached the decoder, or the tap has failed. */
   async catchUp(): Promise<void> {
     while (this.#state !== "failed" && !this.#closed) {
       const capture = this.#capture;
-      if (this.#state === "attached" && (await capture?.catchUp()) !== undefined)
-        return this.#checkDrops(capture);
+      if (this.#state === "attached" && (await capture?.catchUp()) !== undefined) {
+        this.#checkDrops(capture);
+        return;
+      }
       if (capture === undefined && (await this.#startOfMaster()) === undefined) return;
-      await pause(10);
+      await pause(20);
     }
   }
 
@@ -56,28 +66,40 @@ export class Tap {
   }
 
   async #follow(): Promise<void> {
-    const { key, address, port } = this.#site.node;
-    for (let previous: string | undefined; !this.#closed;) {
+    let retried: string | undefined;
+    while (!this.#closed) {
       const start = await this.#startOfMaster();
-      if (start === undefined || start === previous) {
+      if (start === undefined) {
         await pause(pollMilliseconds);
         continue;
       }
-      const isRestart = this.#decoder.isOpen;
-      const capture = await Capture.start(this.#site, this.#decoder.packetsOf(key, `${address}:${port}`));
-      [this.#capture, previous] = [capture, start];
-      if (this.#closed as boolean) capture.close();
-      const mark = await capture.started;
-      if (isRestart && mark?.accepted !== 0) await this.#reportRestart(start, mark && capture);
-      if (mark !== undefined) this.#state = "attached";
-      const failure = await capture.ended;
-      [this.#capture, this.#state] = [undefined, "attaching"];
-      this.#checkDrops(capture);
-      if (this.#closed as boolean) return;
-      if (failure !== undefined && (mark !== undefined || (await this.#startOfMaster()) === start))
-        throw new Error(failure);
+      const { began, failure } = await this.#captureOnce(start);
       if (failure === undefined) await this.#untilStopped(start);
+      // A capture also fails to start if the master exits at that moment, so only a second failure counts.
+      else if (began || retried === start) throw new Error(failure);
+      else {
+        retried = start;
+        await pause(pollMilliseconds);
+      }
     }
+  }
+
+  async #captureOnce(
+    start: string,
+  ): Promise<{ readonly began: boolean; readonly failure: string | undefined }> {
+    const { key, address, port } = this.#site.node;
+    const isRestart = this.#decoder.isOpen;
+    [this.#subscriptions, this.#dropped] = [{ since: Date.now(), count: 0 }, 0];
+    const capture = await Capture.start(this.#site, this.#decoder.packetsOf(key, `${address}:${port}`));
+    this.#capture = capture;
+    if (this.#closed) capture.close();
+    const mark = await capture.started;
+    if (isRestart && mark?.accepted !== 0) await this.#reportRestart(start, mark && capture);
+    if (mark !== undefined) this.#state = "attached";
+    const failure = await capture.ended;
+    [this.#capture, this.#state] = [undefined, "attaching"];
+    this.#checkDrops(capture);
+    return { began: mark !== undefined, failure };
   }
 
   /** The capture ends when the master's address disappears. The engine reports the container's exit a moment later. */
@@ -91,11 +113,9 @@ export class Tap {
 
   /** A restarted master runs for a moment before its new namespace can be joined. Its counters show what that hid. */
   async #reportRestart(start: string, capture: Capture | undefined): Promise<void> {
-    const before = this.subscriptions;
     const counted = capture && (await this.#countSubscriptions());
-    await capture?.catchUp();
-    await this.#decoder.drain();
-    const minor = counted !== undefined && counted <= this.subscriptions - before;
+    if (counted !== undefined && counted > 0) await capture?.catchUp().then(() => this.#decoder.drain());
+    const minor = counted !== undefined && counted <= this.#subscriptions.count;
     const text = `${this.master} was not recorded for a moment after its restart at ${start.slice(11, 19)} UTC`;
     this.#decoder.gap("cut-short", text, minor);
   }
@@ -108,7 +128,7 @@ export class Tap {
       const { metrics } = await observeNode(node, this.#link, state, []);
       const first = metrics["master/messages_register_framework"];
       if (first !== undefined) return first + (metrics["master/messages_reregister_framework"] ?? 0);
-      await pause(2 * pollMilliseconds);
+      await pause(pollMilliseconds);
     }
     return undefined;
   }
@@ -122,8 +142,9 @@ export class Tap {
   }
 
   #checkDrops(capture: Capture | undefined): void {
-    if ((capture?.dropped ?? 0) > 0)
-      this.#decoder.gap("cut-short", `some packets of ${this.master} were not captured`);
+    if (capture === undefined || capture.dropped <= this.#dropped) return;
+    this.#dropped = capture.dropped;
+    this.#decoder.gap("cut-short", `some packets of ${this.master} were not captured`);
   }
 
   #fail(why: string): void {

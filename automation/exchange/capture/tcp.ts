@@ -36,9 +36,9 @@ export class TcpStreams {
 
   add(packet: Buffer, at: number): void {
     const start = (packet.readUInt8(0) & 15) * 4;
-    const from = endpoint(packet, 12, start);
-    const to = endpoint(packet, 16, start + 2);
-    const [key, reverseKey] = [`${from} ${to}`, `${to} ${from}`];
+    // Flows are keyed by their raw addresses and ports, which is cheaper than formatting them for every packet.
+    const [source, target] = [flowEnd(packet, 12, start), flowEnd(packet, 16, start + 2)];
+    const [key, reverseKey] = [source + target, target + source];
     const sequence = packet.readUInt32BE(start + 4);
     const flags = packet.readUInt8(start + 13);
     // The length is 0 in packets above 64 KB, which Linux passes between local interfaces.
@@ -54,7 +54,11 @@ export class TcpStreams {
     }
     if (direction === undefined) {
       if (!opens && (bytes.length === 0 || this.#closed.some((keys) => keys.has(key)))) return;
-      const [sender, receiver] = this.#accept(from, to, opens);
+      const [sender, receiver] = this.#accept(
+        endpoint(packet, 12, start),
+        endpoint(packet, 16, start + 2),
+        opens,
+      );
       direction = new Direction(sender, opens);
       this.#open.set(key, direction).set(reverseKey, new Direction(receiver, opens));
     }
@@ -155,4 +159,12 @@ function distance(from: number, to: number): number {
 function endpoint(packet: Buffer, address: number, port: number): Endpoint {
   const part = (i: number): number => packet.readUInt8(address + i);
   return `${part(0)}.${part(1)}.${part(2)}.${part(3)}:${packet.readUInt16BE(port)}`;
+}
+
+function flowEnd(packet: Buffer, address: number, port: number): string {
+  return String.fromCharCode(
+    packet.readUInt16BE(address),
+    packet.readUInt16BE(address + 2),
+    packet.readUInt16BE(port),
+  );
 }

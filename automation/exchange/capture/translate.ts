@@ -77,7 +77,14 @@ export class Translator {
     if (framework !== undefined) this.#frameworks.set(pid, framework);
     const kind = part.role === "sent" ? "event" : "call";
     return {
-      fields: { kind, protocol: "libmesos", type, wire, pid, ...this.#framework(framework) },
+      fields: {
+        kind,
+        protocol: "libmesos",
+        type,
+        wire,
+        pid: this.#secrets.text(pid),
+        ...this.#framework(framework),
+      },
       content: body === undefined ? content : { value: body },
     };
   }

@@ -31,11 +31,12 @@ export async function prepareRecorder(
     return { image: { id, reference } };
   } catch (error) {
     const why = timeout.aborted ? `timed out after ${buildSeconds} s` : errorMessage(error);
-    return { unavailable: `the recorder image cannot be built (${lastLine(why)})` };
+    return { unavailable: `the recorder image cannot be built (${mainLine(why)})` };
   }
 }
 
-function lastLine(text: string): string {
+/** Picks apt's error from a build's output, if there is one. */
+function mainLine(text: string): string {
   const lines = text.split("\n").map((line) => line.trim());
-  return lines.findLast((line) => /^E: /.test(line)) ?? lines[0] ?? "";
+  return lines.findLast((line) => line.startsWith("E: ")) ?? lines[0] ?? "";
 }

@@ -111,7 +111,8 @@ export async function runCell(
     left: [],
     interrupted: signal.aborted,
     kept: false,
-    warnings,
+    // If the engine stopped, that explains the gap already.
+    warnings: engineStop === undefined ? warnings : [],
     ...(upgraded === undefined ? {} : { upgrade: upgraded }),
     ...(drilled === undefined ? {} : { drill: drilled }),
   };

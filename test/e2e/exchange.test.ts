@@ -1,0 +1,229 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import { recordExchange } from "../../automation/cluster/recording";
+import {
+  type Exchange,
+  exchangeFile,
+  type Gap,
+  type Message,
+  readExchange,
+} from "../../automation/exchange/message";
+import type { Recorder } from "../../automation/exchange/recording";
+import { apacheImage } from "../../automation/images/sources/apache/apache";
+import { prepareRecorder } from "../../automation/images/sources/recorder";
+import { readDeployed } from "../../automation/inventory/deployed";
+import type { CellResult, RunReport } from "../../automation/report/run-report";
+import { docker } from "../../engine/docker";
+import { listContainers } from "../../engine/docker-queries";
+import type { ClusterPlan } from "../../plan/types";
+import { until } from "../integration/until";
+import { clusterImages } from "../lab/images";
+import { Lab } from "../lab/lab";
+import { needsLab } from "../needs-root";
+import { cli, clustersIn, quietOptions, Scratch, uniqueName } from "./harness";
+import { matrixFile } from "./matrix-file";
+import { SteadyFramework } from "./steady-framework";
+
+interface Recorded {
+  readonly cell: CellResult;
+  readonly file: string;
+  readonly exchange: Exchange | undefined;
+}
+
+const secrets = { DECLARED: "a-declared-secret", PASSWORD: "an-undeclared-password" };
+
+async function runCell(scratch: Scratch, matrix: string, ...flags: string[]): Promise<Recorded> {
+  const args = ["run", scratch.file("matrix.yaml", matrix), "--out", scratch.path, "--json", ...flags];
+  const { code, stdout, stderr } = await cli(args, { env: secrets, seconds: 500 });
+  assert.equal(code, 0, stderr + stdout);
+  const { run, cells } = JSON.parse(stdout) as RunReport;
+  const file = path.join(scratch.path, run, cells[0]!.name, exchangeFile);
+  return { cell: cells[0]!, file, exchange: readExchange(file) };
+}
+
+const urlsIn = (exchange: Exchange | undefined): string[] =>
+  exchange?.messages.flatMap(({ url }) => url ?? []) ?? [];
+
+describe("the record of a cell's exchange", function () {
+  this.timeout(600_000);
+
+  describe("with a test that uses every protocol and restarts the master", () => {
+    let scratch: Scratch;
+    let recorded: Recorded;
+    let messages: readonly Message[];
+    let plan: ClusterPlan;
+    let recorder: Recorder;
+    const captures = async (): Promise<string[]> =>
+      (
+        await listContainers({
+          label: [`mesos-matrix.cluster=${plan.cluster}`, "mesos-matrix.role=recorder"],
+        })
+      ).map(({ id }) => id);
+
+    before(async () => {
+      scratch = new Scratch();
+      await apacheImage("1.11.0", quietOptions);
+      const credentials = { file: scratch.file("credentials", `me ${secrets.PASSWORD}\n`) };
+      const matrix = matrixFile({
+        versions: ["1.4.3"],
+        command: [process.execPath, path.join(__dirname, "exchange-client.js")],
+        cluster: { masters: { flags: { credentials } } },
+        test: { timeout: "4m", env: { DECLARED: { secret: { env: "DECLARED" } } } },
+      });
+      recorded = await runCell(scratch, matrix, "--keep", "always");
+      messages = recorded.exchange!.messages;
+      plan = (await readDeployed(recorded.cell.name))!.applied!;
+      recorder = await prepareRecorder(undefined, quietOptions);
+    });
+    after(async () => {
+      for (const name of await clustersIn(scratch.path)) await cli(["down", name]);
+      scratch[Symbol.dispose]();
+    });
+
+    it("has each subscription in the shape of the v1 API, with the fields that the master does not know", () => {
+      const info = { user: "root", principal: "me" };
+      assert.deepEqual(
+        messages.filter(({ kind, type }) => kind === "call" && type === "SUBSCRIBE").map(({ body }) => body),
+        [
+          { ...info, name: "json [secret]" },
+          { ...info, name: "protobuf [secret]", offer_filters: { "*": {} } },
+          { ...info, name: "libmesos [secret]" },
+        ].map((framework_info) => ({ type: "SUBSCRIBE", subscribe: { framework_info } })),
+      );
+      assert.deepEqual(
+        messages
+          .filter(({ type }) => type === "SUBSCRIBED")
+          .map(({ protocol, framework }) => [protocol, framework?.slice(-4)]),
+        [
+          ["json", "0000"],
+          ["protobuf", "0001"],
+          ["libmesos", "0002"],
+        ],
+      );
+    });
+
+    it("has no credential and no declared secret", () => {
+      const steps = messages.filter(({ type }) => type === "AuthenticationStepMessage");
+      assert.deepEqual(
+        steps.map(({ kind, body }) => [kind, body]),
+        ["event", "call"].map((kind) => [kind, { data: "[secret]" }]),
+      );
+      assert.equal(messages[0]?.headers?.authorization, "[secret]");
+      const text = readFileSync(recorded.file, "utf8");
+      for (const secret of Object.values(secrets)) assert.ok(!text.includes(secret), secret);
+    });
+
+    it("has the test's last message after the restart, and nothing of ours or of the agent", () => {
+      assert.deepEqual(
+        urlsIn(recorded.exchange).filter((url) => url !== "/health"),
+        ["/api/v1/scheduler", "/api/v1/scheduler", "/version?last"],
+      );
+      assert.deepEqual([messages.at(-1)?.type, messages.at(-1)?.status], ["GET /version", 200]);
+      assert.deepEqual(
+        messages.filter(({ pid }) => pid !== undefined && !pid.startsWith("scheduler-1@")),
+        [],
+      );
+      assert.deepEqual(
+        recorded.exchange!.gaps.filter(({ minor }) => minor !== true),
+        [],
+      );
+      assert.deepEqual(recorded.cell.warnings, []);
+    });
+
+    it("joins a subscription that is already open, and reports a capture that is killed", async () => {
+      const { address, port } = plan.readiness.nodes.find(({ role }) => role === "master")!;
+      await using framework = new SteadyFramework([`${address}:${port}`], 1, 1);
+      await until("a task runs", () => framework.now("TASK_RUNNING").length === 1 || undefined, 180);
+      await using recording = recordExchange(plan, { recorder, secrets: [] });
+      const lines: (Message | Gap)[] = [];
+      using _listener = recording.listen((line) => lines.push(line));
+      await recording.begin();
+      await until("an event", () => lines.find(({ kind }) => kind === "event"));
+      assert.deepEqual(recording.gaps, []);
+      const [id = ""] = await captures();
+      assert.equal(
+        (await docker(["inspect", "--format", "{{.HostConfig.LogConfig.Type}}", id])).trim(),
+        "none",
+      );
+      await docker(["kill", id]);
+      await recording.catchUp();
+      assert.match(
+        recording.gaps.map((gap: Gap) => gap.text).join("\n"),
+        /^the recording of master-1 stopped/,
+      );
+    });
+
+    it("reports a capture that cannot start", async () => {
+      const image = { id: `sha256:${"0".repeat(64)}`, reference: "missing" };
+      await using recording = recordExchange(plan, { recorder: { image }, secrets: [] });
+      await recording.begin();
+      assert.deepEqual(
+        recording.gaps.map(({ reason }) => reason),
+        ["not-started"],
+      );
+    });
+
+    it("leaves no capture behind if the recording process is killed", async () => {
+      const program = `const [file, plan, recorder] = process.argv.slice(1);
+        require(file).recordExchange(JSON.parse(plan), { recorder: JSON.parse(recorder), secrets: [] }).begin().then(() => console.log("begun"));`;
+      const module = require.resolve("../../automation/cluster/recording");
+      const child = spawn(
+        process.execPath,
+        ["-e", program, module, JSON.stringify(plan), JSON.stringify(recorder)],
+        { timeout: 120_000 },
+      );
+      await once(child.stdout, "data");
+      const running = await captures();
+      child.kill("SIGKILL");
+      assert.equal(running.length, 1);
+      await until("the capture is gone", async () => (await captures()).length === 0 || undefined, 60, 250);
+    });
+  });
+
+  it("is absent with test.record: false, and on a warm cluster has only the current test", async () => {
+    using scratch = new Scratch();
+    const name = uniqueName("record");
+    const run = (query: string, test: object): Promise<Recorded> => {
+      const command = [
+        process.execPath,
+        "-e",
+        `fetch("http://" + process.env.MESOS_MATRIX_MASTER + "/version?${query}")`,
+      ];
+      const matrix = JSON.parse(matrixFile({ command, test: { framework: false, ...test } })) as object;
+      return runCell(scratch, JSON.stringify({ ...matrix, name }), "--reuse");
+    };
+    const first = await run("first", { record: false });
+    try {
+      assert.equal(first.exchange, undefined);
+      const { cell, exchange } = await run("second", {});
+      assert.deepEqual([cell.reused, urlsIn(exchange), exchange?.gaps], [true, ["/version?second"], []]);
+    } finally {
+      await cli(["down", first.cell.cluster!]);
+    }
+  });
+
+  needsLab.it("has each message once if several masters share an ssh host @long", async () => {
+    using scratch = new Scratch();
+    await using lab = await Lab.start([{ images: await clusterImages() }]);
+    const { address, hostKey } = lab.host(1);
+    const script = `(async () => { for (const master of process.env.MESOS_MATRIX_MASTERS.split(","))
+      await (await fetch("http://" + master + "/version")).text(); })()`;
+    const matrix = matrixFile({
+      command: ["sh", "-c", '"$0" -e "$1" && "$0" examples/node-framework/main.js', process.execPath, script],
+      cluster: {
+        masters: { count: 3 },
+        target: { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] },
+      },
+      test: { timeout: "3m" },
+    });
+    const { messages, gaps } = (await runCell(scratch, matrix)).exchange!;
+    const answers = messages.filter(({ kind, type }) => kind === "response" && type === "GET /version");
+    assert.deepEqual(answers.map(({ master }) => master).sort(), ["master-1", "master-2", "master-3"]);
+    assert.deepEqual([gaps, messages.filter(({ protocol }) => protocol === "libmesos")], [[], []]);
+    assert.equal(messages.findLast(({ kind }) => kind === "call")?.type, "TEARDOWN");
+    assert.equal((await lab.host(1).must("docker", "ps", "-aq")).trim(), "");
+  });
+});

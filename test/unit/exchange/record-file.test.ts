@@ -1,0 +1,83 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { recordExchange } from "../../../automation/cluster/recording";
+import { RecordFile, type SizeLimit } from "../../../automation/exchange/capture/record-file";
+import { type Message, readExchange } from "../../../automation/exchange/message";
+import { planCluster } from "../../../plan/cluster";
+import { clusterSpec, planInputs } from "../fixtures";
+
+describe("the file of a recorded exchange", () => {
+  let file: string;
+  beforeEach(
+    () => (file = path.join(mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-")), "exchange.jsonl")),
+  );
+  afterEach(() => rmSync(path.dirname(file), { recursive: true }));
+
+  const at = "2026-01-01T00:00:00.000Z";
+  const versions = { masters: "1.11.0", agents: ["1.4.3"] };
+  const message = (id: number): Message => ({
+    kind: "event",
+    id,
+    at,
+    master: "m",
+    connection: 1,
+    protocol: "json",
+    type: "é\n",
+  });
+  const messages = Array.from({ length: 90 }, (_, i) => message(i + 10));
+  const write = (limit?: SizeLimit): void => {
+    const record = new RecordFile(file, versions, limit);
+    for (const one of messages) record.add(one);
+    record.end(at);
+  };
+
+  it("is read back as it was written", () => {
+    assert.equal(readExchange(file), undefined);
+    write();
+    assert.deepEqual(readExchange(file), { messages, gaps: [], versions, ended: at });
+  });
+
+  it("keeps its beginning and its end past the size limit", () => {
+    const line = Buffer.byteLength(JSON.stringify(message(10))) + 1;
+    write({ head: 3 * line, tail: 2 * line });
+    const { messages: kept, gaps } = readExchange(file)!;
+    assert.deepEqual(
+      kept.map(({ id }) => id),
+      [10, 11, 12, 98, 99],
+    );
+    assert.deepEqual(
+      gaps.map(({ reason, after, text }) => [reason, after, parseInt(text)]),
+      [["dropped", 12, 85]],
+    );
+  });
+
+  it("has a gap wherever it was cut off", () => {
+    write();
+    const whole = readFileSync(file);
+    for (const size of [0, 10, whole.indexOf(10) + 1, whole.lastIndexOf(10, -2) + 1, whole.length - 2]) {
+      writeFileSync(file, whole.subarray(0, size));
+      assert.equal(readExchange(file)?.gaps.at(-1)?.reason, "cut-short", `at ${size}`);
+    }
+  });
+
+  it("says why the recording did not start, and a file that cannot be written is only a gap", async () => {
+    const gapsAt = async (where: string): Promise<string[]> => {
+      const options = { recorder: { unavailable: "no image" }, secrets: [], file: where };
+      await using recording = recordExchange(planCluster(clusterSpec(), planInputs()), options);
+      await recording.begin();
+      await recording.stop();
+      return recording.gaps.map(({ text }) => text);
+    };
+    assert.deepEqual(await gapsAt(file), ["the recording did not start: no image"]);
+    assert.deepEqual(
+      readExchange(file)?.gaps.map(({ reason }) => reason),
+      ["not-started"],
+    );
+    assert.match(
+      (await gapsAt(path.join(file, "below"))).join("\n"),
+      /^the record cannot be written \(ENOTDIR/,
+    );
+  });
+});
