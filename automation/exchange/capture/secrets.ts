@@ -21,6 +21,7 @@ const suspicious = /secret|passw|token|credential|authorization|cookie|key|data|
 /** Removes credentials and the given secret values from what was on the wire. */
 export class Secrets {
   readonly #declared: (text: string) => string;
+  readonly #labels = new Map<string, string>();
 
   constructor(secrets: readonly string[]) {
     const forms = secrets.flatMap((secret) => [
@@ -31,6 +32,16 @@ export class Secrets {
       ...(secret.length < 4 ? [] : [Buffer.from(secret).toString("base64").replace(/=+$/, "")]),
     ]);
     this.#declared = redaction(forms);
+  }
+
+  /** The same as `text`, for the few values that most messages repeat: types, paths and framework ids. */
+  label(text: string): string {
+    let clean = this.#labels.get(text);
+    if (clean === undefined) {
+      if (this.#labels.size >= 1000) this.#labels.clear();
+      this.#labels.set(text, (clean = this.text(text)));
+    }
+    return clean;
   }
 
   text(text: string): string {

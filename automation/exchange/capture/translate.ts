@@ -58,7 +58,7 @@ export class Translator {
       master: part.connection.master,
       connection: (part.connection.number ??= ++this.#connections),
       protocol,
-      type: this.#secrets.text(type).slice(0, 200),
+      type: this.#secrets.label(type).slice(0, 200),
       ...rest,
       ...this.#bodyOf(part, content, kind === "call" || kind === "event"),
     };
@@ -82,7 +82,7 @@ export class Translator {
         protocol: "libmesos",
         type,
         wire,
-        pid: this.#secrets.text(pid),
+        pid: this.#secrets.label(pid),
         ...this.#framework(framework),
       },
       content: body === undefined ? content : { value: body },
@@ -127,7 +127,7 @@ export class Translator {
       } as const;
       return { fields: { kind: "response", ...fields }, content };
     }
-    const details = { url: this.#secrets.text(head.url), headers };
+    const details = { url: this.#secrets.label(head.url), headers };
     if (api !== "scheduler")
       return {
         fields: { kind: "request", protocol, type: api ? `${line} ${type}` : line, ...details },
@@ -140,7 +140,7 @@ export class Translator {
   }
 
   #framework(id: string | undefined): Pick<Message, "framework"> {
-    return id === undefined ? {} : { framework: this.#secrets.text(id) };
+    return id === undefined ? {} : { framework: this.#secrets.label(id) };
   }
 
   /** @param definition the name of the protobuf message. Without it, the body is JSON or text. */
