@@ -186,15 +186,14 @@ export const defaultExecutor: readonly Behaviour[] = [
     },
   },
   {
-    title: "a command health check that times out kills the task",
-    source: checker,
+    title: "since 1.5.0 a command health check that times out while it is starting kills the task",
+    source: `${checker}, src/slave/http.cpp`,
     evidence: "recorded",
     test: async (scene) => {
-      // An agent of 1.4 does not kill a check that times out while it is still starting.
-      const timeout_seconds = scene.since("1.5.0") ? 0.001 : 10;
-      const info = commandHealth("sleep 600", { ...noGrace, timeout_seconds, consecutive_failures: 1 });
-      const [task] = await scene.launchGroup({ shell: forever, info });
-      await task.ends("TASK_KILLED");
+      const info = commandHealth("sleep 600", { ...noGrace, timeout_seconds: 0.001 });
+      // An older agent leaves the check running, so its result arrives only when the task ends.
+      const [task] = await scene.launchGroup({ shell: scene.since("1.5.0") ? forever : "sleep 10", info });
+      await task.ends(scene.since("1.5.0") ? "TASK_KILLED" : "TASK_FINISHED");
     },
   },
   {

@@ -16,6 +16,7 @@ const terminal = /FINISHED|FAILED|KILLED|LOST|ERROR|DROPPED|GONE/;
 /** Tracks a launched task through its status updates and the agent's HTTP endpoints. */
 export class Task {
   readonly #agent: string;
+  #sandbox: string | undefined;
 
   constructor(
     private readonly framework: Framework,
@@ -126,8 +127,11 @@ export class Task {
 
   /** Reads a file in the task's sandbox. */
   async file(name: string): Promise<string> {
-    const { running, completed } = await this.#executors();
-    const folder = [...running, ...completed][0]?.directory ?? "";
+    if (this.#sandbox === undefined) {
+      const { running, completed } = await this.#executors();
+      this.#sandbox = [...running, ...completed][0]?.directory;
+    }
+    const folder = this.#sandbox ?? "";
     const file = this.executor === this.id ? `${folder}/${name}` : `${folder}/tasks/${this.id}/${name}`;
     const answer = await fetch(`${this.#agent}/files/download?path=${encodeURIComponent(file)}`);
     assert.equal(answer.status, 200, `cannot read ${file}`);

@@ -59,6 +59,15 @@ describe("comparing a replay with its recording", () => {
     assert.ok(!differ(recorded, inspected({ Memory: 64, CpuQuota: 0 })));
     assert.ok(differ(recorded, inspected({ Memory: 64, CpuQuota: 1000 })));
   });
+
+  it("compares a Docker container's variables, except those of its image", () => {
+    const recorded = {
+      data: { docker_inspect: { Config: { Env: ["A=1", "B=2", "MESOS_LAUNCHER=posix"] } } },
+    };
+    const inspected = (...Env: string[]): Json => ({ data: btoa(JSON.stringify([{ Config: { Env } }])) });
+    assert.ok(!differ(recorded, inspected("B=2", "A=1")));
+    assert.ok(differ(recorded, inspected("A=1")));
+  });
 });
 
 describe("filling in a recorded case", () => {
@@ -94,5 +103,11 @@ describe("filling in a recorded case", () => {
       ["https://u:p@127.0.0.1:31000/a", "nc 127.0.0.1 7", { image: "127.0.0.1:31000/alpine" }],
     );
     assert.deepEqual(redirected, ["host.invalid", "192.0.2.1", "alpine"]);
+    const pulled = fillIn(
+      { docker: { image: "{image}", force_pull_image: true } },
+      placeholders,
+      () => undefined,
+    );
+    assert.equal(pulled.docker.image, "127.0.0.1:31000/image");
   });
 });

@@ -9,6 +9,9 @@ const dockerSettings: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
+/** These come from the image that a Docker task runs, which has changed since the recordings were made. */
+const imageVariables = /^MESOS_(?:LAUNCHER|DOCKER_KILL_ORPHANS|SYSTEMD_ENABLE_SUPPORT)=/;
+
 /** When a group's task cannot be fetched, the agent's SIGKILL races with the launcher's own exit. */
 const failedFetchMessages = ["Command exited with status 1", "Command terminated with signal Killed"];
 
@@ -69,20 +72,21 @@ function withDockerSettings(status: Json, recorded: Json): Json {
     const usual = dockerSettings[section];
     if (usual === undefined) return [section, inspected[section]];
     const names = new Set([...usual, ...Object.keys(kept[section] ?? {})]);
-    const set = Object.entries(inspected[section] ?? {})
-      .filter(
-        ([name, value]) => names.has(name) && !["null", "0", "[]", "{}"].includes(JSON.stringify(value)),
-      )
-      .map(([name, value]): [string, unknown] => [
-        name,
-        name === "Env" ? (value as string[]).toSorted() : value,
-      ]);
+    const set = Object.entries(inspected[section] ?? {}).filter(
+      ([name, value]) => names.has(name) && !["null", "0", "[]", "{}"].includes(JSON.stringify(value)),
+    );
     return [section, Object.fromEntries(set)];
   });
   return { ...status, data: { docker_inspect: Object.fromEntries(settings) } };
 }
 
 function compare(expected: unknown, actual: unknown, field: string, agentIp: string): string[] {
+  if (field.endsWith(".Config.Env") && Array.isArray(expected) && Array.isArray(actual)) {
+    const [theirs, ours] = [expected, actual].map((all: string[]) =>
+      all.filter((one) => !imageVariables.test(one)).toSorted(),
+    );
+    return compare(theirs, ours, `${field}[sorted]`, agentIp);
+  }
   if (isObject(expected) && isObject(actual)) {
     return [...new Set([...Object.keys(expected), ...Object.keys(actual)])].flatMap((key) =>
       compare(expected[key], actual[key], field === "" ? key : `${field}.${key}`, agentIp),

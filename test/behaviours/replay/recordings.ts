@@ -94,6 +94,8 @@ export function fillIn<Value>(
   return JSON.parse(JSON.stringify(definition), (key, value: unknown) => {
     if (value === "{port}") return port;
     if (isLongText(value)) return (value.prefix ?? "") + value.repeat[0].repeat(value.repeat[1]);
+    if (key === "docker" && (value as Json).force_pull_image === true)
+      return { ...(value as Json), image: redirect("a forced pull", `127.0.0.1:${port}/image`) };
     if (typeof value !== "string") return value;
     const text = key === "image" ? localImage(value) : local(value);
     return text.replaceAll(/\{(files|ftp|image|port|port_text|login)\}/g, (_, name: string) =>
