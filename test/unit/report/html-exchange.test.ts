@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import fc from "fast-check";
-import type { Exchange, Message } from "../../../automation/exchange/message";
+import { type Exchange, exchangeFile, type Message } from "../../../automation/exchange/message";
+import { writeReports } from "../../../automation/matrix/results/run-folder";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { sequence } from "../../../automation/report/formats/html-sequence";
 import { stepsOf } from "../../../automation/report/formats/html-steps";
@@ -61,6 +65,26 @@ describe("the exchange in the HTML report", () => {
     assert.match(alone, /class="exchange alone".*First difference/s);
     assert.equal(idsIn(alone).length, failed.messages.length);
     assert.match(htmlReport(report), /instead of TASK_FINISHED<\/p>/);
+  });
+
+  it("comes from the records in the run's folder", () => {
+    const { report, failed } = comparedRun(["web"], "web");
+    const folder = mkdtempSync(path.join(tmpdir(), "mesos-matrix-report-"));
+    try {
+      const lines = [{ kind: "header", format: 1 }, ...failed.messages, { kind: "end" }];
+      mkdirSync(path.join(folder, "new"));
+      writeFileSync(
+        path.join(folder, "new", exchangeFile),
+        lines.map((line) => `${JSON.stringify(line)}\n`).join(""),
+      );
+      writeReports(report, folder);
+      assert.equal(
+        idsIn(readFileSync(path.join(folder, "report.html"), "utf8")).length,
+        failed.messages.length,
+      );
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   });
 
   it("gives a refused call's response a line of its own", () => {
