@@ -44,7 +44,7 @@ describe("report.html with 10,000 messages a cell, in Chromium @long", function 
       await press("Enter");
       await holds(`document.activeElement.matches(".first > summary")`);
       await press("Enter");
-      await holds(`document.querySelector(".first[open] mark").innerText.includes("TASK_FAILED")`);
+      await holds(`document.querySelector(".first[open] mark + mark")?.innerText.includes("TASK_FAILED")`);
       assert.equal(await browser.evaluate("document.documentElement.scrollWidth"), width);
     });
   }

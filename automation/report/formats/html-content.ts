@@ -39,7 +39,7 @@ export function messageContent(message: Message, other?: Message): Markup {
 
 function keyOf({ text, path }: Line): string {
   // The value of an id is arbitrary, and a status update's uuid is in base64, which no pattern can recognise.
-  const field = /^\s*"(?:\w+_id|id|uuid|timestamp)":/.exec(text)?.[0];
+  const field = /^\s*"(?:\w+_p?id|id|uuid|timestamp)":/.exec(text)?.[0];
   return `${path} ${field ?? withoutIds(text.replace(/,$/, ""))}`;
 }
 
@@ -54,7 +54,8 @@ function linesOf(body: Json | undefined): Line[] {
       return;
     }
     const isList = Array.isArray(value);
-    const entries = Object.entries(value);
+    // Releases send the same fields in different orders, which would make two bodies hard to compare.
+    const entries = isList ? Object.entries(value) : Object.entries(value).sort(byName);
     lines.push({ text: start + (isList ? "[" : "{"), path });
     for (const [i, [key, inner]] of entries.entries()) {
       const field = isList ? "" : `${JSON.stringify(key)}: `;
@@ -64,6 +65,10 @@ function linesOf(body: Json | undefined): Line[] {
   };
   print(body, "", "", "", 0);
   return lines;
+}
+
+function byName([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number {
+  return Number(other === "type") - Number(one === "type") || (one < other ? -1 : 1);
 }
 
 /** Whether a value fits on one line, as Mesos' many `{"value": …}` wrappers do. */

@@ -79,7 +79,7 @@ function difference(cell: CellResult, steps: readonly Step[]): Markup {
     const link =
       mark === undefined ? "" : markup` <a href="#${caption(cell, mark).id}">Go to the message</a>`;
     const also = outcome === "found" && i > 0;
-    return markup`<p${also ? markup` class="also"` : ""}>${also ? "Also: " : ""}${oneLine(finding.text, longestLine)}${link}${knownChange(finding)}</p>\n`;
+    return markup`<p${also ? markup` class="also"` : ""}>${also ? "Also: " : ""}${oneLine(finding.text, longestLine)}${knownChange(finding)}${link}</p>\n`;
   });
   const rest = notes.map((note) => markup`<p class="also">${oneLine(note, longestLine)}</p>\n`);
   return markup`<div class="difference ${outcome}"><h4>${title}</h4>\n${items}${rest}</div>\n`;

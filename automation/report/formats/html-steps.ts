@@ -67,8 +67,11 @@ export function stepsOf(
       steps[place] = { ...call, accepted: { ...call.accepted, ...row } };
       continue;
     }
+    const counterpart = mark?.isReaction === false ? findings[mark.finding]?.counterpart : undefined;
+    const instead =
+      row.passed === undefined && isLoneCounterpart(steps.at(-1), counterpart) ? steps.pop() : undefined;
     for (const [side, { id }] of present) places[side].set(id, steps.length);
-    steps.push(mark === undefined ? row : { ...row, mark });
+    steps.push(mark === undefined ? row : { ...instead, ...row, mark });
   }
   for (const side of ["failed", "passed"] as const) addGaps(side, Infinity);
   return steps;
@@ -118,6 +121,11 @@ function marksOf(findings: Comparison["findings"]): Map<string, Mark> {
     else if (counterpart !== undefined) marks.set(`passed ${counterpart}`, { finding, isReaction: false });
   }
   return marks;
+}
+
+/** Whether a step has only the message with this id, which the passing cell received in place of another. */
+function isLoneCounterpart(step: Step | undefined, id: number | undefined): boolean {
+  return id !== undefined && step?.passed?.id === id && step.failed === undefined && step.mark === undefined;
 }
 
 function isAccepted({ kind, status, body }: Message): boolean {

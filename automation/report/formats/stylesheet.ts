@@ -84,7 +84,7 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 .difference { border-left: .25rem solid var(--line); background: var(--soft); border-radius: 0 .4rem .4rem 0; padding: .5rem .75rem; margin: .75rem 0; }
 .difference.found { border-color: var(--warn); background: var(--warn-soft); } .difference.found h4, .difference.found a { color: var(--warn); }
 .difference h4, .difference p { margin: .1rem 0; } .difference h4::first-letter { text-transform: uppercase; }
-.difference a { font-size: .85rem; white-space: nowrap; margin-left: .4rem; } .difference .also { font-size: .9rem; } .incomplete { border-color: var(--warn); font-size: .9rem; }
+.difference a { font-size: .85rem; white-space: nowrap; } .difference .also { font-size: .9rem; } .incomplete { border-color: var(--warn); font-size: .9rem; }
 .exchange { --columns: repeat(2, minmax(0, 1fr)); --clock: 4.25rem; border: 1px solid var(--line); border-radius: .4rem; margin: .25rem 0 .75rem; font-size: .85rem; }
 .exchange.alone { --columns: minmax(0, 1fr); max-width: 48rem; }
 .ends, .step > summary, .contents { display: grid; grid-template-columns: var(--columns); column-gap: .5rem; padding-right: 1rem; }

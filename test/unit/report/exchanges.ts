@@ -58,7 +58,7 @@ export function exchangeOf(seed: string, tasks: readonly string[], failing?: str
       const ids = { task_id, agent_id, uuid: random("update").toString("base64") };
       const container_status = {
         container_id: { value: uuid("container") },
-        executor_pid: 1000 + messages.length,
+        executor_pid: random("pid").readUInt8(),
       };
       event("UPDATE", { status: { ...ids, ...status, source: "SOURCE_EXECUTOR", container_status } });
       call("ACKNOWLEDGE", ids);

@@ -45,7 +45,19 @@ describe("the exchange in the HTML report", () => {
     );
     assert.match(page, /framework&#39;s reaction<\/span>.*<b>TEARDOWN/);
     const highlighted = [...contents.matchAll(/<mark> *&quot;(\w+)/g)].map(([, field]) => field);
-    assert.deepEqual(highlighted, ["state", "message", "state"], "ids, pids and uuids are not highlighted");
+    assert.deepEqual(highlighted, ["message", "state", "state"], "ids, pids and uuids are not highlighted");
+  });
+
+  it("puts the update that the passing cell got instead beside the first difference", () => {
+    const event = (id: number, type: string): Message => ({
+      ...{ id, type, kind: "event", at: "", master: "master-1", connection: 1, protocol: "json" },
+    });
+    const offers = { failed: event(1, "OFFERS"), passed: event(1, "OFFERS") };
+    const rows = [offers, { passed: event(7, "UPDATE") }, { failed: event(2, "UPDATE") }];
+    const count = (counterpart: number): number =>
+      stepsOf(rows, {}, [{ text: "", message: 2, counterpart }]).length;
+    assert.equal(count(7), 2);
+    assert.equal(count(8), 3, "an unrelated update keeps its own line");
   });
 
   it("has every message of both records exactly once, however many there are", () => {
