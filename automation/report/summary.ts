@@ -127,7 +127,7 @@ export function comparisonLines(
 ): string[] {
   const heading = {
     found: `first difference from ${other}:`,
-    minor: `differences from ${other}, without a visible effect:`,
+    minor: `differences from ${other} (likeliest cause first):`,
     none: `Mesos did the same as in ${other}:`,
     unknown: `incomplete comparison with ${other}:`,
   }[outcome];
