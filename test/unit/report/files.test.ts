@@ -139,7 +139,7 @@ describe("report file reading and writing", () => {
     assert.deepEqual(schema.required, Object.keys(report));
     assert.equal(schema.additionalProperties, false);
     const { items } = schema.properties.cells;
-    const optional = ["drill", "cluster", "reused", "contact", "untested"];
+    const optional = ["drill", "cluster", "reused", "contact", "untested", "difference"];
     assert.deepEqual(
       Object.keys(items.properties).sort(),
       [...Object.keys(report.cells[0] ?? {}), ...optional].sort(),
