@@ -23,6 +23,10 @@ export const apacheDifferences: readonly Fact[] = [
     source: commandExecutor,
   },
   {
+    fact: "a command fails at about 128 KB of JSON, as on Mesos, but not at the same byte; do not test the exact limit",
+    source: commandExecutor,
+  },
+  {
     fact: "if an executor has a bug, its tasks fail with a message that names mesos-matrix; that failure is not your framework's",
     source: commandExecutor,
   },
