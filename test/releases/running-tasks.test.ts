@@ -44,16 +44,18 @@ describe(`upgrading a cluster created by ${release}`, function () {
       docker: { container: { type: "DOCKER", docker: { image } } },
     };
     const framework = new Framework([await addressOf(`${name}-master-1`, 5050)]);
+    let agentUrl = "";
     const launch = async (id: string, fields: Json): Promise<void> => {
       const resources = ["cpus", "mem"].map((resource) => ({
         ...{ name: resource, type: "SCALAR" },
         scalar: { value: resource === "cpus" ? 0.1 : 32 },
       }));
       const task = { name: id, task_id: { value: id }, resources, command: { value: "exec sleep 3600" } };
-      await framework.launch(({ agent_id }) => ({
+      const { url } = await framework.launch(({ agent_id }) => ({
         type: "LAUNCH",
         launch: { task_infos: [{ ...task, agent_id, ...fields }] },
       }));
+      agentUrl = `http://${url.address.ip}:${url.address.port}`;
       await framework.reached(id, "TASK_RUNNING");
     };
     await framework.subscribe();
@@ -61,7 +63,6 @@ describe(`upgrading a cluster created by ${release}`, function () {
 
     const upgraded = await cli(["upgrade", name, "--to", "1.11.0"], { seconds: 900 });
     assert.equal(upgraded.code, 0, upgraded.stderr);
-    const agentUrl = `http://${await addressOf(agent, 5051)}`;
     const state = (await (await fetch(`${agentUrl}/state`)).json()) as { version: string; flags: Json };
     assert.equal(state.version, "1.11.0");
     // These executors try to reconnect every 2.5 s at worst, so Mesos' default of 2 s would lose some of them.
