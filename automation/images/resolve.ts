@@ -5,7 +5,7 @@ import { DockerError, NoEngineError } from "../../engine/docker";
 import { PreconditionError } from "../../engine/precondition";
 import { requireRunnable } from "./emulation";
 import { findImage } from "./engine-images";
-import { processorOf, samePlatform, x86 } from "./platform";
+import { architectureOf, processorOf, samePlatform, x86 } from "./platform";
 import { requireEmulation } from "./sources/apache/apache";
 import type { WorkOptions } from "../../engine/docker-stream";
 import { wantsDockerProxy } from "../../plan/containers/docker-tasks";
@@ -196,6 +196,8 @@ async function usable(
   { owner }: ImageRequest,
   { platform, signal }: ImageOptions,
 ): Promise<Answer> {
+  // An earlier release may have pinned an image for which containerd's store reported no platform.
+  if (architectureOf(image.platform) === "") return image;
   if (platform === undefined) await requireRunnable(image, `${owner}: ${image.reference}`, signal);
   else if (!samePlatform(image.platform, platform)) {
     throw new PreconditionError(
