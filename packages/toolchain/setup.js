@@ -18,6 +18,7 @@ const { baseImagePresent, provideBaseImage } = require("./base-image");
 const { mesosDnsPresent, provideMesosDns } = require("./mesos-dns-program");
 const { labBasePresent, provideLabBase } = require("./lab-base");
 const { currentSystemPresent, provideCurrentSystem } = require("./lab-current");
+const { arm64RigPresent, provideArm64Rig } = require("./arm64-rig");
 const gcpRig = require("./gcp-rig");
 const { foreignClientsPresent, provideForeignClients } = require("./foreign-clients");
 const { testToolsPresent, installTestTools } = require("./test-tools");
@@ -153,6 +154,13 @@ const steps = [
     why: "QEMU, and a kernel, GRUB and systemd for that file system",
     present: gcpRig.gcpBootPresent,
     provide: gcpRig.provideGcpBoot,
+    byNameOnly: true,
+  },
+  {
+    name: "arm64",
+    why: "QEMU, and Debian with Docker for arm64",
+    present: arm64RigPresent,
+    provide: provideArm64Rig,
     byNameOnly: true,
   },
 ];

@@ -193,6 +193,10 @@ const release = {
     gcp("boot"),
     only("lab-base,gcp-image,gcp-boot"),
   ),
+  arm64: dockerSuite("an arm64 engine in QEMU, and builds under emulation", "test/arm64", [
+    ...product,
+    ...only("arm64"),
+  ]),
   "command-plugin": {
     about: "our stand-in for Pulumi's command plugin",
     setUp: forTests,
