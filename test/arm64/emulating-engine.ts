@@ -52,5 +52,5 @@ export async function answers(engine: string, process: ChildProcess, log: () => 
     },
     { timeoutSeconds: 1200, pauseMilliseconds: 3000 },
   );
-  if (value !== true) throw new Error(`the engine did not start:\n${log().slice(-4000)}`);
+  if (!value) throw new Error(`the engine did not start:\n${log().slice(-4000)}`);
 }

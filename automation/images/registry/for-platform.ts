@@ -90,7 +90,7 @@ async function copy(reference: string, platform: string): Promise<void> {
     });
     await commit(name, copyName(reference, platform));
   } catch (error) {
-    if (!(error instanceof DockerError) || !/specified platform/.test(error.message)) throw error;
+    if (!(error instanceof DockerError) || !error.message.includes("specified platform")) throw error;
   } finally {
     await docker(["rm", "--force", "--volumes", name]).catch(() => undefined);
   }
