@@ -1,7 +1,7 @@
 import { printable } from "../../../config/problems/wording";
 import { deepest } from "../../exchange/difference/json";
 import { withoutIds } from "../../exchange/difference/mask";
-import type { Json, Message } from "../../exchange/message";
+import type { Json, JsonObject, Message } from "../../exchange/message";
 import { elementText, markup, type Markup } from "./markup";
 
 /** One line of a printed body. */
@@ -54,8 +54,9 @@ function linesOf(body: Json | undefined): Line[] {
       return;
     }
     const isList = Array.isArray(value);
+    const entries = Object.entries(value as JsonObject);
     // Releases send the same fields in different orders, which would make two bodies hard to compare.
-    const entries = isList ? Object.entries(value) : Object.entries(value).sort(byName);
+    if (!isList) entries.sort(byName);
     lines.push({ text: start + (isList ? "[" : "{"), path });
     for (const [i, [key, inner]] of entries.entries()) {
       const field = isList ? "" : `${JSON.stringify(key)}: `;
