@@ -136,6 +136,8 @@ export async function runCell(
     return { ...result, warm: true };
   }
   onProgress("destroy", "");
+  // Let the captures remove themselves first. Docker refuses a second removal, which would slow down the rest.
+  await recorder[Symbol.asyncDispose]();
   try {
     const left = await removeCluster(spec.name, { onProgress: (text) => onProgress("destroy", text), stack });
     const late = passed && left.length > 0 ? await findEngineStop(plan) : undefined;
