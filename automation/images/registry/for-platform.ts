@@ -90,7 +90,9 @@ async function copy(reference: string, platform: string): Promise<void> {
     });
     await commit(name, copyName(reference, platform));
   } catch (error) {
-    if (!(error instanceof DockerError) || !error.message.includes("specified platform")) throw error;
+    // With containerd's store, Docker 26 reports a missing variant as a missing image.
+    if (!(error instanceof DockerError) || !/specified platform|no such image/i.test(error.message))
+      throw error;
   } finally {
     await docker(["rm", "--force", "--volumes", name]).catch(() => undefined);
   }
