@@ -223,7 +223,7 @@ describe("the record of a cell's exchange", function () {
     const answers = messages.filter(({ kind, type }) => kind === "response" && type === "GET /version");
     assert.deepEqual(answers.map(({ master }) => master).sort(), ["master-1", "master-2", "master-3"]);
     assert.deepEqual([gaps, messages.filter(({ protocol }) => protocol === "libmesos")], [[], []]);
-    assert.equal(messages.findLast(({ kind }) => kind === "call")?.type, "TEARDOWN");
+    assert.ok(messages.some(({ type, status }) => type === "TEARDOWN" && status === 202));
     assert.equal((await lab.host(1).must("docker", "ps", "-aq")).trim(), "");
   });
 });
