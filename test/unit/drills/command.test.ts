@@ -26,6 +26,7 @@ function record(secret: SecretValue["secret"]): void {
     hosts,
     containers: [],
     apps: [],
+    images: {},
     readiness: { cluster: "c", hosts, nodes: [] },
   };
   recordCluster({ spec, plan, ownership: { run: "0a1b2c3d" } } as unknown as PreparedCluster);
@@ -36,6 +37,7 @@ describe("a drill on a cluster with a registry", () => {
 
   it("pulls the base image of its network tools from that registry", async () => {
     using docker = new FakeDocker(`case "$*" in
+  version*) echo '{"Os":"linux","Arch":"amd64"}' ;;
   "image inspect"*) echo "Error: No such image" >&2; echo "[]"; exit 1 ;;
   *pull*) echo "$*" >>"$0.pulls"; echo "manifest unknown" >&2; exit 1 ;;
 esac`);
