@@ -3,20 +3,33 @@ import type { Json } from "../message";
 
 const hidden = "[secret]";
 
-/** The names of headers, fields, variables and parameters whose values are credentials. */
-const secretName =
-  /(?:secrets?|passw(?:or)?d|token|credentials?|authorization|cookie|(?:api|access|private|secret)[-_]?key)$/i;
+/** How the names of headers, fields, variables and parameters end whose values are credentials. */
+const secretWord =
+  "(?:secrets?|passw(?:or)?d|passphrase|[-_.](?:pass|pwd)|token|credentials?|authorization|cookie|signature|(?:api|access|private|secret)[-_]?key)";
+const secretName = new RegExp(`${secretWord}$`, "i");
+const secretFlag = new RegExp(String.raw`^-[\w.-]{0,64}${secretWord}$`, "i");
 
 /** The fields of a Credential or a Secret that only say which one it is. */
 const harmless: ReadonlySet<string> = new Set(["type", "principal", "reference"]);
 
-const urlPassword = /(:\/\/[^\s/:@]*:)[^\s/]+@/g;
-const parameter = /(?<![\w.-])([\w.-]{1,64})=[^\s&"']+/g;
+/** Matches a URL's password, or a user without one, which is how hosts of git repositories take a token. */
+const urlPassword = /(:\/\/[^\s/:@]*:)[^\s/]+@|(https?:\/\/)[^\s/:@]+@/g;
+/** What precedes a credential in a command, a query or a list of variables. */
+const introductions = [
+  `${secretWord}=`,
+  String.raw`(?<![\w-])-[\w.-]{0,64}${secretWord} +(?!-)`,
+  "authorization: *(?:basic|bearer|token) +",
+  String.raw`${secretWord}",\s*"value":\s*`,
+];
+const introduced = new RegExp(
+  String.raw`(${introductions.join("|")})(?:\\?"(?:[^"\\]|\\.)*"?|'[^']*'?|[^\s&"']+)`,
+  "gi",
+);
 /** Matches `"name": "value"` in text that is not valid JSON, even if the text ends within the value. */
 const quotedField = /(["']([\w.-]{1,64})["']\s*:\s*)(?:"(?:[^"\\]|\\.)*"?|'[^']*'?)/g;
 
 /** Matches JSON text that any of the rules above and below could apply to. Escapes may hide a declared value. */
-const suspicious = /secret|passw|token|credential|authorization|cookie|key|data|:\/\/|near: |\\/i;
+const suspicious = /secret|pass|pwd|token|credential|auth|cookie|signature|key|data|:\/\/|near: |\\/i;
 
 /** Removes credentials and the given secret values from what was on the wire. */
 export class Secrets {
@@ -46,16 +59,13 @@ export class Secrets {
 
   text(text: string): string {
     let clean = this.#declared(text);
-    if (clean.includes("://")) clean = clean.replace(urlPassword, `$1${hidden}@`);
-    if (clean.includes("="))
-      clean = clean.replace(parameter, (all, name: string) =>
-        secretName.test(name) ? `${name}=${hidden}` : all,
-      );
+    if (clean.includes("://")) clean = clean.replace(urlPassword, `$1$2${hidden}@`);
+    if (/[= :]/.test(clean)) clean = clean.replace(introduced, `$1${hidden}`);
     if (!clean.includes(":")) return clean;
     // Mesos' error for invalid JSON quotes the input from an arbitrary point on.
     clean = clean.replace(/(syntax error at line \d+ near: ).+/, `$1${hidden}`);
     return clean.replace(quotedField, (all, start: string, name: string) =>
-      secretName.test(name) || name === "data" ? `${start}"${hidden}"` : all,
+      secretName.test(name) || name === "data" || name === "auth" ? `${start}"${hidden}"` : all,
     );
   }
 
@@ -83,9 +93,13 @@ export class Secrets {
   #clean(value: Json, name: string, isSecret: boolean): Json {
     if (typeof value === "string")
       return isSecret || this.#isEncoded(name, value) ? hidden : this.text(value);
-    if (typeof value === "number") return isSecret ? hidden : value;
+    if (typeof value === "number")
+      return isSecret || this.#declared(String(value)) === hidden ? hidden : value;
     if (typeof value !== "object" || value === null) return value;
-    if (Array.isArray(value)) return value.map((item: Json) => this.#clean(item, name, isSecret));
+    if (Array.isArray(value))
+      return value.map((item: Json, i) =>
+        this.#clean(item, name, isSecret || isFlagValue(value[i - 1], item)),
+      );
     const fields = value as Readonly<Record<string, Json | undefined>>;
     const label = fields.name ?? fields.key;
     const clean: Record<string, Json> = {};
@@ -113,4 +127,13 @@ export class Secrets {
 
 function isSecretName(name: string): boolean {
   return name.length > 4 && secretName.test(name);
+}
+
+function isFlagValue(previous: unknown, item: Json): boolean {
+  return (
+    typeof previous === "string" &&
+    typeof item === "string" &&
+    secretFlag.test(previous) &&
+    !item.startsWith("-")
+  );
 }

@@ -359,7 +359,7 @@ describe("decoding a master's packets", () => {
   });
 
   describe("secrets", () => {
-    const [secret, declared] = ["hunter2", 'de"clared value'];
+    const [secret, declared, pin] = ["hunter2", 'de"clared value', "48151623"];
     const base64 = (text: string): string => Buffer.from(text).toString("base64");
     const value = { type: "VALUE", value: { data: base64(secret) } };
     const requests: Record<string, Buffer> = {
@@ -374,6 +374,25 @@ describe("decoding a master's packets", () => {
       }),
       "a URI's password": http(scheduler, { uris: [{ value: `https://me:${secret}@example.com/a` }] }),
       "a query's token": http(`GET /state?access_token=${secret}`),
+      ...Object.fromEntries(
+        [
+          `export PGPASSWORD='two ${secret}'; psql`,
+          `PGPASSWORD="two ${secret}" psql`,
+          `A=1;DB_PASS=${secret}`,
+          `--env=MYSQL_PWD=${secret}`,
+          `fetch url=https://example.com/a?token=${secret}`,
+          `https://example.com/a?X-Amz-Signature=${secret}`,
+          `git clone https://${secret}@example.com/a`,
+          `serve --db-password ${secret}`,
+          `curl -H 'Authorization: Bearer ${secret}'`,
+          `echo '{"auths": {"example.com": {"auth": "${secret}"}}}'`,
+        ].map((line) => [`the credential in ${line}`, http(scheduler, { command: { value: line } })]),
+      ),
+      "the argument after a flag": http(scheduler, { arguments: ["serve", "--password", secret] }),
+      "a variable inside a bytes field": http(scheduler, {
+        data: base64(JSON.stringify([{ name: "DB_PASSWORD", value: secret }])),
+      }),
+      "a declared value that is sent as a number": http(scheduler, { pin: Number(pin) }),
       "invalid JSON": http(scheduler, `{"credential": {"secret": "${secret}`),
       "Mesos' quote of invalid JSON": http("POST /x", `syntax error at line 1 near: ${secret}"}`),
       "binary data": http(scheduler, Buffer.from(`\x08\x01${secret}`)),
@@ -389,14 +408,16 @@ describe("decoding a master's packets", () => {
     };
     for (const [what, request] of Object.entries(requests))
       it(`removes ${what}`, async () => {
-        const result = await decode(dialogue(request), { secrets: [declared] });
+        // The word "value" is part of a declared secret, and would hide a rule's failure.
+        const secrets = what.includes("declared") ? [declared, pin] : [];
+        const result = await decode(dialogue(request), { secrets });
         const text = JSON.stringify(result);
         const decoded = text.replace(
           /[\w+/]{8,}/g,
           (run) => `${run} ${Buffer.from(run, "base64").toString()}`,
         );
         assert.equal(result.messages.length, 1);
-        assert.doesNotMatch(decoded, /hunter2|clared.value/);
+        assert.doesNotMatch(decoded, /hunter2|clared.value|48151623/);
       });
 
     it("keeps what only names a secret", async () => {
@@ -404,6 +425,8 @@ describe("decoding a master's packets", () => {
         credential: { principal: "me" },
         secret: { type: "REFERENCE", reference: { name: "db" } },
         data: base64("plain"),
+        command: { value: "PWD=/a bypass=1 run --token --verbose", arguments: ["--token", "--port", "80"] },
+        message: "Task has an invalid secret: it is empty",
       };
       assert.deepEqual(
         (await decode(dialogue(http(scheduler, body)), { secrets: [declared] })).messages[0]?.body,
