@@ -65,7 +65,11 @@ export function compareExchanges(
   }
   if (lacks.length > 0) return { outcome: "unknown", findings: [], notes };
   const advice = "look at the test itself, or at what it asks of agents and other services";
-  return { outcome: "none", findings: [], notes: [...notes, advice] };
+  const values =
+    JSON.stringify(failed.versions) === JSON.stringify(passed.versions)
+      ? []
+      : ["values inside the messages, such as Mesos' version, were not compared"];
+  return { outcome: "none", findings: [], notes: [...notes, advice, ...values] };
 }
 
 /** Says why a record cannot show that nothing differs. */

@@ -58,7 +58,7 @@ function extra(seen: Seen, part: Part): Candidate | undefined {
     return explained({ ...base, text: said, counterpart: ends[0]?.reply }, part, { failed: reply });
   const next = nextStage(reply, marks.passed);
   const change = scene.changeOf(valueOf(reply), "failed");
-  if (next !== undefined) {
+  if (next !== undefined && (scene.passed.complete || change !== undefined)) {
     const text = `${said} before ${excerpt(next.reply.mark)}${remark(change)}`;
     const stalled = isStalled(seen, next, part);
     return { ...base, kind: "state", identity: reply.mark, text, counterpart: next.reply, change, stalled };
@@ -79,6 +79,7 @@ function missing(seen: Seen, part: Part): Candidate | undefined {
   const next = isAbsent ? nextStage(reply, marks.failed) : undefined;
   if (next !== undefined) {
     const change = scene.changeOf(valueOf(reply), "passed");
+    if (!scene.failed.complete && change === undefined) return undefined;
     return {
       kind: "state",
       identity: reply.mark,
@@ -152,6 +153,8 @@ function isStalled({ reply, thread }: Seen, next: Seen, part: Part): boolean {
 /** Finds a thread that waited for a reply much longer than the other side had to. */
 function waiting(seen: Seen, side: SideName, { scene, role, busyUntil }: Part): Thread | undefined {
   const { reply, delay, delayAfter } = seen;
+  // A gap may hide the reply, even if it began earlier: a master whose capture failed stays unrecorded.
+  if (!scene[side].complete) return undefined;
   // The reply may answer something that only the other test did.
   if ((scene[opposite[side]].own[0]?.opening.index ?? Infinity) < reply.index) return undefined;
   const isPast = ({ mark, stage = 0 }: Reply): boolean =>

@@ -114,13 +114,21 @@ class Sorter {
   }
 
   #response(moment: Moment): void {
-    const { inReplyTo = -1 } = moment.message;
+    const { inReplyTo = -1, status = 0 } = moment.message;
     const thread = this.#asked.get(inReplyTo);
     if (thread === undefined) return;
     // Calls that are under way during a teardown may be refused.
     const isLate = this.#byCall.get(inReplyTo)?.gone === true && thread.label !== "TEARDOWN";
     if (!isLate) thread.replies.push(responseReply(moment, thread.replies.length === 0));
     thread.settled = true;
+    if (thread.label === "TEARDOWN" && status >= 300) this.#stay(this.#byCall.get(inReplyTo), thread.opening);
+  }
+
+  /** Undoes `#leave`, because the master did not carry out the teardown. */
+  #stay(framework: Framework | undefined, teardown: Moment): void {
+    if (framework === undefined) return;
+    for (const thread of framework.own) if (thread.until === teardown) delete thread.until;
+    framework.gone = false;
   }
 
   #call(moment: Moment): void {

@@ -276,6 +276,33 @@ describe("a comparison without a difference", () => {
     });
   });
 
+  // A master may stay unrecorded after its gap, and a loss is reported before the messages that wait to be sorted.
+  it("does not claim that an update was never sent if the task was launched after a gap", () => {
+    const waits = (script: Script): Exchange => script.start("web").wait(60_000).teardown();
+    assert.equal(first(waits(recent().gap()), whole().teardown()), "unknown: ");
+    assert.equal(first(whole().teardown(), waits(recent().gap())), "unknown: ");
+  });
+
+  it("does not take a state that an incomplete record lacks for a difference", () => {
+    const lacking = recent().gap().offer().launch("web").update("web", "RUNNING").teardown();
+    assert.equal(first(lacking, recent().start("web").teardown()), "unknown: ");
+    const stops = recent().offer().launch("web").update("web", "STARTING").teardown();
+    assert.equal(first(stops, lacking), "unknown: ");
+  });
+
+  it("follows a framework whose TEARDOWN was refused", () => {
+    assert.equal(first(whole().call("TEARDOWN", undefined, 503).teardown(), whole().teardown()), "none: ");
+    const run = (state: string): Exchange =>
+      recent().start("web").call("TEARDOWN", undefined, 401).update("web", state).end();
+    assert.match(first(run("FAILED"), run("FINISHED")), /^found: .*instead of TASK_FINISHED/);
+  });
+
+  it("says that values were not compared, if the releases differ", () => {
+    const asks = (version: string): Exchange => new Script(version).get("/version", 200, { version }).end();
+    assert.match(compareExchanges(asks("1.10.0"), asks("1.9.0")).notes.join(), /were not compared/);
+    assert.doesNotMatch(compareExchanges(asks("1.9.0"), asks("1.9.0")).notes.join(), /were not compared/);
+  });
+
   it("still finds a difference after a gap", () => {
     const failed = whole().gap().get("/state", 500).end();
     assert.match(first(failed, whole().get("/state").end()), /^found: .* 500 instead of 200$/);
