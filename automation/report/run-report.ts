@@ -124,11 +124,11 @@ const finding = z.strictObject({
   text: z.string().describe("one sentence"),
   message: messageId.describe("id in this cell's exchange.jsonl; absent if the message was never sent"),
   counterpart: messageId.describe("id of the corresponding message in the other cell's exchange.jsonl"),
-  reaction: messageId.describe("id of the call with which the framework reacted"),
   change: z
     .strictObject({ since: z.string(), fact: z.string(), source: z.string() })
     .optional()
     .describe("the known change between the two releases that accounts for it"),
+  reaction: messageId.describe("id of the call with which the framework reacted"),
 });
 
 const difference = z.strictObject({
@@ -160,9 +160,6 @@ const cell = z.strictObject({
   reason: z.string().describe("why, in words; usually empty when it passed"),
   exitCode: z.int().describe("the exit code that this cell alone would give"),
   cause: cause.nullable().describe("why a cell did not pass, as far as its evidence shows"),
-  difference: difference
-    .optional()
-    .describe("for a failed cell: how its exchange with Mesos differs from that of the nearest passing cell"),
   kept: z.boolean().describe("whether its cluster was left running on purpose"),
   cluster: z
     .string()
@@ -188,6 +185,9 @@ const cell = z.strictObject({
     .describe(
       "present if the test exited with 0 without a framework, although it had one elsewhere in the run",
     ),
+  difference: difference
+    .optional()
+    .describe("for a failed cell: how its exchange with Mesos differs from that of the nearest passing cell"),
 });
 
 /** The schema of `report.json`. */

@@ -105,6 +105,11 @@ describe("the first difference in a run's reports", function () {
     );
   });
 
+  it("is printed by report exactly as it was written", () => {
+    run("a", passes(), fails());
+    assert.equal(cli("report", "a", "--format", "json").stdout, text("a", "report.json"));
+  });
+
   it("keeps text from the wire as text", () => {
     const name = "<b>```\n\u001b[2J@all";
     const table = verdictTable(run("a", passes(name), fails(name)));
