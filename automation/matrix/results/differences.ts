@@ -16,10 +16,14 @@ export interface StoredCell {
 export function withDifferences(report: RunReport): RunReport {
   const { out } = report;
   const recorded = report.cells.filter((cell) => existsSync(recordOf({ cell, out })));
+  const untested = new Set(report.cells.flatMap((cell) => (cell.untested === true ? cell.name : [])));
   const cells = report.cells.map((cell) => {
     const nearest = recorded.includes(cell) ? nearestPassing(cell, recorded) : undefined;
     const difference = nearest && differenceOf({ cell, out }, { cell: nearest, out });
-    return difference === undefined ? cell : { ...cell, difference };
+    if (difference !== undefined) return { ...cell, difference };
+    // A merge may reveal that the cell which a shard compared this one with was not tested.
+    const { difference: earlier, ...rest } = cell;
+    return untested.has(earlier?.against.name ?? "") ? rest : cell;
   });
   return { ...report, cells };
 }

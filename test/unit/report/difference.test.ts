@@ -141,6 +141,18 @@ describe("the first difference in a run's reports", function () {
     assert.ok(stdout.includes(sentence), stdout);
   });
 
+  it("is dropped by merge if the passing cell turns out to be untested", () => {
+    const [passing, record] = passes();
+    const first = run("a", [{ ...passing, contact: "none" }, record], fails());
+    const other = run("b", [{ ...cell("1.9.0", 2, "failed"), contact: "framework" }, undefined]);
+    assert.notEqual(first.cells[1]?.difference, undefined);
+    for (const report of [first, other])
+      writeFileSync(path.join(report.out, "report.json"), JSON.stringify({ ...report, total: 3 }));
+    const { stdout, stderr } = cli("merge", "a", "b", "--out", "whole");
+    assert.match(stdout, /may not have been tested/, stderr);
+    assert.doesNotMatch(stdout, /which passed/);
+  });
+
   it("is printed by compare, for cells of different runs in either order", () => {
     run("a", passes());
     run("b", fails());
