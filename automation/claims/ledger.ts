@@ -11,6 +11,8 @@ export interface OpenUpdate extends TaskStatus {
   readonly timesSent: number;
   /** The master's answer to an acknowledgement that it found invalid. */
   readonly refusal?: string;
+  /** Set if an acknowledgement named another agent. The master accepts that call, but the update stays open. */
+  readonly misdirected?: true;
 }
 
 /** What the record of an exchange shows of the frameworks' duties. */
@@ -21,6 +23,9 @@ export interface Duties {
   /** The frameworks that were asked to end, by a call or through the operator's endpoints. */
   readonly tornDown: ReadonlySet<string>;
 }
+
+/** The remedy for an update that is `misdirected`. */
+export const wrongAgent = "its ACKNOWLEDGE must have the update's agent_id";
 
 /** A repetition that follows an acknowledgement this closely has crossed it, and needs none of its own. */
 const crossingMilliseconds = 2000;
@@ -80,6 +85,11 @@ export class Ledger {
     const uuid = textAt(body, "acknowledge", "uuid");
     const update = this.#open.get(uuid);
     if (update?.task !== textAt(body, "acknowledge", "task_id", "value")) return;
+    const agent = textAt(body, "acknowledge", "agent_id", "value");
+    if (agent !== "" && update.agent !== "" && agent !== update.agent) {
+      this.#open.set(uuid, { ...update, misdirected: true });
+      return;
+    }
     this.#open.delete(uuid);
     this.#answered.set(uuid, { update, framework, at: Date.parse(at) });
     if (protocol !== "libmesos") this.#calls.set(id, uuid);

@@ -12,7 +12,7 @@ import {
   worstOf,
 } from "./facts";
 import type { FrameworkHistory } from "./history";
-import type { OpenUpdate } from "./ledger";
+import { type OpenUpdate, wrongAgent } from "./ledger";
 
 /**
  * An unacknowledged update is tolerated for this long, because its acknowledgement may still be in transit.
@@ -27,15 +27,17 @@ export function updatesClaim(facts: Facts): Finding {
     return skipped("no framework of the test is subscribed, so none receives updates");
   if ("missing" in testimony) return notChecked(testimony.missing);
   const overdue = owedUpdates(facts).filter(({ since }) => isOverdue(since, facts));
-  const findings = overdue.map(({ owner, update: { state, task, refusal } }) => {
+  const findings = overdue.map(({ owner, update: { state, task, refusal, misdirected } }) => {
     const what = `${shown(state)} of task ${shown(task)}`;
     if (owner === undefined) return notChecked(`it is not known which framework got ${what}`);
     const remedy =
       refusal !== undefined
         ? `the master answered its ACKNOWLEDGE with ${oneLine(refusal, 120)}`
-        : drivers.has(owner.id)
-          ? "return from statusUpdate, or call acknowledgeStatusUpdate if acknowledgements are explicit"
-          : "send ACKNOWLEDGE for every update that has a uuid";
+        : misdirected === true
+          ? wrongAgent
+          : drivers.has(owner.id)
+            ? "return from statusUpdate, or call acknowledgeStatusUpdate if acknowledgements are explicit"
+            : "send ACKNOWLEDGE for every update that has a uuid";
     return failed(`Mesos still waits for ${shown(owner.name)} to acknowledge ${what}; ${remedy}`);
   });
   const any = subscribed.some(({ id }) => testimony.acknowledged.has(id));

@@ -1,4 +1,4 @@
-import { Ledger, type OpenUpdate } from "../../claims/ledger";
+import { Ledger, type OpenUpdate, wrongAgent } from "../../claims/ledger";
 import { oneLine } from "../../report/text";
 import type { Evidence, TestEvidence } from "../evidence";
 import { type Cause, completeExchange, nodesWithRole } from "./cause";
@@ -25,7 +25,7 @@ export const unacknowledged: Cause = {
     const { open, acknowledged } = ledger.duties();
     const ends = connectionEnds(evidence);
     for (const update of open) {
-      const { framework, timesSent, refusal } = update;
+      const { framework, timesSent, refusal, misdirected } = update;
       // One open update among acknowledged ones held nothing up, unless the agent had to repeat it.
       if (framework === undefined || (timesSent === 1 && acknowledged.has(framework))) continue;
       const seconds = secondsToAnswer(
@@ -36,7 +36,9 @@ export const unacknowledged: Cause = {
       if (seconds < enoughSeconds) continue;
       const remedy =
         refusal === undefined
-          ? "send ACKNOWLEDGE for each update that has a uuid"
+          ? misdirected === true
+            ? wrongAgent
+            : "send ACKNOWLEDGE for each update that has a uuid"
           : `the master answered its ACKNOWLEDGE with ${oneLine(refusal, 150)}`;
       const sent = `Mesos sent ${oneLine(update.state, 40)} of the task ${oneLine(update.task, 80)}`;
       return `the framework does not acknowledge status updates: ${sent}${timesSent === 1 ? "" : ` ${timesSent} times`}, and waited ${seconds} s for an answer\n  ${remedy}`;

@@ -39,6 +39,13 @@ describe("the claim that every status update is acknowledged", () => {
     assert.match(updates([running, answer, response(6, "ACKNOWLEDGE", 503)]), /^passed/);
   });
 
+  it("does not count an acknowledgement with another agent's id, which the master accepts and drops", () => {
+    const astray = { task_id: { value: "a.1" }, agent_id: { value: "S2" }, uuid: btoa("a.1 RUNNING") };
+    const wire = [running, call(6, "ACKNOWLEDGE", astray), response(6, "ACKNOWLEDGE", 202)];
+    assert.match(updates(wire), /^failed: .*; its ACKNOWLEDGE must have the update's agent_id$/);
+    assert.match(updates([...wire, answer]), /^passed/);
+  });
+
   it("asks for a second acknowledgement of a repeated update, unless the two crossed", () => {
     assert.match(updates([running, answer, { ...running, second: 6.1 }]), /^passed/);
     const early = [running, answer].map((one) => ({ ...one, second: -10 }));
