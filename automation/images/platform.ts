@@ -1,12 +1,22 @@
+import { clientAddress } from "../../engine/docker-address";
 import { engineVersion } from "../../engine/docker-queries";
 
 /** The platform of Apache's releases, and of the images that vendors published for them. */
 export const x86 = "linux/amd64";
 
+/** Each engine's platform, by address, because nearly every image needs it. */
+const platforms = new Map<string, Promise<string>>();
+
 /** The platform that the engine runs without emulation, which may differ from this machine's. */
 export async function enginePlatform(engine?: string): Promise<string> {
-  const { Os, Arch } = await engineVersion({ engine });
-  return `${Os}/${Arch}`;
+  const address = engine ?? (await clientAddress());
+  const platform =
+    platforms.get(address) ?? engineVersion({ engine }).then(({ Os, Arch }) => `${Os}/${Arch}`);
+  platforms.set(address, platform);
+  return platform.catch((error: unknown) => {
+    platforms.delete(address);
+    throw error;
+  });
 }
 
 /** Returns `arm64` for `linux/arm64/v8`. */

@@ -29,7 +29,9 @@ export async function findFor(
   reference: string,
   platform: string | undefined,
 ): Promise<BuiltImage | undefined> {
-  const names = platform === undefined ? [reference] : [copyName(reference, platform), reference];
+  const names = platform === undefined ? [reference] : [reference, copyName(reference, platform)];
+  // A pull for another platform updates only our copy, so that is the newer one.
+  if (platform !== undefined && !samePlatform(platform, await enginePlatform())) names.reverse();
   for (const name of names) {
     const image = await findImage(name);
     if (image !== undefined && samePlatform(image.platform, platform ?? image.platform))
