@@ -16,26 +16,37 @@ const official = "debian:bookworm-slim";
  * Caches the base image's id for each platform while a cluster's images are being resolved, because nearly every image
  * needs it.
  */
-const known = new WeakMap<PullOptions, Map<string | undefined, Promise<string>>>();
+const known = new WeakMap<PullOptions, Map<string, Promise<string>>>();
+
+function knownIds(options: PullOptions): Map<string, Promise<string>> {
+  const ids = known.get(options) ?? new Map<string, Promise<string>>();
+  known.set(options, ids);
+  return ids;
+}
 
 /**
  * Returns the id of the Debian image that all our images are built on. The base image is never updated, because every
  * other image would then have to be rebuilt.
  * @param platform defaults to that of the options, and then to the engine's
  */
-export function baseImage(options: PullOptions, platform = options.platform): Promise<string> {
-  const ids = known.get(options) ?? new Map<string | undefined, Promise<string>>();
-  const found = ids.get(platform) ?? findBase(options, platform);
-  known.set(options, ids.set(platform, found));
+export async function baseImage(options: PullOptions, platform = options.platform): Promise<string> {
+  const wanted = platform ?? (await enginePlatform());
+  const ids = knownIds(options);
+  const found = ids.get(wanted) ?? findBase(options, wanted);
+  ids.set(wanted, found);
   return found;
 }
 
 /** Returns the base image's id if the engine already has it. */
-export async function presentBase({ registry, platform }: PullOptions): Promise<string | undefined> {
-  const wanted = platform ?? (await enginePlatform());
-  for (const reference of [localBase, ...referencesFor(official, registry)]) {
+export async function presentBase(options: PullOptions): Promise<string | undefined> {
+  const wanted = options.platform ?? (await enginePlatform());
+  const ids = knownIds(options);
+  if (ids.has(wanted)) return ids.get(wanted)?.catch(() => undefined);
+  for (const reference of [localBase, ...referencesFor(official, options.registry)]) {
     const image = await findFor(reference, wanted);
-    if (image !== undefined) return image.id;
+    if (image === undefined) continue;
+    ids.set(wanted, Promise.resolve(image.id));
+    return image.id;
   }
   return undefined;
 }
@@ -49,8 +60,7 @@ export function foreignBase(platform: string): string {
  * Finds or pulls the Debian base image. This cannot use `lookUp`, because `lookUp` itself needs the base
  * image to convert schema 1 images.
  */
-async function findBase({ say, signal, registry }: PullOptions, wanted: string | undefined): Promise<string> {
-  const platform = wanted ?? (await enginePlatform());
+async function findBase({ say, signal, registry }: PullOptions, platform: string): Promise<string> {
   const options = { say, signal, registry, platform };
   const present = await presentBase(options);
   if (present !== undefined) return present;

@@ -77,7 +77,7 @@ describe("mesos-matrix explain", () => {
   });
 
   it('lists the known limitations of "image: apache", each with its source', () => {
-    assert.match(textOf("apache", "image"), /differs +HTTP and TCP checks of a task group continue/);
+    assert.match(textOf("apache", "image"), /differs +there is no Mesos web UI/);
     for (const { label, source = "" } of one("apache", "image").facts)
       if (label === "differs") assertSource(source);
     assert.doesNotMatch(textOf("clusterd", "image"), /differs/);

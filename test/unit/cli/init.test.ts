@@ -47,7 +47,7 @@ describe("mesos-matrix init", () => {
     assert.equal(spec.name, "my-cluster");
     assert.equal(spec.agents[0]?.attributes.rack, "a");
     assert.equal(spec.masters.flags.max_completed_frameworks, "5");
-    assert.equal(spec.marathon?.version, "1.8.222");
+    assert.equal(spec.marathon?.version, "1.8.244");
     assert.equal(spec.mesosDns?.domain, "mesos");
     assert.equal(spec.apps.length, 1);
     const { cells } = matrix(
