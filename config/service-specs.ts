@@ -58,7 +58,7 @@ export function serviceFaults(view: View): Fault[] {
       path: view.toDocument([key]),
       at: "key",
       message: what[key] ?? "",
-      cure: 'add marathon: "1.8.222"',
+      cure: 'add marathon: "1.8.244"',
     })),
     ...twice,
     ...mesosDnsFaults(view),
@@ -67,7 +67,7 @@ export function serviceFaults(view: View): Fault[] {
 
 /** Reports services whose version is not set and has no default. */
 export function serviceVersionsMissing(view: View): Fault[] {
-  const examples = { marathon: ["Marathon", "1.8.222"], mesosDns: ["Mesos-DNS", "0.6.0"] } as const;
+  const examples = { marathon: ["Marathon", "1.8.244"], mesosDns: ["Mesos-DNS", "0.6.0"] } as const;
   return Object.entries(examples).flatMap(([key, [name, version]]): Fault[] => {
     const service = valueAt(view.value, [key]);
     if (!isMapping(service) || service.version !== undefined) return [];

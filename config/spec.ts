@@ -152,7 +152,7 @@ export interface AgentGroupSpec {
 export interface MarathonSpec {
   /** The number of Marathon instances. One is the leader and the others are standbys. */
   readonly count: number;
-  /** The Marathon version: a release such as `1.8.222`, or a release candidate such as `1.4.0-RC8`. */
+  /** The Marathon version: a release such as `1.8.244`, or a release candidate such as `1.4.0-RC8`. */
   readonly version: string;
   readonly image: { readonly kind: "simulator" | "mesosphere" } | OwnImage;
   /** Marathon flags, keyed by name without the leading `--`. */

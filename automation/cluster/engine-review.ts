@@ -6,6 +6,7 @@ import { NoEngineError } from "../../engine/docker";
 import { engineInfo, engineVersion } from "../../engine/docker-queries";
 import type { DockerInfo, DockerVersion } from "../../engine/docker-types";
 import { PreconditionError } from "../../engine/precondition";
+import { rememberPlatform } from "../images/platform";
 import { coveringRoute } from "./subnet";
 
 /** The timeout for the engine's version request. A healthy engine responds in well under a second, even under load. */
@@ -48,6 +49,7 @@ async function queryEngine(): Promise<HostFacts> {
     );
   }
   const [server, about] = [await version, await info];
+  await rememberPlatform(server);
   return {
     ...factsOf(about),
     kernel: about.KernelVersion,

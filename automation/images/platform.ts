@@ -1,5 +1,6 @@
 import { clientAddress } from "../../engine/docker-address";
 import { engineVersion } from "../../engine/docker-queries";
+import type { DockerVersion } from "../../engine/docker-types";
 
 /** The platform of Apache's releases, and of the images that vendors published for them. */
 export const x86 = "linux/amd64";
@@ -10,13 +11,21 @@ const platforms = new Map<string, Promise<string>>();
 /** The platform that the engine runs without emulation, which may differ from this machine's. */
 export async function enginePlatform(engine?: string): Promise<string> {
   const address = engine ?? (await clientAddress());
-  const platform =
-    platforms.get(address) ?? engineVersion({ engine }).then(({ Os, Arch }) => `${Os}/${Arch}`);
+  const platform = platforms.get(address) ?? engineVersion({ engine }).then(platformOf);
   platforms.set(address, platform);
   return platform.catch((error: unknown) => {
     platforms.delete(address);
     throw error;
   });
+}
+
+/** Keeps the local engine's platform from an answer that the caller already has. */
+export async function rememberPlatform(version: DockerVersion): Promise<void> {
+  platforms.set(await clientAddress(), Promise.resolve(platformOf(version)));
+}
+
+function platformOf({ Os, Arch }: DockerVersion): string {
+  return `${Os}/${Arch}`;
 }
 
 /** Returns `arm64` for `linux/arm64/v8`. */

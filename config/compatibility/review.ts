@@ -21,7 +21,7 @@ export interface Review {
 
 /**
  * Components that have their own version rather than inheriting it from `mesos`. Each accepts a short form such as
- * `marathon: "1.8.222"`.
+ * `marathon: "1.8.244"`.
  */
 const OWN_VERSION = ["zookeeper", "marathon", "mesosDns", "loadBalancer"];
 

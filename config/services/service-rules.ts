@@ -11,7 +11,7 @@ export const MESOS_DNS_IMAGES = ["go", "mesosphere"];
 export const LOAD_BALANCER_IMAGES = ["haproxy", "marathon-lb"];
 
 /**
- * Checks the format of a Marathon version, such as `1.8.222`, `0.8.1.1` or `1.4.0-RC8`. A separate rule checks that its
+ * Checks the format of a Marathon version, such as `1.8.244`, `0.8.1.1` or `1.4.0-RC8`. A separate rule checks that its
  * release line (major.minor) is known.
  */
 export const marathonVersionRule: Rule<string> = (version) => {
@@ -22,7 +22,7 @@ export const marathonVersionRule: Rule<string> = (version) => {
     cure:
       meant !== version && marathonVersionRule(meant) === undefined
         ? `write "${meant}"`
-        : 'write it like "1.8.222"',
+        : 'write it like "1.8.244"',
   };
 };
 

@@ -40,8 +40,8 @@ function imageOf(
 export type ImageInput = string | OwnImageInput;
 
 const marathonVersion = field(withRule(z.string(), marathonVersionRule), {
-  wanted: "a Marathon version in quotes, such as 1.8.222",
-  example: '"1.8.222"',
+  wanted: "a Marathon version in quotes, such as 1.8.244",
+  example: '"1.8.244"',
 });
 
 const mesosDnsVersion = field(withRule(z.string(), mesosDnsVersionRule), {
@@ -74,7 +74,7 @@ export const marathonSchema = field(
   ]),
   {
     wanted: "a Marathon version in quotes, or its version, count and image",
-    example: '{ version: "1.8.222", count: 2 }',
+    example: '{ version: "1.8.244", count: 2 }',
   },
 );
 

@@ -227,8 +227,8 @@ describe("mesos-matrix resource usage", () => {
       docker: 2,
       question: 12,
       engine: 0,
-      ssh: 9,
-      request: 24,
+      ssh: 10,
+      request: 25,
       session: 20,
       state: 64,
     });
