@@ -163,8 +163,7 @@ export default defineConfig({
     },
     {
       files: ["index.ts", "automation/**/*.ts"],
-      // removal.ts is exempt because `down --forget-host` exports and imports the state without reading a plan.
-      excludeFiles: ["automation/inventory/deployed.ts", "automation/cluster/removal.ts"],
+      excludeFiles: ["automation/inventory/deployed.ts"],
       rules: {
         "no-restricted-properties": [
           "error",

@@ -3,6 +3,7 @@ import { removeLeftovers } from "../inventory/engine-labels";
 import { PreconditionError } from "../../engine/precondition";
 import { onEngines } from "../inventory/all-engines";
 import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
+import { encryptedState } from "../pulumi/encrypted-state";
 import type { StackState, StateResource } from "../pulumi/state";
 import { COMMAND, typeAndName } from "../../plan/logical-names";
 
@@ -45,7 +46,7 @@ export async function forgetHosts(
   }
   if (stack !== undefined) {
     const addresses = hosts.filter(({ key }) => keys.includes(key)).map(({ ip }) => ip);
-    const state = await stack.exportStack();
+    const state = await encryptedState(stack);
     const waits = keys.flatMap((key) => [COMMAND.reachable(key), COMMAND.machine(key)]);
     const deployment = without(
       (state.deployment ?? {}) as StackState,

@@ -4,6 +4,7 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import { packageRoot } from "../system/paths";
 // eslint-disable-next-line no-restricted-imports -- this reads only paths from the state, not a plan
 import { readStateFile } from "./backend";
+import { encryptedState } from "./encrypted-state";
 import type { StackState, StateResource } from "./state";
 
 type Properties = NonNullable<StateResource["inputs"]>;
@@ -12,13 +13,10 @@ type Properties = NonNullable<StateResource["inputs"]>;
  * Points a stack's commands at this installation, if the Node or the helper program that they name is gone. Pulumi
  * deletes a command with the paths in the state, so it could not otherwise remove what an earlier installation created.
  */
-export async function followMovedHelpers(
-  stack: Pick<Stack, "name" | "exportStack" | "importStack">,
-): Promise<void> {
+export async function followMovedHelpers(stack: Stack): Promise<void> {
   const onDisk = readStateFile(stack.name);
   if (onDisk !== undefined && withPresentHelpers(onDisk) === undefined) return;
-  // eslint-disable-next-line no-restricted-properties -- this reads only paths from the state, not a plan
-  const state = await stack.exportStack();
+  const state = await encryptedState(stack);
   const deployment = withPresentHelpers((state.deployment ?? {}) as StackState);
   if (deployment !== undefined) await stack.importStack({ ...state, deployment });
 }
