@@ -5,10 +5,12 @@ type Helper = "bridge-main.js" | "script-main.js";
 
 /**
  * Returns the command that starts a helper; the caller adds its one argument. Stacks store the command, and a destroy
- * runs the stored one, so `helperVariables` can override its paths after Node or this package has moved.
+ * runs the stored one, so `helperVariables` can override its paths after Node or this package has moved. A plain
+ * `pulumi destroy` has no such variables, and takes the Node on PATH if the stored one is gone.
  */
 export function helperCommand(helper: Helper): string[] {
-  const start = 'exec "${MESOS_MATRIX_SSH_NODE:-$1}" "${MESOS_MATRIX_SSH_HELPERS:-$2}/$3" "$4"';
+  const start =
+    'node=${MESOS_MATRIX_SSH_NODE:-$1}; test -x "$node" || node=node; exec "$node" "${MESOS_MATRIX_SSH_HELPERS:-$2}/$3" "$4"';
   return ["/bin/sh", "-c", start, "sh", process.execPath, __dirname, helper];
 }
 
