@@ -1,9 +1,10 @@
-import { globSync, lstatSync, readFileSync } from "node:fs";
+import { lstatSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
 import { redaction } from "../../../engine/redact";
 import type { CellTests, TestCase } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
+import { matchingPaths } from "./glob";
 import { readJunit } from "./junit-read";
 
 /** Limits on the JUnit files that are read, because a test may leave any amount of data in its folder. */
@@ -26,7 +27,7 @@ export interface CollectedTests {
 export function collectTests(folder: string, glob: string, secrets: readonly string[]): CollectedTests {
   const clean = redaction(secrets);
   const warnings: string[] = [];
-  const found = globSync(glob, { cwd: folder })
+  const found = matchingPaths(folder, glob)
     .filter((file) => lstatSync(path.join(folder, file), { throwIfNoEntry: false })?.isFile() === true)
     .sort();
   if (found.length === 0) warnings.push(`${noJunit} ${glob} below ${folder}`);

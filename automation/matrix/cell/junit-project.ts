@@ -1,8 +1,9 @@
-import { globSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { lstatSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { TestSpec } from "../../../config/spec";
 import { errorMessage } from "../../../engine/error-message";
 import { redact } from "../../../engine/redact";
+import { matchingPaths } from "./glob";
 import { maxBytes } from "./junit-collect";
 
 /**
@@ -20,15 +21,13 @@ export function trackProjectJunit(
   const results = path.dirname(out) + path.sep;
   const list = (): Map<string, string> =>
     new Map(
-      globSync(junit, { cwd: project, exclude: (name) => path.basename(name) === "node_modules" }).flatMap(
-        (file) => {
-          const full = path.join(project, file);
-          const stat = lstatSync(full, { throwIfNoEntry: false });
-          return stat?.isFile() === true && !full.startsWith(results)
-            ? [[file, `${stat.mtimeMs} ${stat.size}`]]
-            : [];
-        },
-      ),
+      matchingPaths(project, junit, "node_modules").flatMap((file) => {
+        const full = path.join(project, file);
+        const stat = lstatSync(full, { throwIfNoEntry: false });
+        return stat?.isFile() === true && !full.startsWith(results)
+          ? [[file, `${stat.mtimeMs} ${stat.size}`]]
+          : [];
+      }),
     );
   const before = list();
   return () =>
