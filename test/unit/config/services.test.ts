@@ -169,7 +169,7 @@ describe("service config", () => {
       "Marathon without a version",
       "«marathon: { count: 2 }",
       /no version is given for Marathon/,
-      /version: "1\.8\.222"/,
+      /version: "1\.8\.244"/,
     ],
   ] as const) {
     it(`refuses ${title}`, () => {

@@ -8,6 +8,7 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
   "apache/mesos": [
     "docs/configuration/libprocess.md",
     "docs/containerizers.md",
+    "src/webui",
     "3rdparty/libprocess/3rdparty/stout/include/stout/flags/parse.hpp",
     "3rdparty/libprocess/3rdparty/stout/include/stout/json.hpp",
     "3rdparty/libprocess/include/process/help.hpp",
