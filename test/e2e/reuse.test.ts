@@ -35,7 +35,7 @@ async function testStarts(project: Project): Promise<void> {
 }
 
 /** Returns the settings of a cluster's containers, ignoring ids and the name of Docker's default network. */
-async function settingsOf(cluster: string | undefined): Promise<unknown> {
+async function settingsOf(cluster: string | undefined) {
   const listed = await listContainers({ label: [`mesos-matrix.cluster=${cluster}`] });
   const containers = await inspectContainers(listed.map(({ name }) => name).sort());
   return containers.map(({ Name, Config, HostConfig, Mounts, NetworkSettings }) => ({
@@ -140,7 +140,10 @@ describe("a warm cluster with three masters and three ZooKeeper servers", () => 
     const run = project.run();
     await testStarts(project);
     const [cluster] = project.clusters();
-    const created = await settingsOf(cluster);
+    // The containers that record the exchange belong to the test, and end with it.
+    const created = (await settingsOf(cluster)).filter(
+      ({ Config }) => Config.Labels?.["mesos-matrix.role"] !== "recorder",
+    );
     await docker(["pause", `${cluster}-master-1`]);
     await docker(["rm", "--force", `${cluster}-agent-1`]);
     await docker(["network", "disconnect", `${cluster}-net`, `${cluster}-zookeeper-1`]);
