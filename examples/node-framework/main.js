@@ -10,7 +10,7 @@ const { Connection } = require("./connection");
 const { Scheduler } = require("./scheduler");
 
 /**
- * Typical framework mistakes that can be switched on to see a drill catch them. docs/claims.md lists which
+ * Typical framework mistakes that can be switched on to see a drill catch them. docs/internals.md lists which
  * drill catches each mistake.
  */
 const mistakes = [

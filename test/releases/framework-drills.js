@@ -1,5 +1,5 @@
 // @ts-check
-// Runs the frameworks of examples/frameworks that have a drills.yaml, and prints the table that docs/frameworks.md shows.
+// Runs the frameworks of examples/frameworks that have a drills.yaml, and prints the table that docs/frameworks.md sums up.
 // Usage: node test/releases/framework-drills.js [--only CELLS] [--concurrency N] [FRAMEWORK ...]
 "use strict";
 const fs = require("node:fs");

@@ -1,6 +1,6 @@
 // @ts-check
 // Runs every framework of examples/frameworks at every release of its matrix, and prints the table that docs/frameworks.md
-// shows. Usage: node test/releases/frameworks.js [--only CELLS] [FRAMEWORK ...]
+// sums up. Usage: node test/releases/frameworks.js [--only CELLS] [FRAMEWORK ...]
 "use strict";
 const fs = require("node:fs");
 const { parseArgs } = require("node:util");

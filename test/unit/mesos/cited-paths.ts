@@ -161,7 +161,6 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
   "mesos-matrix": [
     "docs/agents.md",
     "docs/images.md",
-    "docs/services.md",
     "images/mesos/README.md",
     "images/mesos/jni/README.md",
     "packages/simulator/README.md",
