@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../automation/system/paths";
@@ -13,6 +14,12 @@ export const pages = [
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name}`),
 ];
+
+/** Returns the files that git tracks and that contain the given text, relative to the repository's root. */
+export function filesContaining(text: string, pattern = "*"): string[] {
+  const args = ["grep", "-I", "--files-with-matches", "--fixed-strings", text, "--", pattern];
+  return execFileSync("git", args, { cwd: packageRoot, encoding: "utf8" }).trim().split("\n");
+}
 
 export function read(page: string): string {
   return readFileSync(path.join(packageRoot, page), "utf8");

@@ -248,17 +248,15 @@ describe("stuck deployment diagnosis", () => {
   });
 });
 
-describe("the simulated Marathon with the documented example apps", () => {
-  for (const page of ["services.md", "marathon.md"]) {
-    it(`has enough resources to redeploy the example app in docs/${page}`, async () => {
-      const [, yaml = ""] = /```yaml\n(.*?)```/s.exec(read("docs", page)) ?? [];
-      const { apps, agents } = parseCluster(yaml, page, { defaultName: "example" });
-      assert.match(JSON.stringify(agents), /^\[\{"count":3,.*"cpus:1;mem:512;/);
-      const { definition } = apps[0] as { definition: JsonObject };
-      const marathon = await deployed(definition);
-      const old = marathon.tasks.map(({ id }) => id);
-      await applyApp(marathon, planOf({ ...definition, cmd: "serve --fast" }), silent);
-      assert.equal(marathon.tasks.filter(({ id }) => !old.includes(id)).length, 3);
-    });
-  }
+describe("the simulated Marathon with the documented example app", () => {
+  it("has enough resources to redeploy the example app in docs/services.md", async () => {
+    const [, yaml = ""] = /```yaml\n(.*?)```/s.exec(read("docs", "services.md")) ?? [];
+    const { apps, agents } = parseCluster(yaml, "services.md", { defaultName: "example" });
+    assert.match(JSON.stringify(agents), /^\[\{"count":3,.*"cpus:1;mem:512;/);
+    const { definition } = apps[0] as { definition: JsonObject };
+    const marathon = await deployed(definition);
+    const old = marathon.tasks.map(({ id }) => id);
+    await applyApp(marathon, planOf({ ...definition, cmd: "serve --fast" }), silent);
+    assert.equal(marathon.tasks.filter(({ id }) => !old.includes(id)).length, 3);
+  });
 });

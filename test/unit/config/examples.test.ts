@@ -70,31 +70,23 @@ describe("the example configuration", () => {
     }
   });
 
-  it("in docs/marathon.md defines a valid cluster", () => {
-    const page = readFileSync(join(packageRoot, "docs", "marathon.md"), "utf8");
-    const [, text = ""] = /^```yaml\n([^]*?)^```$/m.exec(page) ?? [];
-    const spec = parseCluster(text, "cluster.yaml", { defaultName: "example" });
+  it("in docs/services.md is valid, as are the other snippets on that page", () => {
+    const page = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
+    const [whole = "", dns = "", balancer = ""] = [...page.matchAll(/^```yaml\n([^]*?)^```$/gm)].map(
+      ([, text = ""]) => text,
+    );
+    const spec = parseCluster(whole, "cluster.yaml", { defaultName: "example" });
     assert.equal(spec.marathon?.count, 2);
+    assert.deepEqual([spec.mesosDns?.version, spec.loadBalancer?.image.kind], ["0.6.0", "haproxy"]);
     assert.deepEqual(reviewCluster(spec).refused, []);
     const [app] = spec.apps;
     assert.ok(app !== undefined && "definition" in app && app.definition.id === "/web");
     for (const token of APP_TOKENS) assert.ok(page.includes(`\${${token}}`), `the page documents ${token}`);
-  });
-
-  it("in docs/services.md is valid, as are the other snippets on that page", () => {
-    const page = readFileSync(join(packageRoot, "docs", "services.md"), "utf8");
-    const [whole = "", dns = "", balancer = "", docker = ""] = [
-      ...page.matchAll(/^```yaml\n([^]*?)^```$/gm),
-    ].map(([, text = ""]) => text);
-    const spec = parseCluster(whole, "cluster.yaml", { defaultName: "example" });
-    assert.deepEqual([spec.mesosDns?.version, spec.loadBalancer?.image.kind], ["0.6.0", "haproxy"]);
-    assert.deepEqual(reviewCluster(spec).refused, []);
-    const indented = `${dns}${balancer}${docker}`.replaceAll(/^(?=.)/gm, "  ");
+    const indented = `${dns}${balancer}`.replaceAll(/^(?=.)/gm, "  ");
     const more = `apiVersion: mesos-matrix/v1\nkind: Cluster\ncluster:\n  mesos: "1.7.1"\n  marathon: "1.7.216"\n${indented}`;
     const added = parseCluster(more, "cluster.yaml", { defaultName: "example" });
     assert.deepEqual(added.mesosDns?.config, { ttl: 5, resolvers: ["10.0.0.2"] });
     assert.equal(added.loadBalancer?.command?.[1], "${MESOS_MATRIX_MARATHON}");
-    assert.equal(added.agents[0]?.flags.containerizers, "docker,mesos");
   });
 
   it("in Pulumi.dev.yaml defines a small local cluster that runs real Mesos", () => {

@@ -2,26 +2,64 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { packageRoot } from "../../../automation/system/paths";
-import { anchors, inlineCode, pages, read, withoutCodeBlocks } from "../../docs/pages";
+import { anchors, filesContaining, inlineCode, pages, read, withoutCodeBlocks } from "../../docs/pages";
+import { citedPaths } from "../mesos/cited-paths";
 
 const exists = (file: string) => existsSync(path.join(packageRoot, file));
 
 /** Runs `find` on every page and collects the results, so that one failed assertion lists all broken references. */
-const onAllPages = (find: (text: string, page: string) => string[]) =>
-  [...pages, "CHANGELOG.md"].flatMap((page) => find(read(page), page).map((found) => `${page}: ${found}`));
+const onAllPages = (find: (text: string, page: string) => string[], files = [...pages, "CHANGELOG.md"]) =>
+  files.flatMap((page) => find(read(page), page).map((found) => `${page}: ${found}`));
+
+const isMissing = (file: string, anchor?: string) =>
+  !exists(file) || (anchor !== undefined && !anchors(read(file)).includes(anchor));
+
+/** Pages of Apache Mesos' own `docs` folder that our comments cite, in addition to those in `citedPaths`. */
+const mesosPages = [
+  "docker-containerizer",
+  "fetcher",
+  "health-checks",
+  "nested-container-and-task-group",
+  "replicated-log-internals",
+  "roles",
+  "sandbox",
+  "task-state-reasons",
+].map((name) => `docs/${name}.md`);
 
 describe("the documentation", () => {
   it("has no links to missing files or headings", () => {
-    const broken = onAllPages((text, page) =>
-      [...withoutCodeBlocks(text).matchAll(/\]\((?!https?:)([^)]+)\)/g)]
-        .map(([, link = ""]) => link)
-        .filter((link) => {
-          const [file = "", anchor] = link.split("#");
-          const target = file === "" ? page : path.join(path.dirname(page), file);
-          return !exists(target) || (anchor !== undefined && !anchors(read(target)).includes(anchor));
-        }),
+    const broken = onAllPages(
+      (text, page) =>
+        [...withoutCodeBlocks(text).matchAll(/\]\((?!https?:)([^)]+)\)/g)]
+          .map(([, link = ""]) => link)
+          .filter((link) => {
+            const [file = "", anchor] = link.split("#");
+            return isMissing(file === "" ? page : path.join(path.dirname(page), file), anchor);
+          }),
+      [...new Set([...pages, ...filesContaining("](", "*.md")])],
     );
     assert.deepEqual(broken, []);
+  });
+
+  it("has every page and heading that a message, an example or a comment names", () => {
+    const foreign = new Set([...(citedPaths["apache/mesos"] ?? []), ...mesosPages]);
+    const missing = onAllPages(
+      (text) =>
+        [...text.matchAll(/(?<![\w/-])(docs\/[a-z-]+\.md)(?:#([\w-]+))?/g)]
+          .filter(([, file = "", anchor]) => !foreign.has(file) && isMissing(file, anchor))
+          .map(([reference]) => reference),
+      // What earlier releases stored names the pages of their time.
+      filesContaining("docs/").filter((file) => !file.startsWith("test/stored/")),
+    );
+    assert.deepEqual(missing, []);
+  });
+
+  it("lists every page in the README's index", () => {
+    const [, index = ""] = read("README.md").split("\n## Documentation\n");
+    assert.deepEqual(
+      pages.filter((page) => page !== "README.md" && !index.includes(`](${page})`)),
+      [],
+    );
   });
 
   it("mentions only source files and examples that exist", () => {

@@ -13,9 +13,19 @@ for (const page of pages) {
       code.replaceAll("\\\n", " ").replaceAll(/(^|\s)#.*/gm, ""),
     );
 
-    if (codeBlocks(text, "yaml").length > 0) {
+    const workflows = codeBlocks(text, "yaml").filter((block) => /^jobs:$/m.test(block));
+    const configs = codeBlocks(text, "yaml").filter((block) => !workflows.includes(block));
+
+    if (workflows.length > 0) {
+      it("shows only the workflow in examples/ci/github-clone.yml", () => {
+        const example = read("examples/ci/github-clone.yml").replaceAll(/^#.*\n/gm, "");
+        for (const block of workflows) assert.equal(block, example);
+      });
+    }
+
+    if (configs.length > 0) {
       it("has YAML examples that are all valid and pass the compatibility checks", () => {
-        for (const block of codeBlocks(text, "yaml")) assert.deepEqual(problemsOf(block), [], block);
+        for (const block of configs) assert.deepEqual(problemsOf(block), [], block);
       });
     }
 

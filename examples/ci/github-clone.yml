@@ -1,0 +1,25 @@
+# Runs a matrix in one GitHub Actions job, for a project in any language. Copy this file to .github/workflows/, and
+# replace <repository> and <commit> with the URL of mesos-matrix and the commit that you use.
+name: mesos-matrix
+on: [push, pull_request]
+permissions: { contents: read }
+jobs:
+  matrix:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 24 }
+      - uses: pulumi/actions@v7
+        with: { pulumi-version: 3.259.0 }
+      # Add the steps that install what your tests need, such as Python's packages or a JDK.
+      - run: |
+          git clone --quiet "<repository>" .mesos-matrix-cli
+          git -C .mesos-matrix-cli checkout --quiet "<commit>"
+          node .mesos-matrix-cli/packages/toolchain/setup.js
+      - run: .mesos-matrix-cli/bin/mesos-matrix run matrix.yaml --strict --out runs
+      - run: cat runs/*/report.md >> "$GITHUB_STEP_SUMMARY"
+        if: always()
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with: { name: mesos-matrix, path: runs }
