@@ -27,6 +27,14 @@ export const apacheDifferences: readonly Fact[] = [
     source: commandExecutor,
   },
   {
+    fact: "a command health check of a task group with a timeout of a few milliseconds races with the agent, so its failures are counted at other times; allow it a second or more",
+    source: "apache/mesos src/checks/checker_process.cpp",
+  },
+  {
+    fact: 'if an executor ended while its agent was down, a race in the agent decides whether the update has a container_status and says "Executor terminated" or "Abnormal executor termination"; check only its state and reason',
+    source: "apache/mesos src/slave/slave.cpp",
+  },
+  {
     fact: "if an executor has a bug, its tasks fail with a message that names mesos-matrix; that failure is not your framework's",
     source: commandExecutor,
   },
