@@ -19,7 +19,7 @@ import { isKnown } from "../pulumi/backend";
 import { abortOnUncaughtError } from "../pulumi/lost-program";
 import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { withoutDeadAgent } from "../pulumi/ssh-agent";
-import { errorText, openStack } from "../pulumi/stack";
+import { errorText, openStack, skipOutputs } from "../pulumi/stack";
 import { stackFolder } from "../pulumi/stack-folder";
 import { readContents } from "../system/secrets";
 import type { UpOutcome } from "../worker/protocol";
@@ -41,6 +41,8 @@ export interface BringUpResult {
 interface ClusterStack {
   readonly stack: Stack;
   readonly existed: boolean;
+  /** The leading master at the last readiness check, once an update has succeeded. */
+  readonly leader: () => string | undefined;
 }
 
 /** Holds the cluster, applies a change to its stack, and waits until the cluster is ready. */
@@ -115,12 +117,14 @@ async function open(prepared: PreparedCluster): Promise<ClusterStack> {
   const { spec, plan } = prepared;
   rmSync(reportFile(spec.name), { force: true });
   const isNew = isKnown(spec.name) === false;
-  const program = async (): Promise<Record<string, unknown>> => ({
-    ...(await declareCluster(prepared, isNew)),
-  });
+  let leader: string | undefined;
+  const program = async (): Promise<Record<string, unknown>> => {
+    const outputs = await declareCluster(prepared, isNew);
+    return { ...outputs, leader: outputs.leader.apply((key) => (leader = key)) };
+  };
   // Check the ssh agent only for remote clusters, because it may take seconds to respond.
   const needsSsh = spec.target.kind !== "local" || recordedHosts(spec.name).length > 0;
-  return openStack(spec.name, program, {
+  const opened = await openStack(spec.name, program, {
     ...(needsSsh ? await withoutDeadAgent() : {}),
     [reportVariable]: reportFile(spec.name),
     ...(isNew ? { [newClusterVariable]: plan.network?.name ?? "" } : {}),
@@ -128,6 +132,8 @@ async function open(prepared: PreparedCluster): Promise<ClusterStack> {
     // crash. A new local cluster does not need them, because `down` finds its resources by label.
     ...(isNew && spec.target.kind === "local" ? { PULUMI_SKIP_CHECKPOINTS: "true" } : {}),
   });
+  skipOutputs(opened.stack);
+  return { ...opened, leader: () => leader };
 }
 
 /**
@@ -136,7 +142,7 @@ async function open(prepared: PreparedCluster): Promise<ClusterStack> {
  * @returns the leading master at the last readiness check
  */
 async function update(
-  { stack, existed }: ClusterStack,
+  { stack, existed, leader }: ClusterStack,
   { after, needsRefresh }: ClusterChange,
   errors: string[],
   { signal, onProgress }: Progress,
@@ -169,8 +175,8 @@ async function update(
   const parallel = spec.target.kind === "local" ? { parallel: 64 } : {};
   const up = async (refresh: boolean): Promise<string | undefined> => {
     const options = { suppressOutputs: true, showSecrets: false, refresh, ...parallel, onEvent };
-    const { outputs } = await abortOnUncaughtError(signal, (signal) => stack.up({ ...options, signal }));
-    return outputs.leader?.value as string | undefined;
+    await abortOnUncaughtError(signal, (signal) => stack.up({ ...options, signal }));
+    return leader();
   };
   try {
     return await up(existed && needsRefresh);

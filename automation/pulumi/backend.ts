@@ -65,7 +65,7 @@ export function removeTraces(stack: string): void {
   for (const kind of ["backups", "history", path.join("locks", "organization")]) {
     rmSync(path.join(folder, kind, project, stack), { recursive: true, force: true });
   }
-  for (const ending of ["json", "json.bak"]) {
+  for (const ending of ["json.attrs", "json.bak.attrs", "json", "json.bak"]) {
     rmSync(path.join(folder, "stacks", project, `${stack}.${ending}`), { force: true });
   }
 }

@@ -5,7 +5,7 @@ import * as path from "node:path";
 import type { Stack } from "@pulumi/pulumi/automation";
 import { nameRule } from "../../config/fields/name";
 import { stateDir } from "../system/paths";
-import { project, removeTraces } from "./backend";
+import { isKnown, project, removeTraces } from "./backend";
 
 const records = ["cluster.json", "warm.json"];
 
@@ -23,7 +23,9 @@ export function stackNames(): string[] {
 
 /** Deletes an empty stack and its folder, even if Pulumi cannot read the stack's state. */
 export async function forgetStack(name: string, stack: Stack | undefined): Promise<void> {
-  await stack?.workspace.removeStack(name, { force: true }).catch(() => undefined);
+  // Only a state that is not a plain file needs Pulumi to delete it.
+  if (isKnown(name) !== true)
+    await stack?.workspace.removeStack(name, { force: true }).catch(() => undefined);
   removeTraces(name);
   const folder = stackFolder(name);
   forgetSelection(folder);

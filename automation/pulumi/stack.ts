@@ -72,6 +72,17 @@ async function options(name: string, env: Readonly<Record<string, string>>): Pro
   };
 }
 
+/** Saves the start of the CLI with which every update reads its `summary`, which is then undefined. */
+function skipHistory(stack: Stack): Stack {
+  stack.info = () => Promise.resolve(undefined);
+  return stack;
+}
+
+/** Saves the two starts of the CLI with which `up` reads its `outputs`, which are then empty. The state keeps them. */
+export function skipOutputs(stack: Stack): void {
+  stack.outputs = () => Promise.resolve({});
+}
+
 /** Creates the stack, or selects the existing one of that name. */
 export async function openStack(
   name: string,
@@ -84,11 +95,12 @@ export async function openStack(
     program: catchRefusal(program),
   });
   try {
-    if (isKnown(name) !== true) return { stack: await Stack.create(name, workspace), existed: false };
+    if (isKnown(name) !== true)
+      return { stack: skipHistory(await Stack.create(name, workspace)), existed: false };
   } catch (error) {
     if (!(error instanceof StackAlreadyExistsError)) throw error;
   }
-  return { stack: await Stack.select(name, workspace), existed: true };
+  return { stack: skipHistory(await Stack.select(name, workspace)), existed: true };
 }
 
 /** The existing stack of that name, or undefined. */
@@ -99,10 +111,8 @@ export async function findStack(name: string): Promise<Stack | undefined> {
   const known = existsSync(stackFolder(name));
   try {
     const place = await options(name, await withoutDeadAgent());
-    return await Stack.select(
-      name,
-      await LocalWorkspace.create({ ...place, program: () => Promise.resolve() }),
-    );
+    const workspace = await LocalWorkspace.create({ ...place, program: () => Promise.resolve() });
+    return skipHistory(await Stack.select(name, workspace));
   } catch (error) {
     if (error instanceof StackNotFoundError) {
       // The lookup needs a project folder. Remove the folder if it was created only for this lookup.

@@ -9,7 +9,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
 import { isKnown, readStateFile } from "../../automation/pulumi/backend";
 import { ownState } from "../../automation/pulumi/program-state";
-import { openStack } from "../../automation/pulumi/stack";
+import { openStack, skipOutputs } from "../../automation/pulumi/stack";
 import { forgetStack } from "../../automation/pulumi/stack-folder";
 import { lockHolder } from "../../automation/pulumi/stack-lock";
 import type { StackState } from "../../automation/pulumi/state";
@@ -94,6 +94,16 @@ describe("Pulumi (internals that mesos-matrix relies on)", () => {
     assert.ok(resources.length > 2);
     assert.equal(isKnown(name), true);
     assert.deepEqual(readStateFile(name)?.resources, resources);
+  });
+
+  it("reads an update's outputs and summary through public methods, which we override", async () => {
+    const other = uniqueName("skipped");
+    const { stack: quiet } = await openStack(other, () => Promise.resolve({ word: "kept" }));
+    skipOutputs(quiet);
+    const { outputs, summary } = await quiet.up();
+    assert.deepEqual({ outputs, summary }, { outputs: {}, summary: undefined });
+    assert.deepEqual(readStateFile(other)?.resources?.[0]?.outputs, { word: "kept" });
+    await forgetStack(other, quiet);
   });
 
   it("runs every command through `PulumiCommand.run`", async () => {

@@ -6,7 +6,7 @@ import { refusalOfUpdate } from "./refusals";
 import { recordPool } from "../../inventory/cluster-record";
 import { isPrecondition } from "../../../engine/precondition";
 import { withoutDeadAgent } from "../../pulumi/ssh-agent";
-import { errorText, isLocked, openStack } from "../../pulumi/stack";
+import { errorText, isLocked, openStack, skipOutputs } from "../../pulumi/stack";
 import type { HostsJob, UpOutcome } from "../../worker/protocol";
 import { subjectOf, typeAndName } from "../../../plan/logical-names";
 
@@ -29,6 +29,7 @@ export async function makeHostsStack(
       await withoutDeadAgent(),
     );
     stack = opened.stack;
+    skipOutputs(stack);
     signal.throwIfAborted();
     await stack.up({
       signal,
