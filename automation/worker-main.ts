@@ -1,53 +1,33 @@
+// The entry point of a worker process. A worker runs one job at a time, so that a crash in one Pulumi program cannot
+// affect other clusters. If the parent process dies, the worker exits too. This leaves the cluster's labelled
+// resources behind, but no running processes.
 import "./system/one-pulumi";
 import {
-  type LineBatch,
   runnerDiedReason,
   stackOf,
   untouched,
   type Answers,
-  type FromWorker,
+  type CellOutcome,
   type HostsJob,
   type Job,
-  type Phase,
-  type ToWorker,
   type UpJob,
   type UpOutcome,
 } from "./worker/protocol";
-import { expectedFailure, failureMessage } from "../engine/failure";
+import { serveJobs, type JobContext } from "./worker/serve";
+import { expectedFailure } from "../engine/failure";
 import { removeCluster } from "./cluster/remove";
 import { ClusterHeldError, holdCluster, workFor } from "./inventory/hold";
-
-/**
- * The entry point of a worker process. Each cluster gets a separate worker, so that a crash in one Pulumi program
- * cannot affect other clusters. If the parent process dies, the worker exits too. This leaves the cluster's
- * labelled resources behind, but no running processes.
- */
-const cancel = new AbortController();
-
-function send(message: FromWorker): void {
-  if (process.connected) process.send?.(message);
-}
-
-let phaseNow: Phase | undefined;
-
-function progress(phase: Phase, text: string, output?: LineBatch): void {
-  phaseNow = phase;
-  send({ kind: "progress", phase, text, ...(output === undefined ? {} : { output }) });
-}
-
-function destroying(text: string): void {
-  progress("destroy", text);
-}
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
 
 /** Holds the cluster and runs a job. If another process is in the way, reports which one and changes nothing. */
-async function work(job: Job): Promise<Answers[keyof Answers]> {
+async function work(job: Job, context: JobContext): Promise<Answers[keyof Answers]> {
+  workFor(context.parent);
   const name = stackOf(job);
   try {
     const about = job.kind === "cell" ? { work: "a cell of a run" } : {};
     using _hold = holdCluster(name, purposes[job.kind], { ...about, nested: true });
-    return await runJob(job);
+    return await runJob(job, context);
   } catch (error) {
     if (error instanceof ClusterHeldError && job.kind !== "down") {
       const up = { kind: "locked" as const, message: error.message };
@@ -63,33 +43,37 @@ async function work(job: Job): Promise<Answers[keyof Answers]> {
 }
 
 /** Runs a job. Pulumi's SDK is loaded lazily, because most removals do not need it. */
-async function runJob(job: Job): Promise<Answers[keyof Answers]> {
+async function runJob(job: Job, context: JobContext): Promise<Answers[keyof Answers]> {
+  const { signal, progress, warn } = context;
   switch (job.kind) {
     case "cell":
-      return (await import("./matrix/cell/run.js")).runCell(job, cancel.signal, progress, (text) =>
-        send({ kind: "progress", phase: "test", text, warning: true }),
+      return (await import("./matrix/cell/run.js")).runCell(job, signal, progress, (text) =>
+        warn("test", text),
       );
     case "up":
-      return up(job);
+      return up(job, context);
     case "hosts":
-      return hosts(job);
+      return hosts(job, context);
     case "down":
-      return { left: await removeCluster(job.name, { ...job, onProgress: destroying }) };
+      return {
+        left: await removeCluster(job.name, { ...job, onProgress: (text) => progress("destroy", text) }),
+      };
   }
 }
 
-async function up(job: UpJob): Promise<UpOutcome> {
+async function up(job: UpJob, { signal, progress, warn }: JobContext): Promise<UpOutcome> {
   const { bringUp } = await import("./cluster/up.js");
-  const outcome = await bringUp(job.change, { signal: cancel.signal, onProgress: progress });
+  const outcome = await bringUp(job.change, { signal, onProgress: progress });
   const { kind } = outcome.up;
-  const keep =
-    kind === "ready" || kind === "locked" || job.keepFailed || cancel.signal.reason === runnerDiedReason;
-  if (!keep) destroying(`removing ${stackOf(job)}`);
+  const keep = kind === "ready" || kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;
+  if (!keep) progress("destroy", `removing ${stackOf(job)}`);
   const left = keep
     ? []
-    : await removeCluster(stackOf(job), { onProgress: destroying, stack: outcome.stack });
-  for (const thing of left)
-    send({ kind: "progress", phase: "destroy", text: `could not be removed: ${thing}`, warning: true });
+    : await removeCluster(stackOf(job), {
+        onProgress: (text) => progress("destroy", text),
+        stack: outcome.stack,
+      });
+  for (const thing of left) warn("destroy", `could not be removed: ${thing}`);
   return outcome.up;
 }
 
@@ -97,43 +81,22 @@ async function up(job: UpJob): Promise<UpOutcome> {
  * Creates cloud machines. If any of them cannot be created, the rest are removed again, because they would cost
  * money without being used.
  */
-async function hosts(job: HostsJob): Promise<UpOutcome> {
+async function hosts(job: HostsJob, { signal, progress }: JobContext): Promise<UpOutcome> {
   const { makeHostsStack } = await import("./hosts/gcp/machines-stack.js");
   const onProgress = (text: string): void => progress("create", text);
-  const { up, stack } = await makeHostsStack(job, { signal: cancel.signal, onProgress });
-  if (up.kind === "ready" || up.kind === "locked" || cancel.signal.reason === runnerDiedReason) return up;
-  const left = await removeCluster(job.name, { onProgress: destroying, stack });
+  const { up, stack } = await makeHostsStack(job, { signal, onProgress });
+  if (up.kind === "ready" || up.kind === "locked" || signal.reason === runnerDiedReason) return up;
+  const left = await removeCluster(job.name, { onProgress: (text) => progress("destroy", text), stack });
   if (left.length === 0) return up;
   return { ...up, message: `${up.message}\ncould not be removed: ${left.join(", ")}` };
 }
 
-process.on("message", (message: ToWorker) => {
-  if (message.kind === "abort") {
-    // Ending the test or stopping Pulumi can take seconds, so report progress.
-    if (phaseNow !== undefined && phaseNow !== "destroy")
-      progress(phaseNow, phaseNow === "test" ? "ending the test" : "waiting until Pulumi has stopped");
-    cancel.abort();
-    return;
-  }
-  workFor(message.parent);
-  void work(message)
-    .then(
-      (value): FromWorker => ({ kind: "answer", value }),
-      (error: unknown): FromWorker => ({ kind: "failure", message: failureMessage(error) }),
-    )
-    .then((end) => {
-      send(end);
-      if (process.connected) process.disconnect();
-    });
-});
-// Ignore unhandled rejections after an abort. Stopping Pulumi makes pending SDK calls fail, and that must not
-// interrupt the cleanup.
-process.on("unhandledRejection", (error) => {
-  if (!cancel.signal.aborted) throw error;
-});
-process.once("disconnect", () => {
-  cancel.abort(runnerDiedReason);
-});
-process.once("SIGTERM", () => {
-  cancel.abort();
-});
+/** Whether a cell ended in the usual way. A test that merely fails does. */
+function isRoutine(job: Job, answer: Answers[keyof Answers]): boolean {
+  if (job.kind !== "cell") return false;
+  const { up, test, left, warnings, engineStop, upgrade, drill } = answer as CellOutcome;
+  const troubles = [engineStop, upgrade?.failure, drill?.error, ...left, ...warnings];
+  return up.kind === "ready" && test?.timedOut === false && troubles.every((one) => one === undefined);
+}
+
+serveJobs(work, isRoutine);

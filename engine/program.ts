@@ -34,6 +34,13 @@ export interface StartedProgram {
   readonly ended: Promise<ProgramEnd>;
 }
 
+const running = new Set<ChildProcess>();
+
+/** How many of the programs that this process has started are still running. */
+export function runningPrograms(): number {
+  return running.size;
+}
+
 /** Starts a program without a shell. A lint rule ensures that all child processes are started through this function. */
 export function startProgram(
   program: string,
@@ -41,6 +48,7 @@ export function startProgram(
   { env, timeout, signal, stdio = ["ignore", "pipe", "pipe"], detached = false, keep }: ProgramOptions = {},
 ): StartedProgram {
   const child = spawn(program, args, { env: { ...process.env, ...env }, stdio, detached });
+  if (child.pid !== undefined) running.add(child.once("exit", () => running.delete(child)));
   // Ignore write errors on stdin. They mean that the program exited early, and its exit code and stderr say why.
   child.stdin?.on("error", () => undefined);
   const stderr = collect(child.stderr, keep);

@@ -77,7 +77,7 @@ export async function removePools(
       }
       if (giveUp.aborted) return [`the machines of ${name} (remove them with: mesos-matrix down ${name})`];
       say(`removing the machines of ${name}`);
-      const worker = startWorker({ kind: "down", name, forget: [] }, undefined, ({ text }) => {
+      const worker = startWorker({ kind: "down", name, forget: [] }, ({ text }) => {
         if (text !== "") say(text);
       });
       const end = await withSignalForwarding(worker, { signal: new AbortController().signal, giveUp });
@@ -103,7 +103,7 @@ async function makePool(
     { kind: "process", run, cell: words },
   );
   const job = { kind: "hosts" as const, name, target, ownership, cgroupV1, program };
-  const worker = startWorker(job, undefined, ({ text }) => {
+  const worker = startWorker(job, ({ text }) => {
     if (text !== "") say(text);
   });
   const end = await withSignalForwarding(worker, { signal, giveUp });

@@ -32,6 +32,7 @@ import { setPulumiEnvironment } from "../pulumi/environment";
 import { installPlugins } from "../pulumi/plugins";
 import { defaultOut } from "../system/paths";
 import type { RunEvent } from "./events";
+import { WorkerPool } from "../worker/pool";
 import type { Keep, Progress } from "../worker/protocol";
 
 export interface RunOptions {
@@ -92,7 +93,7 @@ export interface RunOptions {
 }
 
 /**
- * Runs the cells of a matrix, each in its own process and stack. Reports are always written to `<out>/<run>/`,
+ * Runs the cells of a matrix, each in its own stack. A worker process runs one cell at a time. Reports are always written to `<out>/<run>/`,
  * even if the run fails or is interrupted.
  * @throws ConfigError if no cell is selected, or a file is missing or invalid after `test.build`
  * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
@@ -199,6 +200,7 @@ async function runChosen(
     timings ?? new Map<string, number>(),
     first,
   );
+  const workers = new WorkerPool();
   const attempt: Attempt<QueuedMatrixCell> = async ({ cell, about, images }, n, onCleanup) => {
     if (n > 1) onEvent({ kind: "retry", cell: about.displayName, attempt: n });
     const folder = path.join(out, about.name);
@@ -227,7 +229,7 @@ async function runChosen(
         keep: keepForAttempt(keep, n > retries),
         warm,
       },
-      { signal: AbortSignal.any([signal, testStop.signal]), giveUp, onProgress },
+      { signal: AbortSignal.any([signal, testStop.signal]), giveUp, onProgress, workers },
     ).finally(() => onSuperseded?.[Symbol.dispose]());
   };
   const engine = listenToEngine(`${LABEL.run}=${run}`, out);
@@ -249,6 +251,7 @@ async function runChosen(
   } finally {
     engine.stop();
     warm?.close();
+    await workers.close();
     const note = (text: string): void => onEvent({ kind: "note", text });
     record.leave(await removePools(pools, kept, { say: note, giveUp }));
   }

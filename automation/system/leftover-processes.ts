@@ -4,11 +4,24 @@ import { ownVariables } from "./child-process";
 import { isConnectedTo } from "./process-connections";
 import { parentOf } from "./process-name";
 
-/** This variable is set to the cluster's name in a worker and all its descendants. */
+/** This variable is set to the cluster's name in a worker and all its descendants. See `markWorker`. */
 export const workerVariable = "MESOS_MATRIX_WORKER";
 
 /** The worker's entry point, used to recognise its process. */
 export const workerProgram = "worker-main.js";
+
+/** An unused argument of a pool's worker. A process's title replaces its arguments, so it cannot be longer. */
+export const roomForTitle = "-".repeat(64);
+
+/**
+ * Marks this worker, and the processes that it starts from now on, as working on a cluster or on none. The worker
+ * itself is marked by its title, because /proc shows only the environment that a process started with.
+ */
+export function markWorker(cluster: string | undefined): void {
+  process.title = cluster === undefined ? workerProgram : `${workerProgram} ${cluster}`;
+  if (cluster === undefined) Reflect.deleteProperty(process.env, workerVariable);
+  else process.env[workerVariable] = cluster;
+}
 
 /**
  * Matches an argument of Gradle's daemon or of its compiler daemons. They serve every build of the user, also in
@@ -89,15 +102,22 @@ function runsWithTests(all: readonly MarkedProcess[]): Set<string> {
 }
 
 function isWorker(argv: readonly string[]): boolean {
-  return argv.some((word) => path.basename(word) === workerProgram);
+  return clusterInTitle(argv) !== undefined || argv.some((word) => path.basename(word) === workerProgram);
+}
+
+function clusterInTitle([title = ""]: readonly string[]): string | undefined {
+  return title.startsWith(`${workerProgram} `) ? title.slice(workerProgram.length + 1) : undefined;
 }
 
 function markedProcesses(): MarkedProcess[] {
   return processes().flatMap((pid) => {
-    const environment = pid === process.pid ? [] : read(`/proc/${pid}/environ`);
+    if (pid === process.pid) return [];
+    const environment = read(`/proc/${pid}/environ`);
     const value = (name: string): string | undefined =>
       environment.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
-    const cluster = value(workerVariable);
+    // Kernel threads and other users' processes show no environment.
+    const argv = environment.length > 1 ? read(`/proc/${pid}/cmdline`) : [];
+    const cluster = clusterInTitle(argv) ?? value(workerVariable);
     if (cluster === undefined) return [];
     const out = value("MESOS_MATRIX_OUT");
     // A worker that the test started through our CLI inherits the test's variables, but is ours.
@@ -106,7 +126,7 @@ function markedProcesses(): MarkedProcess[] {
     const test = ofTest
       ? { run: path.dirname(out), masters: value("MESOS_MATRIX_MASTERS")?.split(",") ?? [] }
       : undefined;
-    return [{ pid, argv: read(`/proc/${pid}/cmdline`), cluster, test }];
+    return [{ pid, argv, cluster, test }];
   });
 }
 

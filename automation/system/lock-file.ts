@@ -35,6 +35,13 @@ export class LockedError extends Error {
 
 const { tryLock, lockText } = launchScript("lock");
 
+const unreleased = new Set<LockHolder>();
+
+/** How many locks this process has taken and not released. */
+export function heldLocks(): number {
+  return unreleased.size;
+}
+
 /**
  * Takes the lock, replacing a stale one left by a dead process.
  * @throws LockedError if the holder is alive, or may be alive on another machine
@@ -50,10 +57,12 @@ export function takeLock(file: string, work: string): Lock {
   const text = `${JSON.stringify(holder)}\n`;
   const other = tryLock(file, text, liveHolder);
   if (other !== undefined) throw new LockedError(other, file);
+  unreleased.add(holder);
   return {
     release: () => {
       // Do not remove a lock that another process has since taken over.
       if (lockText(file) === text) rmSync(file, { force: true });
+      unreleased.delete(holder);
     },
   };
 }

@@ -216,9 +216,23 @@ export interface Failure {
   readonly message: string;
 }
 
-export type FromWorker = Progress | Answer | Failure;
-/** A job arrives with the id of the process that started the worker. */
-export type ToWorker = (Job & { readonly parent: string }) | Abort;
+/** A worker sends `accepted` before it acts on a job, and `idle` after its answer if it can take another job. */
+export interface Availability {
+  readonly kind: "accepted" | "idle";
+}
+
+export type FromWorker = Progress | Answer | Failure | Availability;
+
+export interface Assignment {
+  readonly kind: "job";
+  readonly job: Job;
+  /** The id of the process that started the worker. */
+  readonly parent: string;
+  /** Set for a worker of a pool: the file that the output of the worker and of Pulumi is appended to. */
+  readonly log?: string;
+}
+
+export type ToWorker = Assignment | Abort;
 
 /** The lines that a test printed during one interval. */
 export interface LineBatch {

@@ -1,11 +1,10 @@
-import { closeSync, openSync } from "node:fs";
 import * as path from "node:path";
-import { startProgram } from "../../engine/program";
-import { workerProgram, workerVariable } from "../system/leftover-processes";
+import { startProgram, type StartedProgram } from "../../engine/program";
+import { roomForTitle, workerProgram, workerVariable } from "../system/leftover-processes";
 import { ownProcess } from "../system/process-name";
 import { stackOf, type Answers, type FromWorker, type Job, type Progress, type ToWorker } from "./protocol";
 
-/** How long a worker may take to exit after sending its result. */
+/** How long a worker may take to exit, or to become idle, after sending its result. */
 const exitSeconds = 10;
 /** How long a worker may take to clean up after being asked to stop. */
 const cleanUpSeconds = 300;
@@ -23,65 +22,135 @@ export interface Worker<J extends Job> {
   kill(): void;
 }
 
-/**
- * Starts a worker for one job.
- * @param log the file for the output of the worker and of Pulumi; if undefined, the output goes to standard error
- */
-export function startWorker<J extends Job>(
-  job: J,
-  log: string | undefined,
-  onProgress: (progress: Progress) => void,
-): Worker<J> {
-  const output = log === undefined ? 2 : openSync(log, "a");
-  // Limit the size of V8's young generation. By default it stays at the 64 MiB reached while loading modules,
-  // which wastes memory when many workers are waiting for their tests.
-  const args = ["--max-semi-space-size=2", path.join(__dirname, "..", workerProgram)];
-  const { child } = startProgram(process.execPath, args, {
-    // Use a separate process group, so that Ctrl-C in the terminal reaches only this process. Otherwise
-    // Pulumi would be interrupted twice.
-    detached: true,
-    stdio: ["ignore", output, output, "ipc"],
-    env: { [workerVariable]: stackOf(job) },
-  });
-  if (log !== undefined) closeSync(output);
-  const kill = (): void => {
+/** Starts a worker for one job. Its output, and Pulumi's, goes to standard error. */
+export function startWorker<J extends Job>(job: J, onProgress: (progress: Progress) => void): Worker<J> {
+  return new WorkerProcess({ cluster: stackOf(job), output: 2 }).run(job, undefined, onProgress);
+}
+
+/** What tests may change about a worker. */
+export interface WorkerOverrides {
+  /** Its entry point. */
+  readonly program?: string;
+  readonly exitSeconds?: number;
+}
+
+export interface WorkerOptions extends WorkerOverrides {
+  /** The only cluster that the worker serves. Undefined for a worker of a pool. */
+  readonly cluster?: string;
+  /** The descriptor for its output, until a job names a log. */
+  readonly output: number;
+}
+
+/** A worker's process, as its parent sees it. */
+export class WorkerProcess {
+  readonly #child: StartedProgram["child"];
+  /** Resolves to how the process ended, such as `SIGKILL`. */
+  readonly exited: Promise<string>;
+  #state: "idle" | "offered" | "accepted" = "idle";
+
+  constructor(private readonly options: WorkerOptions) {
+    const { cluster, output, program = path.join(__dirname, "..", workerProgram) } = options;
+    // Limit the size of V8's young generation. By default it stays at the 64 MiB reached while loading modules,
+    // which wastes memory when many workers are waiting for their tests.
+    const args = ["--max-semi-space-size=2", program, ...(cluster === undefined ? [roomForTitle] : [])];
+    const { child } = startProgram(process.execPath, args, {
+      // Use a separate process group, so that Ctrl-C in the terminal reaches only this process. Otherwise
+      // Pulumi would be interrupted twice.
+      detached: true,
+      stdio: ["ignore", output, output, "ipc"],
+      env: { [workerVariable]: cluster },
+    });
+    this.#child = child;
+    this.exited = new Promise((resolve) => {
+      child.on("error", (error) => resolve(error.message));
+      child.once("exit", (code, signal) => {
+        const how = signal ?? `exit code ${code ?? "?"}`;
+        // The last messages may still be unread. They show whether the worker accepted its job, and answered.
+        if (child.connected) child.once("disconnect", () => setImmediate(resolve, how));
+        else setImmediate(resolve, how);
+      });
+    });
+  }
+
+  /** Whether it can take a job. */
+  get isIdle(): boolean {
+    return this.#state === "idle" && this.#child.connected;
+  }
+
+  /** Whether it has not begun the job that it was given. */
+  get isOffered(): boolean {
+    return this.#state === "offered";
+  }
+
+  /** Runs a job, which ends when the worker is idle again or has exited. */
+  run<J extends Job>(job: J, log: string | undefined, onProgress: (progress: Progress) => void): Worker<J> {
+    let [aborted, killed, over] = [false, false, false];
+    let end: WorkerEnd<J> | undefined;
+    let timer: NodeJS.Timeout | undefined;
+    let onIdle = (): void => undefined;
+    const idle = new Promise<string>((resolve) => (onIdle = () => resolve("no answer")));
+    const onMessage = (message: FromWorker): void => {
+      if (message.kind === "progress") onProgress(message);
+      else if (message.kind === "answer" || message.kind === "failure") {
+        end =
+          message.kind === "answer"
+            ? { answer: message.value as Answers[J["kind"]] }
+            : { died: message.message, killed };
+        // The worker has sent its result, so kill it if it does not finish in time.
+        timer = this.#killLater();
+      } else if (message.kind === "accepted") this.#state = "accepted";
+      else if (aborted || killed) void this.dismiss();
+      else {
+        this.#state = "idle";
+        onIdle();
+      }
+    };
+    this.#state = "offered";
+    this.#child.on("message", onMessage);
+    this.#send({ kind: "job", job, parent: ownProcess(), ...(log === undefined ? {} : { log }) });
+    const ended = Promise.race([idle, this.exited]).then((died) => {
+      over = true;
+      clearTimeout(timer);
+      this.#child.off("message", onMessage);
+      return end ?? { died, killed };
+    });
+    // Once the job is over, the process may be working on another one.
+    return {
+      ended,
+      abort: () => {
+        aborted = true;
+        if (!over) this.#send({ kind: "abort" });
+      },
+      kill: () => {
+        killed = true;
+        if (!over) this.#kill();
+      },
+    };
+  }
+
+  /** Ends a worker that has no job. */
+  async dismiss(): Promise<void> {
+    if (this.#child.connected) this.#child.disconnect();
+    const timer = this.#killLater();
+    await this.exited;
+    clearTimeout(timer);
+  }
+
+  #send(message: ToWorker): void {
+    // Ignore a failure to send. It means that the worker has died, which `exited` reports.
+    if (this.#child.connected) this.#child.send(message, () => undefined);
+  }
+
+  #killLater(): NodeJS.Timeout {
+    return setTimeout(() => this.#kill(), (this.options.exitSeconds ?? exitSeconds) * 1000);
+  }
+
+  #kill(): void {
+    const child = this.#child;
     if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) {
       process.kill(-child.pid, "SIGKILL");
     }
-  };
-  let killed = false;
-  const ended = new Promise<WorkerEnd<J>>((resolve) => {
-    let end: WorkerEnd<J> | undefined;
-    child.on("message", (message: FromWorker) => {
-      if (message.kind === "progress") {
-        onProgress(message);
-        return;
-      }
-      end =
-        message.kind === "answer"
-          ? { answer: message.value as Answers[J["kind"]] }
-          : { died: message.message, killed };
-      // The worker has sent its result, so kill it if it does not exit in time.
-      setTimeout(kill, exitSeconds * 1000).unref();
-    });
-    child.once("error", (error) => {
-      resolve({ died: error.message, killed });
-    });
-    child.once("exit", (code, signal) => {
-      resolve(end ?? { died: signal ?? `exit code ${code ?? "?"}`, killed });
-    });
-  });
-  child.send({ ...job, parent: ownProcess() } satisfies ToWorker);
-  return {
-    ended,
-    abort: () => {
-      if (child.connected) child.send({ kind: "abort" });
-    },
-    kill: () => {
-      killed = true;
-      kill();
-    },
-  };
+  }
 }
 
 /** Forwards the user's signals to a worker while it runs. */

@@ -162,7 +162,7 @@ describe("mesos-matrix resource usage", () => {
     const name = uniqueName("costs");
     const up = ["up", "--mesos", "1.11.0", "--image", "apache", "--name", name];
     await costs(up, {
-      pulumi: 6,
+      pulumi: 3,
       docker: 3,
       question: 17,
       engine: 60,
@@ -195,19 +195,22 @@ describe("mesos-matrix resource usage", () => {
     });
   });
 
-  it("makes a limited number of Docker and Pulumi calls for a matrix cell", async () => {
-    const file = scratch.file("matrix.yaml", matrixFile({ command: ["true"] }));
+  it("makes a limited number of Docker and Pulumi calls for two cells in one worker", async () => {
+    const versions = ["1.8.1", "1.11.0"];
+    const file = scratch.file("matrix.yaml", matrixFile({ command: ["true"], versions }));
     const limits = {
-      pulumi: 6,
-      docker: 9,
-      question: 30,
-      engine: 60,
+      // The check of its version, and `stack init` and `up` for each cell.
+      pulumi: 5,
+      docker: 15,
+      question: 55,
+      engine: 110,
       ssh: 0,
       request: 0,
       session: 0,
-      state: 5,
+      state: 10,
     };
-    await costs(["run", file, "--out", folder("runs")], limits);
+    // With --fail-fast, the second cell waits for the first one's removal, so it always finds that worker idle.
+    await costs(["run", file, "--out", folder("runs"), "--concurrency", "1", "--fail-fast"], limits);
   });
 
   needsLab.it("opens only a few connections for a cluster on an SSH host", async () => {
@@ -223,7 +226,7 @@ describe("mesos-matrix resource usage", () => {
     const up = ["up", scratch.file("cluster.yaml", file)];
     // This command usually opens 5 to 8 SSH sessions. Opening one per Docker request would take about 50.
     await costs(up, {
-      pulumi: 6,
+      pulumi: 3,
       docker: 2,
       question: 12,
       engine: 0,
@@ -233,7 +236,7 @@ describe("mesos-matrix resource usage", () => {
       state: 64,
     });
     await costs(["down", name], {
-      pulumi: 5,
+      pulumi: 3,
       docker: 1,
       question: 14,
       engine: 0,

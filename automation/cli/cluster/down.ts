@@ -127,7 +127,7 @@ export async function remove(
 }
 
 async function removeInWorker(job: DownJob, interruption: Interruption): Promise<readonly string[]> {
-  const worker = startWorker(job, undefined, ({ text }) => {
+  const worker = startWorker(job, ({ text }) => {
     if (text !== "") working(text);
   });
   const end = await withSignalForwarding(worker, interruption);

@@ -176,7 +176,7 @@ async function bringUp(
   keepFailed: boolean,
   interruption: Interruption,
 ): Promise<UpOutcome> {
-  const worker = startWorker({ kind: "up", change, keepFailed }, undefined, ({ text, warning }) => {
+  const worker = startWorker({ kind: "up", change, keepFailed }, ({ text, warning }) => {
     if (text !== "") (warning === true ? warn : working)(text);
   });
   const end = await withSignalForwarding(worker, interruption);

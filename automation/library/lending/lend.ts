@@ -101,7 +101,7 @@ export async function lendCluster<Result>(
 async function create(change: ClusterChange, out: string, options: LendOptions): Promise<string | undefined> {
   options.signal.throwIfAborted();
   options.say(`starting ${change.after.spec.name}`);
-  const worker = startWorker({ kind: "up", change, keepFailed: true }, undefined, reportTo(options));
+  const worker = startWorker({ kind: "up", change, keepFailed: true }, reportTo(options));
   const end = await withSignalForwarding(worker, options);
   options.signal.throwIfAborted();
   const up: UpOutcome =
@@ -164,7 +164,7 @@ async function evidenceOf(failed: FailedLoan, { evidence }: LendOptions): Promis
 async function remove(name: string, options: LendOptions): Promise<readonly string[]> {
   if (options.giveUp.aborted) return [`all of ${name}`];
   options.say(`removing ${name}`);
-  const worker = startWorker({ kind: "down", forget: [], name }, undefined, reportTo(options));
+  const worker = startWorker({ kind: "down", forget: [], name }, reportTo(options));
   const end = await withSignalForwarding(worker, { signal: options.giveUp, giveUp: options.giveUp });
   return "answer" in end ? end.answer.left : [`unknown (the removal ended with ${end.died})`];
 }

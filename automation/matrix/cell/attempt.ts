@@ -36,10 +36,12 @@ import {
   type Progress,
   untouched,
 } from "../../worker/protocol";
-import { startWorker, withSignalForwarding } from "../../worker/spawn";
+import type { WorkerPool } from "../../worker/pool";
+import { withSignalForwarding } from "../../worker/spawn";
 
-/** The progress callback and abort signals for an attempt. */
+/** The progress callback and abort signals for an attempt, and the run's workers. */
 export interface AttemptOptions {
+  readonly workers: WorkerPool;
   readonly onProgress: (progress: Progress) => void;
   readonly signal: AbortSignal;
   readonly giveUp: AbortSignal;
@@ -62,7 +64,7 @@ export interface AttemptedCell {
   readonly warm?: WarmClusters | undefined;
 }
 
-/** Runs a cell once, in a separate worker process. Returns the timings, the verdict and the output files. */
+/** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(attempted: AttemptedCell, options: AttemptOptions): Promise<CellResult> {
   const { cell, about, images, run, test, testImage, libmesos, recorder, folder, keep } = attempted;
   if (images === undefined) throw new Error(`${about.displayName} is to start without images`);
@@ -211,7 +213,7 @@ async function workerOutcome(
   const { spec, plan } = job.change.after;
   const log = path.join(job.out, "cell.log");
   mkdirSync(job.out, { recursive: true });
-  const worker = startWorker(job, log, (progress) => {
+  const worker = options.workers.start(job, log, (progress) => {
     record.progress(progress.phase, progress.text);
     options.onProgress(progress);
   });

@@ -1,0 +1,129 @@
+// A worker's side of the protocol.
+import { once } from "node:events";
+import { closeSync, openSync } from "node:fs";
+import { failureMessage } from "../../engine/failure";
+import { directAgent } from "../../engine/http-get";
+import { markWorker } from "../system/leftover-processes";
+import { footprint, isWornOut } from "./fitness";
+import {
+  type Answers,
+  type Assignment,
+  type FromWorker,
+  type Job,
+  type LineBatch,
+  type Phase,
+  runnerDiedReason,
+  stackOf,
+  type ToWorker,
+} from "./protocol";
+
+export interface JobContext {
+  /** The id of the process that started the worker. */
+  readonly parent: string;
+  readonly signal: AbortSignal;
+  readonly progress: (phase: Phase, text: string, output?: LineBatch) => void;
+  readonly warn: (phase: Phase, text: string) => void;
+}
+
+type Answer = Answers[keyof Answers];
+
+/**
+ * Runs the parent's jobs, one at a time. A worker of a pool takes another job only if the last one left the process as
+ * it found it. In any doubt it exits, and the pool starts a new one.
+ * @param isRoutine whether nothing unusual happened to a job that has this answer
+ */
+export function serveJobs(
+  work: (job: Job, context: JobContext) => Promise<Answer>,
+  isRoutine: (job: Job, answer: Answer) => boolean,
+): void {
+  let cancel: AbortController | undefined;
+  let phaseNow: Phase | undefined;
+  let jobs = 0;
+  let sawUncaughtError = false;
+  const progress: JobContext["progress"] = (phase, text, output) => {
+    phaseNow = phase;
+    send({ kind: "progress", phase, text, ...(output === undefined ? {} : { output }) });
+  };
+  const warn: JobContext["warn"] = (phase, text) => send({ kind: "progress", phase, text, warning: true });
+
+  /** Returns whether the worker can take another job. */
+  const serve = async ({ job, parent, log }: Assignment, signal: AbortSignal): Promise<boolean> => {
+    const before = footprint();
+    if (log !== undefined) {
+      redirectOutput(log);
+      markWorker(stackOf(job));
+    }
+    // Wait until the message has left, so that the parent never gives a job that has begun to a second worker.
+    await new Promise((resolve) => process.send?.({ kind: "accepted" } satisfies FromWorker, resolve));
+    const value = await work(job, { parent, signal, progress, warn });
+    send({ kind: "answer", value });
+    if (log === undefined || signal.aborted || !isRoutine(job, value)) return false;
+    // The next cluster may get the same ports.
+    directAgent.destroy();
+    await untilQuiet();
+    markWorker(undefined);
+    return !sawUncaughtError && !isWornOut(++jobs) && footprint() === before;
+  };
+
+  process.on("message", (message: ToWorker) => {
+    if (message.kind === "abort") {
+      // Ending the test or stopping Pulumi can take seconds, so report progress.
+      if (phaseNow !== undefined && phaseNow !== "destroy")
+        progress(phaseNow, phaseNow === "test" ? "ending the test" : "waiting until Pulumi has stopped");
+      cancel?.abort();
+      return;
+    }
+    const { signal } = (cancel = new AbortController());
+    void serve(message, signal)
+      .catch((error: unknown) => {
+        send({ kind: "failure", message: failureMessage(error) });
+        return false;
+      })
+      .then((isFit) => {
+        if (isFit && !signal.aborted) {
+          [cancel, phaseNow] = [undefined, undefined];
+          send({ kind: "idle" });
+        } else leave();
+      });
+  });
+  // Ignore unhandled rejections after an abort. Stopping Pulumi makes pending SDK calls fail, and that must not
+  // interrupt the cleanup.
+  process.on("unhandledRejection", (error) => {
+    if (cancel?.signal.aborted !== true) throw error;
+  });
+  // While a program runs, Pulumi's SDK catches these errors.
+  process.on("uncaughtExceptionMonitor", () => (sawUncaughtError = true));
+  process.once("disconnect", () => cancel?.abort(runnerDiedReason));
+  process.once("SIGTERM", () => {
+    if (cancel === undefined) leave();
+    else cancel.abort();
+  });
+}
+
+function send(message: FromWorker): void {
+  if (process.connected) process.send?.(message);
+}
+
+/** Lets the process exit as soon as it has nothing left to do. */
+function leave(): void {
+  if (process.connected) process.disconnect();
+}
+
+/**
+ * Waits until the process would exit if it were not for its parent: no timer, socket, request or child process is
+ * pending. If that never happens, the parent kills it.
+ */
+async function untilQuiet(): Promise<void> {
+  process.channel?.unref();
+  await once(process, "beforeExit");
+  process.channel?.ref();
+}
+
+/** Reopens stdout and stderr. Unlike a pipe to the parent, a file still takes output after the parent has died. */
+function redirectOutput(log: string): void {
+  for (const descriptor of [1, 2]) {
+    closeSync(descriptor);
+    // Node has no dup2, but a new file gets the lowest free descriptor.
+    if (openSync(log, "a") !== descriptor) throw new Error(`the output cannot be redirected to ${log}`);
+  }
+}
