@@ -6,6 +6,14 @@ import { parseCluster } from "../../../config/cluster-file";
 import { parseMatrix } from "../../../config/matrix";
 import { codeBlocks, inlineCode, pages, read } from "../../docs/pages";
 
+describe("examples/ci/github-clone.yml", () => {
+  it("installs mesos-matrix with the lines in docs/ci.md", () => {
+    const lines = codeBlocks(read("docs/ci.md"), "sh").find((block) => block.startsWith("git clone"));
+    assert.ok(lines !== undefined);
+    assert.ok(read("examples/ci/github-clone.yml").replaceAll(/^ +/gm, "").includes(`run: |\n${lines}`));
+  });
+});
+
 for (const page of pages) {
   describe(page, () => {
     const text = read(page);

@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import { parse } from "yaml";
+import { SampleProject } from "../build-tools/sample-project";
+import { codeBlocks, read } from "../docs/pages";
+import { cli, root } from "./harness";
+
+describe("docs/getting-started.md", () => {
+  it("explains the sample's failure, and its CI job passes after the fix @long", async () => {
+    const guide = read("docs/getting-started.md");
+    const sample = ["pytest.ini", "test_scheduler.py"].map((name) => [name, read(`examples/guide/${name}`)]);
+    using project = new SampleProject(Object.fromEntries(sample) as Record<string, string>, "pytest");
+    const edit = (name: string, from: string, to: string): void => {
+      const file = path.join(project.path, name);
+      writeFileSync(file, readFileSync(file, "utf8").replace(from, to));
+    };
+    const options = { cwd: project.path, env: project.env, seconds: 600 };
+
+    assert.equal((await cli(["init", "matrix.yaml"], options)).code, 0);
+    edit("matrix.yaml", "# mesos: { image: apache }", "mesos: { image: apache }");
+    const { code, stdout, stderr } = await cli(["run", "matrix.yaml"], options);
+    assert.equal(code, 5, stderr);
+    // Leave out the lines with times and paths, which differ in every run.
+    const [output = ""] = codeBlocks(guide, "");
+    const shown = output.split("\n").filter((line) => line !== "" && !/\d s\b|\.\.\./.test(line));
+    assert.ok(shown.some((line) => line.includes("TASK_STARTING")));
+    assert.deepEqual(
+      shown.filter((line) => !stdout.includes(line)),
+      [],
+      stdout,
+    );
+
+    edit("test_scheduler.py", '["TASK_STAGING"]', '["TASK_STAGING", "TASK_STARTING"]');
+    // A link stands in for the job's clone. ci-install.test.ts runs the lines that create and set up a real one.
+    project.shell("ln", "-s", root, ".mesos-matrix-cli");
+    project.env.GITHUB_STEP_SUMMARY = path.join(project.home, "summary.md");
+    const { jobs } = parse(read("examples/ci/github-clone.yml")) as {
+      jobs: { matrix: { steps: { run?: string }[] } };
+    };
+    const [, ...commands] = jobs.matrix.steps.flatMap(({ run }) => run ?? []);
+    for (const command of commands) project.shell("bash", "-ec", command);
+    assert.match(readFileSync(project.env.GITHUB_STEP_SUMMARY, "utf8"), /2 of 2 cells passed/);
+  }).timeout(1_200_000);
+});
