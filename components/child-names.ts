@@ -7,7 +7,7 @@ import { scopedName } from "../plan/logical-names";
  * rather than the component's name, so the component can be renamed without replacing anything.
  */
 export class ChildNames {
-  /** @param adoptUnprefixed whether to adopt resources that release 0.1 created without a name prefix */
+  /** @param adoptUnprefixed whether to adopt resources that release 0.2.0 created without a name prefix */
   constructor(
     private readonly owner: string,
     private readonly adoptUnprefixed = true,

@@ -63,7 +63,7 @@ export function scopedName(owner: string, name: string): string {
 }
 
 /**
- * Extracts the name of the cluster or host pool from a resource's URN. Returns undefined for stacks from release 0.1,
+ * Extracts the name of the cluster or host pool from a resource's URN. Returns undefined for stacks from release 0.2.0,
  * whose resource names have no such prefix.
  */
 export function ownerOf(urn: string): string | undefined {

@@ -38,7 +38,7 @@ export function remainsIn(resources: readonly Resource[], cluster: string): Rema
   const [containers, volumes] = [ofKind("container"), ofKind("volume")];
   const [any] = [...volumes, ...containers];
   if (any === undefined) return undefined;
-  // The resources that release 0.1 created have no cluster in their names.
+  // The resources that release 0.2.0 created have no cluster in their names.
   const owner = ownerOf(resources.find(({ outputs }) => outputs === any[1])?.urn ?? "");
   const own = resources.filter(
     ({ urn }) => [cluster, owner].includes(ownerOf(urn)) && urn.includes("mesos:cluster:"),

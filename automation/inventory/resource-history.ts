@@ -11,7 +11,7 @@ export async function resourceHistory(
 }
 
 /**
- * Whether this cluster may adopt the resources that release 0.1 created without a name prefix. Only one cluster can
+ * Whether this cluster may adopt the resources that release 0.2.0 created without a name prefix. Only one cluster can
  * adopt them, and that cluster must have existed before this update.
  */
 export function adoptsUnprefixed(state: readonly OwnResource[], cluster: string): boolean {

@@ -169,7 +169,7 @@ describe("the npm package installed in an empty project", function () {
     for (const name of clusters) assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("runs the example Pulumi program from release 0.1 (24683eb)", async () => {
+  it("runs the example Pulumi program from release 0.2.0 (24683eb)", async () => {
     const folder = path.join(project, "released");
     cpSync(userProgram("released.js"), path.join(folder, "index.js"));
     writeFileSync(path.join(folder, "Pulumi.yaml"), "name: foreign\nruntime: nodejs\nmain: index.js\n");
@@ -196,7 +196,7 @@ describe("the npm package installed in an empty project", function () {
     assert.deepEqual(left, []);
   });
 
-  it("ships type declarations that work for both current programs and release 0.1 programs", async () => {
+  it("ships type declarations that work for both current programs and release 0.2.0 programs", async () => {
     const folder = path.join(project, "types");
     cpSync(example("library"), folder, { recursive: true });
     for (const file of ["released.ts", "settings.ts"]) cpSync(userProgram(file), path.join(folder, file));

@@ -61,7 +61,7 @@ describe("Pulumi programs that create only Google Cloud machines", () => {
   it(`keeps a machine that was created by mesos-matrix ${release}`, async () => {
     const [ann, bob] = [rig.user(), rig.user()];
     const [asAnn, asBob] = [await project(ann), await project(bob)];
-    // Adapt the machine image to release 0.1, which fails if Debian backports are enabled and always runs
+    // Adapt the machine image to release 0.2.0, which fails if Debian backports are enabled and always runs
     // update-grub.
     rig.api.project.beforeBoot = (host) => {
       const sources = "/etc/apt/sources.list";

@@ -19,7 +19,7 @@ interface Resource {
   readonly id?: string;
 }
 
-describe(`updating a stack created by release 0.1 (${release})`, function () {
+describe(`updating a stack created by release 0.2.0 (${release})`, function () {
   this.timeout(1_200_000);
   let scratch: Scratch;
   let old: string;

@@ -33,7 +33,7 @@ describe("Google Cloud resource naming", () => {
       planned.map((name) => nameOn(plan.network, plan, name)),
       planned,
     );
-    // This is the service account name that release 0.1 (24683eb) generated.
+    // This is the service account name that release 0.2.0 (24683eb) generated.
     assert.equal(
       planGcp("dev", gcpTarget(), [], { run: "r", cell: "c", expires: undefined }).account,
       "mesos-ef260e9aa3c673af",

@@ -36,14 +36,14 @@ describe("image build context", () => {
   }
 });
 
-// The hard-coded names below are the image names that release 0.1 (24683eb) generates for the same input.
+// The hard-coded names below are the image names that release 0.2.0 (24683eb) generates for the same input.
 describe("naming of locally built images", () => {
-  it("avoids the names used by release 0.1, because those images may have incorrect file modes", () => {
+  it("avoids the names used by release 0.2.0, because those images may have incorrect file modes", () => {
     const context = { name: "x", files: { a: "unread" }, known: { a: "a" }, args: { BASE: "sha256:1" } };
     assert.notEqual(buildReference(context), "mesos-matrix/x:6964bbfeab3d");
   });
 
-  it('keeps the release 0.1 name for images that are built with an "install" script', () => {
+  it('keeps the release 0.2.0 name for images that are built with an "install" script', () => {
     assert.equal(softwareReference("sha256:1", "a"), "mesos-matrix/agent-software:a0171d4a72ac");
   });
 });
