@@ -4,36 +4,52 @@
 # Usage: ./install.sh RELEASE...
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
+source "$here/packages.sh"
 export DEBIAN_FRONTEND=noninteractive
-# An interrupted build is discarded anyway, so dpkg need not sync to disk.
-install=(apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io)
 # On an engine that emulates x86-64, Dockerfile.cross has compiled the programs, and only strip is needed.
 compiled=$here/compiled.tar
-if [ -e "$compiled" ]; then tools=binutils-x86-64-linux-gnu; else tools=g++; fi
+tools=/tmp/tools
+compiler=(g++-12 cpp-12 libgcc-12-dev libstdc++-12-dev libc6-dev linux-libc-dev libc6 libgcc-s1 libstdc++6
+  libbinutils libctf0 libisl23 libjansson4 libmpc3 libmpfr6)
+if [ -e "$compiled" ]; then compiler=(); fi
 
-# Extract only the Docker client, for --containerizers=docker,mesos. The other two packages are for compile.sh.
-parts() {
-  mkdir /tmp/parts
-  cd /tmp/parts
-  apt-get download -qq docker.io python3-pip-whl android-libnativehelper-dev
-  dpkg-deb --fsys-tarfile docker.io_*.deb | tar -x -C / ./usr/bin/docker
+# The compiler runs from a folder of its own, so it can work while apt installs the rest, and need not be removed.
+compile() {
+  unpack "$tools" binutils-x86-64-linux-gnu "${compiler[@]}"
+  cp "$tools/usr/bin/x86_64-linux-gnu-strip" /opt/mesos-matrix/strip
+  if [ -e "$compiled" ]; then
+    tar -x -C / -f "$compiled"
+    return
+  fi
+  for program in as ld; do ln -s "x86_64-linux-gnu-$program" "$tools/usr/bin/$program"; done
+  # The linker's plugin is in the package gcc-12, which is as large as the rest together.
+  PATH=$tools/usr/bin:$PATH LD_LIBRARY_PATH=$tools/usr/lib/x86_64-linux-gnu \
+    CXX="x86_64-linux-gnu-g++-12 --sysroot=$tools -fno-use-linker-plugin" "$here/compile.sh" "" "$packages"
 }
 
 echo "--- installing Debian's packages"
-apt-get update -qq
-parts &
-# Dependencies of the library, the executors and tasks. Build-only packages are removed afterwards.
-"${install[@]}" libapr1 libcurl3-gnutls libevent-2.1-7 libevent-pthreads-2.1-7 libsasl2-2 libsasl2-modules libsvn1 \
-  ca-certificates curl python3 libarchive-tools unzip bzip2 xz-utils iproute2 net-tools libbinutils "$tools"
-wait $!
+update_lists
+download docker.io python3-pip-whl android-libnativehelper-dev binutils-x86-64-linux-gnu "${compiler[@]}"
+compile &
+compiling=$!
+# Dependencies of the library, the executors and tasks. An interrupted build is discarded anyway, so dpkg need not sync
+# to disk.
+"${apt[@]}" install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io -o Dpkg::Use-Pty=0 \
+  libapr1 libcurl3-gnutls libevent-2.1-7 libevent-pthreads-2.1-7 libsasl2-2 libsasl2-modules libsvn1 \
+  ca-certificates curl python3 libarchive-tools unzip bzip2 xz-utils iproute2 net-tools libbinutils
 
-if [ -e "$compiled" ]; then tar -x -C / -f "$compiled"; else "$here/compile.sh" "" /tmp/parts; fi
+# Extract only the Docker client, for --containerizers=docker,mesos. It comes first in its package, so stop there.
+tar -x -C / --occurrence ./usr/bin/docker < <(dpkg-deb --threads-max=1 --fsys-tarfile "$packages"/docker.io_*.deb 2>/dev/null)
+# release/library.py runs pip. Only the modules that it loads are worth compiling.
+unpack "$tools/pip" python3-pip-whl
+python3 -m zipfile -e "$tools"/pip/usr/share/python-wheels/pip-*.whl /opt/mesos-matrix/pip
+python3 /opt/mesos-matrix/pip/pip download --help >/dev/null
+wait $compiling
+
 "$here/jni/install.sh" "$@"
 # mesos-keeper changes the "release" symlink to switch to another release's library.
 ln -s original /usr/lib/mesos/release
 ln -s release/libmesos.so release/VERSION /usr/lib/mesos/
-cp -L /usr/bin/x86_64-linux-gnu-strip /opt/mesos-matrix/strip
 
-apt-get purge -y -qq --auto-remove "$tools"
-apt-get clean
-rm -rf /tmp/* /var/lib/apt/lists/* /var/log/apt /var/log/dpkg.log "$here"
+clean_up
+rm -r "$here"

@@ -2,7 +2,7 @@
 # and their libraries, because it is sent to ssh hosts.
 ARG BASE
 FROM ${BASE}
-COPY collect.sh /
+COPY collect.sh packages.sh /
 RUN bash /collect.sh /collected
 
 FROM scratch

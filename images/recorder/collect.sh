@@ -2,8 +2,14 @@
 # Copies tcpdump, Perl and the libraries that they load into a folder. Usage: ./collect.sh FOLDER
 set -euo pipefail
 root=$1
-apt-get update -qq
-DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io tcpdump
+source /packages.sh
+wanted=(tcpdump libpcap0.8 libdbus-1-3 libssl3)
+update_lists
+download "${wanted[@]}"
+unpack / "${wanted[@]}"
+clean_up
+# This fails if a library is missing.
+tcpdump --version
 mkdir -p "$root/opt/mesos-matrix"
 # Keep tcpdump out of /usr/bin, where a host's AppArmor profile for its own tcpdump could apply to it.
 cp /usr/bin/tcpdump "$root/opt/mesos-matrix/"

@@ -4,6 +4,7 @@ import type { WorkOptions } from "../../../engine/docker-stream";
 import { errorMessage } from "../../../engine/error-message";
 import type { Recorder } from "../../exchange/recording";
 import { packageRoot } from "../../system/paths";
+import { packageFunctions } from "../build/package-functions";
 import { baseImage } from "../debian-base";
 import { buildOnce } from "../engine-images";
 import type { Registry } from "../registry/login";
@@ -27,7 +28,10 @@ export async function prepareRecorder(
   try {
     const limited = { say: options.say, signal, registry: options.registry ?? registryOf(registry) };
     const args = { BASE: await baseImage(limited, options.platform) };
-    const { id, reference } = await buildOnce({ name: "recorder", files, args }, limited);
+    const { id, reference } = await buildOnce(
+      { name: "recorder", files: { ...files, ...packageFunctions }, args },
+      limited,
+    );
     return { image: { id, reference } };
   } catch (error) {
     const why = timeout.aborted ? `timed out after ${buildSeconds} s` : errorMessage(error);

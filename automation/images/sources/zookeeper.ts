@@ -3,6 +3,7 @@ import * as path from "node:path";
 import type { ZookeeperSpec } from "../../../config/spec";
 import { defaultZookeeper } from "../../../mesos/services/zookeeper";
 import { packageRoot } from "../../system/paths";
+import { packageFunctions } from "../build/package-functions";
 import { baseImage, presentBase } from "../debian-base";
 import { buildOnce, buildReference, findImage, type BuildContext } from "../engine-images";
 import { unavailable } from "../registry/failures";
@@ -55,10 +56,13 @@ async function findExistingBuild(options: ImageOptions): Promise<Found | undefin
 
 async function context(options: ImageOptions): Promise<BuildContext> {
   const folder = path.join(packageRoot, "images", "zookeeper");
-  const names = ["Dockerfile", "archive.sh", "entrypoint.sh", "zkCli.sh"];
+  const names = ["Dockerfile", "archive.sh", "entrypoint.sh", "install.sh", "zkCli.sh"];
   return {
     name: "zookeeper",
-    files: Object.fromEntries(names.map((name) => [name, path.join(folder, name)])),
+    files: {
+      ...Object.fromEntries(names.map((name) => [name, path.join(folder, name)])),
+      ...packageFunctions,
+    },
     args: { BASE: await baseImage(options) },
   };
 }

@@ -8,6 +8,7 @@ import { DockerError, NoEngineError } from "../../../../engine/docker";
 import { dockerStream } from "../../../../engine/docker-stream";
 import { PreconditionError } from "../../../../engine/precondition";
 import { packageRoot } from "../../../system/paths";
+import { packageFunctions } from "../../build/package-functions";
 import { commit } from "../../commit";
 import { filesBelow } from "../../content-hash";
 import { baseImage } from "../../debian-base";
@@ -76,7 +77,7 @@ async function programsContext(options: ImageOptions, compileOn?: string): Promi
   const files = Object.fromEntries(names.map((name) => [name, path.join(folder, name)]));
   return {
     name: "apache-programs",
-    files,
+    files: { ...files, ...packageFunctions },
     args: { BASE: base, RELEASES: apacheVersions().join(" ") },
     generate: async (context) => {
       const platform = compileOn ?? (await enginePlatform());
