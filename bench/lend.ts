@@ -7,7 +7,7 @@ import { readRecord } from "../automation/inventory/cluster-record";
 import { readWarm } from "../automation/inventory/warm-record";
 import { waitFor } from "../readiness/wait";
 import { cli, cliProgram, limits, progress, text } from "./common";
-import { type Bench, separator } from "./samples";
+import type { Bench } from "./samples";
 
 const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
 
@@ -21,7 +21,7 @@ interface Lent {
  * Measures how long a fixture waits for `mesos-matrix lend`, with and without a warm cluster, and how long the
  * cleanup takes after the test's whole process group is killed.
  */
-export async function measureLend({ rounds, name, folder, samples }: Bench): Promise<void> {
+export async function measureLend({ rounds, name, folder, samples, signal }: Bench): Promise<void> {
   const file = path.join(folder, "lend.yaml");
   writeFileSync(file, text("Cluster", { name, cluster }));
   progress("lend: creating the warm cluster");
@@ -32,15 +32,14 @@ export async function measureLend({ rounds, name, folder, samples }: Bench): Pro
     await once(first.child, "exit");
     await until(isWarm);
     for (let round = 1; round <= rounds; round++) {
+      signal.throwIfAborted();
       progress(`lend: round ${round} of ${rounds}`);
       const cold = await samples.time("lend: cold", () => lend(file));
-      await samples.time(`lend, after kill -9${separator}until the cluster is gone`, () =>
+      await samples.time("lend: gone after kill -9", () =>
         killAndWait(cold, () => readRecord(cold.cluster) === undefined),
       );
       const warm = await samples.time("lend --reuse: warm", () => lend(file, "--reuse"));
-      await samples.time(`lend --reuse, after kill -9${separator}until the cluster is warm`, () =>
-        killAndWait(warm, isWarm),
-      );
+      await samples.time("lend --reuse: warm after kill -9", () => killAndWait(warm, isWarm));
       if (!warm.reused) throw new Error("the cluster was not reused");
     }
   } finally {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
@@ -8,24 +8,30 @@ import { engineVersion } from "../engine/docker-queries";
 import { startProgram } from "../engine/program";
 import { measureCluster, measurePulumi } from "./cluster";
 import { progress } from "./common";
+import { measureFirstBuild } from "./first-build";
 import { measureLend } from "./lend";
-import { measureRun, measureWarm } from "./matrix";
+import { measureRun, measureScale, measureWarm } from "./matrix";
 import { Samples } from "./samples";
-import { tables } from "./tables";
+import { table } from "./table";
 
 const parts = {
+  run: measureRun,
   cluster: measureCluster,
   pulumi: measurePulumi,
-  run: measureRun,
   warm: measureWarm,
   lend: measureLend,
+  build: measureFirstBuild,
+  scale: measureScale,
 };
 type Part = keyof typeof parts;
 const allParts = Object.keys(parts) as Part[];
+const usualParts: readonly Part[] = ["run", "cluster", "warm", "build", "scale"];
 
 interface Options {
   readonly only: readonly Part[];
   readonly onlyUp?: boolean;
+  readonly cells: number;
+  readonly replicatedLog?: boolean;
   readonly engine: "local" | "current" | "both";
 }
 
@@ -33,9 +39,10 @@ interface Options {
  * Compares mesos-matrix commands with plain Docker on the same containers. The two are measured alternately,
  * because a machine's speed varies over time. docs/performance.md describes the method.
  */
-async function main(rounds: number, { only, onlyUp, engine }: Options): Promise<void> {
+async function main(rounds: number, options: Options): Promise<void> {
+  const { only, onlyUp, cells, replicatedLog, engine } = options;
   const chosen: readonly Part[] = onlyUp === true ? ["cluster"] : only;
-  if (engine !== "current") await measureHere(rounds, chosen);
+  if (engine !== "current") await measureHere(rounds, chosen, options);
   if (engine === "local") return;
   if (engine === "both" && process.getuid?.() !== 0) {
     progress("the lab's current engine is not measured, because the lab needs root");
@@ -44,7 +51,9 @@ async function main(rounds: number, { only, onlyUp, engine }: Options): Promise<
   // This benchmark runs on an emulated host from test/lab, so set that host up and compile the tests first.
   await node("packages/toolchain/setup.js", "--only", "lab-testing");
   await node("packages/toolchain/compile.js");
-  await node("dist/test/lab/current-bench.js", `${rounds}`, "--only", chosen.join(","));
+  const flags = ["--only", chosen.join(","), "--cells", `${cells}`];
+  if (replicatedLog === true) flags.push("--replicated-log");
+  await node("dist/test/lab/current-bench.js", `${rounds}`, ...flags);
 }
 
 async function node(script: string, ...args: string[]): Promise<void> {
@@ -54,20 +63,40 @@ async function node(script: string, ...args: string[]): Promise<void> {
   if ((await ended).code !== 0) throw new Error(`${script} failed`);
 }
 
-async function measureHere(rounds: number, chosen: readonly Part[]): Promise<void> {
-  const { Version } = await engineVersion();
-  const samples = new Samples();
+async function measureHere(rounds: number, chosen: readonly Part[], options: Options): Promise<void> {
+  const { cells, replicatedLog = false } = options;
+  const started = new Date().toISOString();
+  const machine = `${os.availableParallelism()} processors (${os.cpus()[0]?.model ?? "unknown"})`;
+  const heading =
+    `Docker ${(await engineVersion()).Version}, ${machine}, ${started.slice(0, 10)}. ` +
+    `${cells} cells${replicatedLog ? ", replicated log" : ""}. Median and range of ${rounds} ${rounds === 1 ? "round" : "rounds"}:`;
+  const results = (): string => `${heading}\n\n${table(samples, cells)}\n`;
+  const saved = path.join(packageRoot, ".mesos-matrix", "bench", started.replace(/\D/g, "").slice(0, 14));
+  mkdirSync(saved, { recursive: true });
+  progress(`results so far are in ${path.relative(".", saved)}`);
+  const samples: Samples = new Samples((name, value) => {
+    progress(`  ${name}: ${value.toFixed(1)}`);
+    writeFileSync(path.join(saved, "table.md"), results());
+    writeFileSync(path.join(saved, "samples.json"), JSON.stringify(samples));
+  });
+  // Outlive the first Ctrl-C, so that the current part can remove its clusters.
+  const interrupted = new AbortController();
+  const { signal } = interrupted;
+  process.once("SIGINT", () => interrupted.abort());
   const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
-  try {
-    for (const part of chosen) await parts[part]({ rounds, name: `bench-${process.pid}`, folder, samples });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-    // Print the results even after a failure, so that the completed parts need not be repeated.
-    const machine = `${os.availableParallelism()} processors (${os.cpus()[0]?.model ?? "unknown"})`;
-    const day = new Date().toISOString().slice(0, 10);
-    const heading = `Docker ${Version}, ${machine}, ${day}. Median and range of ${rounds} ${rounds === 1 ? "round" : "rounds"}:`;
-    process.stdout.write(`${heading}\n\n${tables(samples)}\n\n`);
+  const bench = { rounds, cells, replicatedLog, name: `bench-${process.pid}`, folder, samples, signal };
+  for (const part of chosen) {
+    // Go on after a failure, so that only this part has to be repeated.
+    if (!signal.aborted) await parts[part](bench).catch((error: unknown) => signal.aborted || fail(error));
   }
+  rmSync(folder, { recursive: true, force: true });
+  process.stdout.write(`${results()}\n`);
+  if (signal.aborted) throw new Error("interrupted");
+}
+
+function fail(error: unknown): void {
+  progress(error instanceof Error ? (error.stack ?? error.message) : String(error));
+  process.exitCode = 1;
 }
 
 function partsOf(list: string): Part[] {
@@ -79,7 +108,9 @@ function partsOf(list: string): Part[] {
 
 void new Command("npm run bench --")
   .argument("[rounds]", "how often each command is measured", positive, 5)
-  .option("--only <parts>", "a list such as run,warm", partsOf, allParts)
+  .option("--only <parts>", `a list from ${allParts.join(",")}`, partsOf, usualParts)
+  .option("--cells <count>", "the size of the matrix; scale runs ten times as many", positive, 8)
+  .option("--replicated-log", "include the random time that three masters take to initialise their log")
   .addOption(new Option("--only-up").hideHelp())
   .addOption(
     new Option("--engine <which>", "this machine's Docker, or the newest one in the test lab (needs root)")
@@ -88,7 +119,4 @@ void new Command("npm run bench --")
   )
   .action(main)
   .parseAsync()
-  .catch((error: unknown) => {
-    progress(error instanceof Error ? (error.stack ?? error.message) : String(error));
-    process.exitCode = 1;
-  });
+  .catch(fail);

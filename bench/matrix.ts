@@ -1,53 +1,80 @@
-import { spawn } from "node:child_process";
+import { spawn, type PromiseWithChild } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
+import { prepareRecorder } from "../automation/images/sources/recorder";
 import type { RunReport } from "../automation/report/run-report";
 import type { ClusterPlan } from "../plan/types";
 import { waitFor } from "../readiness/wait";
 import { cli, cliProgram, execute, limits, progress, specOf, text } from "./common";
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";
-import { type Bench, separator } from "./samples";
+import { watchMemory } from "./memory";
+import { alternate } from "./rounds";
+import { median, timed, type Bench } from "./samples";
 
 const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
-const cells = ["1", "2", "3", "4", "5", "6", "7", "8"];
 const maxConcurrency = 2;
 
 /**
- * Measures `mesos-matrix run`. Each round also times a baseline that creates the same clusters with the plain
- * docker client and runs the same test.
+ * Measures `mesos-matrix run`, with and without recording. Each round also times a baseline that creates the same
+ * clusters with the plain docker client and runs the same test.
  */
 export async function measureRun(bench: Bench): Promise<void> {
-  const { rounds } = bench;
-  for (let round = 1; round <= rounds; round++) {
-    progress(`run: round ${round} of ${rounds}`);
-    await matrixByDocker(bench);
-    await timeRun("run", bench);
-    await timeRun("run without a record", bench, { record: false });
-  }
+  const recorder = await prepareRecorder(undefined, { say: progress, signal: bench.signal });
+  if ("unavailable" in recorder) throw new Error(recorder.unavailable);
+  const plans: ClusterPlan[] = [];
+  for (const cell of cellsOf(bench)) plans.push(await floorPlan(specOf(`${bench.name}-${cell}`, cluster)));
+  const coldRun = async (suffix: string, record: boolean): Promise<void> => {
+    const report = await timeColdRun(bench, record, `run${suffix}`);
+    const seconds = report.cells.map(({ phases }) => phases.reduce((sum, phase) => sum + phase.seconds, 0));
+    bench.samples.add(`a cell${suffix}`, median(seconds));
+  };
+  await alternate("run", bench, [
+    () => matrixByDocker(bench, plans),
+    () => coldRun("", false),
+    () => coldRun(", recorded", true),
+  ]);
+}
+
+/** Runs ten times as many cells, once. The runs of `measureRun` are its baseline. */
+export async function measureScale(bench: Bench): Promise<void> {
+  const cells = 10 * bench.cells;
+  progress(`scale: ${cells} cells`);
+  await timeColdRun({ ...bench, cells }, false, `run of ${cells} cells`);
 }
 
 /** Measures `run --reuse` and `run --watch` on clusters that an earlier run has left running. */
 export async function measureWarm(bench: Bench): Promise<void> {
-  const { rounds } = bench;
   progress("warm: creating the clusters");
-  const { stdout } = await inProject(bench, [...runArguments(bench), "--reuse"]);
-  const clusters = (JSON.parse(stdout) as RunReport).cells.flatMap((cell) => cell.cluster ?? []);
+  const args = [...runArguments(bench), "--reuse"];
+  const clusters = reportOf(await inProject(bench, args)).cells.flatMap((cell) => cell.cluster ?? []);
+  const reuse = async (what: string): Promise<void> => {
+    const { result, seconds, cpu } = await timed(() => inProject(bench, args));
+    if (reportOf(result).cells.some(({ reused }) => reused !== true))
+      throw new Error(`${what}: a cluster was not reused`);
+    bench.samples.add(what, seconds, cpu);
+  };
+  const twice = async (): Promise<void> => {
+    await untilReset(clusters);
+    await reuse("run --reuse, after the resets");
+    await reuse("run --reuse, at once");
+  };
   try {
-    for (let round = 1; round <= rounds; round++) {
-      progress(`warm: round ${round} of ${rounds}`);
-      await untilReset(clusters);
-      const report = await timeRun("run --reuse: second run", bench, {}, "--reuse");
-      if (report.cells.some(({ reused }) => reused !== true)) throw new Error("a cluster was not reused");
-      await bench.samples.time(`after run --reuse${separator}reset all clusters`, () => untilReset(clusters));
-      await timeRun("run --reuse without a record", bench, { record: false }, "--reuse");
-    }
+    await alternate("warm", bench, [twice]);
     progress("warm: watch mode");
     await measureWatch(bench, clusters);
   } finally {
     for (const name of clusters) await cli("down", name).catch(() => progress(`${name} was not removed`));
   }
+}
+
+function cellsOf({ cells }: Bench): string[] {
+  return Array.from({ length: cells }, (_, i) => `${i + 1}`);
+}
+
+function reportOf({ stdout }: { readonly stdout: string }): RunReport {
+  return JSON.parse(stdout) as RunReport;
 }
 
 /** Returns a test command that logs its start time and then sleeps for a second. */
@@ -62,17 +89,21 @@ function projectOf({ folder }: Bench): string {
   return project;
 }
 
-function inProject(bench: Bench, args: readonly string[]): Promise<{ stdout: string }> {
-  return execute(cliProgram, args, { ...limits, cwd: projectOf(bench) });
+function inProject(bench: Bench, args: readonly string[]): PromiseWithChild<{ stdout: string }> {
+  return execute(cliProgram, args, {
+    ...limits,
+    cwd: projectOf(bench),
+    timeout: limits.timeout + 20_000 * bench.cells,
+  });
 }
 
-function runArguments(bench: Bench, test: object = {}): string[] {
+function runArguments(bench: Bench, record = false): string[] {
   const file = path.join(bench.folder, "matrix.yaml");
   const matrix = {
     name: bench.name,
     cluster,
-    axes: { "masters.env.CELL": cells },
-    test: { command: testOf(bench), ...test },
+    axes: { "masters.env.CELL": cellsOf(bench) },
+    test: { command: testOf(bench), record },
   };
   writeFileSync(file, text("Matrix", matrix));
   return [
@@ -86,28 +117,26 @@ function runArguments(bench: Bench, test: object = {}): string[] {
   ];
 }
 
-async function timeRun(
-  what: string,
-  bench: Bench,
-  test: object = {},
-  ...flags: string[]
-): Promise<RunReport> {
-  const args = [...runArguments(bench, test), ...flags];
-  const report = JSON.parse(
-    (await bench.samples.time(what, () => inProject(bench, args))).stdout,
-  ) as RunReport;
-  for (const { phase, seconds } of report.cells.flatMap(({ phases }) => phases))
-    bench.samples.add(`a cell of ${what.replace(/:.*/, "")}${separator}${phase}`, seconds);
-  return report;
+async function timeColdRun(bench: Bench, record: boolean, what: string): Promise<RunReport> {
+  const { cells, samples } = bench;
+  const running = inProject(bench, runArguments(bench, record));
+  const peak = watchMemory(running.child.pid ?? NaN);
+  const { result, seconds, cpu } = await timed(() => running).finally(peak);
+  samples.add(what, seconds, cpu);
+  if (!record) {
+    samples.add(`${cells} cells: per cell`, seconds / cells, cpu / cells);
+    samples.add(`${cells} cells: peak MB, all our processes`, peak().total);
+    samples.add(`${cells} cells: peak MB, main process`, peak().main);
+  }
+  return reportOf(result);
 }
 
-async function matrixByDocker(bench: Bench): Promise<void> {
+async function matrixByDocker(bench: Bench, plans: readonly ClusterPlan[]): Promise<void> {
   const [program, ...args] = testOf(bench);
-  const plans: ClusterPlan[] = [];
-  for (const cell of cells) plans.push(await floorPlan(specOf(`${bench.name}-${cell}`, cluster)));
   const queue = plans.values();
   const work = async (): Promise<void> => {
     for (const plan of queue) {
+      bench.signal.throwIfAborted();
       try {
         await bringUpByDocker(plan);
         await execute(program, args);
@@ -131,7 +160,9 @@ async function measureWatch(bench: Bench, clusters: readonly string[]): Promise<
   const args = [
     ...runArguments(bench),
     "--watch",
-    ...["1", "2"].flatMap((cell) => ["--only", `masters.env.CELL=${cell}`]),
+    ...cellsOf(bench)
+      .slice(0, 2)
+      .flatMap((cell) => ["--only", `masters.env.CELL=${cell}`]),
   ];
   const child = spawn(cliProgram, args, {
     cwd: project,
@@ -143,7 +174,7 @@ async function measureWatch(bench: Bench, clusters: readonly string[]): Promise<
   let saved = 0;
   for await (const line of createInterface({ input: child.stderr })) {
     if (!line.startsWith("watching for changes")) continue;
-    const row = `run --watch: save to test${saves % 2 === 0 ? ", during the reset" : ""}`;
+    const row = `save to test, ${saves % 2 === 0 ? "right after a round" : "after the resets"}`;
     if (saves > 0) bench.samples.add(row, parseFloat(readFileSync(starts, "utf8")) - saved);
     if (saves % 2 === 0) await untilReset(clusters);
     if (saves++ === 2 * bench.rounds) break;

@@ -1,39 +1,52 @@
 import * as os from "node:os";
 
-/** Collects the duration of each measurement in seconds, with one value per round. */
+/** Collects the values of each measurement, one per round. Durations are in seconds. */
 export class Samples {
-  readonly #seconds = new Map<string, number[]>();
+  readonly #values = new Map<string, number[]>();
+  readonly #added: (name: string, value: number) => void;
 
-  get names(): string[] {
-    return [...this.#seconds.keys()];
+  /** @param added called after each new value */
+  constructor(added: (name: string, value: number) => void = () => undefined) {
+    this.#added = added;
   }
 
-  add(name: string, seconds: number): void {
-    this.#seconds.set(name, [...this.of(name), seconds]);
+  /** @param cpu the CPU seconds that belong to this value */
+  add(name: string, value: number, cpu?: number): void {
+    this.#values.set(name, [...this.of(name), value]);
+    if (cpu !== undefined) this.#values.set(cpuOf(name), [...this.of(cpuOf(name)), cpu]);
+    this.#added(name, value);
   }
 
-  /**
-   * Times `work`, and also records the CPU time of the whole machine, which includes Docker and the
-   * containers.
-   */
+  /** Times `work`, and records its wall time and CPU time. */
   async time<T>(name: string, work: () => Promise<T>): Promise<T> {
-    const [started, cpu] = [performance.now(), busySeconds()];
-    const result = await work();
-    this.add(name, (performance.now() - started) / 1000);
-    this.add(cpuOf(name), busySeconds() - cpu);
+    const { result, seconds, cpu } = await timed(work);
+    this.add(name, seconds, cpu);
     return result;
   }
 
   of(name: string): readonly number[] {
-    return this.#seconds.get(name) ?? [];
+    return this.#values.get(name) ?? [];
   }
 
-  median(name: string): number {
-    const sorted = this.of(name).toSorted((a, b) => a - b);
-    const middle = Math.floor(sorted.length / 2);
-    const [low = NaN, high = NaN] = [sorted[middle - 1], sorted[middle]];
-    return sorted.length % 2 === 1 ? high : (low + high) / 2;
+  toJSON(): Record<string, readonly number[]> {
+    return Object.fromEntries(this.#values);
   }
+}
+
+/** Times `work`. The CPU time is that of the whole machine, which includes Docker and the containers. */
+export async function timed<T>(
+  work: () => Promise<T>,
+): Promise<{ readonly result: T; readonly seconds: number; readonly cpu: number }> {
+  const [started, busy] = [performance.now(), busySeconds()];
+  const result = await work();
+  return { result, seconds: (performance.now() - started) / 1000, cpu: busySeconds() - busy };
+}
+
+export function median(values: readonly number[]): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  const middle = Math.floor(sorted.length / 2);
+  const [low = NaN, high = NaN] = [sorted[middle - 1], sorted[middle]];
+  return sorted.length % 2 === 1 ? high : (low + high) / 2;
 }
 
 /** The name under which a measurement's CPU time is recorded. */
@@ -47,15 +60,18 @@ function busySeconds(): number {
   );
 }
 
-/** Separates the command from the phase in a measurement's name, as in `COMMAND > PHASE`. */
-export const separator = " > ";
-
 /** The context that each part of the benchmark receives. */
 export interface Bench {
   readonly rounds: number;
+  /** The number of cells in the matrix. The part `scale` runs ten times as many. */
+  readonly cells: number;
+  /** Whether three masters keep their registry in the replicated log, whose first start takes a random time. */
+  readonly replicatedLog: boolean;
   /** The prefix for the names of the benchmark's clusters. */
   readonly name: string;
   /** A temporary folder. */
   readonly folder: string;
   readonly samples: Samples;
+  /** Aborted by Ctrl-C. */
+  readonly signal: AbortSignal;
 }
