@@ -63,6 +63,22 @@ export function machineCapacity(concurrency: number | "auto"): Capacity {
   };
 }
 
+/** Returns a function that reports how many of this machine's processors have been idle since now, on average. */
+export function measureIdleProcessors(): () => number {
+  const read = (): { readonly idle: number; readonly all: number } => {
+    const times = os.cpus().map((cpu) => cpu.times);
+    return {
+      idle: times.reduce((sum, { idle }) => sum + idle, 0),
+      all: times.reduce((sum, { user, nice, sys, idle, irq }) => sum + user + nice + sys + idle + irq, 0),
+    };
+  };
+  const start = read();
+  return () => {
+    const { idle, all } = read();
+    return all > start.all ? ((idle - start.idle) / (all - start.all)) * os.availableParallelism() : 0;
+  };
+}
+
 /**
  * Returns the capacity for cells on a target. The local engine may have fewer processors and less memory than this
  * machine, if it is in a virtual machine or remote.

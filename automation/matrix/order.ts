@@ -26,3 +26,20 @@ export function longestFirst<Item extends { readonly displayName: string }>(
     (a, b) => rank(a) - rank(b) || (seconds(a) === seconds(b) ? 0 : seconds(b) - seconds(a)),
   );
 }
+
+/**
+ * Returns the position of the first cell with the shortest wait for its cluster. A cell in `first` still goes before
+ * all others.
+ * @param waits ranks the cells that would have to wait, by display name; higher is longer
+ */
+export function soonestReady(
+  waiting: readonly { readonly displayName: string }[],
+  waits: ReadonlyMap<string, number>,
+  first: ReadonlySet<string> = new Set(),
+): number {
+  const urgent = waiting.some(({ displayName }) => first.has(displayName));
+  const ranks = waiting.map(({ displayName }) =>
+    urgent && !first.has(displayName) ? Infinity : (waits.get(displayName) ?? 0),
+  );
+  return ranks.indexOf(Math.min(...ranks));
+}

@@ -20,7 +20,7 @@ import { RunRecord } from "./results/run-record";
 import type { CellResult, RunReport } from "../report/run-report";
 import { attemptCell, archivePreviousAttempt } from "./cell/attempt";
 import { runCells, testSlots, type Attempt, type QueuedCell } from "./schedule";
-import { longestFirst, type Timings } from "./order";
+import { longestFirst, soonestReady, type Timings } from "./order";
 import { hostsProgram, makePools, onPool, removePools, type Pool } from "./machines";
 import { prepareCells, type Preparation, type Prepared } from "./preparation";
 import { cellMemory, containerMemory, machineCapacity, runCapacity } from "./capacity";
@@ -235,19 +235,22 @@ async function runChosen(
   const engine = listenToEngine(`${LABEL.run}=${run}`, out);
   let kept = false;
   const finished: string[] = [];
+  const onResult = (result: CellResult): void => {
+    kept ||= result.kept;
+    if (!result.kept) finished.push(result.cluster ?? result.name);
+    if (result.started !== null) endSparedProcesses(finished);
+    const { judged, untested } = record.add(result);
+    onEvent({ kind: "finished", result: judged });
+    for (const { displayName } of untested)
+      onEvent({
+        kind: "note",
+        text: `${displayName} may not have been tested: no framework contacted Mesos`,
+      });
+  };
+  const choose = (waiting: readonly QueuedMatrixCell[]): number =>
+    warm === undefined ? 0 : soonestReady(waiting, warm.waits(), first);
   try {
-    await runCells(turns, { room, retries, failFast, strict, signal, superseded }, attempt, (result) => {
-      kept ||= result.kept;
-      if (!result.kept) finished.push(result.cluster ?? result.name);
-      if (result.started !== null) endSparedProcesses(finished);
-      const { judged, untested } = record.add(result);
-      onEvent({ kind: "finished", result: judged });
-      for (const { displayName } of untested)
-        onEvent({
-          kind: "note",
-          text: `${displayName} may not have been tested: no framework contacted Mesos`,
-        });
-    });
+    await runCells(turns, { room, retries, failFast, strict, signal, superseded }, attempt, onResult, choose);
   } finally {
     engine.stop();
     warm?.close();

@@ -2,7 +2,7 @@ import type { TestSpec } from "../../config/spec";
 import { judgeCases, judgeRetried, mayRunAgain, mayPassOnRetry, type Judged } from "./results/verdicts";
 import { unstarted, type CellBasics } from "./results/cell-basics";
 import type { CellResult } from "../report/run-report";
-import { runQueued, type Needs, type Capacity } from "./work-queue";
+import { runQueued, type Needs, type Capacity, type Choice } from "./work-queue";
 
 /** A cell that is waiting to run. */
 export interface QueuedCell extends Needs {
@@ -43,12 +43,13 @@ export function testSlots({ parallel }: TestSpec): number {
   return parallel === false ? 1 : Infinity;
 }
 
-/** Runs cells in order, and reports each result as it arrives. */
+/** Runs cells in order, unless `choose` prefers another, and reports each result as it arrives. */
 export async function runCells<Cell extends QueuedCell>(
   turns: readonly Cell[],
   policy: Policy,
   attempt: Attempt<Cell>,
   onResult: (result: CellResult) => void,
+  choose?: Choice<Cell>,
 ): Promise<void> {
   let failed: string | undefined;
   const settle = (result: CellResult): void => {
@@ -59,7 +60,7 @@ export async function runCells<Cell extends QueuedCell>(
     if (decided !== undefined) settle(unstarted(about, decided));
   }
   const rest = turns.filter(({ decided }) => decided === undefined);
-  await runQueued(rest, policy.room, async (turn, freeSlot) => {
+  const run = async (turn: Cell, freeSlot: () => void): Promise<void> => {
     const { about } = turn;
     if (policy.signal.aborted) {
       settle(unstarted(about, { verdict: "skipped", reason: "not started: interrupted", exitCode: 130 }));
@@ -75,7 +76,8 @@ export async function runCells<Cell extends QueuedCell>(
       const reason = `not started: ${failed} did not pass, and --fail-fast stops the run at the first such cell`;
       settle(unstarted(about, { verdict: "skipped", reason, exitCode: 0 }));
     } else settle(await attempts(turn, policy, attempt, freeSlot));
-  });
+  };
+  await runQueued(rest, policy.room, run, choose);
 }
 
 async function attempts<Cell extends QueuedCell>(

@@ -14,15 +14,20 @@ export interface Capacity extends Needs {
   readonly jobs?: number;
 }
 
+/** Returns the position of the job that should start next. */
+export type Choice<Work> = (waiting: readonly Work[]) => number;
+
 /**
  * Starts jobs in order, as many at once as the capacity allows. A job that exceeds the whole capacity runs
  * alone. Rejects with the first error once every started job has finished.
  * @param run may call `freeSlot` when only its cleanup remains; the job's memory stays reserved until it ends
+ * @param choose picks the next job from those that are waiting; it is called again whenever capacity is freed
  */
 export async function runQueued<Work extends Needs>(
   all: readonly Work[],
   { slots, memory, engineMemory = Infinity, jobs = Infinity }: Capacity,
   run: (work: Work, freeSlot: () => void) => Promise<void>,
+  choose?: Choice<Work>,
 ): Promise<void> {
   const running = new Set<Promise<void>>();
   const inSlots = new Set<number>();
@@ -36,9 +41,17 @@ export async function runQueued<Work extends Needs>(
       running.size < jobs &&
       used + work.memory <= memory &&
       usedOnEngine + (work.engineMemory ?? 0) <= engineMemory);
-  for (const [index, work] of all.entries()) {
-    while (!fits(work)) await new Promise<void>((resolve) => (wake = resolve));
-    if (errors.length > 0) break;
+  const waiting = [...all];
+  while (errors.length === 0) {
+    const next = choose?.(waiting) ?? 0;
+    const work = waiting[next];
+    if (work === undefined) break;
+    if (!fits(work)) {
+      await new Promise<void>((resolve) => (wake = resolve));
+      continue;
+    }
+    waiting.splice(next, 1);
+    const index = waiting.length;
     used += work.memory;
     usedOnEngine += work.engineMemory ?? 0;
     inSlots.add(index);

@@ -181,8 +181,7 @@ describe("mesos-matrix resource usage", () => {
       session: 0,
       state: 0,
     });
-    // A local `down` deliberately bypasses Pulumi. docs/outside-services.md explains how much time that
-    // saves.
+    // A local `down` deliberately bypasses Pulumi. docs/outside-services.md explains why.
     await costs(["down", name], {
       pulumi: 0,
       docker: 5,

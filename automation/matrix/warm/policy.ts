@@ -19,6 +19,32 @@ export function dueMaintenance(
 }
 
 /**
+ * Whether another reset can start without slowing down the running tests. Each reset keeps about one processor busy.
+ * @param idleProcessors how many were idle, on average, during the test that has just ended
+ */
+export function hasRoomForReset(
+  idleProcessors: number,
+  clusters: readonly Pick<WarmRecord, "state" | "idleUntil" | "resetAt">[],
+  now: Date,
+): boolean {
+  const resets = clusters.filter((one) => one.state === "resetting" || dueMaintenance(one, now) === "reset");
+  return idleProcessors - resets.length >= 1;
+}
+
+/**
+ * Ranks cells by how long they would wait for their best cluster: 0 if it is ready, 1 if its reset has begun, and 2 if
+ * that is still to come.
+ */
+export function resetWaits(clusters: readonly Pick<WarmRecord, "cell" | "state">[]): Map<string, number> {
+  const waits = new Map<string, number>();
+  for (const { cell, state } of clusters) {
+    const wait = ["ready", "resetting", "used"].indexOf(state);
+    if (wait >= 0) waits.set(cell, Math.min(wait, waits.get(cell) ?? wait));
+  }
+  return waits;
+}
+
+/**
  * Sorts idle clusters into eviction order. Clusters of other matrices come first, starting with the least recently
  * used. The current matrix's clusters follow, starting with the most recently used. This is because a matrix
  * always runs its cells in the same order, so it needs its least recently used cluster next.

@@ -21,10 +21,10 @@ import {
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { cellName } from "../../system/names";
 import type { CellOutcome } from "../../worker/protocol";
-import { cellMemory, containerMemory, engineMemory } from "../capacity";
+import { cellMemory, containerMemory, engineMemory, measureIdleProcessors } from "../capacity";
 import { ensureCaretaker } from "./caretaker";
 import { takeFailure } from "./failures";
-import { evictionOrder } from "./policy";
+import { evictionOrder, hasRoomForReset, resetWaits } from "./policy";
 import { removeWarm } from "./remove-warm";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 
@@ -49,8 +49,8 @@ export interface WarmOptions {
 }
 
 /**
- * The maximum number of seconds that a cluster's reset is deferred while the run continues. Deferring keeps
- * resets from slowing down a run of short tests.
+ * The maximum number of seconds that a cluster's reset is deferred while the run continues and no processor is idle.
+ * Deferring keeps resets from slowing down a run of short tests.
  */
 const resetDelay = 10;
 
@@ -82,6 +82,11 @@ export class WarmClusters {
   /** The subnets of idle clusters, which could be evicted to make room for this run's cells. */
   idleSubnets(): string[] {
     return this.#idle().flatMap(({ name }) => subnetOf(name) ?? []);
+  }
+
+  /** Ranks the cells by how long they would wait for a reset, by display name. */
+  waits(): Map<string, number> {
+    return resetWaits(this.#all().filter(({ folder }) => folder === this.#folder));
   }
 
   /** Checks out the cell's warm cluster if a matching one exists, and otherwise plans a new cluster. */
@@ -205,6 +210,7 @@ export class WarmClusters {
     const { name } = change.after.spec;
     this.#running.set(name, cellMemory(cell.cluster));
     this.#used.add(name);
+    const idleProcessors = measureIdleProcessors();
     const end: Checkout["end"] = (outcome) => {
       if (outcome.kept) forgetWarm(name);
       if (outcome.warm === true) {
@@ -212,7 +218,8 @@ export class WarmClusters {
         const now = new Date();
         const idle = after(now, this.options.idleTimeout);
         const { expires = idle } = change.after.ownership;
-        const times = { resetAt: after(now, resetDelay), idleUntil: expires < idle ? expires : idle };
+        const delay = hasRoomForReset(idleProcessors(), this.#all(), now) ? 0 : resetDelay;
+        const times = { resetAt: after(now, delay), idleUntil: expires < idle ? expires : idle };
         changeWarm(name, { state: "used", lastUsed: now.toISOString(), ...times });
       }
       // Release the cluster whatever the outcome. This is safe even if the cluster was not left ready for a

@@ -5,7 +5,14 @@ import * as path from "node:path";
 import { Parser } from "tar";
 import { holdCluster } from "../../../automation/inventory/hold";
 import { warmStatus, writeWarm, type WarmState } from "../../../automation/inventory/warm-record";
-import { dueMaintenance, evictionOrder } from "../../../automation/matrix/warm/policy";
+import {
+  dueMaintenance,
+  evictionOrder,
+  hasRoomForReset,
+  resetWaits,
+} from "../../../automation/matrix/warm/policy";
+import { soonestReady } from "../../../automation/matrix/order";
+import { runQueued } from "../../../automation/matrix/work-queue";
 import { uploadArchives } from "../../../automation/matrix/warm/uploads";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
@@ -25,6 +32,46 @@ describe("maintenance of reusable clusters", () => {
     assert.equal(dueMaintenance({ state: "used", idleUntil: future, resetAt: future }, now), undefined);
     assert.equal(dueMaintenance({ state: "used", idleUntil: future, resetAt: past }, now), "reset");
     assert.equal(dueMaintenance({ state: "ready", idleUntil: future, resetAt: past }, now), undefined);
+  });
+
+  it("resets a cluster at once only if a processor is idle, besides one for each reset that is due or running", () => {
+    const [idleUntil, state] = [future, "used" as const];
+    const harmless = [
+      { state, idleUntil, resetAt: future },
+      { state: "ready" as const, idleUntil },
+    ];
+    assert.equal(hasRoomForReset(1.2, harmless, now), true);
+    assert.equal(hasRoomForReset(0.9, [], now), false);
+    for (const reset of [
+      { state, idleUntil, resetAt: past },
+      { state: "resetting" as const, idleUntil },
+    ]) {
+      assert.equal(hasRoomForReset(1.9, [reset], now), false);
+      assert.equal(hasRoomForReset(2, [reset], now), true);
+    }
+  });
+
+  it("starts whichever cell is ready when a slot is free, but those that failed last time first", async () => {
+    const states: Record<string, WarmState> = {
+      a: "used",
+      b: "used",
+      c: "resetting",
+      d: "ready",
+      failed: "used",
+    };
+    const cells = ["failed", "a", "b", "c", "d", "new"].map((displayName) => ({ displayName, memory: 0 }));
+    const waits = (): Map<string, number> =>
+      resetWaits(Object.entries(states).map(([cell, state]) => ({ cell, state })));
+    const order: string[] = [];
+    const run = async ({ displayName }: (typeof cells)[number]): Promise<void> => {
+      order.push(displayName);
+      await Promise.resolve();
+      if (displayName === "c") states.b = "ready";
+    };
+    await runQueued(cells, { slots: 1, memory: 1 }, run, (waiting) =>
+      soonestReady(waiting, waits(), new Set(["failed"])),
+    );
+    assert.deepEqual(order, ["failed", "d", "new", "c", "b", "a"]);
   });
 
   it("removes an idle cluster, unless its expiry was extended", () => {
