@@ -99,4 +99,8 @@ function isRoutine(job: Job, answer: Answers[keyof Answers]): boolean {
   return up.kind === "ready" && test?.timedOut === false && troubles.every((one) => one === undefined);
 }
 
-serveJobs(work, isRoutine);
+serveJobs({
+  work,
+  isRoutine,
+  preload: () => Promise.all([import("./matrix/cell/run.js"), import("./cluster/up.js")]),
+});

@@ -45,6 +45,9 @@ interface ClusterStack {
   readonly leader: () => string | undefined;
 }
 
+/** The most containers that a small cluster has. */
+const smallCluster = 20;
+
 /** Holds the cluster, applies a change to its stack, and waits until the cluster is ready. */
 export async function bringUp(change: ClusterChange, options: Progress): Promise<BringUpResult> {
   const { name } = change.after.spec;
@@ -131,6 +134,8 @@ async function open(prepared: PreparedCluster): Promise<ClusterStack> {
     // Turn off Pulumi's checkpoints, which save the whole state twice per resource as protection against a
     // crash. A new local cluster does not need them, because `down` finds its resources by label.
     ...(isNew && spec.target.kind === "local" ? { PULUMI_SKIP_CHECKPOINTS: "true" } : {}),
+    // Let Pulumi and its plugins collect garbage less often. With a small cluster, that costs only a few MiB.
+    ...(plan.containers.length <= smallCluster ? { GOGC: process.env.GOGC ?? "400" } : {}),
   });
   skipOutputs(opened.stack);
   return { ...opened, leader: () => leader };

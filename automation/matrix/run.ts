@@ -201,14 +201,22 @@ async function runChosen(
     first,
   );
   const workers = new WorkerPool();
+  let unstarted = turns.filter((turn) => turn.decided === undefined).length;
+  // Only then does a cell start before the last one's worker is free.
+  const overlaps =
+    startable?.kind === "local" && warm === undefined && retries === 0 && !failFast && keep !== "always";
   const attempt: Attempt<QueuedMatrixCell> = async ({ cell, about, images }, n, onCleanup) => {
     if (n > 1) onEvent({ kind: "retry", cell: about.displayName, attempt: n });
+    else unstarted--;
     const folder = path.join(out, about.name);
     archivePreviousAttempt(folder, n);
     const testStop = new AbortController();
     let onSuperseded: Disposable | undefined;
     const onProgress = (news: Progress): void => {
-      if (news.phase === "test") onSuperseded ??= addAbortListener(superseded, () => testStop.abort());
+      if (news.phase === "test" && onSuperseded === undefined) {
+        onSuperseded = addAbortListener(superseded, () => testStop.abort());
+        if (overlaps && !signal.aborted) workers.addSpare(unstarted, room.slots);
+      }
       if (news.warning === true) onEvent({ kind: "note", text: `${about.displayName}: ${news.text}` });
       else onEvent({ ...news, kind: "phase", cell: about.displayName });
       // If the cluster is local, let the next cell start during the cleanup. Do not do this on remote hosts,

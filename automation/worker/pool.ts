@@ -2,16 +2,13 @@ import { closeSync, openSync } from "node:fs";
 import type { Job, Progress } from "./protocol";
 import { type Worker, type WorkerEnd, type WorkerOverrides, WorkerProcess } from "./spawn";
 
-/** How long a worker waits for another cell. After that, its memory is worth more than its start. */
-const idleSeconds = 30;
-
 /**
  * The workers of one run. A cell gets an idle worker if there is one, which has already loaded our modules and Pulumi's
  * SDK, and a new one otherwise. Each worker decides for itself whether it is fit for another cell (serve.ts).
  */
 export class WorkerPool {
-  readonly #idle = new Map<WorkerProcess, NodeJS.Timeout>();
-  readonly #leaving: Promise<void>[] = [];
+  #idle: WorkerProcess[] = [];
+  #busy = 0;
 
   constructor(private readonly overrides: WorkerOverrides = {}) {}
 
@@ -21,6 +18,7 @@ export class WorkerPool {
     let process = used ?? this.#newWorker(log);
     let worker = process.run(job, log, onProgress);
     let stopped = false;
+    this.#busy++;
     const finish = async (): Promise<WorkerEnd<J>> => {
       let end = await worker.ended;
       // A worker that died while it was idle has not touched this cell, so the cell must not fail.
@@ -30,11 +28,11 @@ export class WorkerPool {
         if (stopped) worker.abort();
         end = await worker.ended;
       }
-      if (process.isIdle) this.#keep(process);
+      if (process.isIdle) this.#idle.push(process);
       return end;
     };
     return {
-      ended: finish(),
+      ended: finish().finally(() => this.#busy--),
       abort: () => {
         stopped = true;
         worker.abort();
@@ -43,10 +41,22 @@ export class WorkerPool {
     };
   }
 
+  /**
+   * Starts a worker ahead of its cell, unless there are enough. A cell starts while the last one's worker is still
+   * removing its cluster, so a run needs up to two workers per slot.
+   * @param waiting how many cells have yet to start
+   */
+  addSpare(waiting: number, slots: number): void {
+    const idle = this.#idle.length;
+    if (idle >= Math.min(waiting, this.#busy) || idle + this.#busy >= 2 * slots) return;
+    const spare = new WorkerProcess({ ...this.overrides, output: "ignore" });
+    spare.preload();
+    this.#idle.push(spare);
+  }
+
   /** Ends the workers. Call this once every job has ended. */
   async close(): Promise<void> {
-    for (const worker of this.#idle.keys()) this.#dismiss(worker);
-    await Promise.all(this.#leaving);
+    await Promise.all(this.#idle.splice(0).map((worker) => worker.dismiss()));
   }
 
   #newWorker(log: string): WorkerProcess {
@@ -58,27 +68,8 @@ export class WorkerPool {
     }
   }
 
-  /** Takes the most recently used worker, so that surplus ones time out. */
   #takeIdle(): WorkerProcess | undefined {
-    const worker = [...this.#idle.keys()].findLast(({ isIdle }) => isIdle);
-    if (worker !== undefined) this.#forget(worker);
-    return worker;
-  }
-
-  #keep(worker: WorkerProcess): void {
-    this.#idle.set(
-      worker,
-      setTimeout(() => this.#dismiss(worker), idleSeconds * 1000),
-    );
-  }
-
-  #dismiss(worker: WorkerProcess): void {
-    this.#forget(worker);
-    this.#leaving.push(worker.dismiss());
-  }
-
-  #forget(worker: WorkerProcess): void {
-    clearTimeout(this.#idle.get(worker));
-    this.#idle.delete(worker);
+    this.#idle = this.#idle.filter(({ isIdle }) => isIdle);
+    return this.#idle.shift();
   }
 }

@@ -232,7 +232,7 @@ export interface Assignment {
   readonly log?: string;
 }
 
-export type ToWorker = Assignment | Abort;
+export type ToWorker = Assignment | Abort | { readonly kind: "preload" };
 
 /** The lines that a test printed during one interval. */
 export interface LineBatch {

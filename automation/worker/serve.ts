@@ -27,15 +27,18 @@ export interface JobContext {
 
 type Answer = Answers[keyof Answers];
 
+export interface Service {
+  readonly work: (job: Job, context: JobContext) => Promise<Answer>;
+  /** Whether nothing unusual happened to a job that has this answer. */
+  readonly isRoutine: (job: Job, answer: Answer) => boolean;
+  readonly preload: () => Promise<unknown>;
+}
+
 /**
  * Runs the parent's jobs, one at a time. A worker of a pool takes another job only if the last one left the process as
  * it found it. In any doubt it exits, and the pool starts a new one.
- * @param isRoutine whether nothing unusual happened to a job that has this answer
  */
-export function serveJobs(
-  work: (job: Job, context: JobContext) => Promise<Answer>,
-  isRoutine: (job: Job, answer: Answer) => boolean,
-): void {
+export function serveJobs({ work, isRoutine, preload }: Service): void {
   let cancel: AbortController | undefined;
   let phaseNow: Phase | undefined;
   let jobs = 0;
@@ -66,6 +69,11 @@ export function serveJobs(
   };
 
   process.on("message", (message: ToWorker) => {
+    if (message.kind === "preload") {
+      // If this fails, so does the job's own import, which reports the error.
+      preload().catch(() => undefined);
+      return;
+    }
     if (message.kind === "abort") {
       // Ending the test or stopping Pulumi can take seconds, so report progress.
       if (phaseNow !== undefined && phaseNow !== "destroy")

@@ -38,7 +38,7 @@ export interface WorkerOptions extends WorkerOverrides {
   /** The only cluster that the worker serves. Undefined for a worker of a pool. */
   readonly cluster?: string;
   /** The descriptor for its output, until a job names a log. */
-  readonly output: number;
+  readonly output: number | "ignore";
 }
 
 /** A worker's process, as its parent sees it. */
@@ -80,6 +80,11 @@ export class WorkerProcess {
   /** Whether it has not begun the job that it was given. */
   get isOffered(): boolean {
     return this.#state === "offered";
+  }
+
+  /** Asks it to load the modules that a cell needs. */
+  preload(): void {
+    this.#send({ kind: "preload" });
   }
 
   /** Runs a job, which ends when the worker is idle again or has exited. */

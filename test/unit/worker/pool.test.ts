@@ -168,6 +168,22 @@ describe("a pool of workers", function () {
     await answerOf(bystander);
   });
 
+  it("prepares a spare worker only for a waiting cell, and at most one per busy worker", async () => {
+    await using workers = new Workers();
+    const script = `${untilAborted} console.log("seen"); return globalThis.preloaded`;
+    const jobs = [workers.start(script)];
+    workers.pool.addSpare(0, 9);
+    jobs.push(workers.start(script));
+    workers.pool.addSpare(9, 1);
+    jobs.push(workers.start(script));
+    for (let n = 0; n < 4; n++) workers.pool.addSpare(9, 9);
+    for (let n = 0; n < 4; n++) jobs.push(workers.start(script));
+    for (const job of jobs) job.abort();
+    const preloaded = (await Promise.all(jobs.map(answerOf))).map(({ value }) => value === "true");
+    assert.deepEqual(preloaded, [false, false, false, true, true, true, false]);
+    for (const { log } of jobs) assert.equal(readFileSync(log, "utf8"), "seen\n");
+  });
+
   it("gives a job to a new worker if the idle one has just died", async () => {
     await using workers = new Workers();
     const { pid } = await workers.run();
