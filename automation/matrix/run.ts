@@ -93,8 +93,8 @@ export interface RunOptions {
 }
 
 /**
- * Runs the cells of a matrix, each in its own stack. A worker process runs one cell at a time. Reports are always written to `<out>/<run>/`,
- * even if the run fails or is interrupted.
+ * Runs the cells of a matrix, each in its own stack. A worker process runs one cell at a time. Reports are always
+ * written to `<out>/<run>/`, even if the run fails or is interrupted.
  * @throws ConfigError if no cell is selected, or a file is missing or invalid after `test.build`
  * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
  */
@@ -202,7 +202,7 @@ async function runChosen(
   );
   const workers = new WorkerPool();
   let unstarted = turns.filter((turn) => turn.decided === undefined).length;
-  // Only then does a cell start before the last one's worker is free.
+  // Whether a cell starts while the last one's worker is still removing its cluster.
   const overlaps =
     startable?.kind === "local" && warm === undefined && retries === 0 && !failFast && keep !== "always";
   const attempt: Attempt<QueuedMatrixCell> = async ({ cell, about, images }, n, onCleanup) => {

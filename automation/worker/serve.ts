@@ -41,6 +41,7 @@ export interface Service {
 export function serveJobs({ work, isRoutine, preload }: Service): void {
   let cancel: AbortController | undefined;
   let phaseNow: Phase | undefined;
+  let preloaded: Promise<unknown> | undefined;
   let jobs = 0;
   let sawUncaughtError = false;
   const progress: JobContext["progress"] = (phase, text, output) => {
@@ -51,6 +52,8 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
 
   /** Returns whether the worker can take another job. */
   const serve = async ({ job, parent, log }: Assignment, signal: AbortSignal): Promise<boolean> => {
+    // Nothing may open a file while the output is being redirected.
+    await preloaded;
     const before = footprint();
     if (log !== undefined) {
       redirectOutput(log);
@@ -71,7 +74,7 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
   process.on("message", (message: ToWorker) => {
     if (message.kind === "preload") {
       // If this fails, so does the job's own import, which reports the error.
-      preload().catch(() => undefined);
+      preloaded = preload().catch(() => undefined);
       return;
     }
     if (message.kind === "abort") {
@@ -81,6 +84,8 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
       cancel?.abort();
       return;
     }
+    // The parent has died since it sent the job, or will give it to another worker.
+    if (!process.connected) return;
     const { signal } = (cancel = new AbortController());
     void serve(message, signal)
       .catch((error: unknown) => {

@@ -147,7 +147,7 @@ describe("mesos-matrix run", function () {
     await running.sees(/: create$/m);
     const cluster = await eventually("a container", 120, async () => (await clustersIn(scratch.path))[0]);
     const worker = workerOf(cluster);
-    assert.ok(worker, "the worker is found by its environment");
+    assert.ok(worker, "the worker is found by its title");
     process.kill(-worker, "SIGKILL");
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 1, stderr);
