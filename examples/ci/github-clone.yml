@@ -12,7 +12,7 @@ jobs:
         with: { node-version: 24 }
       - uses: pulumi/actions@v7
         with: { pulumi-version: 3.259.0 }
-      # Add the steps that install what your tests need, such as Python's packages or a JDK.
+      # Add the steps that install what your tests need, such as pytest, or a JDK and Gradle.
       - run: |
           git clone --quiet "<repository>" .mesos-matrix-cli
           git -C .mesos-matrix-cli checkout --quiet "<commit>"
