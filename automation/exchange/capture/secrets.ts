@@ -70,7 +70,7 @@ export class Secrets {
   }
 
   headers(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-    if (this.#isClean(headers)) return headers;
+    if (this.#isClean(JSON.stringify(headers))) return headers;
     return Object.fromEntries(
       Object.entries(headers).map(([name, value]) => [
         name,
@@ -79,13 +79,13 @@ export class Secrets {
     );
   }
 
-  json(value: Json): Json {
-    return this.#isClean(value) ? value : this.#clean(value, "", false);
+  /** @param source the JSON text that the value was parsed from, if there is one */
+  json(value: Json, source: string = JSON.stringify(value)): Json {
+    return this.#isClean(source) ? value : this.#clean(value, "", false);
   }
 
   /** Nearly all messages pass this check, which is much cheaper than visiting each field. */
-  #isClean(value: Json): boolean {
-    const text = JSON.stringify(value);
+  #isClean(text: string): boolean {
     return !suspicious.test(text) && this.#declared(text) === text;
   }
 

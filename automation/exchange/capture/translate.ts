@@ -20,6 +20,8 @@ export interface Translated {
 
 interface Content {
   readonly value?: Json;
+  /** The JSON text of the value, if it came as JSON. */
+  readonly source?: string;
   readonly problem?: string;
 }
 
@@ -161,9 +163,13 @@ export class Translator {
     }
   }
 
-  #bodyOf({ body, cut }: Part, { value }: Content, keepAll: boolean): Pick<Message, "body" | "clipped"> {
+  #bodyOf(
+    { body, cut }: Part,
+    { value, source }: Content,
+    keepAll: boolean,
+  ): Pick<Message, "body" | "clipped"> {
     if (value === undefined) return body.size > 0 || cut === true ? { clipped: body.size } : {};
-    const clean = this.#secrets.json(value);
+    const clean = this.#secrets.json(value, source);
     // Check the size on the wire first, which is free. Neither gzip nor protobuf shrinks JSON a hundredfold.
     if (keepAll || body.size * 100 < maxOtherBody) return { body: clean };
     const text = typeof clean === "string" ? clean : JSON.stringify(clean);
@@ -181,7 +187,7 @@ interface Described {
 function textOrJson(bytes: Buffer): Content {
   const text = bytes.toString();
   try {
-    return { value: JSON.parse(text) as Json };
+    return { value: JSON.parse(text) as Json, source: text };
   } catch {
     // Secrets cannot be recognised in binary data, such as protobuf with the wrong content type.
     return /[^\P{Cc}\s]|\uFFFD/u.test(text)
