@@ -20,7 +20,7 @@ const masterVariableName =
  * = "NAME"` is the syntax of Rust's clap library.
  */
 const reads =
-  /(?:getenv|environ(?:\.get)?|env::var(?:_os)?|LookupEnv|process\.env|ENV(?:\.fetch)?|sys\.env(?:\.get)?|env\.get)\s*(?:(?:[([]|= )\s*["']([A-Z][A-Z0-9_]*)["']|\.([A-Z][A-Z0-9_]*))(.*)/gi;
+  /(?:getenv(?:\(\)(?:\.get(?:OrDefault)?)?)?|environ(?:\.get)?|env::var(?:_os)?|LookupEnv|process\.env|ENV(?:\.fetch)?|sys\.env(?:\.get(?:OrElse)?)?|env\.get)\s*(?:(?:[([]|= )\s*["']([A-Z][A-Z0-9_]*)["']|\.([A-Z][A-Z0-9_]*))(.*)/gi;
 
 /** Whether the project's code mentions MESOS_MATRIX_MASTER. */
 export function readsOurVariable(folder: string): boolean {

@@ -96,6 +96,9 @@ describe("mesos-matrix init", () => {
       for (const files of [
         { "lib/a.rb": 'ENV.fetch("MESOS_MASTER", "localhost:5050")' },
         { "a.cpp": 'std::getenv("MESOS_MASTER")' },
+        { "A.java": 'System.getenv().getOrDefault("MESOS_MASTER", "localhost:5050")' },
+        { "A.kt": 'System.getenv()["MESOS_MASTER"]' },
+        { "A.scala": 'sys.env.getOrElse("MESOS_MASTER", "localhost:5050")' },
       ])
         assert.equal(found(files), '{ MESOS_MASTER: "${MESOS_MATRIX_MASTER}" }');
       assert.equal(found({ "f.py": python, "pkg/main.go": go }), "", "two candidates are ambiguous");
