@@ -9,7 +9,7 @@ const typed =
   (process.env.npm_command === "exec" ? "npx mesos-matrix" : "mesos-matrix");
 
 const commands =
-  "up|upgrade|down|run|env|logs|status|wait|kill|start|ls|extend|gc|connect|preview|check|plan|explain|init|bisect|doctor";
+  "up|upgrade|down|run|env|logs|status|wait|kill|start|ls|extend|gc|connect|preview|check|plan|explain|init|bisect|compare|doctor";
 const command = new RegExp(`(?<![\\w/.-])mesos-matrix (?=(?:${commands})\\b)`, "g");
 
 /** Returns this process's command line with extra options added, ready to paste into a shell. */

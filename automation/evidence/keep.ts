@@ -120,7 +120,7 @@ function storyText({ plan }: Evidence, cause: LikelyCause, story: readonly CellE
   const lines = story.map(({ at, source, text }) => `${at}  ${source.padEnd(width)}  ${text}`);
   return [
     plan.cluster,
-    `likely cause: ${cause.id === unknownCause ? "not known" : cause.text}`,
+    `likely cause: ${cause.id === unknownCause ? "not known (report.html has the first difference, if another cell passed)" : cause.text}`,
     "",
     ...lines,
     "",

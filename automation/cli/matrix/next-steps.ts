@@ -1,4 +1,6 @@
 import { allVersions, findVersion } from "../../../mesos/versions";
+import { nearestPassing } from "../../matrix/results/differences";
+import { runFolderOf } from "../../matrix/results/previous-runs";
 import type { RunOptions } from "../../matrix/run";
 import type { Shard } from "../../matrix/shard";
 import { readWarm } from "../../inventory/warm-record";
@@ -47,6 +49,22 @@ export function bisectStep(
   const words = [...ends, ...(out === defaultOut ? [] : ["--out", out])];
   return [
     `to find the version that changed the result: ${currentCommandLine("bisect", words, ["bisect", file])}`,
+  ];
+}
+
+/** Suggests `compare` after `--rerun`, whose report has no first difference because it lacks the cells that passed. */
+export function compareStep(
+  cells: readonly CellResult[],
+  earlier: readonly CellResult[],
+  { out = defaultOut, previous }: { readonly out?: string; readonly previous?: string } = {},
+): string[] {
+  const failed = cells.find(({ verdict, difference }) => verdict === "failed" && difference === undefined);
+  const passed = failed && nearestPassing(failed, earlier);
+  if (failed === undefined || passed === undefined) return [];
+  const run = previous === undefined ? "" : `${runFolderOf(previous)}/`;
+  const words = [failed.displayName, run + passed.displayName, ...(out === defaultOut ? [] : ["--out", out])];
+  return [
+    `to compare it with a cell that passed earlier: ${currentCommandLine("compare", words, ["compare"])}`,
   ];
 }
 

@@ -11,7 +11,7 @@ import type { Shard } from "../../matrix/shard";
 import type { ViewOptions } from "../progress/choose";
 import type { Interruption } from "../interruption";
 import { answer, say, warn } from "../messages";
-import { bisectStep, nextSteps, warmNote } from "./next-steps";
+import { bisectStep, compareStep, nextSteps, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "./run-with-progress";
 
@@ -79,8 +79,13 @@ export async function runCommand(
   printReport(report, options);
   if (interruption.giveUp.aborted) await printLeftovers(report);
   const verdicts = report.cells.map(({ verdict }) => verdict);
-  for (const step of [...nextSteps(verdicts, options), ...bisectStep(file, report.cells, options.out)])
-    say(step);
+  const earlier = matrix.test.record ? (work.select?.failedIn?.cells ?? []) : [];
+  const steps = [
+    ...compareStep(report.cells, earlier, options),
+    ...nextSteps(verdicts, options),
+    ...bisectStep(file, report.cells, options.out),
+  ];
+  for (const step of steps) say(step);
   warmNote(report.cells).forEach(say);
   return report.exitCode;
 }

@@ -42,7 +42,12 @@ export function previousReport(where: {
 
 /** Reads results from a run's folder or its `report.json`. @throws ConfigError listing every problem */
 export function readResults(place: string): RunReport {
-  return readReport(path.basename(place) === dataFile ? path.dirname(place) : place);
+  return readReport(runFolderOf(place));
+}
+
+/** @param place a run's folder or its `report.json` */
+export function runFolderOf(place: string): string {
+  return path.basename(place) === dataFile ? path.dirname(place) : place;
 }
 
 /** Lists run folders, newest results first. */

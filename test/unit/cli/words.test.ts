@@ -6,7 +6,8 @@ import { addHelp } from "../../../automation/cli/help";
 import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
-import { bisectStep, nextSteps } from "../../../automation/cli/matrix/next-steps";
+import type { CellResult } from "../../../automation/report/run-report";
+import { bisectStep, compareStep, nextSteps } from "../../../automation/cli/matrix/next-steps";
 import { withInvokedName, currentCommandLine } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/cli/wrap";
 
@@ -59,6 +60,23 @@ describe("a message that suggests a command", () => {
     assert.deepEqual(bisectStep("m.yaml", oneCommit), []);
     const twoAxes = cells.map((cell) => ({ ...cell, coordinates: { ...cell.coordinates, timings: "fast" } }));
     assert.deepEqual(bisectStep("m.yaml", twoAxes), []);
+  });
+
+  it("suggests comparing a cell that failed again with one that passed in the earlier run", () => {
+    const cell = (mesos: string, verdict: CellResult["verdict"], more = {}): CellResult =>
+      ({ displayName: `mesos=${mesos}`, coordinates: { mesos }, verdict, ...more }) as unknown as CellResult;
+    const earlier = [cell("1.4.3", "passed"), cell("1.9.0", "passed"), cell("1.11.0", "failed")];
+    const again = [cell("1.11.0", "failed")];
+    assert.deepEqual(compareStep(again, earlier), [
+      "to compare it with a cell that passed earlier: mesos-matrix compare mesos=1.11.0 mesos=1.9.0",
+    ]);
+    assert.match(
+      compareStep(again, earlier, { out: "my runs", previous: "old/report.json" })[0] ?? "",
+      / mesos=1.11.0 old\/mesos=1.9.0 --out 'my runs'$/,
+    );
+    assert.deepEqual(compareStep([cell("1.11.0", "passed")], earlier), []);
+    assert.deepEqual(compareStep([cell("1.11.0", "failed", { difference: {} })], earlier), []);
+    assert.deepEqual(compareStep(again, again), []);
   });
 });
 
