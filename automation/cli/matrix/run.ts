@@ -79,7 +79,7 @@ export async function runCommand(
   printReport(report, options);
   if (interruption.giveUp.aborted) await printLeftovers(report);
   const verdicts = report.cells.map(({ verdict }) => verdict);
-  const earlier = matrix.test.record ? (work.select?.failedIn?.cells ?? []) : [];
+  const earlier = matrix.test.record === false ? [] : (work.select?.failedIn?.cells ?? []);
   const steps = [
     ...compareStep(report.cells, earlier, options),
     ...nextSteps(verdicts, options),
