@@ -253,6 +253,8 @@ export interface ReadinessNode {
   readonly dns?: { readonly name: string; readonly port: number } | undefined;
   /** Set for a load balancer without a known health check. Any HTTP response then counts as ready. */
   readonly anyAnswer?: true;
+  /** Set for a master that keeps its registry in memory, and so has no replicated log to recover. */
+  readonly withoutLog?: true;
   /** The files in the container that contain secrets. Their content must never appear in messages. */
   readonly secretFiles?: readonly string[];
   /** For a ZooKeeper server in a dynamic ensemble: its member entry, `server.1=10.0.0.1:2888:...`. */

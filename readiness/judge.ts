@@ -139,6 +139,7 @@ function isDead({ node, container }: NodeObservation): boolean {
 
 /** Whether a master must report the `registrar/log/recovered` metric, which exists from Mesos 1.0 on. */
 function needsRegistrar(node: ReadinessNode): boolean {
+  if (node.withoutLog === true) return false;
   const tag = node.version;
   return tag === undefined || findVersion(tag) === undefined || atLeast(tag, "1.0.0-rc1");
 }

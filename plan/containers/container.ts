@@ -1,6 +1,6 @@
 import { LABEL } from "../labels";
 import type { ClusterSpec } from "../../config/spec";
-import { findVersion } from "../../mesos/versions";
+import { atLeast, findVersion } from "../../mesos/versions";
 import type { PlanInputs, ResolvedImage } from "../inputs";
 import type { Place, Places } from "../addresses-and-ports";
 import { portsText } from "../ports";
@@ -115,5 +115,13 @@ export function readinessNode({
     ...(member === undefined ? {} : { member }),
     ...(anyAnswer ? { anyAnswer: true } : {}),
     ...(secretFiles.length > 0 ? { secretFiles } : {}),
+    ...(role === "master" && isWithoutLog(container, version) ? { withoutLog: true } : {}),
   };
+}
+
+/** Masters before 1.0 are never asked about their log, so their stored plans stay as they are. */
+function isWithoutLog({ argv, env }: ContainerPlan, version = ""): boolean {
+  if (findVersion(version) !== undefined && !atLeast(version, "1.0.0-rc1")) return false;
+  const flag = argv.find((word) => word.startsWith("--registry="));
+  return (flag?.slice("--registry=".length) ?? env.MESOS_REGISTRY) === "in_memory";
 }

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
+import { planned } from "../../../automation/cli/info/plan";
 import { planCluster } from "../../../plan/cluster";
 import type { ReadinessNode } from "../../../plan/types";
 import { judge } from "../../../readiness/judge";
 import type { NodeObservation } from "../../../readiness/observation";
 import { describeCulprit } from "../../../readiness/prove";
 import { waitFor } from "../../../readiness/wait";
+import { cluster, clusterFile } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 
 const running = { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {} };
@@ -60,6 +62,18 @@ describe("readiness check", () => {
       node.role === "master" ? { metrics: { "registrar/log/recovered": 1 } } : {},
     );
     assert.deepEqual(none, ["one master leads (none does now, by master/elected)"]);
+  });
+
+  it("does not wait for the log of a master that keeps its registry in memory", () => {
+    const metrics = { "master/elected": 1, "master/slaves_active": 1, "slave/registered": 1 };
+    const waitsWith = (masters: string): number => {
+      const spec = cluster(clusterFile(`mesos: "1.11.0"\nmasters: ${masters}`));
+      const { nodes } = planned(spec).readiness;
+      return judge(nodes.map((node) => ({ ...healthyObservation(node), metrics }))).missing.length;
+    };
+    assert.equal(waitsWith("{ flags: { registry: in_memory } }"), 0);
+    assert.equal(waitsWith("{ env: { MESOS_REGISTRY: in_memory } }"), 0);
+    assert.equal(waitsWith("{ flags: { registry: replicated_log } }"), 1);
   });
 
   it("waits for the replicated log to recover only on Mesos 1.0 and newer", () => {
