@@ -77,9 +77,18 @@ function reportOf({ stdout }: { readonly stdout: string }): RunReport {
   return JSON.parse(stdout) as RunReport;
 }
 
-/** Returns a test command that logs its start time and then sleeps for a second. */
-function testOf({ folder }: Bench): readonly [string, ...string[]] {
-  return ["sh", "-c", 'date +%s.%N >>"$0"; sleep 1', path.join(folder, "test-starts")];
+/**
+ * The test logs its start time and then sleeps for a second. The log's path is not in the matrix, because watch mode
+ * would rerun the test whenever it wrote to a file that the matrix names.
+ */
+const testCommand = ["sh", "-c", 'date +%s.%N >>"$BENCH_TEST_STARTS"; sleep 1'] as const;
+
+function startsOf({ folder }: Bench): string {
+  return path.join(folder, "test-starts");
+}
+
+function environmentOf(bench: Bench): NodeJS.ProcessEnv {
+  return { ...process.env, BENCH_TEST_STARTS: startsOf(bench) };
 }
 
 /** The folder in which all runs start, because a warm cluster is reused only from the folder that created it. */
@@ -93,6 +102,7 @@ function inProject(bench: Bench, args: readonly string[]): PromiseWithChild<{ st
   return execute(cliProgram, args, {
     ...limits,
     cwd: projectOf(bench),
+    env: environmentOf(bench),
     timeout: limits.timeout + 20_000 * bench.cells,
   });
 }
@@ -103,7 +113,7 @@ function runArguments(bench: Bench, record = false): string[] {
     name: bench.name,
     cluster,
     axes: { "masters.env.CELL": cellsOf(bench) },
-    test: { command: testOf(bench), record },
+    test: { command: testCommand, record },
   };
   writeFileSync(file, text("Matrix", matrix));
   return [
@@ -132,14 +142,14 @@ async function timeColdRun(bench: Bench, record: boolean, what: string): Promise
 }
 
 async function matrixByDocker(bench: Bench, plans: readonly ClusterPlan[]): Promise<void> {
-  const [program, ...args] = testOf(bench);
+  const [program, ...args] = testCommand;
   const queue = plans.values();
   const work = async (): Promise<void> => {
     for (const plan of queue) {
       bench.signal.throwIfAborted();
       try {
         await bringUpByDocker(plan);
-        await execute(program, args);
+        await execute(program, args, { env: environmentOf(bench) });
       } finally {
         await removeByDocker(plan);
       }
@@ -156,7 +166,7 @@ async function matrixByDocker(bench: Bench, plans: readonly ClusterPlan[]): Prom
  */
 async function measureWatch(bench: Bench, clusters: readonly string[]): Promise<void> {
   const project = projectOf(bench);
-  const starts = path.join(bench.folder, "test-starts");
+  const starts = startsOf(bench);
   const args = [
     ...runArguments(bench),
     "--watch",
@@ -166,24 +176,28 @@ async function measureWatch(bench: Bench, clusters: readonly string[]): Promise<
   ];
   const child = spawn(cliProgram, args, {
     cwd: project,
+    env: environmentOf(bench),
     stdio: ["ignore", "ignore", "pipe"],
     timeout: 900_000,
   });
   const closed = once(child, "close");
   let saves = 0;
   let saved = 0;
-  for await (const line of createInterface({ input: child.stderr })) {
-    if (!line.startsWith("watching for changes")) continue;
-    const row = `save to test, ${saves % 2 === 0 ? "right after a round" : "after the resets"}`;
-    if (saves > 0) bench.samples.add(row, parseFloat(readFileSync(starts, "utf8")) - saved);
-    if (saves % 2 === 0) await untilReset(clusters);
-    if (saves++ === 2 * bench.rounds) break;
-    writeFileSync(starts, "");
-    saved = Date.now() / 1000;
-    writeFileSync(path.join(project, "source"), `${saves}`);
+  try {
+    for await (const line of createInterface({ input: child.stderr })) {
+      if (!line.startsWith("watching for changes")) continue;
+      const row = `save to test, ${saves % 2 === 0 ? "right after a round" : "after the resets"}`;
+      if (saves > 0) bench.samples.add(row, parseFloat(readFileSync(starts, "utf8")) - saved);
+      if (saves % 2 === 0) await untilReset(clusters);
+      if (saves++ === 2 * bench.rounds) break;
+      writeFileSync(starts, "");
+      saved = Date.now() / 1000;
+      writeFileSync(path.join(project, "source"), `${saves}`);
+    }
+  } finally {
+    child.kill();
+    await closed;
   }
-  child.kill();
-  await closed;
   if (saves <= 2 * bench.rounds) throw new Error("run --watch ended by itself");
 }
 
