@@ -63,7 +63,7 @@ describe("mesos-matrix installed in CI as an npm package from git", () => {
       };
       const file = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
       writeFileSync(path.join(runner.project, "cluster.yaml"), JSON.stringify(file));
-      return runner.shell("npx --no -- mesos-matrix up cluster.yaml", env);
+      return runner.shell("npx --no -- mesos-matrix up cluster.yaml --yes", env);
     };
     writeFileSync(path.join(runner.project, "package.json"), '{ "private": true }');
     await runner.shell(`npm install --allow-git=root "git+${pathToFileURL(root).href}#8f4ca927"`, env);
