@@ -208,8 +208,9 @@ export const archives: readonly Behaviour[] = [
     source: `${program}, 3rdparty/libprocess/src/posix/subprocess.cpp`,
     evidence: "read",
     test: async (scene) => {
+      // An agent may merge URIs that differ only in output_file.
       const uris = ["first", "second"].map((folder) =>
-        scene.uri("notes.txt.gz", { output_file: `${folder}/n.gz` }),
+        scene.uri(`notes.txt.gz?${folder}`, { output_file: `${folder}/n.gz` }),
       );
       assert.equal(await scene.output({ uris, shell: "cat n" }), "notes\nnotes");
     },

@@ -193,7 +193,9 @@ export const defaultExecutor: readonly Behaviour[] = [
       const info = commandHealth("sleep 600", { ...noGrace, timeout_seconds: 0.001 });
       // An older agent leaves the check running, so its result arrives only when the task ends.
       const [task] = await scene.launchGroup({ shell: scene.since("1.5.0") ? forever : "sleep 10", info });
-      await task.ends(scene.since("1.5.0") ? "TASK_KILLED" : "TASK_FINISHED");
+      if (scene.since("1.5.0")) await task.ends("TASK_KILLED");
+      // That result races with the task's end, so the state varies.
+      else assert.equal((await task.lastUpdate()).message, "Command exited with status 0");
     },
   },
   {

@@ -71,11 +71,16 @@ export class Task {
     return results().map(({ check_status }) => check_status);
   }
 
-  /** Waits for the terminal update, and asserts its state. */
-  async ends(state: string): Promise<Status> {
-    const last = await eventually(`end of ${this.id}`, () =>
+  /** Waits for the terminal update. */
+  lastUpdate(): Promise<Status> {
+    return eventually(`end of ${this.id}`, () =>
       Promise.resolve(this.updates().find((status) => terminal.test(status.state))),
     );
+  }
+
+  /** Waits for the terminal update, and asserts its state. */
+  async ends(state: string): Promise<Status> {
+    const last = await this.lastUpdate();
     if (last.state !== state) {
       const stderr = await this.file("stderr").catch(() => "");
       assert.fail(`expected ${state}, got ${last.state}: ${last.message ?? ""}\n${stderr.slice(-600)}`);
