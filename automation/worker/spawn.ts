@@ -85,6 +85,7 @@ export class WorkerProcess {
   /** Asks it to load the modules that a cell needs. */
   preload(): void {
     this.#send({ kind: "preload" });
+    this.#keepParentAlive(false);
   }
 
   /** Runs a job, which ends when the worker is idle again or has exited. */
@@ -107,10 +108,12 @@ export class WorkerProcess {
       else if (aborted || killed) void this.dismiss();
       else {
         this.#state = "idle";
+        this.#keepParentAlive(false);
         onIdle();
       }
     };
     this.#state = "offered";
+    this.#keepParentAlive(true);
     this.#child.on("message", onMessage);
     this.#send({ kind: "job", job, parent: ownProcess(), ...(log === undefined ? {} : { log }) });
     const ended = Promise.race([idle, this.exited]).then((died) => {
@@ -135,10 +138,16 @@ export class WorkerProcess {
 
   /** Ends a worker that has no job. */
   async dismiss(): Promise<void> {
+    this.#keepParentAlive(true);
     if (this.#child.connected) this.#child.disconnect();
     const timer = this.#killLater();
     await this.exited;
     clearTimeout(timer);
+  }
+
+  /** An idle worker must not, or an error that skips its dismissal would make the command hang. */
+  #keepParentAlive(keep: boolean): void {
+    for (const handle of [this.#child, this.#child.channel]) handle?.[keep ? "ref" : "unref"]();
   }
 
   #send(message: ToWorker): void {

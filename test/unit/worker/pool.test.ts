@@ -13,6 +13,7 @@ import { workerLimits } from "../../../automation/worker/fitness";
 import { WorkerPool } from "../../../automation/worker/pool";
 import type { DownJob } from "../../../automation/worker/protocol";
 import type { Worker, WorkerOverrides } from "../../../automation/worker/spawn";
+import { runProgram } from "../../../engine/program";
 import { Scratch, uniqueName } from "../../e2e/harness";
 import { eventually } from "../../integration/mesos";
 
@@ -189,6 +190,20 @@ describe("a pool of workers", function () {
     const { pid } = await workers.run();
     process.kill(pid, "SIGKILL");
     assert.notEqual((await workers.run()).pid, pid);
+  });
+
+  it("lets its process exit if an error skips closing it, despite idle and spare workers", async () => {
+    using scratch = new Scratch();
+    const script = `const pool = new (${ours("automation/worker/pool")}.WorkerPool)(${JSON.stringify({ program })});
+      const job = { kind: "down", name: "${uniqueName("pool")}", forget: [] };
+      const first = pool.start(job, ${JSON.stringify(scratch.file("log", ""))}, () => undefined).ended;
+      pool.addSpare(1, 1);
+      first.then(({ answer }) =>
+        console.log(${ours("automation/system/process-name")}.processName(Number(answer.left[0]))));`;
+    const { stdout, code } = await runProgram(process.execPath, ["-e", script], { timeout: 60 });
+    assert.equal(code, 0);
+    assert.match(stdout, /^\d+\./);
+    await untilDead(stdout.trim());
   });
 
   it("leaves no worker, busy or idle, if its process is killed", async () => {
