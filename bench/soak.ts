@@ -1,10 +1,10 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { parseMatrix } from "../config/matrix";
 import { runMatrix } from "../automation/matrix/run";
 import { verdictTable } from "../automation/report/formats/table";
-import { workerProgram } from "../automation/system/leftover-processes";
+import { sample, type Sample } from "./soak-sample";
 
 /**
  * `npm run bench -- soak [CELLS] [CONCURRENCY]` runs many cells (40 by default, 8 at a time) and prints the memory
@@ -20,14 +20,6 @@ const concurrency = Number(process.argv[3] ?? 8);
  * `busy` applies to peak usage.
  */
 const limits = { testing: 150 * 2 ** 20, busy: 700 * 2 ** 20 };
-
-interface Sample {
-  readonly runner: number;
-  /**
-   * The memory that each running cell's process tree uses, and whether that tree includes a Pulumi process.
-   */
-  readonly cells: readonly { readonly bytes: number; readonly pulumi: boolean }[];
-}
 
 async function main(): Promise<void> {
   const out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-soak-"));
@@ -62,6 +54,7 @@ async function main(): Promise<void> {
         `${cells} cells, ${concurrency} at once, ${samples.length} s`,
         `  runner   first third ${mebibytes(early)}, last third ${mebibytes(late)}, most ${mebibytes(Math.max(...runner))}`,
         `  a cell   ${amounts(testing)} while its test runs, ${amounts(busy)} while Pulumi works; its containers left out`,
+        `  workers without a cell, together ${amounts(samples.map(({ idle }) => idle))}`,
         "",
       ].join("\n"),
     );
@@ -96,45 +89,6 @@ function matrix(): string {
     },
     test: { command: ["sh", "-c", "yes 'a line of the test' | head -c 1000000; sleep 2"] },
   });
-}
-
-/** Samples the memory of this process and its cells, as Linux reports it. */
-function sample(): Sample {
-  const processes = readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap(processOf);
-  const children = new Map<number, typeof processes>();
-  for (const one of processes) children.set(one.parent, [...(children.get(one.parent) ?? []), one]);
-  const tree = (one: Process): Process[] => [one, ...(children.get(one.pid) ?? []).flatMap(tree)];
-  const workers = (children.get(process.pid) ?? []).filter(({ argv }) => argv.includes(workerProgram));
-  return {
-    runner: process.memoryUsage.rss(),
-    cells: workers.map(tree).map((below) => ({
-      bytes: below.reduce((sum, { rss }) => sum + rss, 0),
-      pulumi: below.some(({ argv }) => /(?:^|\/)pulumi(?:\0|$)/.test(argv)),
-    })),
-  };
-}
-
-interface Process {
-  readonly pid: number;
-  readonly parent: number;
-  /** The resident set size in bytes. */
-  readonly rss: number;
-  /** The command line, with a NUL after each argument. */
-  readonly argv: string;
-}
-
-function processOf(pid: string): Process[] {
-  try {
-    const status = readFileSync(`/proc/${pid}/status`, "utf8");
-    const field = (name: string): number =>
-      Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
-    const argv = readFileSync(`/proc/${pid}/cmdline`, "utf8");
-    return [{ pid: Number(pid), parent: field("PPid"), rss: field("VmRSS") * 1024, argv }];
-  } catch {
-    return []; // The process has already exited.
-  }
 }
 
 function amounts(bytes: readonly number[] = []): string {
