@@ -8,11 +8,13 @@ name: releases
 cluster:
   mesos: { image: apache }
   zookeeper: { count: 3 }
-  masters: { count: 3 }
+  # A busy machine needs more time for an agent's restart than `timings: fast` and Mesos' defaults allow.
+  masters: { count: 3, flags: { max_agent_ping_timeouts: 60 } }
   agents:
     - count: 2
       resources: "cpus:4;mem:1024;disk:1024;ports:[31000-31099]"
       containerizers: "docker,mesos"
+      flags: { executor_reregistration_timeout: 5secs }
   timings: fast
 
 axes:

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import type { ReadinessNode } from "../../plan/types";
+import { resumeProgram, stopProgram } from "../../readiness/keeper";
 import { eventually, leaderOf, type Framework, type Json, type Offer } from "./framework";
 
 /** The context that each scenario receives. */
@@ -63,16 +65,21 @@ export const scenes: Readonly<Record<string, (place: Place) => Promise<void>>> =
     const port_mappings = [{ host_port: 31002, container_port: 8000, protocol: "tcp" }];
     await serves(place, "bridge", 31002, { network: "BRIDGE", port_mappings }, 8000);
   },
-  "agent restarted, its task alive": async ({ framework, cluster }) => {
-    const agents = docker("ps", "--filter", `name=${cluster}-agent-`, "--format", "{{.Names}}").split("\n");
-    docker("restart", "--time", "2", ...agents);
-    const before = framework.updates.length;
-    await eventually("a status update for the task", async () => {
-      await framework.call({ type: "RECONCILE", reconcile: { tasks: [{ task_id: { value: "bridge" } }] } });
-      const update = framework.updates.slice(before).find((one) => one.task_id.value === "bridge");
-      if (update !== undefined) assert.equal(update.state, "TASK_RUNNING", update.message);
-      return update;
+  "agent restarted, its task alive": async ({ framework, masters, cluster }) => {
+    // Restart only the program, because the executors would end with its container.
+    for (const agent of ["agent-1", "agent-2"]) {
+      const node = { container: `${cluster}-${agent}` } as ReadinessNode;
+      await stopProgram(node, undefined);
+      await resumeProgram(node, undefined);
+    }
+    await eventually("both agents to register again", async () => {
+      const answer = await fetch(`http://${await leaderOf(masters)}/master/slaves`);
+      const { slaves } = (await answer.json()) as { slaves: Json[] };
+      return slaves.filter((one) => one.active === true && "reregistered_time" in one).length === 2;
     });
+    // The master would answer a reconciliation from its own memory. Only a live executor can report a kill.
+    await framework.call({ type: "KILL", kill: { task_id: { value: "bridge" } } });
+    assert.equal((await framework.reached("bridge", "TASK_KILLED")).source, "SOURCE_EXECUTOR");
   },
   "leader killed": async ({ framework, masters, cluster }) => {
     const leader = await leaderOf(masters);
