@@ -41,10 +41,11 @@ var checks = map[string]func(*framework){
 	"update-framework": func(f *framework) {
 		f.runTask("true", nil, mesos.TASK_FINISHED)
 		update := calls.UpdateFramework(f.info).With(calls.Framework(f.info.ID.Value))
-		// mesos-go also takes the master's empty 200 for an error.
+		// mesos-go also takes the master's empty 200 for an error, and makes no further call after it.
 		if err := calls.CallNoData(context.Background(), f.caller, update); apierrors.CodeMalformedRequest.Matches(err) {
 			check(err)
 		}
+		os.Exit(0)
 	},
 }
 
