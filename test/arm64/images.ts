@@ -50,9 +50,9 @@ export async function stockArm64(apache: string, engine: string): Promise<void> 
 async function loadZookeeper(work: string, engine: string): Promise<void> {
   const ours = path.join(work, "zookeeper");
   for (const name of ["conf", "data"]) mkdirSync(path.join(ours, name), { recursive: true });
-  cpSync(path.join(packageRoot, "images", "zookeeper"), path.join(ours, "usr/local/bin"), {
-    recursive: true,
-  });
+  const scripts = path.join(packageRoot, "images", "zookeeper");
+  cpSync(scripts, path.join(ours, "opt/mesos-matrix"), { recursive: true });
+  cpSync(path.join(scripts, "zkCli.sh"), path.join(ours, "usr/local/bin/zkCli.sh"));
   for (const [file, line] of Object.entries({
     passwd: "zookeeper:x:999:999::/:/bin/false",
     group: "zookeeper:x:999:",
@@ -66,7 +66,7 @@ async function loadZookeeper(work: string, engine: string): Promise<void> {
   ];
   const config = {
     Env: [`${searchPath}:/usr/lib/jvm/java-17-openjdk-arm64/bin`],
-    Entrypoint: ["sh", "/usr/local/bin/entrypoint.sh"],
+    Entrypoint: ["sh", "/opt/mesos-matrix/entrypoint.sh"],
   };
   await loadImage({ name: `zookeeper:${defaultZookeeper}`, architecture: "arm64", layers, config }, engine);
 }
