@@ -1,7 +1,7 @@
 import type { ContainerState } from "./container-state";
 import type { Destination, HostLink } from "./host-link";
 import type { Route } from "./http-get";
-import { findRelayImage, Relay, type ClusterNetwork } from "./relay/relay";
+import { findRelayImage, Relay, RelayTimeout, type ClusterNetwork } from "./relay/relay";
 import { RelayTunnels } from "./relay/tunnels";
 import { isRouted } from "./routed";
 import type { Exchange } from "./ssh/datagrams";
@@ -14,6 +14,11 @@ export class LocalLink implements HostLink {
   readonly engine = undefined;
   #tunnels: Promise<RelayTunnels | undefined> | undefined;
   readonly #ports = new Map<string, Promise<string>>();
+  readonly #openRelay: typeof relayIfNeeded;
+
+  constructor(openRelay: typeof relayIfNeeded = relayIfNeeded) {
+    this.#openRelay = openRelay;
+  }
 
   async route(to: Destination, container: ContainerState): Promise<Route | undefined> {
     const tunnel = await this.#tunnel(to, container);
@@ -44,7 +49,12 @@ export class LocalLink implements HostLink {
   }
 
   #relayTo({ address }: Destination, { network }: ContainerState): Promise<RelayTunnels | undefined> {
-    if (network !== undefined) this.#tunnels ??= relayIfNeeded(address, network);
+    if (network !== undefined)
+      this.#tunnels ??= this.#openRelay(address, network).catch((error: unknown) => {
+        // An engine that is busy starting the cluster may have time at the caller's next try.
+        if (error instanceof RelayTimeout) this.#tunnels = undefined;
+        throw error;
+      });
     return this.#tunnels ?? Promise.resolve(undefined);
   }
 }

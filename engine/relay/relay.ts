@@ -30,6 +30,11 @@ const stopSeconds = 20;
  */
 const addressTries = 5;
 
+const timedOut = `timed out after ${startSeconds} s`;
+
+/** The engine did not start the relay in time. Unlike the other failures, this one may pass. */
+export class RelayTimeout extends PreconditionError {}
+
 /** The id of a relay image, if the engine has one. */
 export async function findRelayImage(): Promise<string | undefined> {
   return (await docker(["image", "ls", "--quiet", relayRepository])).split("\n").find((id) => id !== "");
@@ -58,7 +63,7 @@ export class Relay {
       if (failure === undefined) return relay;
       await relay.close();
       if (attempt < addressTries && /already (in use|allocated)/i.test(failure)) continue;
-      throw new PreconditionError(
+      throw new (failure === timedOut ? RelayTimeout : PreconditionError)(
         `the relay into ${network.cluster} did not start: ${failure}\nrun mesos-matrix doctor`,
       );
     }
@@ -104,7 +109,7 @@ export class Relay {
       new Promise<undefined>((resolve) => this.session.once("remoteSettings", () => resolve(undefined))),
       this.ended.then((stderr) => stderr.split("\n", 1)[0] ?? ""),
       new Promise<string>((resolve) => {
-        timer = setTimeout(() => resolve(`timed out after ${startSeconds} s`), startSeconds * 1000);
+        timer = setTimeout(() => resolve(timedOut), startSeconds * 1000);
       }),
     ]).finally(() => clearTimeout(timer));
   }
