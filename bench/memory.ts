@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 /** The highest resident memory that was seen, in MB. */
 export interface Peak {
   readonly total: number;
-  /** Of the command's own process, which lives as long as the run. */
+  /** The memory of the command's own process, which lives as long as the run. */
   readonly main: number;
 }
 

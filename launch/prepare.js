@@ -1,5 +1,5 @@
 // @ts-check
-// What npm runs before it packs this repository, as it does for an installation from git.
+// npm runs this before it packs this repository, as it does for an installation from git.
 "use strict";
 const fs = require("node:fs");
 const path = require("node:path");

@@ -33,7 +33,7 @@ export interface Facts {
   /** The ids of frameworks that use the scheduler driver, not the HTTP API. */
   readonly drivers: ReadonlySet<string>;
   readonly after: Aftermath;
-  /** What the frameworks sent and received. It covers at least the time that `history` does. */
+  /** The frameworks' calls and events. They cover at least the time that `history` does. */
   readonly testimony: Testimony;
   /** The frameworks and tasks that the claims ignore, because they are not the test's. */
   readonly earlier: Earlier;

@@ -15,7 +15,7 @@ export interface OpenUpdate extends TaskStatus {
   readonly misdirected?: true;
 }
 
-/** What the record of an exchange shows of the frameworks' duties. */
+/** The frameworks' duties, as far as the record of the exchange shows them. */
 export interface Duties {
   readonly open: readonly OpenUpdate[];
   /** The number of acknowledged updates, by framework id. */

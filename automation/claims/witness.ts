@@ -1,7 +1,7 @@
 import type { Recording } from "../exchange/recording";
 import { type Duties, Ledger } from "./ledger";
 
-/** What the frameworks were seen to do up to a time, or why that is not known. */
+/** The frameworks' recorded activity up to a time, or the reason why it is unknown. */
 export type Testimony = (Duties & { readonly until: number }) | { readonly missing: string };
 
 /** Follows a recording for a drill's claims. */

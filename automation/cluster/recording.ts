@@ -15,7 +15,7 @@ export interface RecordingOptions {
   readonly recorder: Recorder;
   /** The values to remove from the messages, besides credentials. */
   readonly secrets: readonly string[];
-  /** Where to write the record, if anywhere. */
+  /** The path of the record, if one is to be written. */
   readonly file?: string | undefined;
   /** Shortens every wait. */
   readonly signal?: AbortSignal | undefined;

@@ -1,4 +1,4 @@
-// What a worker checks before it takes another job.
+// The checks that a worker makes before it takes another job.
 import { runningPrograms } from "../../engine/program";
 import { heldLocks } from "../system/lock-file";
 

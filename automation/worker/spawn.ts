@@ -27,7 +27,7 @@ export function startWorker<J extends Job>(job: J, onProgress: (progress: Progre
   return new WorkerProcess({ cluster: stackOf(job), output: 2 }).run(job, undefined, onProgress);
 }
 
-/** What tests may change about a worker. */
+/** The settings of a worker that tests may override. */
 export interface WorkerOverrides {
   /** Its entry point. */
   readonly program?: string;

@@ -121,7 +121,7 @@ export class SshLink {
     throw new HostError(`${where(this.host)}: ${why}`);
   }
 
-  /** What ssh has reported so far, such as why it could not forward a connection. */
+  /** The messages from ssh so far, such as why it could not forward a connection. */
   log(): Promise<string> {
     return readFile(path.join(this.folder, "log"), "utf8").catch(() => "");
   }

@@ -12,7 +12,7 @@ export const unfitOffers: Cause = {
     evidence.test === undefined ? undefined : (tooLarge(evidence) ?? nothingLaunched(evidence)),
 };
 
-/** What a framework that subscribed during the test did with its offers. */
+/** The use of offers by a framework that subscribed during the test. */
 interface Conduct {
   readonly name: string;
   offered: number;

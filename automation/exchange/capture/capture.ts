@@ -4,7 +4,7 @@ import { LABEL } from "../../../plan/labels";
 import type { ReadinessNode } from "../../../plan/types";
 import type { PacketSink } from "./decoder";
 
-/** Where a master runs, and the id of the recorder image on that engine. */
+/** A master, its engine, and the id of the recorder image on that engine. */
 export interface CaptureSite {
   readonly cluster: string;
   readonly node: ReadinessNode;
@@ -12,7 +12,7 @@ export interface CaptureSite {
   readonly image: string;
 }
 
-/** What the capture reports when it has caught up. */
+/** The counters that the capture reports when it has caught up. */
 export interface Mark {
   /** How many packets the kernel has dropped so far. */
   readonly dropped: number;
@@ -34,7 +34,7 @@ export class Capture {
   readonly #waiting = new Map<number, { readonly since: number; readonly resolve: (mark?: Mark) => void }>();
   #requests = 0;
   #rest: Buffer = Buffer.alloc(0);
-  /** What to add to the host's clock to get this machine's. */
+  /** The milliseconds by which this machine's clock is ahead of the host's. */
   #offset = 0;
   #over = false;
   /** Resolves when packets are being captured, or to undefined if the container ended first. */

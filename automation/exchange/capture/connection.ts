@@ -28,7 +28,7 @@ export interface Part {
 export interface Observer {
   /** The master's key in the plan. */
   readonly master: string;
-  /** Where the cluster's masters and agents listen. */
+  /** The addresses of the cluster's masters and agents. */
   readonly nodes: ReadonlySet<Endpoint>;
   onPart(part: Part): void;
   onProblem(problem: "lost" | "tls" | "not-http"): void;

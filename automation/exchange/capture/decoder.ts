@@ -7,7 +7,7 @@ import { type Endpoint, TcpStreams } from "./tcp";
 import { isProtobuf, Translator } from "./translate";
 
 export interface DecoderOptions {
-  /** Where the cluster's masters and agents listen. */
+  /** The addresses of the cluster's masters and agents. */
   readonly nodes: readonly Endpoint[];
   readonly secrets: readonly string[];
   /** Provides Mesos' message definitions. Called when the first protobuf message arrives. */

@@ -14,7 +14,7 @@ const harmless: ReadonlySet<string> = new Set(["type", "principal", "reference"]
 
 /** Matches a URL's password, or a user without one, which is how hosts of git repositories take a token. */
 const urlPassword = /(:\/\/[^\s/:@]*:)[^\s/]+@|(https?:\/\/)[^\s/:@]+@/g;
-/** What precedes a credential in a command, a query or a list of variables. */
+/** The text that precedes a credential in a command, a query or a list of variables. */
 const introductions = [
   `${secretWord}=`,
   String.raw`(?<![\w-])-[\w.-]{0,64}${secretWord} +(?!-)`,

@@ -10,7 +10,7 @@ import { actionText, quotation, replyText } from "./wording";
 export interface CompareOptions {
   /** The message with which the test failed. A field that it names is preferred to others. */
   readonly failure?: string;
-  /** What the notes call the two cells. */
+  /** The names of the two cells in the notes. */
   readonly names?: { readonly failed: string; readonly passed: string };
 }
 

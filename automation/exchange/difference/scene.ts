@@ -15,7 +15,7 @@ export type SideName = keyof Role;
 export interface Side extends Threads {
   readonly complete: boolean;
   readonly versions: Releases | undefined;
-  /** What only this side's test did, in order, apart from routine calls. */
+  /** The actions that only this side's test took, in order, apart from routine calls. */
   readonly own: readonly Thread[];
 }
 
@@ -40,7 +40,7 @@ export interface Candidate {
   /** Candidates with the same identity are one difference, seen several times. */
   readonly identity: string;
   readonly text: string;
-  /** Where it takes effect, as an index into the failed record. */
+  /** The index in the failed record at which it takes effect. */
   readonly position: number;
   readonly message?: Moment | undefined;
   readonly counterpart?: Moment | undefined;

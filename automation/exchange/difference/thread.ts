@@ -14,7 +14,7 @@ export interface Moment {
  */
 export interface Thread {
   readonly kind: "framework" | "task" | "kill" | "displaced" | "query" | "operation" | "call" | "request";
-  /** What a sentence calls it: a quoted name, or the type of a call. */
+  /** Its label in a sentence: a quoted name, or the type of a call. */
   readonly label: string;
   /** Descriptions without ids, the most specific first. Threads with the same description play the same role. */
   readonly keys: readonly string[];
@@ -29,7 +29,7 @@ export interface Thread {
 }
 
 export interface Reply extends Moment {
-  /** What Mesos said, without ids: `TASK_FAILED (REASON_…)`, `404`, `OFFERS`. */
+  /** Mesos' reply, without ids: `TASK_FAILED (REASON_…)`, `404`, `OFFERS`. */
   readonly mark: string;
   /** Its place in a task's life, or `last` for any reply that ends a thread. Absent if it can come at any time. */
   readonly stage?: number;

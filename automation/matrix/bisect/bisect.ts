@@ -63,7 +63,7 @@ export interface Bisection {
    * of them may have introduced the change.
    */
   readonly withoutImage: readonly string[];
-  /** What Mesos did differently on the failing version of the final pair. Absent if nothing was recorded. */
+  /** The difference between the two versions of the final pair. Absent if nothing was recorded. */
   readonly difference?: CellDifference;
   /** Every version that was considered, oldest first. */
   readonly tested: readonly Tested[];

@@ -1,7 +1,7 @@
 import { listAt, textAt, valueAt } from "../../exchange/difference/json";
 import type { Json, Message } from "../../exchange/message";
 
-/** What a message's arrow says. */
+/** The label of a message's arrow. */
 export interface Label {
   readonly title: string;
   readonly detail: string;

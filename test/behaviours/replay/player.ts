@@ -7,7 +7,7 @@ import { scalar } from "../messages";
 import { Task } from "../task";
 import type { AgentKind, Case } from "./recordings";
 
-/** Where a case runs. */
+/** The cluster and the agent on which a case runs. */
 export interface Venue {
   readonly master: string;
   readonly agent: AgentKind;

@@ -14,7 +14,7 @@ export interface Case {
   readonly hold_acknowledgements?: boolean;
   readonly recorded: {
     readonly timeline: readonly { readonly at: number; readonly status?: Json; readonly resent?: boolean }[];
-    /** What the recording framework gave up waiting for. */
+    /** The events that the recording framework gave up waiting for. */
     readonly notes?: readonly string[];
   };
 }

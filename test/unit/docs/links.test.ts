@@ -48,7 +48,7 @@ describe("the documentation", () => {
         [...text.matchAll(/(?<![\w/-])(docs\/[a-z-]+\.md)(?:#([\w-]+))?/g)]
           .filter(([, file = "", anchor]) => !foreign.has(file) && isMissing(file, anchor))
           .map(([reference]) => reference),
-      // What earlier releases stored names the pages of their time.
+      // Files from earlier releases name the pages that existed then.
       filesContaining("docs/").filter((file) => !file.startsWith("test/stored/")),
     );
     assert.deepEqual(missing, []);

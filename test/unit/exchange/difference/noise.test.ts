@@ -7,7 +7,7 @@ import { Script } from "./script";
 
 const fates = ["finishes", "fails", "is killed", "stays"] as const;
 
-/** What a test does in every run: some kinds of tasks, and perhaps the loss of an agent. */
+/** The steps of a test in every run: some kinds of tasks, and perhaps the loss of an agent. */
 const plans = fc.record({
   kinds: fc.array(fc.record({ fate: fc.constantFrom(...fates), count: fc.integer({ min: 1, max: 4 }) }), {
     minLength: 1,
@@ -17,7 +17,7 @@ const plans = fc.record({
 });
 type Plan = typeof plans extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** What differs between two runs: ids, and a supply of random choices. */
+/** The parts that differ between two runs: ids, and a supply of random choices. */
 const chances = fc.record({ id: fc.uuid(), dice: fc.array(fc.nat(999), { minLength: 97, maxLength: 97 }) });
 type Chance = typeof chances extends fc.Arbitrary<infer Value> ? Value : never;
 
