@@ -1,10 +1,10 @@
 import { text } from "node:stream/consumers";
+import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage } from "../engine/error-message";
 import type { HostPlan, RetirementPlan } from "../plan/types";
 import { listNetworks } from "../engine/docker-queries";
 import { retire } from "../engine/retire";
 import { newClusterVariable } from "./variables";
-import { waitFor } from "./wait";
 
 /** The JSON that this program reads from stdin: the containers that should keep running, and their host. */
 interface Input extends Omit<RetirementPlan, "host"> {
@@ -27,17 +27,19 @@ async function main(): Promise<void> {
 
 /**
  * How long to wait for the cluster's network to appear. Another resource creates the network in parallel, and that
- * resource reports the error if the creation fails.
+ * resource reports the error if the creation fails. Both limits must be reached, so that an engine that answers slowly
+ * also gets longer to create the network.
  */
-const waitOptions = { timeoutSeconds: 20, pauseMilliseconds: 30 };
+const patience = { milliseconds: 20_000, answers: 100 };
 
 async function waitForNetwork(name: string): Promise<void> {
   if (name === "") return;
-  const { ended } = await waitFor(async () => {
-    const value = await listNetworks({ name: [`^${name}$`] });
-    return { state: value.length === 0 ? "waiting" : "ready", value };
-  }, waitOptions);
-  if (ended !== "ready") throw new Error(`the network ${name} was not created`);
+  const deadline = performance.now() + patience.milliseconds;
+  for (let answers = 1; (await listNetworks({ name: [`^${name}$`] })).length === 0; answers++) {
+    if (answers >= patience.answers && performance.now() > deadline)
+      throw new Error(`the network ${name} was not created`);
+    await pause(30);
+  }
 }
 
 main().catch((error: unknown) => {
