@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { parentOf } from "../automation/system/process-name";
 
 /** The highest resident memory that was seen, in MB. */
 export interface Peak {
@@ -22,7 +23,7 @@ export function watchMemory(pid: number): () => Peak {
 
 function family(root: number): number[] {
   const pids = readdirSync("/proc").map(Number).filter(Number.isInteger);
-  const parents = pids.map((pid) => Number(/.*\) \S (\d+)/s.exec(read(pid, "stat"))?.[1]));
+  const parents = pids.map((pid) => parentOf(pid));
   const below = (pid: number): number[] => [pid, ...pids.filter((_, i) => parents[i] === pid).flatMap(below)];
   return below(root);
 }

@@ -1,10 +1,10 @@
 import { text } from "node:stream/consumers";
-import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage } from "../engine/error-message";
 import type { HostPlan, RetirementPlan } from "../plan/types";
 import { listNetworks } from "../engine/docker-queries";
 import { retire } from "../engine/retire";
 import { newClusterVariable } from "./variables";
+import { waitFor } from "./wait";
 
 /** The JSON that this program reads from stdin: the containers that should keep running, and their host. */
 interface Input extends Omit<RetirementPlan, "host"> {
@@ -35,11 +35,17 @@ const patience = { milliseconds: 20_000, answers: 100 };
 async function waitForNetwork(name: string): Promise<void> {
   if (name === "") return;
   const deadline = performance.now() + patience.milliseconds;
-  for (let answers = 1; (await listNetworks({ name: [`^${name}$`] })).length === 0; answers++) {
-    if (answers >= patience.answers && performance.now() > deadline)
-      throw new Error(`the network ${name} was not created`);
-    await pause(30);
-  }
+  let answers = 0;
+  const { ended } = await waitFor(
+    async () => {
+      const value = await listNetworks({ name: [`^${name}$`] });
+      if (value.length > 0) return { state: "ready", value };
+      const isLate = ++answers >= patience.answers && performance.now() > deadline;
+      return { state: isLate ? "hopeless" : "waiting", value };
+    },
+    { timeoutSeconds: Infinity, pauseMilliseconds: 30 },
+  );
+  if (ended !== "ready") throw new Error(`the network ${name} was not created`);
 }
 
 main().catch((error: unknown) => {
