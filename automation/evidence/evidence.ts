@@ -143,7 +143,7 @@ export interface Evidence {
   /** The last lines of the `*.log` files that the test wrote. */
   readonly testLogs?: readonly { readonly file: string; readonly lines: readonly string[] }[];
   readonly engineStop?: EngineStop | undefined;
-  /** The messages between the test and the masters. Undefined if it was not recorded. */
+  /** The messages between the test and the masters. Undefined if they were not recorded. */
   readonly exchange?: Exchange | undefined;
   /** The name of the folder in which the evidence is saved. Defaults to the cluster's name. */
   readonly folder?: string;

@@ -216,7 +216,7 @@ export async function labelledClusters(engine?: string): Promise<LabelledCluster
   ];
   return [...new Set(rows.map((row) => row.cluster))].sort().map((name) => {
     const own = rows.filter((row) => row.cluster === name);
-    // A recorder comes and goes with a test, and is not part of the cluster.
+    // Do not count recorder containers, because they exist only while a test runs.
     const made = own.filter((row) => row.state !== "" && row.role !== "recorder");
     const planned = own.filter((row) => row.lease === "");
     const first = (values: readonly string[]): string | undefined => values.filter(Boolean).sort()[0];

@@ -145,7 +145,7 @@ export class WorkerProcess {
     clearTimeout(timer);
   }
 
-  /** An idle worker must not, or an error that skips its dismissal would make the command hang. */
+  /** An idle worker must not keep this process alive, or an error that skips `dismiss` would hang the command. */
   #keepParentAlive(keep: boolean): void {
     for (const handle of [this.#child, this.#child.channel]) handle?.[keep ? "ref" : "unref"]();
   }

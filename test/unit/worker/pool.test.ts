@@ -139,7 +139,7 @@ describe("a pool of workers", function () {
     assert.notEqual((await workers.run()).pid, pid);
   });
 
-  it("kills a worker that never comes to rest, and keeps its answer", async () => {
+  it("kills a worker that never becomes idle, but keeps its result", async () => {
     await using workers = new Workers({ exitSeconds: 0.2 });
     const { pid, value } = await workers.run('setInterval(() => undefined, 1000); return "done"');
     assert.equal(value, "done");
