@@ -1,6 +1,7 @@
 // @ts-check
 // A sample framework, used as a test. It finds the cluster in the environment that mesos-matrix gives every test command.
-//   node main.js [TASKS] [SECONDS A TASK] [--mistake=NAME]        defaults: 2 tasks, 0 seconds, no mistake
+//   node main.js [TASKS] [SECONDS A TASK] [--mistake=NAME] [--patience=SECONDS]
+// The defaults are 2 tasks, 0 seconds and no mistake. The tasks may take 110 seconds longer than they sleep.
 // It exits with 0 when all tasks have finished. During a drill, it keeps the tasks running until the drill is over.
 "use strict";
 const fs = require("node:fs");
@@ -22,10 +23,10 @@ const mistakes = [
 ];
 
 const { values, positionals } = parseArgs({
-  options: { mistake: { type: "string" } },
+  options: { mistake: { type: "string" }, patience: { type: "string", default: "110" } },
   allowPositionals: true,
 });
-const { mistake } = values;
+const { mistake, patience } = values;
 const [tasks = 2, seconds = 0] = positionals.map(Number);
 const { MESOS_MATRIX_MASTERS: masters, MESOS_MATRIX_DRILL: drill, MESOS_MATRIX_OUT: out = "." } = process.env;
 
@@ -41,6 +42,7 @@ function end(code, text) {
 }
 
 if (!masters) end(2, "MESOS_MATRIX_MASTERS is not set: run this through mesos-matrix");
+if (!/^\d+$/.test(patience)) end(2, `--patience must be a number of seconds, not ${patience}`);
 if (mistake !== undefined && !mistakes.includes(mistake))
   end(2, `--mistake must be one of ${mistakes.join(", ")}`);
 
@@ -83,6 +85,6 @@ if (drill) {
     if (scheduler.count("TASK_FINISHED") === tasks) finish(0, `${tasks} tasks finished`);
   });
   const late = () => finish(1, `only ${scheduler.count("TASK_FINISHED")} of ${tasks} tasks finished in time`);
-  setTimeout(late, (110 + seconds) * 1000);
+  setTimeout(late, (Number(patience) + seconds) * 1000);
 }
 void connection.run();

@@ -87,7 +87,7 @@ describe("an arm64 engine in a virtual machine", function () {
       },
       axes: { mesos: ["1.11.0"] },
       test: {
-        command: ["node", path.join(root, "examples/node-framework/main.js"), "1"],
+        command: ["node", path.join(root, "examples/node-framework/main.js"), "1", "--patience=1200"],
         record: false,
         timeout: "25m",
       },
