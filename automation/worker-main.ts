@@ -15,7 +15,7 @@ import {
 } from "./worker/protocol";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { expectedFailure } from "../engine/failure";
-import { removeCluster } from "./cluster/remove";
+import { removeCluster, type RemoveOptions } from "./cluster/remove";
 import { ClusterHeldError, holdCluster, workFor } from "./inventory/hold";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
@@ -55,24 +55,26 @@ async function runJob(job: Job, context: JobContext): Promise<Answers[keyof Answ
     case "hosts":
       return hosts(job, context);
     case "down":
-      return {
-        left: await removeCluster(job.name, { ...job, onProgress: (text) => progress("destroy", text) }),
-      };
+      return { left: await remove(job.name, job, context) };
   }
 }
 
-async function up(job: UpJob, { signal, progress, warn }: JobContext): Promise<UpOutcome> {
+function remove(name: string, options: RemoveOptions, { progress }: JobContext): Promise<readonly string[]> {
+  return removeCluster(name, { ...options, onProgress: (text) => progress("destroy", text) });
+}
+
+async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
+  const { signal, progress, warn } = context;
   const { bringUp } = await import("./cluster/up.js");
   const outcome = await bringUp(job.change, { signal, onProgress: progress });
+  if (outcome.instead !== undefined) {
+    const second = await up({ ...job, change: outcome.instead }, context);
+    return second.kind === "ready" ? { ...second, moved: outcome.instead.after } : second;
+  }
   const { kind } = outcome.up;
   const keep = kind === "ready" || kind === "locked" || job.keepFailed || signal.reason === runnerDiedReason;
   if (!keep) progress("destroy", `removing ${stackOf(job)}`);
-  const left = keep
-    ? []
-    : await removeCluster(stackOf(job), {
-        onProgress: (text) => progress("destroy", text),
-        stack: outcome.stack,
-      });
+  const left = keep ? [] : await remove(stackOf(job), { stack: outcome.stack }, context);
   for (const thing of left) warn("destroy", `could not be removed: ${thing}`);
   return outcome.up;
 }
@@ -81,12 +83,13 @@ async function up(job: UpJob, { signal, progress, warn }: JobContext): Promise<U
  * Creates cloud machines. If any of them cannot be created, the rest are removed again, because they would cost
  * money without being used.
  */
-async function hosts(job: HostsJob, { signal, progress }: JobContext): Promise<UpOutcome> {
+async function hosts(job: HostsJob, context: JobContext): Promise<UpOutcome> {
+  const { signal, progress } = context;
   const { makeHostsStack } = await import("./hosts/gcp/machines-stack.js");
   const onProgress = (text: string): void => progress("create", text);
   const { up, stack } = await makeHostsStack(job, { signal, onProgress });
   if (up.kind === "ready" || up.kind === "locked" || signal.reason === runnerDiedReason) return up;
-  const left = await removeCluster(job.name, { onProgress: (text) => progress("destroy", text), stack });
+  const left = await remove(job.name, { stack }, context);
   if (left.length === 0) return up;
   return { ...up, message: `${up.message}\ncould not be removed: ${left.join(", ")}` };
 }

@@ -20,7 +20,8 @@ export async function readyToChange(
   options: { readonly signal?: AbortSignal; readonly onProgress: (line: string) => void },
 ): Promise<void> {
   const [before, after] = [change.before?.plan, change.after.plan];
-  if (before === undefined) return;
+  // Nothing of a local cluster runs any more if its network has to be created in another subnet.
+  if (before === undefined || before.network?.subnet !== after.network?.subnet) return;
   const { readiness } = located(before);
   const members = ({ nodes }: ReadinessPlan): string[] => nodes.flatMap(({ member }) => member ?? []);
   const [old, now] = [members(readiness), members(after.readiness)];

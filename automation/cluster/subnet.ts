@@ -4,7 +4,7 @@ import { subnetBits } from "../../plan/subnet";
 import { candidates, obstacles, overlaps, privateRanges, type UsedRange } from "../../plan/subnet-choice";
 import { listNetworks } from "../../engine/docker-queries";
 import { PreconditionError } from "../../engine/precondition";
-import { release, reserve } from "../system/reservation";
+import { block, release, reserve } from "../system/reservation";
 import { machineRanges } from "../system/routes";
 
 const reservations = "subnets";
@@ -33,10 +33,19 @@ export async function chooseSubnet({ name, target }: Pick<ClusterSpec, "name" | 
   // Skip the reservation if only one subnet is possible, because a stale reservation would then block the cluster.
   const only = wanted?.endsWith(`/${subnetBits}`) === true;
   const chosen = candidates(wanted === undefined ? privateRanges : [wanted], used, name).find(
-    ({ subnet }) => only || reserve(reservations, subnet.replace("/", "_"), name),
+    ({ subnet }) => only || reserve(reservations, fileName(subnet), name),
   );
   if (chosen === undefined) throw noFreeSubnetError(wanted, used);
   return chosen.subnet;
+}
+
+/** Keeps clusters out of a subnet that the engine has refused. The network that uses it may not be listed yet. */
+export function avoidSubnet(subnet: string): void {
+  block(reservations, fileName(subnet));
+}
+
+function fileName(subnet: string): string {
+  return subnet.replace("/", "_");
 }
 
 /** Releases the subnet reservation of a removed cluster. */

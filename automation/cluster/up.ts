@@ -29,6 +29,7 @@ import { forgetDeletedMachines } from "./deleted-machines";
 import { removeOrphanedContainers } from "./forgotten-processes";
 import { declareCluster, machinesOf } from "./program";
 import { notReady, proveAgain, readyWithApps, type Progress } from "./prove-again";
+import { inOtherSubnet, lostSubnet } from "./subnet-race";
 import { failure, unreachableHostsOutcome, unreachableHostLines } from "./up-failure";
 import { progressOf } from "./up-progress";
 
@@ -36,6 +37,8 @@ import { progressOf } from "./up-progress";
 export interface BringUpResult {
   readonly up: UpOutcome;
   readonly stack: Stack | undefined;
+  /** Set if a new cluster failed only because its subnet was taken. The caller then brings up this change. */
+  readonly instead?: ClusterChange;
 }
 
 interface ClusterStack {
@@ -99,10 +102,25 @@ async function applyChange(change: ClusterChange, options: Progress): Promise<Br
     if (opened.existed) return { up: await proveAgain(after, options), stack };
     return { up: await readyWithApps(after, leader, options), stack };
   } catch (error) {
+    if (before === undefined && lostSubnet(errors)) return replanned(change, stack, options);
     const refusal = isPrecondition(error) ? undefined : refusalOfUpdate(spec.target, errors);
     if (refusal !== undefined) return { up: { kind: "precondition", message: refusal }, stack };
     const away = await unreachableHostsOutcome(spec, located(plan), error);
     return { up: away ?? failure(error, spec.name, errors, reportFile(spec.name)), stack };
+  }
+}
+
+async function replanned(
+  change: ClusterChange,
+  stack: Stack | undefined,
+  { signal, onProgress }: Progress,
+): Promise<BringUpResult> {
+  try {
+    const instead = await inOtherSubnet(change, { signal, say: (text) => onProgress("create", text) });
+    return { up: { kind: "precondition", message: "another network has taken the subnet" }, stack, instead };
+  } catch (error) {
+    const { name } = change.after.spec;
+    return { up: failure(error, name, [], reportFile(name)), stack };
   }
 }
 

@@ -22,6 +22,11 @@ export function reserve(kind: string, thing: string, cluster: string): boolean {
   }
 }
 
+/** Reserves a resource for no cluster, whoever had reserved it before. */
+export function block(kind: string, thing: string): void {
+  writeFileSync(path.join(freshFolder(kind), thing), "");
+}
+
 export function release(kind: string, cluster: string): void {
   const folder = freshFolder(kind);
   for (const thing of readdirSync(folder)) {

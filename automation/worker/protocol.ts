@@ -2,6 +2,7 @@ import type { DrillName, DrillSpec } from "../../config/drills/drill-spec";
 import type { ClusterSpec, GcpTargetSpec, TestSpec } from "../../config/spec";
 import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
+import type { PreparedCluster } from "../../plan/prepared-cluster";
 import type { ClusterChange } from "../../plan/cluster-change";
 import type { Recorder } from "../exchange/recording";
 import type { CellTests, CellEvent, Contact, DrillResult } from "../report/run-report";
@@ -168,6 +169,8 @@ export type UpOutcome =
       readonly kind: "ready";
       /** The key of the master that was the leader at the most recent check. */
       readonly leader?: string | undefined;
+      /** The cluster as it runs, if it had to be planned again because its subnet was taken. */
+      readonly moved?: PreparedCluster;
     }
   | {
       /** `locked` means that another process is working on the stack, so it must not be touched. */

@@ -1,20 +1,10 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import {
-  appendFileSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  watch,
-  writeFileSync,
-} from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, watch, writeFileSync } from "node:fs";
 import { createServer, request } from "node:http";
-import { createRequire } from "node:module";
 import { connect } from "node:net";
 import * as path from "node:path";
 import { prepareRecorder } from "../../automation/images/sources/recorder";
-import { packageRoot } from "../../automation/system/paths";
 import { MesosCluster } from "../../components/mesos-cluster";
 import { planCluster } from "../../plan/cluster";
 import { engineSocket } from "../../plan/containers/docker-tasks";
@@ -26,6 +16,7 @@ import { needsLab } from "../needs-root";
 import { agentGroup, clusterSpec, planInputs } from "../unit/fixtures";
 import { cli, quietOptions, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
+import { beforeEachPulumi } from "./wrapped-pulumi";
 
 /**
  * The kinds of external call that these tests count. Each call is logged as a line that starts with its kind.
@@ -76,9 +67,10 @@ describe("mesos-matrix resource usage", () => {
   const note = (line: string): void => {
     appendFileSync(log, `${line}\n`);
   };
+  const logCall = (name: string): string => `printf '%s\\n' "${name} $*" | head -n 1 >>'${log}'`;
   /** Writes a wrapper script that logs each invocation and then execs the real program. */
   const counted = (into: string, name: string, real: string): void => {
-    const lines = ["#!/bin/sh", `printf '%s\\n' "${name} $*" | head -n 1 >>'${log}'`, `exec '${real}' "$@"`];
+    const lines = ["#!/bin/sh", logCall(name), `exec '${real}' "$@"`];
     writeFileSync(path.join(into, name), lines.join("\n"), { mode: 0o755 });
   };
   const engine = createServer((incoming, answer) => {
@@ -115,23 +107,12 @@ describe("mesos-matrix resource usage", () => {
     await prepareRecorder(undefined, quietOptions);
     const bin = folder("bin");
     for (const name of ["docker", "ssh"]) counted(bin, name, run("which", name).trim());
-    // Find the real Pulumi CLI, whose location the setup script has recorded in a file.
-    const { cacheDir, decisionFile } = createRequire(__filename)(
-      path.join(packageRoot, "launch", "layout.js"),
-    ) as { readonly cacheDir: string; readonly decisionFile: string };
-    const cache = folder("cache", "mesos-matrix");
-    for (const name of readdirSync(cacheDir)) symlinkSync(path.join(cacheDir, name), path.join(cache, name));
-    const decision = JSON.parse(readFileSync(decisionFile, "utf8")) as { readonly pulumiRoot: string };
-    counted(folder("pulumi", "bin"), "pulumi", path.join(decision.pulumiRoot, "bin", "pulumi"));
-    const own = path.join(cache, path.basename(decisionFile));
-    run("rm", own);
-    writeFileSync(own, JSON.stringify({ ...decision, pulumiRoot: folder("pulumi") }));
     const socket = path.join(scratch.path, "engine.sock");
     await once(engine.listen(socket), "listening");
     env = {
       PATH: `${bin}:${process.env.PATH ?? ""}`,
       DOCKER_HOST: `unix://${socket}`,
-      XDG_CACHE_HOME: folder("cache"),
+      ...beforeEachPulumi(folder("pulumi"), logCall("pulumi")),
       PULUMI_BACKEND_URL: `file://${folder("state")}?metadata=skip`,
     };
   });

@@ -98,7 +98,6 @@ export async function upCommand(
     return 2;
   }
   await installPlugins([spec.target.kind], { say, signal });
-  const prepared = change.after;
   using _hold = isTemporary ? holdCluster(spec.name, "test", { work: "up" }) : undefined;
   interruption.cleaning = () =>
     keep ? `${spec.name} stays` : `removing ${spec.name}; Ctrl-C again leaves it as it is`;
@@ -106,7 +105,8 @@ export async function upCommand(
   // Skip the worker process only if nothing changed and the Pulumi backend is local. With a remote backend, the
   // worker is still needed to update the local cluster record, which `status` and `env` depend on.
   const skip = change.unchanged && isKnown(spec.name) === true;
-  const up = skip ? await checkReady(prepared, signal) : await bringUp(change, keep, interruption);
+  const up = skip ? await checkReady(change.after, signal) : await bringUp(change, keep, interruption);
+  const prepared = (up.kind === "ready" ? up.moved : undefined) ?? change.after;
   // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
   if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan))) {
     const { image, masters, agents } = options;

@@ -2,7 +2,6 @@ import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterSpec } from "../../../config/spec";
 import { clientAddress } from "../../../engine/docker-address";
-import type { ClusterChange } from "../../../plan/cluster-change";
 import { LABEL } from "../../../plan/labels";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
@@ -80,10 +79,15 @@ export async function lendCluster<Result>(
         : listenToEngine(`${LABEL.cluster}=${name}`, path.dirname(out), path.basename(out));
     const end = { warm: false };
     try {
-      const leader = held.leader ?? (await create(held.change, out, options));
-      end.warm = await held.prepareReuse();
+      const { cluster, leader } = await readyCluster(held, out, options);
+      end.warm = await held.prepareReuse(cluster.plan);
       signal.throwIfAborted();
-      return await lendReady(held, use, { leader, out, libmesos }, options);
+      return await lendReady(
+        cluster,
+        use,
+        { leader, reused: held.leader !== undefined, out, libmesos },
+        options,
+      );
     } finally {
       events?.stop();
       const left = end.warm ? [] : await remove(name, options);
@@ -97,8 +101,13 @@ export async function lendCluster<Result>(
   }
 }
 
-/** @returns the key of the leading master, if it is known */
-async function create(change: ClusterChange, out: string, options: LendOptions): Promise<string | undefined> {
+/** Creates the cluster unless it is warm. `leader` is the key of the leading master, if it is known. */
+async function readyCluster(
+  { change, leader }: HeldCluster,
+  out: string,
+  options: LendOptions,
+): Promise<{ readonly cluster: PreparedCluster; readonly leader: string | undefined }> {
+  if (leader !== undefined) return { cluster: change.after, leader };
   options.signal.throwIfAborted();
   options.say(`starting ${change.after.spec.name}`);
   const worker = startWorker({ kind: "up", change, keepFailed: true }, reportTo(options));
@@ -108,7 +117,7 @@ async function create(change: ClusterChange, out: string, options: LendOptions):
     "answer" in end
       ? end.answer
       : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
-  if (up.kind === "ready") return up.leader;
+  if (up.kind === "ready") return { cluster: up.moved ?? change.after, leader: up.leader };
   const hasEvidence = up.kind !== "precondition" && up.kind !== "locked";
   const notes = hasEvidence
     ? await evidenceOf({ cluster: change.after, up, since: undefined, out }, options)
@@ -117,12 +126,16 @@ async function create(change: ClusterChange, out: string, options: LendOptions):
 }
 
 async function lendReady<Result>(
-  held: HeldCluster,
+  cluster: PreparedCluster,
   use: (loan: Loan) => Promise<Result>,
-  { leader, out, libmesos }: { leader: string | undefined; out: string; libmesos: TestLibmesos | undefined },
+  {
+    leader,
+    reused,
+    out,
+    libmesos,
+  }: { leader: string | undefined; reused: boolean; out: string; libmesos: TestLibmesos | undefined },
   options: LendOptions,
 ): Promise<Result> {
-  const cluster = held.change.after;
   const { spec, plan, ownership } = cluster;
   using _earlier = await recordEarlier(plan, { isFresh: true, signal: options.signal });
   return await reachCluster(
@@ -146,7 +159,7 @@ async function lendReady<Result>(
       void lost.then((connection) => {
         if (inUse) options.warn(`the connection to ${connection} was lost, and its tunnels with it`);
       });
-      return use({ cluster, endpoints, env, reused: held.leader !== undefined, saveEvidence }).finally(() => {
+      return use({ cluster, endpoints, env, reused, saveEvidence }).finally(() => {
         inUse = false;
       });
     },

@@ -2,6 +2,7 @@
 import type { ClusterSpec } from "../../../config/spec";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import type { Ownership } from "../../../plan/inputs";
+import type { ClusterPlan } from "../../../plan/types";
 import { planChange } from "../../cluster/change";
 import { holdCluster } from "../../inventory/hold";
 import { newOwnership } from "../../inventory/ownership";
@@ -23,7 +24,7 @@ export interface HeldCluster {
    * Call this once the cluster is ready, and before the test begins.
    * @returns whether the cluster is to stay warm afterwards
    */
-  prepareReuse(): Promise<boolean>;
+  prepareReuse(plan: ClusterPlan): Promise<boolean>;
   /** Releases the hold. A cluster that is still warm is then reset in the background. */
   release(warm: boolean): void;
 }
@@ -74,11 +75,10 @@ export async function holdWarm(spec: ClusterSpec, reuse: Reuse, progress: Progre
     onProgress: (_phase, text) => say(text),
   });
   const { change, leader } = checkout;
-  const { plan } = change.after;
   return {
     change,
     leader,
-    prepareReuse: async () => {
+    prepareReuse: async (plan) => {
       if (leader === undefined) await saveBlueprint(plan, (await awaitSignature(plan, signal)).frameworks);
       // Ask for the reset in advance. It cannot start during our hold, and if this process is killed, as by an
       // IDE's stop button, the cluster stays warm.

@@ -41,11 +41,12 @@ export async function runCell(
   const { spec, plan } = job.change.after;
   mkdirSync(job.out, { recursive: true });
   await using recorder = new CellRecorder(job, signal);
-  const { up, stack } = await clusterFor(job, signal, (phase, text) => {
+  const { up, stack, instead } = await clusterFor(job, signal, (phase, text) => {
     // The containers exist by now. Starting the capture while they get ready saves the cell that time.
     if (phase === "ready") recorder.start();
     onProgress(phase, text);
   });
+  if (instead !== undefined) return runCell({ ...job, change: instead }, signal, onProgress, warn);
   // Another process is working on this stack, so leave it alone.
   if (up.kind === "locked") return { ...untouched, up };
   const secrets = cellSecrets(spec, job.test);
