@@ -24,7 +24,12 @@ export function redact(text: string, secrets: readonly string[]): string {
 export function redaction(secrets: readonly string[]): (text: string) => string {
   const parts = longestFirst(partsOf(secrets));
   if (parts.length === 0) return (text) => text;
-  return (text) => replaceAll(text, parts).replaceAll(quoted, "$1[secret]");
+  // Searching is several times faster than replacing, and most texts have nothing to redact.
+  const signs = [...parts, " near: "];
+  return (text) =>
+    signs.some((sign) => text.includes(sign))
+      ? replaceAll(text, parts).replaceAll(quoted, "$1[secret]")
+      : text;
 }
 
 /**

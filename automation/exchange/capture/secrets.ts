@@ -35,6 +35,7 @@ const suspicious = /secret|pass|pwd|token|credential|auth|cookie|signature|key|d
 export class Secrets {
   readonly #declared: (text: string) => string;
   readonly #labels = new Map<string, string>();
+  readonly #cleanHeaders = new Set<string>();
 
   constructor(secrets: readonly string[]) {
     const forms = secrets.flatMap((secret) => [
@@ -70,7 +71,12 @@ export class Secrets {
   }
 
   headers(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-    if (this.#isClean(JSON.stringify(headers))) return headers;
+    if (
+      Object.entries(headers).every(
+        ([name, value]) => this.#isCleanHeader(name) && this.#isCleanHeader(value),
+      )
+    )
+      return headers;
     return Object.fromEntries(
       Object.entries(headers).map(([name, value]) => [
         name,
@@ -87,6 +93,15 @@ export class Secrets {
   /** Nearly all messages pass this check, which is much cheaper than visiting each field. */
   #isClean(text: string): boolean {
     return !suspicious.test(text) && this.#declared(text) === text;
+  }
+
+  /** The same as `#isClean`, for the names and values that a client sends with every request. */
+  #isCleanHeader(text: string): boolean {
+    if (this.#cleanHeaders.has(text)) return true;
+    if (!this.#isClean(text)) return false;
+    if (this.#cleanHeaders.size >= 1000) this.#cleanHeaders.clear();
+    this.#cleanHeaders.add(text);
+    return true;
   }
 
   /** @param name the name of the field that holds the value */

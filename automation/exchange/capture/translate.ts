@@ -41,6 +41,7 @@ export class Translator {
   readonly #frameworks = new Map<string, string>();
   #messages = 0;
   #connections = 0;
+  #second = { number: -1, text: "" };
   /** The definitions, or why there are none. */
   definitions: Definitions | string | undefined;
 
@@ -56,7 +57,7 @@ export class Translator {
     const message: Message = {
       kind,
       id,
-      at: new Date(part.at).toISOString(),
+      at: this.#time(part.at),
       master: part.connection.master,
       connection: (part.connection.number ??= ++this.#connections),
       protocol,
@@ -67,6 +68,14 @@ export class Translator {
     if (part.role === "request") Object.assign(part.request, { id, type: message.type });
     const matters = kind === "call" || kind === "event" || typeof this.definitions === "string";
     return { message, problem: matters ? content.problem : undefined };
+  }
+
+  /** Formats a time. Formatting a date is slow, so that is done only once per second. */
+  #time(at: number): string {
+    const [second, milliseconds] = [Math.floor(at / 1000), Math.floor(at) % 1000];
+    if (second !== this.#second.number)
+      this.#second = { number: second, text: new Date(at).toISOString().slice(0, -4) };
+    return `${this.#second.text}${String(milliseconds).padStart(3, "0")}Z`;
   }
 
   #ofLibmesos(part: Part, wire: string): Described {

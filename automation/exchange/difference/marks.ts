@@ -17,18 +17,14 @@ export interface Seen {
 export type Marks = ReadonlyMap<string, Seen>;
 
 export function marksOf(threads: readonly Thread[]): Marks {
-  const marks = new Map<string, Seen & { latest?: Thread }>();
+  const marks = new Map<string, Seen & { latest: Thread | undefined }>();
   for (const thread of threads) {
     for (const [i, reply] of thread.replies.entries()) {
-      const seen = marks.get(reply.mark) ?? {
-        reply,
-        thread,
-        replies: [],
-        threads: 0,
-        delay: 0,
-        delayAfter: new Map<string, number>(),
-      };
-      marks.set(reply.mark, seen);
+      let seen = marks.get(reply.mark);
+      if (seen === undefined) {
+        seen = { reply, thread, replies: [], threads: 0, delay: 0, delayAfter: new Map(), latest: undefined };
+        marks.set(reply.mark, seen);
+      }
       seen.replies.push(reply);
       if (seen.latest === thread) continue;
       seen.latest = thread;

@@ -54,7 +54,8 @@ export function unsharedIn({ sent }: Thread, scene: Scene): Unshared[] {
     if (depth > deepest) return;
     if (Array.isArray(value)) for (const item of value as Json[]) walk(item, depth + 1);
     if (!isObject(value)) return;
-    for (const [key, inner] of Object.entries(value)) {
+    for (const key in value) {
+      const inner = value[key];
       if (key === "type" && typeof inner === "string") check("value", inner, value);
       else if (!check("field", key, value)) walk(inner, depth + 1);
     }

@@ -50,6 +50,12 @@ function empty(): Shape {
   return { occurrences: 0, emptyLists: 0, objects: 0 };
 }
 
+function fieldNamed(name: string, fields: Map<string, Shape>): Shape {
+  const field = fields.get(name) ?? empty();
+  fields.set(name, field);
+  return field;
+}
+
 function add(shape: Shape, value: Json | undefined, depth: number): void {
   if (depth > deepest) return;
   if (typeof value === "string") {
@@ -57,12 +63,10 @@ function add(shape: Shape, value: Json | undefined, depth: number): void {
   } else if (isObject(value)) {
     shape.objects++;
     shape.fields ??= new Map();
-    for (const [key, inner] of Object.entries(value)) {
-      const name = /\d/.test(key) ? withoutIds(key) : key;
-      const field = shape.fields.get(name) ?? empty();
-      shape.fields.set(name, field);
+    for (const key in value) {
+      const field = shape.fields.get(key) ?? fieldNamed(/\d/.test(key) ? withoutIds(key) : key, shape.fields);
       field.occurrences++;
-      add(field, inner, depth + 1);
+      add(field, value[key], depth + 1);
     }
   } else if (Array.isArray(value)) {
     if (value.length === 0) shape.emptyLists++;

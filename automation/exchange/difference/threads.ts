@@ -89,7 +89,9 @@ class Sorter {
     const newest = this.#frameworks.at(-1)?.thread.opening.index ?? 0;
     for (const framework of this.#frameworks)
       if (framework.latest.index < newest) this.#leave(framework, framework.latest);
-    forgiveRetries([...this.#asked.values()]);
+    const asked = [...this.#asked.values()];
+    if (asked.some(({ replies: [first] }) => first?.bad === true || first?.mark === "307"))
+      forgiveRetries(asked);
   }
 
   #open(
@@ -254,9 +256,10 @@ class Sorter {
 
   #update(framework: Framework, moment: Moment, status: Json | undefined): void {
     const [id, uuid] = [textAt(status, "task_id", "value"), textAt(status, "uuid")];
-    if (uuid !== "" && framework.updates.has(`${id} ${uuid}`)) return;
+    const key = `${id} ${uuid}`;
+    if (uuid !== "" && framework.updates.has(key)) return;
     const update = updateReply(moment, status);
-    if (uuid !== "") framework.updates.set(`${id} ${uuid}`, update);
+    if (uuid !== "") framework.updates.set(key, update);
     const task = framework.tasks.get(id);
     if (task === undefined) {
       // The task was launched before the test, or never. Only its end does not depend on timing.
