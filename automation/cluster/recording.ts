@@ -54,6 +54,8 @@ class ClusterRecording implements Recording {
       secrets: options.secrets,
       definitions: async () => (await import("../images/message-definitions.js")).messageDefinitions(plan),
       onLine: (line) => this.#report(line),
+      // Messages that wait for the timer survive into V8's old generation, whose collection costs more than decoding.
+      onPause: () => this.#release(),
     });
     this.#attached = new Promise((resolve) => {
       this.#ended = this.#capture(resolve).catch((error: unknown) => {
@@ -79,10 +81,7 @@ class ClusterRecording implements Recording {
     for (const { master, failure: why } of this.#taps)
       if (why !== undefined)
         this.#decoder.gap("not-started", `the recording of ${master} did not start: ${why}`);
-    this.#timer = setInterval(() => {
-      this.#decoder.release(this.#taps.length > 1 ? Date.now() - reorderMilliseconds : Infinity);
-      this.#write(() => this.#file?.flush());
-    }, 200).unref();
+    this.#timer = setInterval(() => this.#release(), 200).unref();
   }
 
   listen(listener: (line: Message | Gap) => void): Disposable {
@@ -151,6 +150,13 @@ class ClusterRecording implements Recording {
       await Promise.all(this.#taps.map(({ ended }) => ended));
     };
     await withHosts(used, work, signal);
+  }
+
+  /** Reports and saves the messages whose order is certain. */
+  #release(): void {
+    if (!this.#decoder.isOpen) return;
+    this.#decoder.release(this.#taps.length > 1 ? Date.now() - reorderMilliseconds : Infinity);
+    this.#write(() => this.#file?.flush());
   }
 
   async #catchUpTaps(): Promise<void> {

@@ -21,10 +21,15 @@ socket(my $marks, PF_INET, SOCK_DGRAM, 0) or die "socket: $!\n";
 bind($marks, pack_sockaddr_in(0, INADDR_LOOPBACK)) or die "bind: $!\n";
 my ($mark_port) = unpack_sockaddr_in(getsockname($marks));
 
+# The kernel drops what would only be ignored later: the master's bare acknowledgements, and its messages to agents.
+my $header = '((tcp[12] & 240) >> 2)';
+my $size = "(ip[2:2] - ((ip[0] & 15) << 2) - $header)";
+my $matters = "(tcp[13] & 7 != 0 or $size != 0)";
+my $to_agent = sprintf "($size > 12 and tcp[$header + 4:4] = %d and tcp[$header + 8:4] = %d)", unpack 'N2', ' /slave(';
 # The last clause is for the connections that the master opens to libmesos schedulers, from any port to any port.
 my $filter = "ip and ((udp and dst host 127.0.0.1 and dst port $mark_port) or (tcp and ("
-  . "(dst host $address and dst port $port) or (src host $address and src port $port) or "
-  . "((src host $address or src host 127.0.0.1) and src portrange 1024-65535))))";
+  . "(dst host $address and dst port $port) or ($matters and ((src host $address and src port $port) or "
+  . "((src host $address or src host 127.0.0.1) and src portrange 1024-65535 and not $to_agent))))))";
 my $errors = gensym;
 my $tcpdump = open3(my $unused, my $packets, $errors, '/opt/mesos-matrix/tcpdump',
   qw(-i any -y LINUX_SLL -p -n -B 16384 -U -Z root -w -), $filter);

@@ -105,6 +105,7 @@ export class Capture {
       else this.#marked(frame, time);
     }
     this.#rest = bytes.subarray(at);
+    this.#sink.pause();
   }
 
   #marked(frame: Buffer, time: number): void {

@@ -13,11 +13,14 @@ export interface DecoderOptions {
   /** Provides Mesos' message definitions. Called when the first protobuf message arrives. */
   readonly definitions: () => Promise<Definitions>;
   readonly onLine: (line: Message | Gap) => void;
+  /** Called whenever a capture has handed over all the packets that it has for now. */
+  readonly onPause?: () => void;
 }
 
 /** Receives the packets of one capture. */
 export interface PacketSink {
   add(packet: Buffer, at: number): void;
+  pause(): void;
   end(): void;
 }
 
@@ -71,6 +74,7 @@ export class Decoder {
     });
     return {
       add: (packet, at) => this.#guarded(() => streams.add(packet, at)),
+      pause: () => this.#options.onPause?.(),
       end: () => this.#guarded(() => streams.end(Date.now())),
     };
   }
