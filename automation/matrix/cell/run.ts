@@ -46,7 +46,7 @@ export async function runCell(
     if (phase === "ready") recorder.start();
     onProgress(phase, text);
   });
-  if (instead !== undefined) return runCell({ ...job, change: instead }, signal, onProgress, warn);
+  if (instead !== undefined) return await runCell({ ...job, change: instead }, signal, onProgress, warn);
   // Another process is working on this stack, so leave it alone.
   if (up.kind === "locked") return { ...untouched, up };
   const secrets = cellSecrets(spec, job.test);
