@@ -22,7 +22,7 @@ export function reserve(kind: string, thing: string, cluster: string): boolean {
   }
 }
 
-/** Reserves a resource for no cluster, whoever had reserved it before. */
+/** Keeps every cluster from reserving a resource for a while, even the one that has reserved it. */
 export function block(kind: string, thing: string): void {
   writeFileSync(path.join(freshFolder(kind), thing), "");
 }
