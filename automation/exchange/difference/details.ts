@@ -50,7 +50,9 @@ function fields(here: Seen, there: Seen, scene: Scene): Detail | undefined {
     .filter(({ kind, change }) => kind === "field" || change !== undefined);
   const weight = ({ name, change }: (typeof all)[number]): number =>
     (scene.mentions(name) ? 2 : 0) + (change === undefined ? 0 : 1);
-  const [first] = all.sort((a, b) => weight(b) - weight(a));
+  // Tests read outer fields more often than deeply nested ones.
+  const depth = ({ path }: Surplus): number => path.split(".").length;
+  const [first] = all.sort((a, b) => weight(b) - weight(a) || depth(a) - depth(b));
   if (first === undefined) return undefined;
   const shown = all
     .slice(0, named)

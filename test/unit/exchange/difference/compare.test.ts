@@ -154,6 +154,12 @@ describe("the first difference", () => {
     );
   });
 
+  it("prefers an outer field to an inner one, if nothing else decides", () => {
+    const failed = new Script("1.4.3").get("/custom", 200, { first: { id: 1 } }).end();
+    const passed = new Script().get("/custom", 200, { first: { id: 1, inner: 1 }, outer: 1 }).end();
+    assert.match(first(failed, passed), / lacked outer, first\.inner$/);
+  });
+
   it("links another wording to the release that changed it", () => {
     const run = (version: string, message: string): Exchange =>
       new Script(version).subscribe().offer().launch("big").update("big", "ERROR", { message }).teardown();
