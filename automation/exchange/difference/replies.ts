@@ -45,13 +45,10 @@ export function operationReply(moment: Moment, status: Json | undefined): Reply 
 /** Describes the response to a call or a request, or a further record of its stream. */
 export function responseReply(moment: Moment, isFirst: boolean): Reply {
   const { status, body, clipped } = moment.message;
-  const whole = clipped === undefined ? body : undefined;
-  if (!isFirst || status === undefined)
-    return { ...moment, body: whole, mark: textAt(body, "type") || "more" };
+  const whole = clipped === undefined ? { body } : {};
+  if (!isFirst || status === undefined) return { ...moment, ...whole, mark: textAt(body, "type") || "more" };
   const text = typeof body === "string" ? body : "";
-  // Half of a record's messages are responses, and a literal is much cheaper than a spread.
-  const { message, index, time } = moment;
-  return { message, index, time, body: whole, mark: String(status), stage: last, bad: status >= 400, text };
+  return { ...moment, ...whole, mark: String(status), stage: last, bad: status >= 400, text };
 }
 
 /** Describes an event that concerns the framework as a whole. It leaves out those that depend on timing. */
@@ -83,7 +80,5 @@ function contentsOf(offer: Json): string[] {
   const attributes = listAt(offer, "attributes").map(
     (attribute) => `the attribute ${textAt(attribute, "name")}`,
   );
-  return [...resources, ...attributes].map((what) =>
-    /^[a-z]{1,40}$/.test(what) ? what : excerpt(withoutIds(what)),
-  );
+  return [...resources, ...attributes].map((what) => excerpt(withoutIds(what)));
 }

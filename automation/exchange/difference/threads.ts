@@ -89,9 +89,7 @@ class Sorter {
     const newest = this.#frameworks.at(-1)?.thread.opening.index ?? 0;
     for (const framework of this.#frameworks)
       if (framework.latest.index < newest) this.#leave(framework, framework.latest);
-    const asked = [...this.#asked.values()];
-    if (asked.some(({ replies: [first] }) => first?.bad === true || first?.mark === "307"))
-      forgiveRetries(asked);
+    forgiveRetries([...this.#asked.values()]);
   }
 
   #open(
