@@ -134,16 +134,18 @@ export function parseExchange(lines: Iterable<string>): Exchange {
   return { messages, gaps, ...about };
 }
 
+const isNumber = (value: unknown): boolean => typeof value === "number";
+const isText = (value: unknown): boolean => typeof value === "string";
+
 function parseLine(text: string): ExchangeLine | undefined {
   try {
     const line = JSON.parse(text.trim()) as Readonly<Record<string, unknown>>;
-    const has = (type: string, ...fields: string[]): boolean =>
-      fields.every((field) => typeof line[field] === type);
     const isMessage = ["call", "event", "request", "response"].includes(line.kind as string);
     const valid = isMessage
-      ? has("number", "id", "connection") && has("string", "at", "master", "protocol", "type")
+      ? [line.id, line.connection].every(isNumber) &&
+        [line.at, line.master, line.protocol, line.type].every(isText)
       : line.kind === "gap"
-        ? has("number", "after") && has("string", "reason", "text")
+        ? isNumber(line.after) && isText(line.reason) && isText(line.text)
         : line.kind === "header" || line.kind === "end";
     return valid ? (line as unknown as ExchangeLine) : undefined;
   } catch {

@@ -13,9 +13,12 @@ use Socket;
 use Symbol;
 
 my ($address, $port) = @ARGV;
-my $master = inet_aton($address) . pack('n', $port);
+# Matches the addresses and ports of a packet from or to the master.
+my ($master_address, $master_port) = map { quotemeta } inet_aton($address), pack('n', $port);
+my $of_master = qr/$master_address....$master_port..|....$master_address..$master_port/s;
+# Nearly every packet is such a TCP segment without IP options, and matching it costs a third of unpacking it.
+my $usual = qr/\A\x45.{8}\x06..$of_master.{16}/s;
 $SIG{TERM} = sub { exit 1 };
-$| = 1;
 
 socket(my $marks, PF_INET, SOCK_DGRAM, 0) or die "socket: $!\n";
 bind($marks, pack_sockaddr_in(0, INADDR_LOOPBACK)) or die "bind: $!\n";
@@ -48,8 +51,7 @@ until ($gone && $answered == $requested) {
   }
   read_packets() if vec($ready, fileno($packets), 1);
   read_log() if vec($ready, fileno($errors), 1);
-  print $output;
-  $output = '';
+  substr($output, 0, syswrite(STDOUT, $output) // die("write: $!\n"), '') while length $output;
   # Docker gives a restarted container a new namespace, which this container cannot follow.
   ($gone, $requested) = (1, $requested + 1) unless $gone || has_address();
   send_mark() if defined $accepted && $answered < $requested && !$seen;
@@ -63,14 +65,15 @@ sub read_packets {
   while ($at + 16 <= length $input) {
     my ($seconds, $microseconds, $size) = unpack 'L3', substr($input, $at, 12);
     last if $at + 16 + $size > length $input;
-    take(pack('NN', $seconds, $microseconds), substr($input, $at + 32, $size - 16));
+    my ($time, $packet) = (pack('NN', $seconds, $microseconds), substr($input, $at + 32, $size - 16));
+    $output .= pack 'N/a', "P$time$packet" if $packet =~ $usual || is_wanted($time, $packet);
     $at += 16 + $size;
   }
   substr($input, 0, $at, '');
 }
 
 # On an ssh host the namespace is the host's own, so other programs' traffic must not get past this point.
-sub take {
+sub is_wanted {
   my ($time, $packet) = @_;
   my ($first, $protocol, $from, $to) = unpack 'C x8 C x2 a4 a4', $packet;
   my $start = ($first & 15) * 4;
@@ -79,10 +82,11 @@ sub take {
     my $number = unpack 'N', substr($packet, $start + 8, 4);
     return if $seen || $number <= $answered;
     $seen = $time . pack('N', $number);
-    return kill USR1 => $tcpdump;
+    kill USR1 => $tcpdump;
+    return;
   }
   my ($from_port, $to_port, $offset, $flags) = unpack 'a2 a2 x8 C C', substr($packet, $start, 14);
-  if ("$from$from_port" ne $master && "$to$to_port" ne $master) {
+  if ("$from$to$from_port$to_port" !~ $of_master) {
     my $flow = "$from$from_port$to$to_port";
     if ($flags & 2) {
       # A SYN replaces an earlier connection with the same ports.
@@ -93,7 +97,7 @@ sub take {
       $outgoing{$flow} = 1;
     }
   }
-  $output .= pack 'N/a', "P$time$packet";
+  return 1;
 }
 
 sub read_log {

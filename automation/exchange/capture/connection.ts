@@ -7,6 +7,10 @@ import type { Endpoint, Reader } from "./tcp";
 export interface Request {
   /** Undefined if only the response was captured. */
   readonly head: Head | undefined;
+  /** The v1 API that it is for, if any. */
+  readonly api: "scheduler" | "operator" | undefined;
+  /** The name of the protobuf message, if it is a libmesos message. */
+  readonly wire: string | undefined;
   id?: number;
   type?: string;
   framework?: string | undefined;
@@ -89,18 +93,17 @@ export class Connection {
   }
 
   #beginRequest(head: Head): boolean {
-    this.#ignored ||= !this.#isOfTest(head);
-    const request = { head };
+    const request = { head, api: apiOf(head), wire: libmesosName(head) };
+    this.#ignored ||= !this.#isOfTest(head, request.wire);
     this.#sending = { request, head, body: new Body(), early: [] };
     // A master answers libmesos messages only for some clients, and then always with 202.
-    if (libmesosName(head) === undefined) this.#unanswered.push(request);
+    if (request.wire === undefined) this.#unanswered.push(request);
     return false;
   }
 
-  #isOfTest(head: Head): boolean {
+  #isOfTest(head: Head, wire: string | undefined): boolean {
     const agent = head.headers["user-agent"] ?? "";
-    if (libmesosName(head) === undefined)
-      return !this.#outgoing && agent !== ownUserAgent && !/^mesos-dns/i.test(agent);
+    if (wire === undefined) return !this.#outgoing && agent !== ownUserAgent && !/^mesos-dns/i.test(agent);
     const pid = pidOf(head, this.#outgoing ? this.peer : undefined);
     return !/^slave\(\d+\)@/.test(pid) && !this.#observer.nodes.has(pid.slice(pid.lastIndexOf("@") + 1));
   }
@@ -123,7 +126,7 @@ export class Connection {
 
   #beginResponse(head: Head, resumedStream: boolean): boolean {
     if (resumedStream) {
-      this.#streamed ??= this.#unanswered.shift() ?? { head: undefined };
+      this.#streamed ??= this.#unanswered.shift() ?? { head: undefined, api: "scheduler", wire: undefined };
       this.#answer = { request: this.#streamed, head, body: new Body(), records: new Records() };
       return false;
     }
@@ -175,8 +178,7 @@ export class Connection {
   }
 }
 
-/** Returns the name of the protobuf message if the request is a libmesos message. */
-export function libmesosName({ method, url }: Head): string | undefined {
+function libmesosName({ method, url }: Head): string | undefined {
   return method === "POST" ? /^\/[^/]+\/(mesos\.[\w.]+)$/.exec(url)?.[1] : undefined;
 }
 
@@ -189,18 +191,12 @@ export function pidOf({ url, headers }: Head, receiver: Endpoint | undefined): s
   return headers["libprocess-from"] ?? headers["user-agent"]?.replace(/^libprocess\//, "") ?? "";
 }
 
-/** Returns which v1 API a request is for, if any. */
-export function apiOf({ method, url }: Head): "scheduler" | "operator" | undefined {
+function apiOf({ method, url }: Head): Request["api"] {
   const found = method === "POST" ? /\/api\/v1(\/scheduler)?\/?(?:\?|$)/.exec(url) : null;
   return found === null ? undefined : found[1] === undefined ? "operator" : "scheduler";
 }
 
 /** Only RecordIO begins with a digit: the APIs' other answers are JSON objects or protobuf messages. */
-function isStream({ head }: Request, { status }: Head, start: Buffer): boolean {
-  return (
-    status === 200 &&
-    head !== undefined &&
-    apiOf(head) !== undefined &&
-    /\d/.test(start.toString("latin1", 0, 1))
-  );
+function isStream({ api }: Request, { status }: Head, start: Buffer): boolean {
+  return status === 200 && api !== undefined && /\d/.test(start.toString("latin1", 0, 1));
 }

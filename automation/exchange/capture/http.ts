@@ -102,7 +102,7 @@ export class HttpReader implements Reader {
 }
 
 function byName(list: readonly string[]): Record<string, string> {
-  const headers = new Map<string, string>();
-  for (let i = 0; i < list.length; i += 2) headers.set(list[i]?.toLowerCase() ?? "", list[i + 1] ?? "");
-  return Object.fromEntries(headers);
+  const headers: Record<string, string> = {};
+  for (let i = 0; i < list.length; i += 2) headers[list[i]?.toLowerCase() ?? ""] = list[i + 1] ?? "";
+  return headers;
 }

@@ -35,7 +35,6 @@ const suspicious = /secret|pass|pwd|token|credential|auth|cookie|signature|key|d
 export class Secrets {
   readonly #declared: (text: string) => string;
   readonly #labels = new Map<string, string>();
-  readonly #cleanHeaders = new Set<string>();
 
   constructor(secrets: readonly string[]) {
     const forms = secrets.flatMap((secret) => [
@@ -71,12 +70,9 @@ export class Secrets {
   }
 
   headers(headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-    if (
-      Object.entries(headers).every(
-        ([name, value]) => this.#isCleanHeader(name) && this.#isCleanHeader(value),
-      )
-    )
-      return headers;
+    let all = "";
+    for (const name in headers) all += `${name}\n${headers[name] ?? ""}\n`;
+    if (this.#isClean(all)) return headers;
     return Object.fromEntries(
       Object.entries(headers).map(([name, value]) => [
         name,
@@ -93,15 +89,6 @@ export class Secrets {
   /** Nearly all messages pass this check, which is much cheaper than visiting each field. */
   #isClean(text: string): boolean {
     return !suspicious.test(text) && this.#declared(text) === text;
-  }
-
-  /** The same as `#isClean`, for the names and values that a client sends with every request. */
-  #isCleanHeader(text: string): boolean {
-    if (this.#cleanHeaders.has(text)) return true;
-    if (!this.#isClean(text)) return false;
-    if (this.#cleanHeaders.size >= 1000) this.#cleanHeaders.clear();
-    this.#cleanHeaders.add(text);
-    return true;
   }
 
   /** @param name the name of the field that holds the value */

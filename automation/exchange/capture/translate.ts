@@ -1,7 +1,8 @@
 import { gunzipSync } from "node:zlib";
 import type { Json, JsonObject, Message } from "../message";
 import { maxBody } from "./body";
-import { apiOf, libmesosName, type Part, pidOf } from "./connection";
+import { type Part, pidOf } from "./connection";
+import type { Head } from "./http";
 import { asV1, shortName } from "./libmesos";
 import { decodeProtobuf, type Definitions } from "./protobuf";
 import type { Secrets } from "./secrets";
@@ -28,9 +29,13 @@ interface Content {
 /** Whether a part can be decoded only with Mesos' message definitions. */
 export function isProtobuf({ role, head, body, request }: Part): boolean {
   if (role === "record" && !("content-type" in head.headers)) return body.bytes?.[0] !== 0x7b;
-  if (request.head !== undefined && libmesosName(request.head) !== undefined) return true;
-  return `${head.headers["content-type"] ?? ""}${head.headers["message-content-type"] ?? ""}`.includes(
-    "protobuf",
+  return request.wire !== undefined || declaresProtobuf(head);
+}
+
+function declaresProtobuf({ headers }: Head): boolean {
+  return (
+    (headers["content-type"]?.includes("protobuf") ?? false) ||
+    (headers["message-content-type"]?.includes("protobuf") ?? false)
   );
 }
 
@@ -50,7 +55,7 @@ export class Translator {
   }
 
   translate(part: Part): Translated {
-    const wire = part.request.head && libmesosName(part.request.head);
+    const { wire } = part.request;
     const { fields, content } = wire === undefined ? this.#ofHttp(part) : this.#ofLibmesos(part, wire);
     const { kind, protocol, type, ...rest } = fields;
     const id = ++this.#messages;
@@ -102,7 +107,7 @@ export class Translator {
 
   #ofHttp(part: Part): Described {
     const { role, request, head } = part;
-    const api = request.head === undefined ? "scheduler" : apiOf(request.head);
+    const { api } = request;
     const protocol = api === undefined ? "http" : isProtobuf(part) ? "protobuf" : "json";
     const name = role === "request" ? "Call" : role === "record" ? "Event" : "Response";
     const definition = api && `mesos.v1.${api === "operator" ? "master" : api}.${name}`;
@@ -123,15 +128,12 @@ export class Translator {
       };
     }
     const headers = this.#secrets.headers(head.headers);
-    const path = request.head?.url.replace(/^\w+:\/\/[^/]*|\?.*/g, "") ?? "";
-    const line = `${request.head?.method ?? ""} ${path}`;
     if (role === "response") {
       // An error is plain text whatever the call's encoding, and a response belongs to its call's protocol.
-      const asked =
-        request.head && api && isProtobuf({ ...part, head: request.head }) ? "protobuf" : protocol;
+      const asked = request.head && api && declaresProtobuf(request.head) ? "protobuf" : protocol;
       const fields = {
         protocol: asked,
-        type: request.type ?? line,
+        type: request.type ?? lineOf(request.head),
         ...reply,
         status: head.status,
         headers,
@@ -141,7 +143,12 @@ export class Translator {
     const details = { url: this.#secrets.label(head.url), headers };
     if (api !== "scheduler")
       return {
-        fields: { kind: "request", protocol, type: api ? `${line} ${type}` : line, ...details },
+        fields: {
+          kind: "request",
+          protocol,
+          type: api ? `${lineOf(head)} ${type}` : lineOf(head),
+          ...details,
+        },
         content,
       };
     return {
@@ -191,6 +198,11 @@ export class Translator {
 interface Described {
   readonly fields: Omit<Message, "id" | "at" | "master" | "connection" | "body" | "clipped">;
   readonly content: Content;
+}
+
+/** Returns a request's method and path. */
+function lineOf(head: Head | undefined): string {
+  return `${head?.method ?? ""} ${head?.url.replace(/^\w+:\/\/[^/]*|\?.*/g, "") ?? ""}`;
 }
 
 function textOrJson(bytes: Buffer): Content {

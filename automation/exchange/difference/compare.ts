@@ -101,11 +101,11 @@ function ownFailures({ failed, passed }: Scene): Candidate[] {
 /** Returns the index of the last message that shows the failed test getting somewhere that the passing one did. */
 function lastProgress({ roles }: Scene): number {
   let latest = -1;
-  for (const { failed, passed } of roles) {
+  for (const { failed, marks } of roles) {
     const [first] = failed;
     if (first === undefined || !isProgress(first)) continue;
     latest = Math.max(latest, first.opening.index);
-    const usual = new Set(passed.flatMap(({ replies }) => replies.map(({ mark }) => mark)));
+    const usual = new Set(marks.passed.keys());
     for (const { replies } of failed)
       for (const { mark, index, acknowledgement } of replies)
         if (acknowledgement !== undefined && usual.delete(mark)) latest = Math.max(latest, index);

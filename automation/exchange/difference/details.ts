@@ -1,6 +1,6 @@
 import type { TracedChange } from "../../../mesos/changes/traces";
 import { listAt, textAt, valueAt } from "./json";
-import { marksOf, type Seen } from "./marks";
+import type { Seen } from "./marks";
 import { excerpt, withoutIds } from "./mask";
 import { remark, type Candidate, type Scene, type SideName } from "./scene";
 import { shapeOf, surplusOf, type Surplus } from "./shape";
@@ -16,9 +16,8 @@ export function detailCandidates(scene: Scene): Candidate[] {
   const departed = failed.own.length + passed.own.length > 0;
   const sameRelease = JSON.stringify(failed.versions) === JSON.stringify(passed.versions);
   return roles.flatMap((role) => {
-    const others = marksOf(role.passed);
-    return [...marksOf(role.failed)].flatMap(([mark, here]) => {
-      const there = others.get(mark);
+    return [...role.marks.failed].flatMap(([mark, here]) => {
+      const there = role.marks.passed.get(mark);
       if (there === undefined) return [];
       // On one release, the fields of a response or a final update depend only on the moment at which it was made.
       const isSnapshot = here.reply.stage === last || here.reply.message.kind === "response";

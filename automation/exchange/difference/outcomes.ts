@@ -1,6 +1,6 @@
 import type { Trace, TracedChange } from "../../../mesos/changes/traces";
 import { textAt } from "./json";
-import { marksOf, type Marks, type Seen } from "./marks";
+import type { Marks, Seen } from "./marks";
 import { excerpt } from "./mask";
 import type { Role } from "./roles";
 import { opposite, remark, type Candidate, type Scene, type SideName } from "./scene";
@@ -28,7 +28,7 @@ export function outcomeCandidates(scene: Scene): Candidate[] {
     scene[side].threads.findLast(({ kind }) => kind === "task" || kind === "operation")?.opening.time ?? 0;
   const busyUntil = { failed: busy("failed"), passed: busy("passed") };
   return scene.roles.flatMap((role) => {
-    const marks = { failed: marksOf(role.failed), passed: marksOf(role.passed) };
+    const { marks } = role;
     const part = { scene, role, marks, anywhere, busyUntil };
     return [
       ...[...marks.failed].flatMap(([mark, seen]) => {

@@ -6,6 +6,7 @@ import {
   type TracedChange,
 } from "../../../mesos/changes/traces";
 import type { Exchange } from "../message";
+import { marksOf, type Marks } from "./marks";
 import { castRoles, type Role } from "./roles";
 import { isRoutine, type Moment, type Thread } from "./thread";
 import { threadsOf, type Threads } from "./threads";
@@ -19,9 +20,14 @@ export interface Side extends Threads {
   readonly own: readonly Thread[];
 }
 
+/** A role, with the replies that its threads got on each side. */
+export interface MarkedRole extends Role {
+  readonly marks: Readonly<Record<SideName, Marks>>;
+}
+
 /** Two records, prepared for comparison. */
 export interface Scene extends Readonly<Record<SideName, Side>> {
-  readonly roles: readonly Role[];
+  readonly roles: readonly MarkedRole[];
   /** The fields and enum values that only one of the two releases defines. */
   readonly unshared: ReadonlySet<string>;
   /** Looks up why a trace occurs only on the side `on`. */
@@ -70,7 +76,10 @@ export function sceneOf(failed: Exchange, passed: Exchange, failure: string): Sc
   const quoted = new Set(failure.match(/(?<=["'`.])\w+(?=["'`])|\w+(?:[_/]\w+)+/g));
   return {
     ...sides,
-    roles,
+    roles: roles.map((role) => ({
+      ...role,
+      marks: { failed: marksOf(role.failed), passed: marksOf(role.passed) },
+    })),
     unshared:
       failed.versions && passed.versions ? namesThatDiffer(failed.versions, passed.versions) : new Set(),
     changeOf: (trace, on) => {
