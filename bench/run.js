@@ -9,6 +9,7 @@ const programs = new Map([
   ["record", "bench/record.js"],
   ["simulator", "packages/simulator/bench/main.js"],
   ["soak", "bench/soak.js"],
+  ["tasks", "bench/tasks/main.js"],
 ]);
 
 const program = programs.get(process.argv[2] ?? "");
