@@ -27,7 +27,13 @@ export interface NotReady {
 }
 
 export type Proof =
-  | { readonly ready: true; readonly leader: ReadinessNode; readonly seconds: number }
+  | {
+      readonly ready: true;
+      readonly leader: ReadinessNode;
+      readonly seconds: number;
+      /** The observation that showed it, made before any readiness task. */
+      readonly seen: readonly NodeObservation[];
+    }
   | NotReady;
 
 const pauseMilliseconds = 200;
@@ -63,7 +69,7 @@ async function proveOverLinks(
     for (const { key, commit = "" } of judgement.nodesWithoutCommit)
       options.onProgress(`${key} does not report its commit, so ${commit} cannot be verified`);
     const failure = plan.task === true ? await failedTasks(plan, links, seen, options) : undefined;
-    return failure ?? { ready: true, leader: judgement.leader, seconds: outcome.seconds };
+    return failure ?? { ready: true, leader: judgement.leader, seconds: outcome.seconds, seen };
   }
   if (judgement.wrongVersions.length > 0) return wrongVersion(judgement);
   return notReady(plan, links, seen, judgement, outcome.seconds);

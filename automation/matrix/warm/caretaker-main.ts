@@ -57,7 +57,7 @@ async function runDueMaintenance(name: string): Promise<void> {
     // process held it.
     if (pendingMaintenance(name) !== chore) return;
     if (chore === "reset") {
-      await resetCluster(name, { onProgress: () => undefined });
+      await resetCluster(name, { onProgress: () => undefined, inAdvance: true });
       return;
     }
     const left = await removeWarm(name);

@@ -8,12 +8,14 @@ import { holdCluster } from "../../inventory/hold";
 import { changeWarm } from "../../inventory/warm-record";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { buildFrom, readBlueprint } from "./blueprint";
-import { awaitSignature, mountedFiles, type ClusterSignature } from "./signature";
+import { awaitSignature, mountedFiles, signatureFrom, type ClusterSignature } from "./signature";
 import { uploadArchives } from "./uploads";
 
 export interface ResetOptions {
   readonly onProgress: (line: string) => void;
   readonly signal?: AbortSignal;
+  /** Set if the cluster's signature will be checked again before its next test. */
+  readonly inAdvance?: true;
 }
 
 /**
@@ -43,8 +45,11 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
   await buildFrom(blueprint, plan, files);
   const proof = await proveReady(plan.readiness, options);
   if (!("ready" in proof)) throw new Error(proof.message);
+  // Mesos answers only two requests for its metrics per second, so another observation would take half a second.
+  const isCurrent = options.inAdvance === true && plan.apps.length === 0 && plan.readiness.task !== true;
+  const known = isCurrent ? await signatureFrom(proof.seen, plan, mounted) : undefined;
   const sign = async (): Promise<ClusterSignature> => {
-    const signed = await awaitSignature(plan, options.signal, mounted);
+    const signed = known ?? (await awaitSignature(plan, options.signal, mounted));
     // Check for extra frameworks. A reset keeps the cluster's addresses, so a scheduler that outlived its
     // test can subscribe to the new master.
     if (signed.frameworks > blueprint.frameworks)

@@ -5,6 +5,7 @@ import { inspectContainers } from "../../../engine/docker-queries";
 import { withHosts } from "../../../engine/hosts";
 import type { ClusterPlan } from "../../../plan/types";
 import { judge } from "../../../readiness/judge";
+import type { NodeObservation } from "../../../readiness/observation";
 import { observe } from "../../../readiness/observe";
 import { waitFor } from "../../../readiness/wait";
 
@@ -24,12 +25,18 @@ export async function signatureOf(
   plan: ClusterPlan,
   mounted = mountedFiles(plan),
 ): Promise<ClusterSignature | undefined> {
-  const [seen, containers] = await Promise.all([
-    withHosts(plan.hosts, (links) => observe(plan.readiness, links)),
-    inspectContainers(plan.containers.map(({ name }) => name)),
-  ]);
+  return signatureFrom(await withHosts(plan.hosts, (links) => observe(plan.readiness, links)), plan, mounted);
+}
+
+/** Like `signatureOf`, but from an observation that was just made. */
+export async function signatureFrom(
+  seen: readonly NodeObservation[],
+  plan: ClusterPlan,
+  mounted: string[],
+): Promise<ClusterSignature | undefined> {
   const { missing, wrongVersions, leader } = judge(seen);
   if (missing.length > 0 || wrongVersions.length > 0 || leader === undefined) return undefined;
+  const containers = await inspectContainers(plan.containers.map(({ name }) => name));
   const started = containers.map(({ State }) => State.StartedAt);
   const contacts = seen.flatMap(({ metrics }) =>
     ["register", "reregister"].flatMap((kind) => metrics[`master/messages_${kind}_framework`] ?? []),
