@@ -51,8 +51,14 @@ export class WorkerProcess {
   constructor(private readonly options: WorkerOptions) {
     const { cluster, output, program = path.join(__dirname, "..", workerProgram) } = options;
     // Limit the size of V8's young generation. By default it stays at the 64 MiB reached while loading modules,
-    // which wastes memory when many workers are waiting for their tests.
-    const args = ["--max-semi-space-size=2", program, ...(cluster === undefined ? [roomForTitle] : [])];
+    // which wastes memory when many workers are waiting for their tests. A heap this small is collected with less
+    // CPU time by one thread than by several.
+    const args = [
+      "--max-semi-space-size=2",
+      "--single-threaded-gc",
+      program,
+      ...(cluster === undefined ? [roomForTitle] : []),
+    ];
     const { child } = startProgram(process.execPath, args, {
       // Use a separate process group, so that Ctrl-C in the terminal reaches only this process. Otherwise
       // Pulumi would be interrupted twice.
