@@ -1,19 +1,16 @@
 // The entry point of a warm cluster's background process (see caretaker.ts). It exits when the cluster is
 // gone.
-import * as os from "node:os";
-import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { failureMessage } from "../../../engine/failure";
 import { readRecord } from "../../inventory/cluster-record";
 import { ClusterHeldError, holdCluster, holdersOf } from "../../inventory/hold";
 import { readWarm } from "../../inventory/warm-record";
-import { LockedError, takeLock, type Lock } from "../../system/lock-file";
-import { warmFolder } from "../../system/paths";
 import { caretakerLock } from "./caretaker";
 import { saveFailure } from "./failures";
 import { dueMaintenance } from "./policy";
 import { removeWarm } from "./remove-warm";
 import { resetCluster } from "./reset";
+import { caretakerSlot, freeLock } from "./slots";
 
 const pollMilliseconds = 250;
 
@@ -26,7 +23,7 @@ const maxFailures = 12;
 async function main(name: string): Promise<void> {
   // Leave the project's folder, so that this process does not keep it from being unmounted.
   process.chdir("/");
-  const own = freeLock(caretakerLock(name));
+  const own = freeLock(caretakerLock(name), "caretaker");
   if (own === undefined) return;
   try {
     for (let failures = 0; readWarm(name) !== undefined && failures < maxFailures;) {
@@ -49,7 +46,7 @@ function pendingMaintenance(name: string): ReturnType<typeof dueMaintenance> {
 async function runDueMaintenance(name: string): Promise<void> {
   const chore = pendingMaintenance(name);
   if (chore === undefined || holdersOf(name).length > 0) return;
-  const slot = freeSlot();
+  const slot = caretakerSlot();
   if (slot === undefined) return;
   try {
     using _hold = holdCluster(name, chore, { work: "its caretaker" });
@@ -70,27 +67,6 @@ async function runDueMaintenance(name: string): Promise<void> {
     throw error;
   } finally {
     slot.release();
-  }
-}
-
-/**
- * Acquires a free job slot by taking its lock file. There is one slot per CPU, shared by the background
- * processes of all warm clusters, so that a large matrix does not overload the machine.
- */
-function freeSlot(): Lock | undefined {
-  for (let n = 1; n <= os.availableParallelism(); n++) {
-    const slot = freeLock(path.join(warmFolder(), `${n}.slot`));
-    if (slot !== undefined) return slot;
-  }
-  return undefined;
-}
-
-function freeLock(file: string): Lock | undefined {
-  try {
-    return takeLock(file, "caretaker");
-  } catch (error) {
-    if (error instanceof LockedError) return undefined;
-    throw error;
   }
 }
 

@@ -1,3 +1,4 @@
+import type { ClusterPlan } from "../../../plan/types";
 import { proveReady } from "../../../readiness/prove";
 import { keepApps } from "../../cluster/apps";
 import { detachOthers } from "../../cluster/attached";
@@ -7,8 +8,9 @@ import { removeLeftovers } from "../../inventory/engine-labels";
 import { holdCluster } from "../../inventory/hold";
 import { changeWarm } from "../../inventory/warm-record";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
-import { buildFrom, readBlueprint } from "./blueprint";
+import { buildFrom, readBlueprint, type Blueprint } from "./blueprint";
 import { awaitSignature, mountedFiles, signatureFrom, type ClusterSignature } from "./signature";
+import { turnToReset } from "./slots";
 import { uploadArchives } from "./uploads";
 
 export interface ResetOptions {
@@ -30,19 +32,8 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
   const plan = localPlan(name);
   if (plan === undefined) throw new Error("its plan is missing");
   const mounted = mountedFiles(plan);
-  const files = await uploadArchives(plan);
-
-  endLeftoverProcesses(name);
-  await detachOthers(name, false, options.onProgress);
-  const left = await removeLeftovers(name, undefined, { keepNetwork: true });
-  if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
-  // Discard the journal of injected faults that a killed drill may have left behind. The faults ended with the
-  // old containers, so they must not be rolled back in the new ones.
-  forgetDrills(name);
-
-  options.signal?.throwIfAborted();
   const blueprint = readBlueprint(name);
-  await buildFrom(blueprint, plan, files);
+  await replaceContainers(plan, blueprint, options);
   const proof = await proveReady(plan.readiness, options);
   if (!("ready" in proof)) throw new Error(proof.message);
   // Mesos answers only two requests for its metrics per second, so another observation would take half a second.
@@ -64,4 +55,25 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
   if (problem !== undefined) throw new Error(problem);
   changeWarm(name, { state: "ready", signature });
   return leader;
+}
+
+async function replaceContainers(
+  plan: ClusterPlan,
+  blueprint: Blueprint,
+  options: ResetOptions,
+): Promise<void> {
+  const name = plan.cluster;
+  const files = await uploadArchives(plan);
+
+  endLeftoverProcesses(name);
+  using _turn = await turnToReset(options.signal);
+  await detachOthers(name, false, options.onProgress);
+  const left = await removeLeftovers(name, undefined, { keepNetwork: true });
+  if (left.length > 0) throw new Error(`could not remove ${left.join(", ")}`);
+  // Discard the journal of injected faults that a killed drill may have left behind. The faults ended with the
+  // old containers, so they must not be rolled back in the new ones.
+  forgetDrills(name);
+
+  options.signal?.throwIfAborted();
+  await buildFrom(blueprint, plan, files);
 }

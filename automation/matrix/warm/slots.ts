@@ -1,0 +1,51 @@
+// Lock files that limit how much work the warm clusters of this machine do at once.
+import * as os from "node:os";
+import * as path from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { LockedError, takeLock, type Lock } from "../../system/lock-file";
+import { warmFolder } from "../../system/paths";
+
+/**
+ * Takes one of the slots that all caretakers share. There is one per processor, so that a large matrix does not overload
+ * the machine.
+ */
+export function caretakerSlot(): Lock | undefined {
+  return freeSlot("slot", os.availableParallelism(), "caretaker");
+}
+
+/**
+ * Waits for a turn to replace a cluster's containers. There is one turn for every two processors. Resets that begin
+ * together would also end together, so the first test would wait as long as the last.
+ * @param longestWait the milliseconds after which it goes ahead without a turn, because another reset may be stuck
+ */
+export async function turnToReset(
+  signal: AbortSignal | undefined,
+  { processors = os.availableParallelism(), longestWait = 10_000 } = {},
+): Promise<Disposable> {
+  const deadline = performance.now() + longestWait;
+  for (;;) {
+    signal?.throwIfAborted();
+    const turn = freeSlot("turn", Math.ceil(processors / 2), "reset");
+    if (turn !== undefined || performance.now() >= deadline)
+      return { [Symbol.dispose]: () => turn?.release() };
+    await pause(50);
+  }
+}
+
+/** Takes a lock, or returns undefined if another process has it. */
+export function freeLock(file: string, work: string): Lock | undefined {
+  try {
+    return takeLock(file, work);
+  } catch (error) {
+    if (error instanceof LockedError) return undefined;
+    throw error;
+  }
+}
+
+function freeSlot(kind: "slot" | "turn", count: number, work: string): Lock | undefined {
+  for (let n = 1; n <= count; n++) {
+    const slot = freeLock(path.join(warmFolder(), `${n}.${kind}`), work);
+    if (slot !== undefined) return slot;
+  }
+  return undefined;
+}
