@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { turnToReset } from "../../../automation/matrix/warm/slots";
+import { withEnv } from "../../integration/with-env";
+
+describe("turns to reset a warm cluster", () => {
+  let cleanUp: DisposableStack;
+  beforeEach(() => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-test-"));
+    cleanUp = new DisposableStack();
+    cleanUp.defer(() => rmSync(folder, { recursive: true }));
+    cleanUp.use(withEnv({ XDG_STATE_HOME: folder }));
+  });
+  afterEach(() => cleanUp.dispose());
+
+  const forever = { processors: 2, longestWait: Infinity };
+  /** A free turn is taken without waiting for any timer. */
+  const hasToWait = (turn: Promise<Disposable>): Promise<boolean> =>
+    Promise.race([turn.then(() => false), new Promise<boolean>((resolve) => setImmediate(resolve, true))]);
+
+  for (const [processors, turns] of [
+    [1, 1],
+    [2, 1],
+    [8, 4],
+  ] as const) {
+    it(`lets ${turns} start at once on ${processors} processors, and the next when one has ended`, async () => {
+      const held = [];
+      while (held.length < turns) held.push(await turnToReset(undefined, { ...forever, processors }));
+      const next = turnToReset(undefined, { ...forever, processors });
+      assert.equal(await hasToWait(next), true);
+      held.pop()?.[Symbol.dispose]();
+      for (const turn of [...held, await next]) cleanUp.use(turn);
+    });
+  }
+
+  it("goes ahead if a turn does not end in time, and leaves that turn alone", async () => {
+    cleanUp.use(await turnToReset(undefined, forever));
+    (await turnToReset(undefined, { processors: 2, longestWait: 1 }))[Symbol.dispose]();
+    const stop = new AbortController();
+    const third = turnToReset(stop.signal, forever);
+    assert.equal(await hasToWait(third), true);
+    stop.abort();
+    await assert.rejects(third, { name: "AbortError" });
+  });
+});
