@@ -175,7 +175,9 @@ export async function tinyImage(content: string): Promise<string> {
     writeFileSync(path.join(folder, "Dockerfile"), "FROM scratch\nCOPY content /\n");
     // Give the image a local tag. Otherwise, removing its registry tag after a push would delete the image.
     const name = `mesos-matrix-test/${content}`;
-    return (await docker(["build", "--quiet", "--tag", name, folder], { timeout: 120 })).trim();
+    // The classic builder's search of its cache fails if another test removes such an image meanwhile.
+    const build = ["build", "--quiet", "--no-cache", "--tag", name, folder];
+    return (await docker(build, { timeout: 120 })).trim();
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -94,7 +94,7 @@ for (const release of ["stable", "testing"] as const) {
           assert.match(
             stdout,
             /^a layer of \S+ is truncated or does not match its digest, .*\nTry again.*$/,
-            attempt,
+            `${attempt} attempt: ${stdout}`,
           );
         }
       });
