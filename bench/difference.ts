@@ -7,7 +7,7 @@ import { readExchange, type Exchange } from "../automation/exchange/message";
 
 /**
  * `npm run bench -- difference [TASKS ...]` measures the CPU time to read, compare and align two records, in which
- * only the last task ends differently. The records are generated, because no real agent here runs that many tasks.
+ * only the last task ends differently. The records are generated, which quickly shows how the cost grows.
  */
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [2500, 5000, 10_000, 20_000];
 

@@ -8,8 +8,8 @@ import { eventChunk, http, streamHead, TcpPackets } from "./packets";
 
 /**
  * `npm run bench -- record` measures what it costs to turn the packets of a framework with many tasks into a record.
- * The packets are generated, because no test machine runs 10,000 tasks. Each size runs in a process of its own, so
- * that its peak memory can be read. `npm run bench` itself compares whole cells with and without recording.
+ * The packets are generated, which quickly shows how the cost grows; tasks/main.ts measures real ones. Each size runs
+ * in a process of its own, so that its peak memory can be read.
  */
 const sizes = [2500, 5000, 10_000, 20_000];
 const master = "10.0.0.2:5050";
