@@ -34,6 +34,8 @@ const texts: readonly (readonly [RegExp, Refusal])[] = [
     /verification failed for digest|digest did not match|unexpected commit (?:digest|size)|short read|^unexpected EOF|blob.*unexpected EOF/i,
     "damaged",
   ],
+  // containerd's image store reads less than the manifest promised, or asks for the rest and finds that there is none.
+  [/failed to read expected number of bytes|\/blobs\/\S+ 416 /i, "damaged"],
   [/no matching manifest|no match for platform|the specified platform/i, "platform"],
   [/toomanyrequests|too many requests|rate limit/i, "limited"],
   [

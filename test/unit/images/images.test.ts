@@ -101,6 +101,11 @@ describe("pull error classification", () => {
       "limited",
     ],
     ["no matching manifest for linux/arm64/v8 in the manifest list entries", "platform"],
+    ["failed to read expected number of bytes: unexpected EOF", "damaged"],
+    [
+      "unexpected status from GET request to http://127.0.0.1:5000/v2/my/cut/blobs/sha256:41ac: 416 Requested Range Not Satisfiable",
+      "damaged",
+    ],
     ["toomanyrequests: You have reached your pull rate limit", "limited"],
     [
       'Get "https://registry-1.docker.io/v2/": dial tcp: lookup registry-1.docker.io: no such host',
