@@ -169,10 +169,13 @@ const release = {
     "test/images",
     only("engine,base-image,mesos-dns"),
   ),
-  "old-images": dockerSuite("schema 1 images, also on engines that refuse them", "test/old-images", [
-    ...forTests,
-    ...only("lab-stable,lab-testing"),
-  ]),
+  "old-images": {
+    ...dockerSuite("schema 1 images, also on engines that refuse them", "test/old-images", [
+      ...forTests,
+      ...only("lab-stable,lab-testing"),
+    ]),
+    minutes: 6,
+  },
   install: dockerSuite("installing from git with npm 11 and 12", "test/install", product),
   "released-stacks": dockerSuite("updating real clusters that a released commit created", "test/releases"),
   current: scriptSuite(
