@@ -2,16 +2,14 @@ import type { Trace, TracedChange } from "../../../mesos/changes/traces";
 import { textAt } from "./json";
 import type { Marks, Seen } from "./marks";
 import { excerpt } from "./mask";
-import type { Role } from "./roles";
-import { opposite, remark, type Candidate, type Scene, type SideName } from "./scene";
+import { opposite, remark, type Candidate, type MarkedRole, type Scene, type SideName } from "./scene";
 import { unsharedIn } from "./sent-fields";
 import { last, type Reply, type Thread } from "./thread";
 import { quotation, replyText } from "./wording";
 
 interface Part {
   readonly scene: Scene;
-  readonly role: Role;
-  readonly marks: Readonly<Record<SideName, Marks>>;
+  readonly role: MarkedRole;
   /** All marks of the passing record. */
   readonly anywhere: ReadonlySet<string>;
   /** When each test last launched a task or an operation. */
@@ -29,7 +27,7 @@ export function outcomeCandidates(scene: Scene): Candidate[] {
   const busyUntil = { failed: busy("failed"), passed: busy("passed") };
   return scene.roles.flatMap((role) => {
     const { marks } = role;
-    const part = { scene, role, marks, anywhere, busyUntil };
+    const part = { scene, role, anywhere, busyUntil };
     return [
       ...[...marks.failed].flatMap(([mark, seen]) => {
         const other = marks.passed.get(mark);
@@ -42,7 +40,8 @@ export function outcomeCandidates(scene: Scene): Candidate[] {
 
 /** Judges a reply that only the failed cell got. */
 function extra(seen: Seen, part: Part): Candidate | undefined {
-  const { scene, marks, role } = part;
+  const { scene, role } = part;
+  const { marks } = role;
   const { reply, thread } = seen;
   if (isChance(seen) && (part.anywhere.has(reply.mark) || !scene.passed.complete)) return undefined;
   const base = { position: reply.index, message: reply, thread };
@@ -72,7 +71,8 @@ function extra(seen: Seen, part: Part): Candidate | undefined {
 
 /** Judges a reply that the passing cell got, and the failed one perhaps did not. */
 function missing(seen: Seen, part: Part): Candidate | undefined {
-  const { scene, marks, role } = part;
+  const { scene, role } = part;
+  const { marks } = role;
   const { reply } = seen;
   const isAbsent = !marks.failed.has(reply.mark);
   if (isChance(seen) || (!isAbsent && seen.threads < role.passed.length)) return undefined;
