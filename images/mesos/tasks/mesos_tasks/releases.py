@@ -71,6 +71,11 @@ CHANGES: dict[str, tuple[str, str, str]] = {
         "the output of a group's command check goes to the executor's stderr; before, it was dropped",
         "src/checks/checker_process.cpp, commit 0a01bc38e",
     ),
+    "starting_check_ends": (
+        "1.5.0",
+        "a group's command check that times out while it is starting is killed; before, it kept running",
+        "src/checks/checker_process.cpp, src/slave/http.cpp",
+    ),
     "group_kill_retry": (
         "1.6.0",
         "a group's task gets its SIGKILL even if the agent restarts during the grace period",

@@ -11,7 +11,9 @@ from unittest.mock import Mock
 sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.agent import Response
-from mesos_tasks.containers import Containers
+from mesos_tasks.containers import Containers, NestedChecks
+from mesos_tasks.probes import NoResult
+from mesos_tasks.releases import Release
 
 
 def is_settled(response: Response) -> bool:
@@ -33,6 +35,17 @@ class LaunchTest(unittest.TestCase):
         Containers(Mock(call=call)).launch({"value": "c"}, {})
         _api, _request, timeout = call.call_args.args
         self.assertIsNone(timeout)
+
+
+class TimedOutCheckTest(unittest.TestCase):
+    def test_kills_the_command_before_it_waits_for_it_since_mesos_1_5(self) -> None:
+        for version, calls in (("1.4.3", ["session", "wait"]), ("1.5.0", ["session", "signal", "wait"])):
+            containers = Mock(Containers)
+            containers.session.side_effect = TimeoutError
+            with self.subTest(version=version):
+                with self.assertRaises(NoResult):
+                    NestedChecks(containers, {"value": "task"}, Release(version)).run({}, 0.001)
+                self.assertEqual([name for name, *_ in containers.method_calls], calls)
 
 
 if __name__ == "__main__":
