@@ -11,8 +11,8 @@ from unittest.mock import Mock
 sys.path.insert(0, str(Path(__file__).parent.parent))
 
 from mesos_tasks.agent import Response
-from mesos_tasks.containers import Containers, NestedChecks
-from mesos_tasks.probes import NoResult
+from mesos_tasks.containers import Containers, LaunchRefused, NestedChecks
+from mesos_tasks.probes import NoResult, NotPerformed
 from mesos_tasks.releases import Release
 
 
@@ -37,8 +37,8 @@ class LaunchTest(unittest.TestCase):
         self.assertIsNone(timeout)
 
 
-class TimedOutCheckTest(unittest.TestCase):
-    def test_kills_the_command_before_it_waits_for_it_since_mesos_1_5(self) -> None:
+class NestedCheckTest(unittest.TestCase):
+    def test_kills_a_command_that_timed_out_before_it_waits_for_it_since_mesos_1_5(self) -> None:
         for version, calls in (("1.4.3", ["session", "wait"]), ("1.5.0", ["session", "signal", "wait"])):
             containers = Mock(Containers)
             containers.session.side_effect = TimeoutError
@@ -46,6 +46,15 @@ class TimedOutCheckTest(unittest.TestCase):
                 with self.assertRaises(NoResult):
                     NestedChecks(containers, {"value": "task"}, Release(version)).run({}, 0.001)
                 self.assertEqual([name for name, *_ in containers.method_calls], calls)
+
+    def test_removes_the_sandbox_of_a_refused_check_before_the_next_one(self) -> None:
+        containers = Mock(Containers)
+        containers.session.side_effect = LaunchRefused("Failed to connect to the switchboard")
+        checks = NestedChecks(containers, {"value": "task"}, Release("1.4.3"))
+        for _ in range(2):
+            with self.assertRaises(NotPerformed):
+                checks.run({}, 1)
+        containers.remove.assert_called_once_with(containers.session.call_args_list[0].args[0])
 
 
 if __name__ == "__main__":
