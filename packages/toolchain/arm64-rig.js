@@ -102,7 +102,9 @@ async function guestSystem(system, work) {
  */
 async function unpackPackages(names, architecture, folder, work) {
   const archives = path.join(work, "archives");
-  for (const needed of [folder, path.join(archives, "partial"), path.join(work, "lists", "partial")])
+  // apt takes its lock in dpkg's folder, even if it only downloads.
+  const dpkg = path.join(folder, "var/lib/dpkg");
+  for (const needed of [dpkg, path.join(archives, "partial"), path.join(work, "lists", "partial")])
     fs.mkdirSync(needed, { recursive: true });
   fs.writeFileSync(path.join(work, "sources.list"), "deb http://deb.debian.org/debian bookworm main\n");
   const settings = Object.entries({
@@ -112,7 +114,7 @@ async function unpackPackages(names, architecture, folder, work) {
     "Dir::Etc::sourcelist": path.join(work, "sources.list"),
     "Dir::Etc::sourceparts": "-",
     "Dir::State::lists": path.join(work, "lists"),
-    "Dir::State::status": path.join(folder, "var/lib/dpkg/status"),
+    "Dir::State::status": path.join(dpkg, "status"),
   }).map(([name, value]) => `-o${name}=${value}`);
   for (const args of [["update"], ["install", "-y", "--download-only", "--no-install-recommends", ...names]])
     await must(["apt-get", "-qq", ...settings, ...args], { timeout: 900 });
