@@ -161,7 +161,7 @@ describe("the example CI configuration for previews", function () {
     const asked: string[] = [];
     const server = createServer((request, response) => {
       let body = "";
-      request.on("data", (chunk: Buffer) => (body += chunk.toString()));
+      request.setEncoding("utf8").on("data", (chunk: string) => (body += chunk));
       request.on("end", () => {
         asked.push(
           `${request.method ?? ""} ${request.url ?? ""} ${String(request.headers["private-token"])}`,

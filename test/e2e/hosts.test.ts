@@ -119,7 +119,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
   it('lets this machine reach the cluster\'s internal addresses through the "connect" command', async () => {
     const connected = start(["bin/mesos-matrix", "connect", name], { seconds: 300 });
     let printed = "";
-    connected.child.stdout?.on("data", (chunk: Buffer) => (printed += chunk.toString()));
+    connected.child.stdout?.on("data", (chunk: string) => (printed += chunk));
     await until("the tunnels are open", () => printed.includes("Ctrl-C closes") || undefined, 120);
     const page = /master-1 +(http:\S+) +\(in the cluster: (\S+)\)/.exec(printed);
     assert.ok(page, printed);

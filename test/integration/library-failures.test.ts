@@ -114,8 +114,8 @@ describe("a MesosCluster after an unsuccessful update", function () {
 
       const interrupted = project.update(on("1.8.1"));
       let output = "";
-      const interrupt = (chunk: Buffer): void => {
-        output += chunk.toString();
+      const interrupt = (chunk: string): void => {
+        output += chunk;
         if (!output.includes("/ready updating")) return;
         interrupted.child.stdout?.off("data", interrupt);
         interrupted.child.kill("SIGINT");
