@@ -109,6 +109,12 @@ const ours = new Set(["<details>", "<summary>", "</summary>", "</details>"]);
 
 /** Removes fenced code blocks and replaces code spans. What remains is the text that is rendered as Markdown. */
 function withoutCode(markdown: string): string {
+  return unfencedLines(markdown)
+    .map((line) => line.replace(/(?<!`)(`+)(?!`)(?:.*?[^`])\1(?!`)/g, "C"))
+    .join("\n");
+}
+
+function unfencedLines(markdown: string): string[] {
   const kept: string[] = [];
   let fence = "";
   for (const line of markdown.split("\n")) {
@@ -116,17 +122,16 @@ function withoutCode(markdown: string): string {
       if (/^`{3,}$/.test(line) && line.length >= fence.length) fence = "";
     } else {
       fence = /^(`{3,})text$/.exec(line)?.[1] ?? "";
-      if (fence === "") kept.push(line.replace(/(?<!`)(`+)(?!`)(?:.*?[^`])\1(?!`)/g, "C"));
+      if (fence === "") kept.push(line);
     }
   }
   assert.equal(fence, "", "a fenced block is not closed");
-  return kept.join("\n");
+  return kept;
 }
 
 /** The number of cells in each table row. GitHub splits rows at every unescaped pipe. */
 function columns(markdown: string): number[] {
-  return markdown
-    .split("\n")
+  return unfencedLines(markdown)
     .filter((line) => line.startsWith("| "))
     .map((line) => line.split("|").length);
 }
