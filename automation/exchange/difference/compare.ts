@@ -39,11 +39,13 @@ export function compareExchanges(
   const progress = lastProgress(scene);
   // A detail that the framework has lived with once is harmless from then on.
   const firsts = distinct(all, ({ identity }) => identity);
+  const handled = new Set(all.filter(({ stalled }) => stalled === false).map(({ identity }) => identity));
+  // If other tasks got past the same state, this one may have been killed in it by chance.
+  const stoppedTest = ({ stalled, position, identity }: Candidate): boolean =>
+    stalled === true && position >= progress && !handled.has(identity);
   const [first, ...further] = [
-    ...all.filter(
-      ({ kind, stalled, position }) => kind === "outcome" || (stalled === true && position >= progress),
-    ),
-    ...all.filter(({ stalled, position }) => stalled === true && position < progress),
+    ...all.filter((one) => one.kind === "outcome" || stoppedTest(one)),
+    ...all.filter((one) => one.stalled === true && !stoppedTest(one)),
     ...firsts
       .filter((one) => one.kind !== "outcome" && wasActedOn(one, progress, scene, firsts))
       .sort(byRelevance(progress, scene)),

@@ -44,6 +44,19 @@ describe("the first difference", () => {
     );
   });
 
+  it("is a later failure, not a kill that happened to follow a state which other tasks got past", () => {
+    const job = { name: "job", run: "./job" };
+    const failed = recent().start(job).launch("web").update("web", "STARTING").kill("web");
+    const passed = old().start(job).start("web").kill("web");
+    assert.match(
+      first(
+        failed.update("web", "KILLED").update("job", "FAILED").teardown(),
+        passed.update("web", "KILLED").update("job", "FINISHED").teardown(),
+      ),
+      /^found: Mesos sent TASK_FAILED for "job" instead of TASK_FINISHED/,
+    );
+  });
+
   it("says that the framework did not acknowledge a new state", () => {
     const failed = recent().offer().launch("web").send("web", "STARTING").wait(60_000).end();
     assert.match(
