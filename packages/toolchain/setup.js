@@ -21,7 +21,7 @@ const { currentSystemPresent, provideCurrentSystem } = require("./lab-current");
 const { arm64RigPresent, provideArm64Rig } = require("./arm64-rig");
 const gcpRig = require("./gcp-rig");
 const { foreignClientsPresent, provideForeignClients } = require("./foreign-clients");
-const { testToolsPresent, installTestTools } = require("./test-tools");
+const { testToolsPresent, installTestTools, browserPresent, installBrowser } = require("./test-tools");
 const buildTools = require("./build-tools");
 const { toilPresent, provideToil } = require("./toil");
 
@@ -119,6 +119,13 @@ const steps = [
     why: "the other build tools that init writes files for",
     present: buildTools.buildToolsPresent,
     provide: buildTools.provideBuildTools,
+    byNameOnly: true,
+  },
+  {
+    name: "browser",
+    why: "Chromium, for the tests of report.html",
+    present: browserPresent,
+    provide: installBrowser,
     byNameOnly: true,
   },
   {

@@ -10,7 +10,7 @@ const { tool, check, script, inParts, fileByFile, goTests } = require("./test-jo
  * @property {(context: import("./test-jobs").Context) => import("./test-jobs").Job[]} jobs
  * @property {boolean} [mocha] whether --file and --grep apply to it
  * @property {string[][]} [setUp] the arguments of each call of setup.js that it needs
- * @property {number} [minutes] how long it took on two quiet cores, after its set-up
+ * @property {number} [minutes] how long it took on two cores that it shared with another suite
  */
 
 /** What `npm start` sets up. */
@@ -119,7 +119,7 @@ const release = {
   long: {
     about: "the tests tagged @long: host failures, isolators, JVM frameworks",
     mocha: true,
-    setUp: [...forTests, ...only("lab-stable")],
+    setUp: [...forTests, ...only("lab-stable,browser")],
     jobs: (context) => fileByFile(context, ["test/e2e", "test/integration"], { long: true }),
   },
   releases: scriptSuite("tasks, restarts and failover on all 14 releases", [

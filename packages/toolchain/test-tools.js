@@ -62,4 +62,7 @@ function disableServices(packages, say) {
   }
 }
 
-module.exports = { testToolsPresent, installTestTools };
+const browserPresent = () => process.env.CHROMIUM !== undefined || fs.existsSync("/usr/bin/chromium");
+const installBrowser = () => debian.install(["chromium"], "the tests of report.html need Chromium");
+
+module.exports = { testToolsPresent, installTestTools, browserPresent, installBrowser };

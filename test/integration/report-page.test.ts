@@ -9,6 +9,7 @@ describe("report.html with 10,000 messages a cell, in Chromium @long", function 
   this.timeout(300_000);
   const hostile = '</script><img src=x onerror="document.title=1">';
   const scratch = new Scratch();
+  const started = new AsyncDisposableStack();
   let browser: Browser;
   let file = "";
 
@@ -29,12 +30,12 @@ describe("report.html with 10,000 messages a cell, in Chromium @long", function 
   before(async () => {
     const { report, records } = comparedRun([hostile, ...taskNames(1110)], "task-700");
     file = scratch.file("report.html", htmlReport(report, records));
-    browser = await startBrowser();
+    browser = started.use(await startBrowser());
   });
 
   after(async () => {
     scratch[Symbol.dispose]();
-    await browser[Symbol.asyncDispose]();
+    await started.disposeAsync();
   });
 
   for (const width of [1280, 800]) {
