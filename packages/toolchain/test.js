@@ -125,6 +125,8 @@ async function runSuites({ suites, file, grep, args, repeat }, signal) {
   try {
     const all = [...first, ...Array.from({ length: repeat }, () => jobs.map((job) => ({ ...job }))).flat()];
     await runJobs(all, { cores, most: Math.ceil(cores * 1.5), compile, ended, signal });
+    // After a failed set-up the compiler may still be running. Stopping it would count as a second failure.
+    await compile;
   } finally {
     finished.abort();
     await counting;
