@@ -28,8 +28,8 @@ const introduced = new RegExp(
 /** Matches `"name": "value"` in text that is not valid JSON, even if the text ends within the value. */
 const quotedField = /(["']([\w.-]{1,64})["']\s*:\s*)(?:"(?:[^"\\]|\\.)*"?|'[^']*'?)/g;
 
-/** Matches JSON text that any of the rules above and below could apply to. Escapes may hide a declared value. */
-const suspicious = /secret|pass|pwd|token|credential|auth|cookie|signature|key|data|:\/\/|near: |\\/i;
+/** Matches JSON text without escapes that any of the rules above and below could apply to. */
+const suspicious = /secret|pass|pwd|token|credential|auth|cookie|signature|key|data|:\/\/|near: /i;
 
 /** Removes credentials and the given secret values from what was on the wire. */
 export class Secrets {
@@ -88,7 +88,8 @@ export class Secrets {
 
   /** Nearly all messages pass this check, which is much cheaper than visiting each field. */
   #isClean(text: string): boolean {
-    return !suspicious.test(text) && this.#declared(text) === text;
+    // Escapes may hide a declared value. As a one-character alternative, they would more than double the pattern's cost.
+    return !text.includes("\\") && !suspicious.test(text) && this.#declared(text) === text;
   }
 
   /** @param name the name of the field that holds the value */
