@@ -24,6 +24,7 @@ const { slowUnits } = require("./test-files");
 /**
  * @typedef {object} MochaSettings
  * @property {boolean} [long] selects the tests that are tagged as long, instead of all others
+ * @property {boolean} [random] selects only the files with property-based tests
  * @property {Record<string, string>} [env]
  */
 
@@ -113,7 +114,7 @@ const contains = (file, text) => fs.readFileSync(path.join(root, file), "utf8").
  * @param {Context} context @param {string[]} places files or folders @param {MochaSettings} settings
  * @returns {string[]}
  */
-function testFiles({ file = "" }, places, { long }) {
+function testFiles({ file = "" }, places, { long, random }) {
   const below = (/** @type {string} */ folder) =>
     fs
       .readdirSync(path.join(root, folder), { recursive: true, encoding: "utf8" })
@@ -121,7 +122,7 @@ function testFiles({ file = "" }, places, { long }) {
   return places
     .flatMap((place) => (place.endsWith(".ts") ? [place] : below(place)))
     .filter((name) => name.endsWith(".test.ts") && new RegExp(file).test(name))
-    .filter((name) => !long || contains(name, longTag));
+    .filter((name) => (!long || contains(name, longTag)) && (!random || contains(name, '"fast-check"')));
 }
 
 /** @param {Context} context @param {string[]} files @param {MochaSettings} settings @returns {Promise<Result>} */

@@ -10,7 +10,7 @@ const { tool, check, script, inParts, fileByFile, goTests } = require("./test-jo
  * @property {(context: import("./test-jobs").Context) => import("./test-jobs").Job[]} jobs
  * @property {boolean} [mocha] whether --file and --grep apply to it
  * @property {string[][]} [setUp] the arguments of each call of setup.js that it needs
- * @property {number} [minutes] how long it took on two cores that it shared with another suite
+ * @property {number} [minutes] how long to expect it to take, after its set-up
  */
 
 /** What `npm start` sets up. */
@@ -176,13 +176,10 @@ const release = {
     "test/images",
     only("engine,base-image,mesos-dns"),
   ),
-  "old-images": {
-    ...dockerSuite("schema 1 images, also on engines that refuse them", "test/old-images", [
-      ...forTests,
-      ...only("lab-stable,lab-testing"),
-    ]),
-    minutes: 6,
-  },
+  "old-images": dockerSuite("schema 1 images, also on engines that refuse them", "test/old-images", [
+    ...forTests,
+    ...only("lab-stable,lab-testing"),
+  ]),
   install: dockerSuite("installing from git with npm 11 and 12", "test/install", product),
   "released-stacks": dockerSuite("updating real clusters that a released commit created", "test/releases"),
   current: scriptSuite(
@@ -190,14 +187,11 @@ const release = {
     ["node", "dist/test/lab/current-run.js"],
     only("engine,pulumi,base-image,mesos-dns,lab-testing"),
   ),
-  gcp: {
-    ...scriptSuite(
-      "Google Cloud, against a local API",
-      gcp("project", "clusters", "programs"),
-      only("engine,pulumi,base-image,lab-base,gcp-provider,gcp-image"),
-    ),
-    minutes: 17,
-  },
+  gcp: scriptSuite(
+    "Google Cloud, against a local API",
+    gcp("project", "clusters", "programs"),
+    only("engine,pulumi,base-image,lab-base,gcp-provider,gcp-image"),
+  ),
   "gcp-boot": scriptSuite(
     "the startup script of a Google machine, in QEMU",
     gcp("boot"),
@@ -228,7 +222,10 @@ const release = {
     mocha: true,
     jobs: (context) =>
       Array.from({ length: 10 }, () =>
-        inParts(context, ["test/unit", `${simulator}/unit`, `${simulator}/random`], { env: { SEED: "new" } }),
+        inParts(context, ["test/unit", `${simulator}/unit`, `${simulator}/random`], {
+          random: true,
+          env: { SEED: "new" },
+        }),
       ).flat(),
   },
   faults: scriptSuite(
@@ -237,6 +234,38 @@ const release = {
     forTests,
   ),
 };
+
+/**
+ * How many minutes each release suite took after its set-up, on two cores that it shared with another suite.
+ * @type {Record<string, number>}
+ */
+const minutes = {
+  long: 37,
+  releases: 10,
+  candidates: 4,
+  behaviours: 4,
+  libmesos: 11,
+  frameworks: 28,
+  "frameworks-twice": 11,
+  differences: 5,
+  "framework-drills": 19,
+  drills: 40,
+  warm: 33,
+  "build-tools": 8,
+  images: 2,
+  "old-images": 7,
+  install: 31,
+  "released-stacks": 15,
+  current: 22,
+  gcp: 24,
+  "gcp-boot": 22,
+  arm64: 40,
+  "command-plugin": 1,
+  "simulator-all": 8,
+  explore: 20,
+  faults: 54,
+};
+for (const [name, suite] of Object.entries(release)) suite.minutes = minutes[name];
 
 /** The suites of each npm script. @type {Record<string, Record<string, Suite>>} */
 const commands = { check: checks, test: quick, "test:full": full, "test:release": release };
