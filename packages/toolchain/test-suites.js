@@ -240,7 +240,7 @@ const release = {
  * @type {Record<string, number>}
  */
 const minutes = {
-  long: 37,
+  long: 29,
   releases: 10,
   candidates: 4,
   behaviours: 4,
@@ -262,7 +262,7 @@ const minutes = {
   arm64: 40,
   "command-plugin": 1,
   "simulator-all": 8,
-  explore: 20,
+  explore: 14,
   faults: 54,
 };
 for (const [name, suite] of Object.entries(release)) suite.minutes = minutes[name];
