@@ -10,7 +10,7 @@ const { tool, check, script, inParts, fileByFile, goTests } = require("./test-jo
  * @property {(context: import("./test-jobs").Context) => import("./test-jobs").Job[]} jobs
  * @property {boolean} [mocha] whether --file and --grep apply to it
  * @property {string[][]} [setUp] the arguments of each call of setup.js that it needs
- * @property {number} [minutes] how long to expect it to take, after its set-up
+ * @property {number | undefined} [minutes] how long to expect it to take, after its set-up
  */
 
 /** What `npm start` sets up. */
