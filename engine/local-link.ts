@@ -1,7 +1,7 @@
 import type { ContainerState } from "./container-state";
 import type { Destination, HostLink } from "./host-link";
 import type { Route } from "./http-get";
-import { findRelayImage, Relay, RelayTimeout, type ClusterNetwork } from "./relay/relay";
+import { findRelayImage, notStarted, Relay, startSeconds, type ClusterNetwork } from "./relay/relay";
 import { RelayTunnels } from "./relay/tunnels";
 import { isRouted } from "./routed";
 import type { Exchange } from "./ssh/datagrams";
@@ -15,6 +15,7 @@ export class LocalLink implements HostLink {
   #tunnels: Promise<RelayTunnels | undefined> | undefined;
   readonly #ports = new Map<string, Promise<string>>();
   readonly #openRelay: typeof relayIfNeeded;
+  readonly #closed = new AbortController();
 
   constructor(openRelay: typeof relayIfNeeded = relayIfNeeded) {
     this.#openRelay = openRelay;
@@ -36,6 +37,7 @@ export class LocalLink implements HostLink {
   }
 
   async close(): Promise<void> {
+    this.#closed.abort();
     await (await this.#tunnels?.catch(() => undefined))?.close();
   }
 
@@ -48,21 +50,29 @@ export class LocalLink implements HostLink {
     return published;
   }
 
-  #relayTo({ address }: Destination, { network }: ContainerState): Promise<RelayTunnels | undefined> {
-    if (network !== undefined)
-      this.#tunnels ??= this.#openRelay(address, network).catch((error: unknown) => {
-        // An engine that is busy starting the cluster may have time at the caller's next try.
-        if (error instanceof RelayTimeout) this.#tunnels = undefined;
-        throw error;
-      });
-    return this.#tunnels ?? Promise.resolve(undefined);
+  /**
+   * A start that outlasts one caller goes on for the next. Starting another relay would take just as long, and add to
+   * the load of an engine that is already busy.
+   */
+  async #relayTo({ address }: Destination, { network }: ContainerState): Promise<RelayTunnels | undefined> {
+    if (network === undefined) return this.#tunnels;
+    this.#tunnels ??= this.#openRelay(address, network, this.#closed.signal);
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(notStarted(network)), startSeconds * 1000);
+    });
+    return Promise.race([this.#tunnels, late]).finally(() => clearTimeout(timer));
   }
 }
 
-async function relayIfNeeded(address: string, network: ClusterNetwork): Promise<RelayTunnels | undefined> {
+async function relayIfNeeded(
+  address: string,
+  network: ClusterNetwork,
+  patience: AbortSignal,
+): Promise<RelayTunnels | undefined> {
   if (await isRouted(address, network.gateway)) return undefined;
   // Fall back to the published ports if there is no relay image. The image is missing if the cluster was created on
   // Docker Desktop by an earlier mesos-matrix release.
   const image = await findRelayImage();
-  return image === undefined ? undefined : new RelayTunnels(await Relay.open(network, image));
+  return image === undefined ? undefined : new RelayTunnels(await Relay.open(network, image, patience));
 }

@@ -1,5 +1,6 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { randomInt } from "node:crypto";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import * as path from "node:path";
@@ -22,7 +23,8 @@ export interface ClusterNetwork {
 
 /** The HTTP/2 flow control window in bytes, shared by all connections. program.ts uses the same value. */
 const connectionWindow = 2 ** 24;
-const startSeconds = 60;
+/** How long one caller waits for a relay to start. */
+export const startSeconds = 60;
 const stopSeconds = 20;
 /**
  * How many IP addresses to try for the relay container. Retries are needed because another process may pick the
@@ -32,8 +34,9 @@ const addressTries = 5;
 
 const timedOut = `timed out after ${startSeconds} s`;
 
-/** The engine did not start the relay in time. Unlike the other failures, this one may pass. */
-export class RelayTimeout extends PreconditionError {}
+export function notStarted({ cluster }: ClusterNetwork, why: string = timedOut): PreconditionError {
+  return new PreconditionError(`the relay into ${cluster} did not start: ${why}\nrun mesos-matrix doctor`);
+}
 
 /** The id of a relay image, if the engine has one. */
 export async function findRelayImage(): Promise<string | undefined> {
@@ -53,19 +56,24 @@ export class Relay {
     readonly ended: Promise<string>,
   ) {}
 
-  /** @throws PreconditionError if the container does not start */
-  static async open(network: ClusterNetwork, image: string): Promise<Relay> {
+  /**
+   * @param patience aborts when the caller gives up
+   * @throws PreconditionError if the container does not start
+   */
+  static async open(
+    network: ClusterNetwork,
+    image: string,
+    patience: AbortSignal = AbortSignal.timeout(startSeconds * 1000),
+  ): Promise<Relay> {
     await checkedApiVariable();
     const addresses = relayAddresses(network.gateway);
     for (let attempt = 1; ; attempt++) {
       const relay = Relay.#start(network, image, addresses[randomInt(addresses.length)] ?? "");
-      const failure = await relay.#handshake();
+      const failure = await relay.#handshake(patience);
       if (failure === undefined) return relay;
       await relay.close();
       if (attempt < addressTries && /already (in use|allocated)/i.test(failure)) continue;
-      throw new (failure === timedOut ? RelayTimeout : PreconditionError)(
-        `the relay into ${network.cluster} did not start: ${failure}\nrun mesos-matrix doctor`,
-      );
+      throw notStarted(network, failure);
     }
   }
 
@@ -103,15 +111,13 @@ export class Relay {
   }
 
   /** Waits for the relay's HTTP/2 handshake. Returns undefined on success, and otherwise the reason for the failure. */
-  async #handshake(): Promise<string | undefined> {
-    let timer: NodeJS.Timeout | undefined;
+  async #handshake(patience: AbortSignal): Promise<string | undefined> {
+    if (patience.aborted) return timedOut;
     return Promise.race([
       new Promise<undefined>((resolve) => this.session.once("remoteSettings", () => resolve(undefined))),
       this.ended.then((stderr) => stderr.split("\n", 1)[0] ?? ""),
-      new Promise<string>((resolve) => {
-        timer = setTimeout(() => resolve(timedOut), startSeconds * 1000);
-      }),
-    ]).finally(() => clearTimeout(timer));
+      once(patience, "abort").then(() => timedOut),
+    ]);
   }
 
   /** Opens a TCP connection from inside the cluster's network. Rejects if the connection fails. */
