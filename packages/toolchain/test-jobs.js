@@ -37,6 +37,9 @@ const cores = Math.min(os.availableParallelism(), 4);
  */
 const withDocker = 0.5;
 
+/** Each part has to load the product again, which takes a second or two. */
+const filesPerPart = 60;
+
 /** Tests and suites with this tag in their title run only in the release suite `long`. */
 const longTag = " @long";
 
@@ -73,7 +76,7 @@ function script({ run, args }, ...argv) {
 }
 
 /**
- * Splits the CPU-bound test files in these places into one job per core.
+ * Splits the CPU-bound test files in these places into a few jobs per core, so that no core is idle during the last.
  * @param {Context} context @param {string[]} places @param {MochaSettings} [settings] @returns {Job[]}
  */
 function inParts(context, places, settings = {}) {
@@ -81,7 +84,8 @@ function inParts(context, places, settings = {}) {
   const size = (/** @type {string} */ file) => fs.statSync(path.join(root, file)).size;
   const bySize = files.toSorted((a, b) => size(b) - size(a));
   const slowFirst = [...new Set([...slowUnits.filter((file) => files.includes(file)), ...bySize])];
-  const count = Math.min(context.grep === undefined ? cores : 1, files.length);
+  const perCore = Math.ceil(files.length / filesPerPart / cores);
+  const count = Math.min(context.grep === undefined ? perCore * cores : 1, files.length);
   return Array.from({ length: count }, (_, part) => {
     const own = slowFirst.filter((_file, i) => i % count === part);
     const name = count === 1 ? places.join(", ") : `${places.join(", ")}, part ${part + 1} of ${count}`;
