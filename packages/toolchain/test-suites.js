@@ -259,7 +259,7 @@ const minutes = {
   current: 22,
   gcp: 24,
   "gcp-boot": 22,
-  arm64: 40,
+  arm64: 28,
   "command-plugin": 1,
   "simulator-all": 8,
   explore: 14,
