@@ -17,7 +17,7 @@ const longest = [
   "test/integration/library-failures.test.ts",
   "test/e2e/owner.test.ts",
   "test/e2e/robust.test.ts",
-  "test/e2e/build-tools.test.ts",
+  "test/e2e/interruption.test.ts",
   "test/e2e/fixtures.test.ts",
   "test/e2e/marathon.test.ts",
   "test/e2e/watch.test.ts",

@@ -117,7 +117,7 @@ const gcp = (/** @type {string[]} */ ...files) => [
 /** @type {Record<string, Suite>} */
 const release = {
   long: {
-    about: "the tests tagged @long: host failures, isolators, JVM frameworks",
+    about: "the slow tests of e2e and integration, tagged @long",
     mocha: true,
     setUp: [...forTests, ...only("lab-stable,browser")],
     jobs: (context) => fileByFile(context, ["test/e2e", "test/integration"], { long: true }),

@@ -13,7 +13,7 @@ fetch("http://" + host + "/state.json").then((response) => {
   process.exitCode = response.status === 200 ? 0 : 1;
 });`;
 
-describe("mesos-matrix bisect", function () {
+describe("mesos-matrix bisect @long", function () {
   // This test uses the simulator, because there are no images of these release candidates.
   it("identifies 1.8.0-rc1 as the release that removed /state.json", async () => {
     using scratch = new Scratch();

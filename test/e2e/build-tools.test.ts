@@ -34,7 +34,7 @@ def test_daemon():
 describe("the file that init writes", function () {
   this.timeout(1_200_000);
 
-  it("runs Gradle's tests in two cells at once despite its caches, and kills none of its daemons", async () => {
+  it("runs Gradle's tests in two cells at once despite its caches, and kills none of its daemons @long", async () => {
     await using project = new GradleProject(
       {
         "settings.gradle": "rootProject.name = 'sample'\ninclude 'lib', 'app'\n",

@@ -57,7 +57,7 @@ interface Inspected {
 
 const apps = { bridged: "BRIDGE", hosted: "HOST" } as const;
 
-describe("a Docker task on Mesos 1.7.3", () => {
+describe("a Docker task on Mesos 1.7.3 @long", () => {
   const name = uniqueName("da");
   let endpoints: Endpoints;
   /** The `host:port` of each app's task, as reported by Mesos-DNS. */

@@ -114,7 +114,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
     assert.equal(run.code, 0, `${run.stdout}${run.stderr}`);
   });
 
-  it("removes task containers on pulumi destroy", async () => {
+  it("removes task containers on pulumi destroy @long", async () => {
     await using stack = new TestStack();
     stack.configure({
       mesos: { version: "1.7.3", image: "apache" },

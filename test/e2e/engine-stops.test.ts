@@ -9,7 +9,7 @@ import { needsLab } from "../needs-root";
 import { Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
-needsLab.describe("a Docker engine that stops under a run", function () {
+needsLab.describe("a Docker engine that stops under a run @long", function () {
   this.timeout(600_000);
 
   it("is named as the cause, whether it is back in time or not, and the run exits with 3", async () => {

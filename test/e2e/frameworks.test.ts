@@ -8,11 +8,11 @@ const folder = path.join(root, "examples", "frameworks");
  * These tests run each framework as its developers would: in its own folder, with its own matrix file. To
  * test every framework on every release, use `npm run test:release frameworks`.
  */
-describe("an example framework", function () {
+describe("an example framework @long", function () {
   this.timeout(900_000);
 
   for (const name of ["mesos-go", "avmesos", "java"]) {
-    it(`passes its tests on real Mesos (${name})${name === "java" ? "" : " @long"}`, async () => {
+    it(`passes its tests on real Mesos (${name})`, async () => {
       using scratch = new Scratch();
       const args = ["run", "matrix.yaml", "--only", "mesos=1.11.0", "--out", scratch.path];
       const { code, stdout, stderr } = await cli(args, { cwd: path.join(folder, name), seconds: 800 });

@@ -15,7 +15,7 @@ interface State {
   }[];
 }
 
-describe("a running cluster", function () {
+describe("a running cluster @long", function () {
   it("has its leader killed only once a task runs, and a later test's drill ignores that task", async () => {
     using scratch = new Scratch();
     const name = uniqueName("kill");

@@ -9,7 +9,7 @@ import { needsLab } from "../needs-root";
 import { Scratch, uniqueName } from "./harness";
 import { SteadyFramework } from "./steady-framework";
 
-needsLab.describe("withCluster on an SSH host", function () {
+needsLab.describe("withCluster on an SSH host @long", function () {
   this.timeout(600_000);
 
   it("runs a task through tunnels, and after a failure saves the evidence and removes the cluster", async () => {

@@ -142,7 +142,7 @@ describe("the npm package installed in an empty project", function () {
     }
   }
 
-  it("runs the TypeScript example that puts two real clusters in one stack", async () => {
+  it("runs the TypeScript example that puts two real clusters in one stack @long", async () => {
     const folder = path.join(project, "two-clusters");
     cpSync(example("library"), folder, { recursive: true });
     let clusters: string[] = [];
@@ -186,7 +186,7 @@ describe("the npm package installed in an empty project", function () {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("provides a temporary cluster for a Mocha test", async () => {
+  it("provides a temporary cluster for a Mocha test @long", async () => {
     cpSync(example("library", "cluster.test.js"), path.join(project, "cluster.test.js"));
     const mocha = path.join(root, "node_modules", "mocha", "bin", "mocha.js");
     const { code, stdout, stderr } = await outside(project, ["node", mocha, "cluster.test.js"]);

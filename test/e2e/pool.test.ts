@@ -85,7 +85,7 @@ test: { command: [node, ${test}], timeout: 5m }
     assert.deepEqual(left, ["", ""]);
   });
 
-  describe("a run that creates its own machines", () => {
+  describe("a run that creates its own machines @long", () => {
     const machines = path.join(__dirname, "..", "lab", "run-matrix.js");
     let log: string;
     let lastRun = "";
@@ -156,7 +156,7 @@ test: { command: [node, ${test}], timeout: 5m }
       assert.deepEqual(await ofRun(), []);
     });
 
-    it("deletes the machines on Ctrl-C @long", async () => {
+    it("deletes the machines on Ctrl-C", async () => {
       const pending = run(matrix("interrupted", "sleep 300", versions.slice(0, 1)));
       await pending.sees(/mesos=1\.4\.3: test\n/);
       pending.child.kill("SIGINT");
@@ -167,7 +167,7 @@ test: { command: [node, ${test}], timeout: 5m }
       assert.deepEqual(await ofRun(), []);
     });
 
-    it('leaves nothing behind once "gc" has run, even if the run was killed @long', async () => {
+    it('leaves nothing behind once "gc" has run, even if the run was killed', async () => {
       const pending = run(matrix("killed", "sleep 300", versions.slice(0, 1)));
       await pending.sees(/mesos=1\.4\.3: test\n/);
       pending.child.kill("SIGKILL");

@@ -199,7 +199,7 @@ describe("a real Mesos cluster with running tasks", function () {
   });
 });
 
-describe("a node that never started", () => {
+describe("a node that never started @long", () => {
   const name = uniqueName("mended");
   const scratch = new Scratch();
   after(async () => {

@@ -112,7 +112,7 @@ describe("mesos-matrix in a corporate environment", function () {
     });
   });
 
-  it("lets a test container reach the cluster directly even if Docker is configured with a proxy", async () => {
+  it("lets a test container reach the cluster directly even if Docker is configured with a proxy @long", async () => {
     using scratch = new Scratch();
     // Give the docker client a proxy address at which nothing listens, so that any proxied request from the
     // test container fails.
@@ -142,7 +142,7 @@ urllib.request.urlopen("http://" + os.environ["MESOS_MATRIX_MASTER"] + "/version
   });
 
   needsRoot("start an engine with routes of its own").it(
-    "names the container that failed, even if Docker's logging is disabled",
+    "names the container that failed, even if Docker's logging is disabled @long",
     async () => {
       using scratch = new Scratch();
       await using engine = await OwnEngine.start({ flags: ["--log-driver=none"] });

@@ -4,7 +4,7 @@ import { docker } from "../../engine/docker";
 import { cli, labelled, patient, Scratch, start, uniqueName } from "../e2e/harness";
 import { addressOf, eventually, leadingState } from "./mesos";
 
-describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents", function () {
+describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents @long", function () {
   const name = uniqueName("it");
   const scratch = new Scratch();
   const masters: string[] = [];

@@ -16,7 +16,7 @@ import { inOrder } from "../in-order";
  * These tests run the real GcpHosts startup script without Google Cloud, using an emulated Debian host and a
  * fake metadata server.
  */
-needsLab.describe("the Google Cloud startup script", function () {
+needsLab.describe("the Google Cloud startup script @long", function () {
   inOrder(this);
   const plan = planGcp("demo", gcpTarget({ count: 1 }), ["203.0.113.7/32"], {
     run: "r",

@@ -6,7 +6,7 @@ import { docker } from "../../engine/docker";
 import { patient, uniqueName } from "../e2e/harness";
 import { addressOf, eventually, leadingState } from "./mesos";
 
-describe("a Pulumi program that scales from three masters down to one", () => {
+describe("a Pulumi program that scales from three masters down to one @long", () => {
   const name = uniqueName("lib-shrink");
   const keys = ["master-1", "master-2", "master-3"];
   after(async () => {
