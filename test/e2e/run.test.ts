@@ -65,7 +65,7 @@ describe("mesos-matrix run", function () {
       const cluster = { agents, readyTimeout: "60s" };
       const file = scratch.file("m.yaml", matrixFile({ command: ["true"], cluster }));
       const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"]);
-      assert.equal(code, 4, stderr);
+      assert.equal(code, 4, stderr + stdout);
       const report = reportOf(stdout);
       const reason = report.cells[0]?.reason ?? "";
       assert.equal(report.cells[0]?.verdict, "not-ready");
