@@ -133,7 +133,7 @@ function imageName({ image, labels }: ContainerPlan): string {
 export function serviceUrl(plan: ContainerPlan, container: docker.Container): pulumi.Output<string> {
   return plan.network === "host"
     ? pulumi.output(`http://${serviceAddress(plan)}`)
-    : publishedUrl(container, plan.listen[0] ?? 0);
+    : publishedUrl(plan, container);
 }
 
 function networkOf(
@@ -151,7 +151,7 @@ function networkOf(
 }
 
 /** Lists the published ports in the order in which the provider reads them back. Any other order causes a diff. */
-function portsOf({ publish }: ContainerPlan): docker.types.input.ContainerPort[] {
+function portsOf({ publish }: ContainerPlan): pulumi.Unwrap<docker.types.input.ContainerPort>[] {
   const sorted = [...publish].sort((a, b) => a.port - b.port || (a.protocol < b.protocol ? -1 : 1));
   return sorted.map(({ port, protocol, at }) => ({
     internal: port,
@@ -161,13 +161,16 @@ function portsOf({ publish }: ContainerPlan): docker.types.input.ContainerPort[]
   }));
 }
 
-function publishedUrl(container: docker.Container, port: number): pulumi.Output<string> {
+/**
+ * A container has no published ports between two restarts. If the provider saw it then, the URL comes from the plan,
+ * and the readiness check decides whether the node is broken.
+ */
+function publishedUrl(plan: ContainerPlan, container: docker.Container): pulumi.Output<string> {
   return container.ports.apply((ports) => {
-    const external = ports?.find(
-      ({ internal, protocol }) => internal === port && protocol !== "udp",
+    const external = [...(ports ?? []), ...portsOf(plan)].find(
+      ({ internal, protocol }) => internal === plan.listen[0] && protocol !== "udp",
     )?.external;
-    if (external === undefined) throw new Error(`the container does not publish port ${port}`);
-    return `http://127.0.0.1:${external}`;
+    return external === undefined ? `http://${serviceAddress(plan)}` : `http://127.0.0.1:${external}`;
   });
 }
 

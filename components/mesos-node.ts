@@ -35,7 +35,7 @@ export type MesosAgentArgs = MesosMasterArgs & {
 export class MesosNode extends pulumi.ComponentResource {
   readonly container: docker.Container;
   readonly proxy: docker.Container | undefined;
-  /** The URL of the node's web UI, API or health page. It points either to localhost or to the node's host. */
+  /** The URL of the node's web UI, API or health page, on localhost or at the node's own address. */
   readonly url: pulumi.Output<string>;
 
   constructor(role: NodeRole, name: string, args: MesosAgentArgs, opts?: pulumi.ComponentResourceOptions) {

@@ -162,6 +162,22 @@ describe("MesosCluster", () => {
     assert.equal(cluster.zookeeper, "zk://10.192.16.11:2181,10.192.16.12:2181,10.192.16.13:2181/mesos");
   });
 
+  for (const [ports, planned, url] of [
+    ["fixed", plan, "http://127.0.0.1:5151"],
+    ["random", planCluster(spec, planInputs()), "http://10.192.17.2:5051"],
+  ] as const) {
+    it(`leaves a node that is restarting to the readiness check, with ${ports} ports`, async () => {
+      let restarting: MesosCluster | undefined;
+      const secrets = { "masters.env.MESOS_CREDENTIALS": "planted-77aa" };
+      const program = (): void => {
+        restarting = new MesosCluster("test", { plan: planned, secrets, files, hosts: {} });
+      };
+      await graphOf(program, { "agent-2": { ports: [] } });
+      assert.equal(await promiseOf(restarting!.agentUrls["agent-2"]!), url);
+      assert.equal(await promiseOf(restarting!.leader), "master-1");
+    });
+  }
+
   it("fails if the value of a required secret is missing", async () => {
     await assert.rejects(
       graphOf(() => {
