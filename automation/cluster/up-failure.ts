@@ -7,6 +7,7 @@ import type { ClusterPlan, SshHostPlan } from "../../plan/types";
 import type { NotReady } from "../../readiness/prove";
 import { unreachableMachinesHint } from "../hosts/gcp/ssh-access";
 import { onHosts } from "../inventory/all-engines";
+import { UncaughtError } from "../pulumi/lost-program";
 import { isLocked } from "../pulumi/stack";
 import { lockHolder, otherHolder } from "../pulumi/stack-lock";
 import type { UpOutcome } from "../worker/protocol";
@@ -51,8 +52,8 @@ export function failure(error: unknown, name: string, errors: readonly string[],
     return { kind: "precondition", message: error.message };
   }
   if (isLocked(error)) return { kind: "locked", message: lockedMessage(error, name) };
-  const message = errorMessage(error);
-  return { kind: "error", message: errors.length > 0 ? [...new Set(errors)].join("\n") : message };
+  const own = errors.length === 0 || error instanceof UncaughtError ? [errorMessage(error)] : [];
+  return { kind: "error", message: [...new Set([...own, ...errors])].join("\n") };
 }
 
 function lockedMessage(error: unknown, name: string): string {

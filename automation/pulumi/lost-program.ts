@@ -1,10 +1,16 @@
+import { errorMessage } from "../../engine/error-message";
+import { isPrecondition } from "../../engine/precondition";
+
+/** A program's uncaught error, which may never have reached Pulumi's events. */
+export class UncaughtError extends Error {}
+
 /** How long a program may take to exit by itself after an uncaught error. */
 const exitGraceSeconds = 10;
 
 /**
  * Runs a Pulumi operation, and aborts it if its program has an uncaught error. The SDK may otherwise wait
  * forever for the program to continue.
- * @throws the uncaught error
+ * @throws UncaughtError, unless the error is a failed precondition, which has its own exit code
  */
 export async function abortOnUncaughtError<T>(
   signal: AbortSignal,
@@ -20,7 +26,9 @@ export async function abortOnUncaughtError<T>(
   try {
     return await work(AbortSignal.any([signal, lost.signal]));
   } catch (error) {
-    throw lost.signal.aborted ? lost.signal.reason : error;
+    if (!lost.signal.aborted) throw error;
+    const cause: unknown = lost.signal.reason;
+    throw isPrecondition(cause) ? cause : new UncaughtError(errorMessage(cause), { cause });
   } finally {
     clearTimeout(timer);
     process.off("uncaughtExceptionMonitor", onError);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import { failure } from "../../../automation/cluster/up-failure";
 import { abortOnUncaughtError } from "../../../automation/pulumi/lost-program";
 
 describe("abortOnUncaughtError", () => {
@@ -12,6 +13,15 @@ describe("abortOnUncaughtError", () => {
     const update = abortOnUncaughtError(never, endless, 0.01);
     fail();
     await assert.rejects(update, { message: "no such type" });
+  });
+
+  it("reports the uncaught error ahead of the errors that the abort caused", async () => {
+    const update = abortOnUncaughtError(never, endless, 0.01).catch((error: unknown) => error);
+    fail();
+    assert.deepEqual(failure(await update, "dev", ["ready: context canceled"], "no-report.json"), {
+      kind: "error",
+      message: "no such type\nready: context canceled",
+    });
   });
 
   it("has no effect if the update finishes or is interrupted before it would be aborted", async () => {
