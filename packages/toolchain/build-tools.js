@@ -33,11 +33,9 @@ function fromPython(name) {
 }
 
 /** @type {Record<string, Tool>} */
-const forCi = { gradle: fromConda("gradle", "9.3.1"), pytest: fromPython("pytest") };
-
-/** @type {Record<string, Tool>} */
-const forRelease = {
-  ...forCi,
+const allTools = {
+  pytest: fromPython("pytest"),
+  gradle: fromConda("gradle", "9.3.1"),
   gradle8: fromConda("gradle", "8.11.1"),
   // Debian's Maven is too old for the build cache extension.
   maven: fromConda("maven", "3.9.16"),
@@ -68,26 +66,30 @@ async function installTools(tools, say) {
   }
 }
 
-const ciToolsPresent = () => missingTools(forCi).length === 0;
+/** Checks for a single tool and installs it, as a step of the set-up. @param {"gradle" | "pytest"} name */
+function toolStep(name) {
+  const tools = Object.fromEntries(Object.entries(allTools).filter(([key]) => key === name));
+  return {
+    present: () => missingTools(tools).length === 0,
+    provide: (/** @type {(line: string) => void} */ say) => installTools(tools, say),
+  };
+}
 
-/** @param {(line: string) => void} say */
-const provideCiTools = (say) => installTools(forCi, say);
-
-const buildToolsPresent = () => missingTools(forRelease).length === 0 && missingPackages().length === 0;
+const buildToolsPresent = () => missingTools(allTools).length === 0 && missingPackages().length === 0;
 
 /** @param {(line: string) => void} say */
 async function provideBuildTools(say) {
   const missing = missingPackages();
   if (missing.length > 0) await debian.install(missing, `the tests need ${missing.join(", ")}`);
-  await installTools(forRelease, say);
+  await installTools(allTools, say);
 }
 
 /** Returns the folder of a tool's programs. @param {string} name */
 function toolPrograms(name) {
-  const folder = forRelease[name]?.folder;
+  const folder = allTools[name]?.folder;
   if (folder === undefined || !fs.existsSync(path.join(folder, "whole")))
     throw new Error(`${name} is not installed; run: node packages/toolchain/setup.js --only build-tools`);
   return path.join(folder, "bin");
 }
 
-module.exports = { ciToolsPresent, provideCiTools, buildToolsPresent, provideBuildTools, toolPrograms };
+module.exports = { toolStep, buildToolsPresent, provideBuildTools, toolPrograms };

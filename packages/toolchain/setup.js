@@ -108,11 +108,16 @@ const steps = [
     testsOnly: true,
   },
   {
-    name: "gradle-pytest",
-    why: "Gradle and pytest, to try the files that init writes",
-    present: buildTools.ciToolsPresent,
-    provide: buildTools.provideCiTools,
+    name: "pytest",
+    why: "pytest, to try our fixture and the file that init writes",
+    ...buildTools.toolStep("pytest"),
     testsOnly: true,
+  },
+  {
+    name: "gradle",
+    why: "Gradle, to try the file that init writes",
+    ...buildTools.toolStep("gradle"),
+    byNameOnly: true,
   },
   {
     name: "build-tools",

@@ -119,7 +119,7 @@ const release = {
   long: {
     about: "the slow tests of e2e and integration, tagged @long",
     mocha: true,
-    setUp: [...forTests, ...only("lab-stable,browser")],
+    setUp: [...forTests, ...only("lab-stable,browser,gradle")],
     jobs: (context) => fileByFile(context, ["test/e2e", "test/integration"], { long: true }),
   },
   releases: scriptSuite("tasks, restarts and failover on all 14 releases", [
