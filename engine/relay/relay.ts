@@ -1,12 +1,12 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import * as path from "node:path";
 import { Duplex, PassThrough } from "node:stream";
 import { LABEL } from "../../plan/labels";
 import { relayAddresses } from "../../plan/subnet";
+import { aborted } from "../aborted";
 import { apiVariable, checkedApiVariable, docker } from "../docker";
 import { PreconditionError } from "../precondition";
 import { startProgram } from "../program";
@@ -112,11 +112,12 @@ export class Relay {
 
   /** Waits for the relay's HTTP/2 handshake. Returns undefined on success, and otherwise the reason for the failure. */
   async #handshake(patience: AbortSignal): Promise<string | undefined> {
-    if (patience.aborted) return timedOut;
     return Promise.race([
       new Promise<undefined>((resolve) => this.session.once("remoteSettings", () => resolve(undefined))),
       this.ended.then((stderr) => stderr.split("\n", 1)[0] ?? ""),
-      once(patience, "abort").then(() => timedOut),
+      aborted(patience).then(() =>
+        (patience.reason as Error).name === "TimeoutError" ? timedOut : "cancelled",
+      ),
     ]);
   }
 

@@ -4,6 +4,7 @@ import { runChild, shellCode } from "../../system/child-process";
 import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
 import { withoutLeader } from "../../cluster/stopped-nodes";
 import { deployedPlan } from "../../inventory/deployed";
+import { aborted } from "../../../engine/aborted";
 import { PreconditionError } from "../../../engine/precondition";
 import { reachCluster } from "../../cluster/connect";
 import { stackFolder } from "../../pulumi/stack-folder";
@@ -35,6 +36,8 @@ export async function connectCommand(
       });
       if (command.length === 0) {
         print(describe(endpoints));
+        // Start a timer to keep the process alive, because an abort listener alone would let it exit.
+        using _alive = setInterval(() => undefined, 60_000);
         await Promise.race([aborted(signal), broken]);
         return 0;
       }
@@ -49,16 +52,6 @@ export async function connectCommand(
     },
     signal,
   );
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener("abort", () => resolve());
-    // Start a timer to keep the process alive, because an abort listener alone would let it exit.
-    const alive = setInterval(() => undefined, 60_000);
-    signal.addEventListener("abort", () => clearInterval(alive));
-  });
 }
 
 function describe(endpoints: Endpoints): string {

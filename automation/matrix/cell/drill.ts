@@ -1,4 +1,4 @@
-import { once } from "node:events";
+import { aborted } from "../../../engine/aborted";
 import type { DrillSpec } from "../../../config/drills/drill-spec";
 import { failureMessage } from "../../../engine/failure";
 import { witnessOf } from "../../claims/witness";
@@ -57,8 +57,4 @@ export async function drillDuringTest(
   );
   await aborted(prepared.signal);
   return { ...running, begin: () => begun.abort() };
-}
-
-async function aborted(signal: AbortSignal): Promise<void> {
-  if (!signal.aborted) await once(signal, "abort");
 }
