@@ -8,7 +8,7 @@ import { isProgress, isRoutine, type Reply, type Thread } from "./thread";
 import { actionText, quotation, replyText } from "./wording";
 
 export interface CompareOptions {
-  /** The message with which the test failed. A field that it names is preferred to others. */
+  /** The message with which the test failed. A field or state that it names is preferred to others. */
   readonly failure?: string;
   /** The names of the two cells in the notes. */
   readonly names?: { readonly failed: string; readonly passed: string };
@@ -119,7 +119,9 @@ function lastProgress({ roles }: Scene): number {
 function wasActedOn(one: Candidate, progress: number, scene: Scene, all: readonly Candidate[]): boolean {
   const { failed, passed } = scene;
   const { kind, names = [], position, counterpart } = one;
-  if (names.some(scene.mentions) && (kind === "field" || position >= progress)) return true;
+  // A driver acknowledges updates by itself, so progress does not show that the test accepted a state.
+  if (names.some(scene.mentions) && (kind === "field" || kind === "state" || position >= progress))
+    return true;
   // The test looked for the field that Mesos had dropped.
   if (kind === "field")
     return all.some(

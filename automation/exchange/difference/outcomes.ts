@@ -60,7 +60,16 @@ function extra(seen: Seen, part: Part): Candidate | undefined {
   if (next !== undefined && (scene.passed.complete || change !== undefined)) {
     const text = `${said} before ${excerpt(next.reply.mark)}${remark(change)}`;
     const stalled = isStalled(seen, next, part);
-    return { ...base, kind: "state", identity: reply.mark, text, counterpart: next.reply, change, stalled };
+    return {
+      ...base,
+      kind: "state",
+      identity: reply.mark,
+      names: [reply.mark],
+      text,
+      counterpart: next.reply,
+      change,
+      stalled,
+    };
   }
   if (waiting(seen, "passed", part) !== undefined) {
     const text = `${said}, for which the other cell waited in vain`;
@@ -83,6 +92,7 @@ function missing(seen: Seen, part: Part): Candidate | undefined {
     return {
       kind: "state",
       identity: reply.mark,
+      names: [reply.mark],
       text: `Mesos ${replyText(next.thread, next.reply)} without ${excerpt(reply.mark)} before it${remark(change)}`,
       position: next.reply.index,
       message: next.reply,

@@ -32,7 +32,7 @@ export interface Scene extends Readonly<Record<SideName, Side>> {
   readonly unshared: ReadonlySet<string>;
   /** Looks up why a trace occurs only on the side `on`. */
   readonly changeOf: (trace: Trace, on: SideName) => TracedChange | undefined;
-  /** Whether the test's failure message names a field. */
+  /** Whether the test's failure message names a field or a state. */
   readonly mentions: (name: string) => boolean;
 }
 
@@ -53,7 +53,7 @@ export interface Candidate {
   /** The failed record's thread in which it occurred. */
   readonly thread: Thread;
   readonly change?: TracedChange | undefined;
-  /** The fields that it concerns. */
+  /** The fields or the state that it concerns. */
   readonly names?: readonly string[];
   /** Whether the framework got no further with the task, although it did in the passing cell. */
   readonly stalled?: boolean;

@@ -36,7 +36,7 @@ export function fieldCandidates(scene: Scene): Candidate[] {
 }
 
 /** Lists the unshared fields and values in the call that opened a thread. */
-export function unsharedIn({ sent }: Thread, scene: Scene): Unshared[] {
+export function unsharedIn({ sent, opening }: Thread, scene: Scene): Unshared[] {
   const found: Unshared[] = [];
   const check = (kind: "field" | "value", name: string, object: object): boolean => {
     if (!scene.unshared.has(name)) return false;
@@ -56,10 +56,16 @@ export function unsharedIn({ sent }: Thread, scene: Scene): Unshared[] {
     if (!isObject(value)) return;
     for (const key in value) {
       const inner = value[key];
+      // The driver of libmesos fills in an empty message for an argument that the framework left out.
+      if (depth === 0 && opening.message.protocol === "libmesos" && isEmpty(inner)) continue;
       if (key === "type" && typeof inner === "string") check("value", inner, value);
       else if (!check("field", key, value)) walk(inner, depth + 1);
     }
   };
   if (scene.unshared.size > 0) walk(sent, 0);
   return found;
+}
+
+function isEmpty(value: Json | undefined): boolean {
+  return isObject(value) && Object.keys(value).length === 0;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { compareExchanges } from "../../../../automation/exchange/difference/compare";
-import type { Exchange } from "../../../../automation/exchange/message";
+import type { Exchange, JsonObject } from "../../../../automation/exchange/message";
 import { Script } from "./script";
 
 const old = (): Script => new Script("1.4.3").subscribe();
@@ -71,6 +71,29 @@ describe("the first difference", () => {
       first(old().start("web").wait(9000).teardown(), passed),
       /^found: .*RUNNING for "web" without TASK_STARTING before it \(new in 1.5.0\)/,
     );
+  });
+
+  it("is a new or missing state that the test's failure names, although a driver acknowledged every update", () => {
+    const [newer, older] = [recent().start("web").teardown(), old().start("web").teardown()];
+    assert.match(
+      first(newer, older, "expected:<TASK_RUNNING> but was:<TASK_STARTING>"),
+      /^found: Mesos sent TASK_STARTING .* then called TEARDOWN$/,
+    );
+    assert.match(
+      first(older, newer, "expected:<TASK_STARTING> but was:<TASK_RUNNING>"),
+      /^found: .* without TASK_STARTING/,
+    );
+    assert.match(first(newer, older, "no answer after TASK_RUNNING"), /^minor: /);
+  });
+
+  it("is not an empty field that the driver of libmesos added", () => {
+    const against = (offer_constraints: JsonObject): string => {
+      const failed = new Script().subscribe({ sent: { offer_constraints } }).start("web").teardown();
+      const messages = failed.messages.map((one) => ({ ...one, protocol: "libmesos" as const }));
+      return first({ ...failed, messages }, old().start("web").teardown());
+    };
+    assert.match(against({}), /^minor: Mesos sent TASK_STARTING/);
+    assert.match(against({ role_constraints: { web: {} } }), /with offer_constraints/);
   });
 
   it("is not a new state or field that the framework lived with", () => {
