@@ -96,13 +96,14 @@ describe("mesos-matrix resource usage", () => {
     upstream.on("error", () => client.destroy()).pipe(client);
   });
   const stacks = folder("state", ".pulumi", "stacks", "mesos-matrix");
-  const states = watch(stacks, (_, file) => {
-    if (/^[^.]+\.json$/.test(file ?? "")) note(`state ${file ?? ""}`);
-  });
+  let states: ReturnType<typeof watch>;
   let env: Readonly<Record<string, string>>;
   let images: readonly string[];
 
   before(async () => {
+    states = watch(stacks, (_, file) => {
+      if (/^[^.]+\.json$/.test(file ?? "")) note(`state ${file ?? ""}`);
+    });
     images = await clusterImages();
     await prepareRecorder(undefined, quietOptions);
     const bin = folder("bin");

@@ -3,10 +3,20 @@ import { globSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
-import { labelled, Scratch, start, uniqueName } from "../e2e/harness";
+import { labelled, root, Scratch, start, uniqueName } from "../e2e/harness";
 import { eventually } from "./mesos";
 
 describe("the test runner", () => {
+  it("is not kept alive by a file whose tests --grep leaves out", async () => {
+    const files = globSync("test/{quick,e2e,integration}/*.test.ts", { cwd: root }).map(
+      (file) => `dist/${file.replace(/ts$/, "js")}`,
+    );
+    const mocha = ["node_modules/.bin/node", "node_modules/mocha/bin/mocha.js", "--grep", "^$"];
+    const { code, stdout, stderr } = await start([...mocha, ...files]).ended;
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout, /\b0 passing/);
+  });
+
   for (const [signal, title] of [
     ["SIGINT", "runs the quickstart matrix"],
     ["SIGTERM", "starts a cluster without a config file"],
