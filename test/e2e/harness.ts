@@ -170,3 +170,8 @@ export async function processesNamed(marker: string): Promise<number> {
     throw new Error(`unexpected output from count-processes.sh: ${JSON.stringify(stdout)}`);
   return Number(stdout);
 }
+
+/** An agent with these flags never registers, because a master without a domain ignores agents that have one. */
+export const neverRegisters = {
+  domain: JSON.stringify({ fault_domain: { region: { name: "far" }, zone: { name: "away" } } }),
+};

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import type { PreviewReport } from "../../automation/preview/report";
 import { docker } from "../../engine/docker";
-import { cli, labelled, Scratch, uniqueName } from "./harness";
+import { cli, labelled, neverRegisters, Scratch, uniqueName } from "./harness";
 import { inOrder } from "../in-order";
 
 describe("mesos-matrix preview", function () {
@@ -23,8 +23,8 @@ describe("mesos-matrix preview", function () {
         "",
       ].join("\n"),
     );
-  const agents = (rack: string): string =>
-    `agents: [{ count: 1, resources: "cpus:1;mem:64", attributes: { rack: ${JSON.stringify(rack)} } }]`;
+  const agents = (rack: string, flags = {}): string =>
+    `agents: [{ count: 1, resources: "cpus:1;mem:64", attributes: { rack: ${JSON.stringify(rack)} }, flags: ${JSON.stringify(flags)} }]`;
   const agentId = async (): Promise<string> =>
     (await docker(["container", "inspect", "--format", "{{.Id}}", `${name}-agent-1`])).trim();
 
@@ -99,11 +99,8 @@ describe("mesos-matrix preview", function () {
   });
 
   it('reports pending changes after "up" has failed halfway', async () => {
-    // Make the cluster slow to become ready. The new master must wait for the old master's session to expire,
-    // and the agent then waits up to a minute to register.
-    const late = "flags: { registration_backoff_factor: 59secs }";
     const file = write(
-      `${agents("c")}\n${late}\nreadyTimeout: 1s\nmasters: { env: { MESOS_QUIET: "true" } }`,
+      `${agents("c", neverRegisters)}\nreadyTimeout: 1s\nmasters: { env: { MESOS_QUIET: "true" } }`,
     );
     const up = await cli(["up", file, "--yes"]);
     assert.equal(up.code, 4, up.stderr);

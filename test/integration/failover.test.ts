@@ -40,7 +40,18 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents @long", funct
 
   it("keeps a framework and its tasks running through a master failover", async () => {
     const env = await environment(name);
-    const framework = start(["node_modules/.bin/node", "examples/node-framework/main.js", "3", "12"], {
+    const onAgents = (script: string, ...args: string[]): Promise<string[]> =>
+      Promise.all(
+        [1, 2, 3].map((n) => docker(["exec", `${name}-agent-${n}`, "sh", "-c", script, "sh", ...args])),
+      );
+    // Make the tasks' `sleep 600` last until the failover is over, however long that takes.
+    await onAgents(
+      'printf "%s\\n" "$@" >/tmp/sleep && chmod +x /tmp/sleep && mv /tmp/sleep /usr/local/bin/',
+      "#!/bin/sh",
+      '[ "$1" = 600 ] || exec /bin/sleep "$@"',
+      "until [ -e /tmp/wake ]; do /bin/sleep 0.2; done",
+    );
+    const framework = start(["node_modules/.bin/node", "examples/node-framework/main.js", "3", "600"], {
       env,
     });
     const output: string[] = [];
@@ -57,6 +68,7 @@ describe("a cluster of 3 ZooKeeper servers, 3 masters and 3 agents @long", funct
       return found?.slaves.filter((s) => s.active).length === 3 ? found : undefined;
     });
     assert.notEqual(state.address, masters[lost - 1]);
+    await onAgents("touch /tmp/wake");
     const { code, stdout } = await framework.ended;
     assert.equal(code, 0, stdout);
     assert.match(stdout, /the leading master is now/);

@@ -7,6 +7,7 @@ import type { ClusterPlan } from "../../plan/types";
 import {
   type Ended,
   labelled,
+  neverRegisters,
   patient,
   root,
   type Running,
@@ -90,14 +91,14 @@ describe("a MesosCluster after an unsuccessful update", function () {
     const ids = async (): Promise<string[]> =>
       (await docker(["ps", "--quiet", "--filter", `label=${filter}`])).trim().split("\n").sort();
     const credentials = project.file("credentials", "jane correct-horse\n");
+    const agent = { count: 1, mounts: [{ source: credentials, target: "/shared" }] };
     const on = (version: string, more: object = {}): object => ({
       mesos: { version, image: "apache" },
       masters: { flags: { ...patient, credentials: { file: credentials } } },
-      agents: [{ count: 1, mounts: [{ source: credentials, target: "/shared" }] }],
+      agents: [agent],
       ...more,
     });
-    // The agent waits up to a minute before it registers.
-    const stuck = { flags: { registration_backoff_factor: "59secs" }, readyTimeout: "1s" };
+    const stuck = { agents: [{ ...agent, flags: neverRegisters }], readyTimeout: "1s" };
     await project.must("stack", "init", "dev");
     try {
       await fails(project.update(on("1.7.3", stuck)), /not ready/);
