@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import type { RunReport } from "../../automation/library/automation";
+import { inOrder } from "../in-order";
 import { currentFacts, type CurrentMachine } from "../lab/current-machine";
 import { inProject, loadSlowImages, startWithProject } from "../lab/project";
 import { needsLab } from "../needs-root";
@@ -11,6 +12,7 @@ const version = "1.11.0";
 needsLab.describe("a machine with a recent Docker and a non-root user @long", function () {
   // The timeout allows for building the local images if no other test has built them yet.
   this.timeout(1_200_000);
+  inOrder(this);
   let machine: CurrentMachine | undefined;
 
   before(async () => {

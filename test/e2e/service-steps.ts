@@ -49,7 +49,7 @@ export function split(address: string): [host: string, port: string] {
 }
 
 /**
- * Declares the service tests that apply to every target. They must run in order.
+ * Declares the service tests that apply to every target.
  * @param outage how long to stop all Marathons at the end, in milliseconds; undefined to skip that step
  */
 export function serviceSteps(scene: () => ServicesScene, outage?: number): void {
@@ -118,6 +118,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
   });
 
   it("drops no requests while the app is scaled down and up", async () => {
+    await waitForBackends(3);
     const load = new Load(ask);
     try {
       // Repeat until enough requests have been sent, which takes more rounds on a busy machine.
@@ -156,6 +157,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
 
   if (outage === undefined) return;
   it("keeps serving the last known routes while all Marathon instances are down", async () => {
+    await waitForBackends(3);
     const { endpoints, docker } = scene();
     const keys = (endpoints.marathon?.all ?? []).map(({ key }) => key);
     await docker(["stop", "--time", "1"], keys);

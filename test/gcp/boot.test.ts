@@ -6,6 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { asRoot, asUser, script, sshPort } from "../../components/hosts/script";
 import { firewallVariables } from "../../plan/hosts/firewall";
 import { gcpUser, planGcp, startupVariables } from "../../plan/hosts/gcp";
+import { inOrder } from "../in-order";
 import { finish, type Finished, run } from "../lab/run";
 import { gcpTarget } from "../unit/gcp-fixtures";
 import { serveGuests } from "./guest";
@@ -17,6 +18,7 @@ import { addresses, rigFolder, Vpc } from "./vpc";
 describe("the startup script in a Debian 12 virtual machine", function () {
   const minutes = 30;
   this.timeout((minutes + 1) * 60_000);
+  inOrder(this);
   const plan = planGcp(
     "boot",
     gcpTarget({ count: 1 }),

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { root, uniqueName } from "../e2e/harness";
+import { inOrder } from "../in-order";
 import { changes } from "../integration/stack";
 import { deleteInstance } from "./api/instances";
 import { pathOf } from "./api/project";
@@ -22,7 +23,10 @@ async function mesosState(rig: Rig): Promise<{ version: string; agents: string[]
   };
 }
 
-describe("pulumi up with target: gcp", () => {
+describe("pulumi up with target: gcp", function () {
+  inOrder(this);
+  // This hook comes before the rig's check for leftovers, because --grep may leave out the last test.
+  after(() => rig.instances.length > 0 && pulumi(0, "destroy", ...now));
   const rig = new Rig();
   const user = rig.user();
   const stack = uniqueName("it");
@@ -42,7 +46,6 @@ describe("pulumi up with target: gcp", () => {
     configure(3);
     await pulumi(0, "stack", "init");
   });
-  beforeEach(() => rig.api.writes.splice(0));
   after(() => rmSync(file, { force: true }));
 
   it("reports all quota and policy problems together in the preview", async () => {
@@ -94,6 +97,7 @@ describe("pulumi up with target: gcp", () => {
   });
 
   it('changes nothing on a second "up", even after a refresh', async () => {
+    rig.api.writes.splice(0);
     await pulumi(0, "refresh", ...now);
     const events = await pulumi(0, "up", ...now, "--json");
     assert.deepEqual(Object.keys(changes(events)), ["same"]);
@@ -121,20 +125,22 @@ describe("pulumi up with target: gcp", () => {
   });
 });
 
-describe("mesos-matrix up with target: gcp", () => {
+describe("mesos-matrix up with target: gcp", function () {
+  inOrder(this);
+  after(() => rig.instances.length > 0 && exits(0, user.cli("down", "single")));
   const rig = new Rig();
   const user = rig.user();
   const file = (change: object): string => user.clusterFile("single", { spot: true, ...change });
   const larger = { disk: { size: 40 }, machineType: "e2-standard-4" };
 
   before(() => exits(0, user.cli("up", file({}))));
-  beforeEach(() => rig.api.writes.splice(0));
 
   for (const [what, change] of [
     ["disk size", { disk: larger.disk }],
     ["machine type", larger],
   ] as const) {
     it(`replaces the machine when the ${what} changes`, async () => {
+      rig.api.writes.splice(0);
       const preview = await exits(11, user.cli("preview", file(change), "--detailed-exitcode"));
       assert.match(preview, /other machines in place of h1/);
       assert.match(preview, /^ {2}± gcp:compute\/instance:Instance h1/m);

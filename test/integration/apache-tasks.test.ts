@@ -7,6 +7,7 @@ import { docker } from "../../engine/docker";
 import { behaviours } from "../behaviours/all";
 import { fileServer, observe } from "../behaviours/behaviour";
 import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
+import { inOrder } from "../in-order";
 import { addressOf } from "./mesos";
 import { runTasks, type TaskUpdate } from "./run-tasks";
 import { until } from "./until";
@@ -51,51 +52,58 @@ describe("a real Mesos cluster with executor authentication and domain sockets",
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("reports the same task states and messages as the Mesos executors", async () => {
-    const updates = await runTasks(
-      master,
-      { good: "test -S $MESOS_DOMAIN_SOCKET", bad: "echo no key >&2; exit 3" },
-      { group: false },
-    );
-    const begin = (task: string): TaskUpdate[] => [
-      { task, state: "TASK_STARTING" },
-      { task, state: "TASK_RUNNING" },
-    ];
-    const good = { task: "good", state: "TASK_FINISHED", message: "Command exited with status 0" };
-    const bad = { task: "bad", state: "TASK_FAILED", message: "Command exited with status 3" };
-    assert.deepEqual(of(updates, "good"), [...begin("good"), good]);
-    assert.deepEqual(of(updates, "bad"), [...begin("bad"), bad]);
-  });
+  describe("with tasks that fail", function () {
+    inOrder(this);
 
-  it("kills the rest of a task group when one task fails", async () => {
-    const updates = await runTasks(
-      master,
-      { fails: "echo one of a group; sleep 1; exit 3", waits: "exec sleep 600" },
-      { group: true },
-    );
-    assert.equal(of(updates, "fails").at(-1)?.state, "TASK_FAILED");
-    assert.deepEqual(of(updates, "waits").at(-1), {
-      task: "waits",
-      state: "TASK_KILLED",
-      message: "Command terminated with signal Terminated",
+    it("reports the same task states and messages as the Mesos executors", async () => {
+      const updates = await runTasks(
+        master,
+        { good: "test -S $MESOS_DOMAIN_SOCKET", bad: "echo no key >&2; exit 3" },
+        { group: false },
+      );
+      const begin = (task: string): TaskUpdate[] => [
+        { task, state: "TASK_STARTING" },
+        { task, state: "TASK_RUNNING" },
+      ];
+      const good = { task: "good", state: "TASK_FINISHED", message: "Command exited with status 0" };
+      const bad = { task: "bad", state: "TASK_FAILED", message: "Command exited with status 3" };
+      assert.deepEqual(of(updates, "good"), [...begin("good"), good]);
+      assert.deepEqual(of(updates, "bad"), [...begin("bad"), bad]);
     });
-  });
 
-  it("reports the first task failure as the likely cause of a failed test", async () => {
-    const plan = localPlan(name);
-    assert.ok(plan);
-    const now = new Date().toISOString();
-    const outcome = { code: 1, signal: undefined, timedOut: false };
-    const lines = [{ at: now, text: "expected TASK_FINISHED, got TASK_FAILED" }];
-    const test = { started: now, ended: now, outcome, lines };
-    const cell = { plan, out: path.join(scratch.path, "cell") };
-    const { cause, warnings } = await keepEvidence(cell, { kind: "ready" }, test, []);
-    assert.deepEqual(warnings, []);
-    const readOutput = (file: string): string => readFileSync(path.join(cell.out, file), "utf8");
-    assert.match(readOutput("task-bad-stderr.log"), /^no key$/m);
-    assert.match(readOutput("task-fails-stdout.log"), /^one of a group$/m);
-    assert.equal(cause.id, "failed-task", cause.text);
-    assert.match(cause.text, /^the task (?:bad|fails) on agent-1 ended as TASK_FAILED: /);
+    it("kills the rest of a task group when one task fails", async () => {
+      const updates = await runTasks(
+        master,
+        {
+          fails: "echo one of a group; until [ -e /tmp/waits ]; do sleep 0.1; done; exit 3",
+          waits: "touch /tmp/waits; exec sleep 600",
+        },
+        { group: true },
+      );
+      assert.equal(of(updates, "fails").at(-1)?.state, "TASK_FAILED");
+      assert.deepEqual(of(updates, "waits").at(-1), {
+        task: "waits",
+        state: "TASK_KILLED",
+        message: "Command terminated with signal Terminated",
+      });
+    });
+
+    it("reports the first task failure as the likely cause of a failed test", async () => {
+      const plan = localPlan(name);
+      assert.ok(plan);
+      const now = new Date().toISOString();
+      const outcome = { code: 1, signal: undefined, timedOut: false };
+      const lines = [{ at: now, text: "expected TASK_FINISHED, got TASK_FAILED" }];
+      const test = { started: now, ended: now, outcome, lines };
+      const cell = { plan, out: path.join(scratch.path, "cell") };
+      const { cause, warnings } = await keepEvidence(cell, { kind: "ready" }, test, []);
+      assert.deepEqual(warnings, []);
+      const readOutput = (file: string): string => readFileSync(path.join(cell.out, file), "utf8");
+      assert.match(readOutput("task-bad-stderr.log"), /^no key$/m);
+      assert.match(readOutput("task-fails-stdout.log"), /^one of a group$/m);
+      assert.equal(cause.id, "failed-task", cause.text);
+      assert.match(cause.text, /^the task (?:bad|fails) on agent-1 ended as TASK_FAILED: /);
+    });
   });
 
   for (const behaviour of behaviours.filter(({ sample }) => sample)) {

@@ -16,6 +16,7 @@ import { runChild } from "../../automation/system/child-process";
 import type { UpOutcome } from "../../automation/worker/protocol";
 import { docker } from "../../engine/docker";
 import { patient, quietOptions, uniqueName } from "../e2e/harness";
+import { inOrder } from "../in-order";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { ForeignClient, foreignKinds } from "./foreign-client";
 import { declineOffers } from "./planted-framework";
@@ -35,6 +36,7 @@ function only(evidence: Evidence, ...keys: readonly string[]): Evidence {
 }
 
 describe("likelyCause with faults injected into real containers", function () {
+  inOrder(this);
   const run = uniqueName("run");
   let cluster: PlantedCluster;
   let engine: Listening;
