@@ -1,4 +1,5 @@
 import { ALLOWED } from "../../config/compatibility/rule";
+import { count } from "../../plan/changes/wording";
 import { waivers } from "./claims";
 import type { CellDifference, CellResult, RunReport, TestCase, Verdict } from "./run-report";
 
@@ -244,7 +245,7 @@ export function testsLine({ tests }: CellResult): string | undefined {
     ...(tests.skipped > 0 ? [`${tests.skipped} skipped`] : []),
   ];
   const passed = tests.total - tests.failures - tests.errors - tests.skipped;
-  return `${tests.total} test cases: ${[`${passed} passed`, ...bad].join(", ")}`;
+  return `${count(tests.total, "test case")}: ${[`${passed} passed`, ...bad].join(", ")}`;
 }
 
 /** Test cases that failed or ended with an error. */
