@@ -9,6 +9,7 @@ import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { lockHolder } from "../pulumi/stack-lock";
 import type { DownJob } from "../worker/protocol";
 import { detachOthers } from "./attached";
+import { killForgottenProcesses } from "./forgotten-processes";
 import { releaseSubnet } from "./subnet";
 import { forgetStack, stackNames } from "../pulumi/stack-folder";
 import { endLeftoverProcesses } from "../system/leftover-processes";
@@ -42,7 +43,10 @@ export async function takeDown(
   // the first machine is recorded.
   const machines =
     readRecord(name)?.target === "gcp" || recordedHosts(name).some(({ made }) => made === true);
-  if (!machines) await detachOthers(name, removeAttached, onProgress);
+  if (!machines) {
+    await detachOthers(name, removeAttached, onProgress);
+    await killForgottenProcesses(name);
+  }
   // If this fails, so does the destroy below, which reports the reason.
   if (stack !== undefined) await followMovedHelpers(stack).catch(() => undefined);
   const { holder: other, failure } =

@@ -1,8 +1,9 @@
 import { LABEL } from "../../plan/labels";
 import type { ClusterPlan } from "../../plan/types";
 import { docker, DockerError } from "../../engine/docker";
-import { listContainers } from "../../engine/docker-queries";
-import { onHosts } from "../inventory/all-engines";
+import { type ContainerSummary, listContainers } from "../../engine/docker-queries";
+import { onEngines, onHosts } from "../inventory/all-engines";
+import { lastUpdateFailed } from "../inventory/deployed";
 
 /**
  * Matches the error from an engine that crashed while starting a container. The container's process still
@@ -15,12 +16,36 @@ const stuck = /task ([0-9a-f]{64}): already exists|id already in use/;
  */
 const nameConflict = /The container name "[^"]+" is already in use by container "([0-9a-f]{64})"/g;
 
-/** A script that kills the processes of container $1. It uses plain shell, because the images have no pgrep. */
+/** A script that kills the processes of the given containers. It uses plain shell, because the images have no pgrep. */
 const killScript = `for file in /proc/[0-9]*/cgroup; do
   while read -r line; do
-    case $line in *"$1"*) pid=\${file#/proc/}; kill -9 "\${pid%/cgroup}"; break;; esac
+    for id; do
+      case $line in *"$id"*) pid=\${file#/proc/}; kill -9 "\${pid%/cgroup}"; break 2;; esac
+    done
   done < "$file"
 done 2>/dev/null; true`;
+
+/**
+ * Kills whatever still runs in a cluster's stopped nodes, if its last update failed. The engine may have crashed while
+ * it started one. It would then remove that container without complaint, and the process would keep its ports.
+ */
+export async function killForgottenProcesses(cluster: string): Promise<void> {
+  if (!lastUpdateFailed(cluster)) return;
+  await onEngines(cluster, async ({ engine }) => {
+    try {
+      const nodes = (await stoppedContainers(cluster, engine)).filter(({ labels }) => LABEL.node in labels);
+      if (nodes[0] !== undefined)
+        await killProcessesOf(
+          nodes.map(({ id }) => id),
+          nodes[0].imageId,
+          engine,
+        );
+    } catch (error) {
+      // Not every engine allows the host's PID namespace. If the engine is down, the caller's next step reports that.
+      if (!(error instanceof DockerError)) throw error;
+    }
+  });
+}
 
 /**
  * Removes the half-created containers and orphaned processes left by an engine crash, so that the containers
@@ -55,18 +80,33 @@ async function removeLost(cluster: string, ids: ReadonlySet<string>, engine?: st
 }
 
 async function removeOrphansOn(cluster: string, engine: string | undefined): Promise<boolean> {
-  const filters = { label: [`${LABEL.cluster}=${cluster}`], status: ["created", "exited"] };
-  const stopped = await listContainers(filters, { engine });
+  const stopped = await stoppedContainers(cluster, engine);
   const ended = await Promise.all(
     stopped.map(async ({ id, imageId }) => {
       if (!(await cannotStart(id, engine))) return false;
-      const reach = ["--rm", "--user", "0", "--pid", "host", "--network", "none"];
-      await docker(["run", ...reach, "--entrypoint", "sh", imageId, "-c", killScript, "sh", id], { engine });
+      await killProcessesOf([id], imageId, engine);
       await docker(["container", "rm", "--force", id], { engine });
       return true;
     }),
   );
   return ended.includes(true);
+}
+
+function stoppedContainers(cluster: string, engine: string | undefined): Promise<ContainerSummary[]> {
+  return listContainers(
+    { label: [`${LABEL.cluster}=${cluster}`], status: ["created", "exited"] },
+    { engine },
+  );
+}
+
+/** @param image any image on the engine that has a shell */
+async function killProcessesOf(
+  ids: readonly string[],
+  image: string,
+  engine: string | undefined,
+): Promise<void> {
+  const reach = ["--rm", "--user", "0", "--pid", "host", "--network", "none"];
+  await docker(["run", ...reach, "--entrypoint", "sh", image, "-c", killScript, "sh", ...ids], { engine });
 }
 
 /** Checks whether a container is stuck by trying to start it. The engine offers no other way to find out. */

@@ -65,6 +65,11 @@ export async function isStillDeployed(name: string, before: Deployed | undefined
   return same(now.applied, before?.applied) && same(now.attempted, before?.attempted);
 }
 
+/** Whether the CLI began an update of the cluster that did not finish. */
+export function lastUpdateFailed(name: string): boolean {
+  return recordedPlan(name)?.applied === false;
+}
+
 /** Returns the newest plan of a cluster that the CLI created, reading only local files. */
 export function localPlan(name: string): ClusterPlan | undefined {
   return reconcile(readStateFile(name), recordedPlan(name)).plan;

@@ -222,11 +222,13 @@ export class LabHost {
   /**
    * Simulates an engine that died while starting a container: the process is running, but Docker has recorded
    * the container as stopped.
+   * @param name the container's name, or its beginning
    */
-  async forgetProcess(): Promise<void> {
-    const [running = ""] = (
-      await this.must("sh", "-c", "grep -l '\"Running\":true' /var/lib/docker/containers/*/config.v2.json")
-    ).split("\n");
+  async forgetProcess(name = ""): Promise<void> {
+    const search = 'grep -l "$0" /var/lib/docker/containers/*/config.v2.json';
+    const [running = ""] = (await this.must("sh", "-c", search, `"Running":true.*"Name":"/${name}`)).split(
+      "\n",
+    );
     await this.must("sed", "-i", 's/"Running":true/"Running":false/; s/"Pid":[0-9]*/"Pid":0/', running);
   }
 
