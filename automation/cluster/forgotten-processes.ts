@@ -34,12 +34,7 @@ export async function killForgottenProcesses(cluster: string): Promise<void> {
   await onEngines(cluster, async ({ engine }) => {
     try {
       const nodes = (await stoppedContainers(cluster, engine)).filter(({ labels }) => LABEL.node in labels);
-      if (nodes[0] !== undefined)
-        await killProcessesOf(
-          nodes.map(({ id }) => id),
-          nodes[0].imageId,
-          engine,
-        );
+      await killProcessesOf(nodes, engine);
     } catch (error) {
       // Not every engine allows the host's PID namespace. If the engine is down, the caller's next step reports that.
       if (!(error instanceof DockerError)) throw error;
@@ -82,9 +77,10 @@ async function removeLost(cluster: string, ids: ReadonlySet<string>, engine?: st
 async function removeOrphansOn(cluster: string, engine: string | undefined): Promise<boolean> {
   const stopped = await stoppedContainers(cluster, engine);
   const ended = await Promise.all(
-    stopped.map(async ({ id, imageId }) => {
+    stopped.map(async (container) => {
+      const { id } = container;
       if (!(await cannotStart(id, engine))) return false;
-      await killProcessesOf([id], imageId, engine);
+      await killProcessesOf([container], engine);
       await docker(["container", "rm", "--force", id], { engine });
       return true;
     }),
@@ -99,12 +95,14 @@ function stoppedContainers(cluster: string, engine: string | undefined): Promise
   );
 }
 
-/** @param image any image on the engine that has a shell */
 async function killProcessesOf(
-  ids: readonly string[],
-  image: string,
+  containers: readonly ContainerSummary[],
   engine: string | undefined,
 ): Promise<void> {
+  // The script needs only a shell, so any node's image will do.
+  const image = containers[0]?.imageId;
+  if (image === undefined) return;
+  const ids = containers.map(({ id }) => id);
   const reach = ["--rm", "--user", "0", "--pid", "host", "--network", "none"];
   await docker(["run", ...reach, "--entrypoint", "sh", image, "-c", killScript, "sh", ...ids], { engine });
 }
