@@ -49,7 +49,7 @@ export function split(address: string): [host: string, port: string] {
 }
 
 /**
- * Declares the service tests that apply to every target.
+ * Declares the service tests that apply to every target. Keep their order, because the last two stop Marathon.
  * @param outage how long to stop all Marathons at the end, in milliseconds; undefined to skip that step
  */
 export function serviceSteps(scene: () => ServicesScene, outage?: number): void {

@@ -119,7 +119,7 @@ function lastProgress({ roles }: Scene): number {
 function wasActedOn(one: Candidate, progress: number, scene: Scene, all: readonly Candidate[]): boolean {
   const { failed, passed } = scene;
   const { kind, names = [], position, counterpart } = one;
-  // A driver acknowledges updates by itself, so progress does not show that the test accepted a state.
+  // The scheduler driver acknowledges updates automatically, even those that make the test fail.
   if (names.some(scene.mentions) && (kind === "field" || kind === "state" || position >= progress))
     return true;
   // The test looked for the field that Mesos had dropped.

@@ -56,7 +56,7 @@ export function unsharedIn({ sent, opening }: Thread, scene: Scene): Unshared[] 
     if (!isObject(value)) return;
     for (const key in value) {
       const inner = value[key];
-      // The driver of libmesos fills in an empty message for an argument that the framework left out.
+      // The libmesos driver fills in an empty message for an argument that the framework left out.
       if (depth === 0 && opening.message.protocol === "libmesos" && isEmpty(inner)) continue;
       if (key === "type" && typeof inner === "string") check("value", inner, value);
       else if (!check("field", key, value)) walk(inner, depth + 1);

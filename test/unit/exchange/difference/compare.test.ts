@@ -86,7 +86,7 @@ describe("the first difference", () => {
     assert.match(first(newer, older, "no answer after TASK_RUNNING"), /^minor: /);
   });
 
-  it("is not an empty field that the driver of libmesos added", () => {
+  it("is not an empty field that the libmesos driver added", () => {
     const against = (offer_constraints: JsonObject): string => {
       const failed = new Script().subscribe({ sent: { offer_constraints } }).start("web").teardown();
       const messages = failed.messages.map((one) => ({ ...one, protocol: "libmesos" as const }));
