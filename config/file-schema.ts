@@ -65,9 +65,10 @@ const testSchema = field(
         wanted: "false if two tests cannot run in this folder at once, so that the cells take turns",
         example: "false",
       }).optional(),
-      framework: field(z.boolean(), {
-        wanted: "false if the test registers no framework, so that no hint, --strict or drill expects one",
-        example: "false",
+      framework: field(z.union([z.boolean(), z.enum(["required"])]), {
+        wanted:
+          "required to fail a cell that was not tested, or false if the test registers no framework, so that no hint, --strict or drill expects one",
+        example: "required",
       }).optional(),
       record: field(z.boolean(), {
         wanted: "false if the exchange between the test and the masters should not be recorded",

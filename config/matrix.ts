@@ -117,7 +117,7 @@ function testSpec({
     env: buildEnv(env),
     junit,
     ...(parallel === false ? { parallel } : {}),
-    ...(framework === false ? { framework } : {}),
+    ...(framework === undefined || framework === true ? {} : { framework }),
     ...(record === false ? { record } : {}),
     ...(upgrade === undefined
       ? {}

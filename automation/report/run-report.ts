@@ -76,6 +76,17 @@ const testCase = z.strictObject({
   seconds: z.number().min(0).describe("seconds, as the test's own tool says"),
   message: z.string(),
   detail: z.string().describe("a failure's text, such as a stack trace; cut if it is long"),
+  flaky: z
+    .literal(true)
+    .optional()
+    .describe(
+      "present if it passed only when its tool reran it; message and detail are of the first failure",
+    ),
+});
+
+const unreadFile = z.strictObject({
+  file: z.string().describe("as the pattern test.junit matched it"),
+  reason: z.string().describe("continues a sentence that begins with the file's name"),
 });
 
 const tests = z.strictObject({
@@ -84,6 +95,7 @@ const tests = z.strictObject({
   failures: z.int().min(0),
   errors: z.int().min(0),
   skipped: z.int().min(0),
+  flaky: z.int().min(1).optional().describe("passed cases that failed before their tool reran them"),
   cases: z.array(testCase).describe("those that did not pass first if there are too many to keep"),
 });
 
@@ -174,6 +186,10 @@ const cell = z.strictObject({
   events: z.array(event).describe("what happened, in time order"),
   testTail: lines.describe("the last lines of the test's output"),
   tests: tests.nullable().describe("what the JUnit files of the test report; null: there are none"),
+  unreadJunit: z
+    .array(unreadFile)
+    .optional()
+    .describe("present if JUnit files could not be read or were left out, so that tests is incomplete"),
   drill: drill.optional().describe("present if a drill was performed"),
   logs: z.array(z.strictObject({ file, tail: lines })).describe("the last lines of the containers' logs"),
   evidence: z.array(file).describe("every file that was kept, sorted"),
@@ -231,6 +247,8 @@ export type CellEvent = CellResult["events"][number];
 /** The results from a cell's JUnit files. */
 export type CellTests = NonNullable<CellResult["tests"]>;
 export type TestCase = CellTests["cases"][number];
+/** A JUnit file whose results are missing from a cell's `tests`. */
+export type UnreadFile = NonNullable<CellResult["unreadJunit"]>[number];
 /** The result of a drill (a fault injection), with its recovery checks and its timeline. */
 export type DrillResult = NonNullable<CellResult["drill"]>;
 export type Claim = DrillResult["claims"][number];

@@ -2,7 +2,7 @@ import { lstatSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
 import { redaction } from "../../../engine/redact";
-import type { CellTests, TestCase } from "../../report/run-report";
+import type { CellTests, TestCase, UnreadFile } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
 import { matchingPaths } from "./glob";
 import { readJunit } from "./junit-read";
@@ -16,6 +16,7 @@ const maxCases = 1000;
 /** The results in a test's JUnit files, and warnings about the files. */
 export interface CollectedTests {
   readonly tests: CellTests | undefined;
+  readonly unread: readonly UnreadFile[];
   readonly warnings: readonly string[];
 }
 
@@ -46,7 +47,7 @@ export function collectTests(folder: string, glob: string, secrets: readonly str
       warnings.push(clean(`test.junit: ${file} ${errorMessage(error)}`));
     }
   }
-  return { tests: files === 0 ? undefined : summed(files, cases), warnings };
+  return { tests: files === 0 ? undefined : summed(files, cases), unread: [], warnings };
 }
 
 function summed(files: number, cases: readonly TestCase[]): CellTests {

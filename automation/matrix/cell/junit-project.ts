@@ -3,20 +3,21 @@ import * as path from "node:path";
 import type { TestSpec } from "../../../config/spec";
 import { errorMessage } from "../../../engine/error-message";
 import { redact } from "../../../engine/redact";
+import type { UnreadFile } from "../../report/run-report";
 import { matchingPaths } from "./glob";
 import { maxBytes } from "./junit-collect";
 
 /**
  * Supports tools that write their JUnit files into the project, such as Maven and sbt. Call this before the test,
  * and the returned function after it: that copies the files that the test wrote to the cell's folder, and returns
- * warnings. Does nothing if tests run in parallel, because any of them could have written a file.
+ * those that it could not copy. Does nothing if tests run in parallel, because any of them could have written a file.
  * @param secrets strings to redact from the copies
  */
 export function trackProjectJunit(
   { junit, parallel }: Pick<TestSpec, "junit" | "parallel">,
   { project, out }: { readonly project: string; readonly out: string },
   secrets: readonly string[],
-): () => string[] {
+): () => UnreadFile[] {
   if (junit === undefined || parallel !== false) return () => [];
   const results = path.dirname(out) + path.sep;
   const list = (): Map<string, string> =>
@@ -38,7 +39,7 @@ export function trackProjectJunit(
         copyRedacted(path.join(project, file), path.join(out, file), secrets);
         return [];
       } catch (error) {
-        return [`test.junit: ${file} was not copied: ${errorMessage(error)}`];
+        return [{ file, reason: `was not copied: ${errorMessage(error)}` }];
       }
     });
 }

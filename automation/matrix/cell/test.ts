@@ -119,7 +119,10 @@ async function testAt(
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })
       : runChild({ ...common, argv: ["docker", "start", "--attach", container.name], env: apiVariable() }));
     const contact = options.signal.aborted ? undefined : await contactSoFar?.();
-    const fileWarnings = [...((await container?.collectFiles()) ?? []), ...copyJunit()];
+    const fileWarnings = [
+      ...((await container?.collectFiles()) ?? []),
+      ...copyJunit().map(({ file, reason }) => `test.junit: ${file} ${reason}`),
+    ];
     const collected =
       test.junit === undefined
         ? { tests: undefined, warnings: [] }
