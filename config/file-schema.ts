@@ -65,10 +65,13 @@ const testSchema = field(
         wanted: "false if two tests cannot run in this folder at once, so that the cells take turns",
         example: "false",
       }).optional(),
-      framework: field(z.union([z.boolean(), z.enum(["required"])]), {
-        wanted:
-          "required to fail a cell that was not tested, or false if the test registers no framework, so that no hint, --strict or drill expects one",
-        example: "required",
+      framework: field(z.boolean(), {
+        wanted: "false if the test registers no framework, so that no hint, --strict or drill expects one",
+        example: "false",
+      }).optional(),
+      untested: field(z.enum(["fail", "warn"]), {
+        wanted: "fail or warn, for a cell whose test passes without having tested its cluster",
+        example: "fail",
       }).optional(),
       record: field(z.boolean(), {
         wanted: "false if the exchange between the test and the masters should not be recorded",

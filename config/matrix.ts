@@ -105,6 +105,7 @@ function testSpec({
   junit,
   parallel,
   framework,
+  untested,
   record,
   mounts,
   upgrade,
@@ -117,7 +118,8 @@ function testSpec({
     env: buildEnv(env),
     junit,
     ...(parallel === false ? { parallel } : {}),
-    ...(framework === undefined || framework === true ? {} : { framework }),
+    ...(framework === false ? { framework } : {}),
+    ...(untested === "fail" ? { untested } : {}),
     ...(record === false ? { record } : {}),
     ...(upgrade === undefined
       ? {}

@@ -300,8 +300,10 @@ export interface TestSpec {
   readonly junit: string | undefined;
   /** Set to false if the cells must take turns. `junit` then also matches files that the test wrote into the project. */
   readonly parallel?: false;
-  /** False if the test is not expected to register a framework. `required` fails an untested cell, as `--strict` does. */
-  readonly framework?: false | "required";
+  /** Set to false if the test is not expected to register a framework. */
+  readonly framework?: false;
+  /** Set if an untested cell fails a plain run, as it does with `--strict`. `framework: false` overrides it. */
+  readonly untested?: "fail";
   /** Set to false if the exchange with the masters is not recorded. */
   readonly record?: false;
   /**
