@@ -1,4 +1,4 @@
-import { type Dirent, globSync, readdirSync } from "node:fs";
+import { accessSync, constants, type Dirent, globSync, readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
 
 /**
@@ -12,9 +12,34 @@ export function matchingPaths(folder: string, pattern: string, skipped?: string)
     entriesOf(path.join(folder, inner)).flatMap((entry) => {
       const file = path.join(inner, entry.name);
       if (entry.name === skipped) return [];
-      return entry.isDirectory() ? below(file) : [file];
+      return entry.isDirectory() ? [file, ...below(file)] : [file];
     });
   return below("").filter((file) => path.matchesGlob(file, path.normalize(pattern)));
+}
+
+/**
+ * Lists the folders in which a pattern could match something, but which `matchingPaths` cannot search.
+ * @param skipped the name of folders that are not searched
+ */
+export function unreadableFolders(folder: string, pattern: string, skipped?: string): string[] {
+  const parts = path.normalize(pattern).split("/");
+  // A final `**` matches folders to search, as well as files.
+  const parents = parts.at(-1) === "**" ? parts : parts.slice(0, -1);
+  const searched = parents.flatMap((_, last) =>
+    matchingPaths(folder, parents.slice(0, last + 1).join("/"), skipped),
+  );
+  return [...new Set([".", ...searched])].filter((one) => isUnreadableFolder(path.join(folder, one))).sort();
+}
+
+function isUnreadableFolder(file: string): boolean {
+  let isFolder = false;
+  try {
+    isFolder = statSync(file).isDirectory();
+    if (isFolder) accessSync(file, constants.R_OK | constants.X_OK);
+    return false;
+  } catch {
+    return isFolder;
+  }
 }
 
 /** Like `globSync`, treats a folder that cannot be read as empty. */

@@ -1,19 +1,16 @@
-import { lstatSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
 import { redaction } from "../../../engine/redact";
 import type { CellTests, TestCase, UnreadFile } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
-import { matchingPaths } from "./glob";
+import { matchingPaths, unreadableFolders } from "./glob";
+import { limitedReader, reportedFiles, statOf, unreadableFolder } from "./junit-files";
 import { readJunit } from "./junit-read";
 
-/** Limits on the JUnit files that are read, because a test may leave any amount of data in its folder. */
-const maxFiles = 1000;
-export const maxBytes = 32 * 1024 * 1024;
 /** The maximum number of test cases in a cell's report. If there are more, passed cases are dropped first. */
 const maxCases = 1000;
 
-/** The results in a test's JUnit files, and warnings about the files. */
+/** The results in a test's JUnit files, the files whose results are missing, and a warning if there are no files. */
 export interface CollectedTests {
   readonly tests: CellTests | undefined;
   readonly unread: readonly UnreadFile[];
@@ -21,50 +18,54 @@ export interface CollectedTests {
 }
 
 /**
- * Reads the JUnit files in a cell's folder that match a glob. An invalid file causes a warning, but the
+ * Reads the JUnit files in a cell's folder that match a glob. A file that cannot be read is listed as unread, but the
  * remaining files are still read.
  * @param secrets strings to redact from the results
+ * @param succeeded whether the test exited with code 0. If not, a failed case stays failed even if a later case with
+ * the same name passed, because that may be a different test rather than a rerun.
  */
-export function collectTests(folder: string, glob: string, secrets: readonly string[]): CollectedTests {
+export function collectTests(
+  folder: string,
+  glob: string,
+  secrets: readonly string[],
+  succeeded = true,
+): CollectedTests {
   const clean = redaction(secrets);
-  const warnings: string[] = [];
+  const read = limitedReader();
   const found = matchingPaths(folder, glob)
-    .filter((file) => lstatSync(path.join(folder, file), { throwIfNoEntry: false })?.isFile() === true)
+    .filter((file) => statOf(path.join(folder, file))?.isDirectory() !== true)
     .sort();
-  if (found.length === 0) warnings.push(`${noJunit} ${glob} below ${folder}`);
-  if (found.length > maxFiles)
-    warnings.push(`test.junit: only ${maxFiles} of ${found.length} files are read`);
-  const cases: TestCase[] = [];
-  let files = 0;
-  for (const file of found.slice(0, maxFiles)) {
+  const unread = unreadableFolders(folder, glob).map((file) => ({ file, reason: unreadableFolder }));
+  const warnings = found.length + unread.length === 0 ? [`${noJunit} ${glob} below ${folder}`] : [];
+  let tests: CellTests | undefined;
+  for (const file of found) {
     try {
-      if (lstatSync(path.join(folder, file)).size > maxBytes)
-        throw new Error(`is larger than ${maxBytes} bytes`);
-      // Push the cases one by one, because spreading a large suite could exceed the argument limit.
-      for (const one of readJunit(readFileSync(path.join(folder, file)), clean)) cases.push(one);
-      files++;
+      tests = withFile(tests, readJunit(read(path.join(folder, file)), clean, succeeded));
     } catch (error) {
-      warnings.push(clean(`test.junit: ${file} ${errorMessage(error)}`));
+      unread.push({ file, reason: errorMessage(error) });
     }
   }
-  return { tests: files === 0 ? undefined : summed(files, cases), unread: [], warnings };
+  return { tests, unread: reportedFiles(unread, clean), warnings };
 }
 
-function summed(files: number, cases: readonly TestCase[]): CellTests {
+function withFile(before: CellTests | undefined, cases: readonly TestCase[]): CellTests {
   const count = (wanted: TestCase["outcome"]): number =>
     cases.filter(({ outcome }) => outcome === wanted).length;
+  const flaky = (before?.flaky ?? 0) + cases.filter((one) => one.flaky).length;
   return {
-    files,
-    total: cases.length,
-    failures: count("failed"),
-    errors: count("error"),
-    skipped: count("skipped"),
-    cases: kept(cases),
+    files: (before?.files ?? 0) + 1,
+    total: (before?.total ?? 0) + cases.length,
+    failures: (before?.failures ?? 0) + count("failed"),
+    errors: (before?.errors ?? 0) + count("error"),
+    skipped: (before?.skipped ?? 0) + count("skipped"),
+    ...(flaky === 0 ? {} : { flaky }),
+    cases: kept([...(before?.cases ?? []), ...cases]),
   };
 }
 
 function kept(cases: readonly TestCase[]): readonly TestCase[] {
   if (cases.length <= maxCases) return cases;
-  const rank = ({ outcome }: TestCase): number => (outcome === "passed" ? 1 : 0);
+  const ranks = { failed: 0, error: 0, flaky: 1, skipped: 2, passed: 3 };
+  const rank = ({ outcome, flaky }: TestCase): number => ranks[flaky ? "flaky" : outcome];
   return cases.toSorted((a, b) => rank(a) - rank(b)).slice(0, maxCases);
 }

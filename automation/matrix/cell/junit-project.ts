@@ -1,11 +1,12 @@
-import { lstatSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { TestSpec } from "../../../config/spec";
 import { errorMessage } from "../../../engine/error-message";
-import { redact } from "../../../engine/redact";
+import { redaction } from "../../../engine/redact";
 import type { UnreadFile } from "../../report/run-report";
-import { matchingPaths } from "./glob";
-import { maxBytes } from "./junit-collect";
+import { matchingPaths, unreadableFolders } from "./glob";
+import { limitedReader, reportedFiles, statOf, unreadableFolder } from "./junit-files";
+import { declaredEncoding, decoded } from "./junit-text";
 
 /**
  * Supports tools that write their JUnit files into the project, such as Maven and sbt. Call this before the test,
@@ -20,36 +21,57 @@ export function trackProjectJunit(
 ): () => UnreadFile[] {
   if (junit === undefined || parallel !== false) return () => [];
   const results = path.dirname(out) + path.sep;
-  const list = (): Map<string, string> =>
-    new Map(
-      matchingPaths(project, junit, "node_modules").flatMap((file) => {
-        const full = path.join(project, file);
-        const stat = lstatSync(full, { throwIfNoEntry: false });
-        return stat?.isFile() === true && !full.startsWith(results)
-          ? [[file, `${stat.mtimeMs} ${stat.size}`]]
-          : [];
-      }),
-    );
-  const before = list();
-  return () =>
-    [...list()].flatMap(([file, stamp]) => {
-      // An unchanged file holds the results of another cell, or of a test class that no longer exists.
-      if (before.get(file) === stamp) return [];
-      try {
-        copyRedacted(path.join(project, file), path.join(out, file), secrets);
-        return [];
-      } catch (error) {
-        return [{ file, reason: `was not copied: ${errorMessage(error)}` }];
-      }
+  const stamps = (files: readonly string[]): [string, string][] =>
+    files.flatMap((file) => {
+      const full = path.join(project, file);
+      const stat = statOf(full);
+      return full.startsWith(results) ? [] : [[file, `${stat?.mtimeMs} ${stat?.size}`]];
     });
+  const files = (): string[] =>
+    matchingPaths(project, junit, "node_modules")
+      .filter((file) => statOf(path.join(project, file))?.isDirectory() !== true)
+      .sort();
+  const folders = (): string[] => unreadableFolders(project, junit, "node_modules");
+  const before = new Map(stamps([...files(), ...folders()]));
+  // An unchanged file holds the results of another cell, or of a test class that no longer exists.
+  const changed = (paths: readonly string[]): string[] =>
+    stamps(paths).flatMap(([file, stamp]) => (before.get(file) === stamp ? [] : [file]));
+  return () => {
+    const read = limitedReader();
+    const clean = redaction([...secrets, ...secrets.flatMap(escapedForms)]);
+    const unread = changed(folders()).map((file) => ({ file, reason: unreadableFolder }));
+    for (const file of changed(files())) {
+      try {
+        writeCopy(path.join(out, file), redacted(read(path.join(project, file)), clean));
+      } catch (error) {
+        unread.push({ file, reason: errorMessage(error) });
+      }
+    }
+    return reportedFiles(unread, clean);
+  };
 }
 
-function copyRedacted(from: string, to: string, secrets: readonly string[]): void {
-  if (lstatSync(from).size > maxBytes) throw new Error(`it is larger than ${maxBytes} bytes`);
-  const bytes = readFileSync(from);
-  const text = bytes.toString();
-  const clean = redact(text, secrets);
-  mkdirSync(path.dirname(to), { recursive: true });
+/** Tools differ in which characters they write as entities. */
+function escapedForms(secret: string): string[] {
+  const least = secret.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+  return [least, least.replaceAll(">", "&gt;")].flatMap((text) => {
+    const quoted = text.replaceAll('"', "&quot;");
+    return [text, quoted, quoted.replaceAll("'", "&apos;")];
+  });
+}
+
+function redacted(bytes: Buffer, clean: (text: string) => string): Buffer | string {
+  const text = decoded(bytes);
+  const cleaned = clean(text);
   // Prefer the original bytes, which may not be UTF-8.
-  writeFileSync(to, clean === text ? bytes : clean);
+  return cleaned === text ? bytes : cleaned.replace(declaredEncoding, "$1UTF-8");
+}
+
+function writeCopy(file: string, content: Buffer | string): void {
+  try {
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, content);
+  } catch (error) {
+    throw new Error(`was not copied: ${errorMessage(error)}`, { cause: error });
+  }
 }

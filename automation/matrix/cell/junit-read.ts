@@ -1,81 +1,152 @@
-import { SaxesParser, type SaxesTagPlain } from "saxes";
 import type { TestCase } from "../../report/run-report";
-import { clip } from "../../report/text";
+import { shownText } from "./junit-text";
+import { parseJunit, type XmlElement } from "./junit-xml";
 
 const longestName = 300;
 const longestMessage = 4000;
 const longestDetail = 4000;
 
-const outcomes: Readonly<Record<string, TestCase["outcome"]>> = {
-  failure: "failed",
-  error: "error",
-  skipped: "skipped",
-};
+type Outcome = TestCase["outcome"];
+type Result = Pick<TestCase, "outcome" | "message" | "detail" | "flaky">;
+
+/** The elements that report a failure. A `rerun` element is a later attempt that failed too. */
+const failures = new Map<string, Outcome>([
+  ["failure", "failed"],
+  ["error", "error"],
+  ["rerunFailure", "failed"],
+  ["rerunError", "error"],
+]);
+
+/** The elements that report a failed attempt of a test that passed in the end. */
+const flakes = new Set(["flakyFailure", "flakyError"]);
+
+/** Some tools, such as GoogleTest and CTest, give the outcome only in the attribute `status` or `result`. */
+const statuses: readonly (readonly [RegExp, Outcome])[] = [
+  [/^fail/i, "failed"],
+  [/^error/i, "error"],
+  [/^(?:not.?run|skip|disabled|ignored|pending|suppressed|todo)/i, "skipped"],
+];
 
 /**
  * Parses a JUnit file as Ant, Maven, Gradle, pytest, Go and JavaScript tools write it: `testcase` elements
  * inside arbitrarily nested `testsuite` elements. Custom entities are not expanded.
  * @param clean redacts secrets
- * @throws Error if it is not well-formed XML, or not JUnit
+ * @param mayBeReruns whether test cases with the same name in one suite may be attempts of one test
+ * @throws Error if it is not well-formed XML, not JUnit, or past a limit
  */
-export function readJunit(bytes: Uint8Array, clean: (text: string) => string): TestCase[] {
-  const cases: TestCase[] = [];
-  const short = (text: string | undefined, longest: number): string => clip(clean(text ?? ""), longest);
-  const suites: string[] = [];
-  let root: string | undefined;
-  let current: { -readonly [Key in keyof TestCase]: TestCase[Key] } | undefined;
-  let inside: string | undefined;
-  const parser = new SaxesParser<{ xmlns: false }>({ xmlns: false });
-  parser.on("error", (error) => {
-    throw new Error(`is not well-formed XML (${error.message})`);
-  });
-  parser.on("opentag", ({ name, attributes }: SaxesTagPlain) => {
-    root ??= name;
-    if (root !== "testsuites" && root !== "testsuite")
-      throw new Error(`is not a JUnit file: its root is ${short(name, 60)}, not testsuites or testsuite`);
-    const { [name]: outcome } = outcomes;
-    if (name === "testsuite") suites.push(short(attributes.name, longestName));
-    else if (name === "testcase") {
-      current = {
-        suite: suites.at(-1) ?? "",
-        classname: short(attributes.classname, longestName),
-        name: short(attributes.name, longestName),
-        outcome: "passed",
-        seconds: secondsIn(attributes.time),
-        message: "",
-        detail: "",
-      };
-    } else if (current !== undefined && outcome !== undefined) {
-      inside = name;
-      current.outcome = outcome;
-      current.message = short(attributes.message ?? attributes.type, longestMessage);
-    }
-  });
-  const text = (piece: string): void => {
-    if (current !== undefined && inside !== undefined) current.detail += piece;
+export function readJunit(
+  bytes: Uint8Array,
+  clean: (text: string) => string,
+  mayBeReruns = true,
+): TestCase[] {
+  // Names repeat in every case of a suite, and may be long.
+  const names = new Map<string, string>();
+  const shownName = (name: string): string => {
+    const shown = names.get(name) ?? shownText(name, longestName, clean);
+    names.set(name, shown);
+    return shown;
   };
-  parser.on("text", text);
-  parser.on("cdata", text);
-  parser.on("closetag", ({ name }) => {
-    if (name === inside) inside = undefined;
-    if (name === "testsuite") suites.pop();
-    if (name !== "testcase" || current === undefined) return;
-    cases.push({ ...current, detail: short(current.detail.trim(), longestDetail) });
-    current = undefined;
-  });
-  parser.write(decoded(bytes)).close();
-  return cases;
+  return casesIn(parseJunit(bytes), "", mayBeReruns).map((one) => ({
+    ...one,
+    suite: shownName(one.suite),
+    classname: shownName(one.classname),
+    name: shownName(one.name),
+    message: one.message && shownText(one.message, longestMessage, clean),
+    detail: one.detail && shownText(one.detail, longestDetail, clean),
+  }));
 }
 
-/** Uses the encoding in the XML declaration, or UTF-8 by default. */
-function decoded(bytes: Uint8Array): string {
-  const start = Buffer.from(bytes.subarray(0, 200)).toString("latin1");
-  const label = /^<\?xml[^>]*\sencoding=["']([\w.:-]+)["']/.exec(start)?.[1] ?? "utf-8";
-  try {
-    return new TextDecoder(label).decode(bytes);
-  } catch (error) {
-    throw new Error(`is in the encoding ${label}, which is not supported`, { cause: error });
+function casesIn(element: XmlElement, outerSuite: string, mayBeReruns: boolean): TestCase[] {
+  const { name, attributes, children } = element;
+  const suite = name === "testsuite" ? (attributes.name ?? "") : outerSuite;
+  const outsideCases = (result: Result): TestCase => ({
+    suite,
+    classname: "",
+    name: suite === "" ? "(outside any test case)" : suite,
+    seconds: 0,
+    ...result,
+  });
+  const own = new Map(
+    children.filter((child) => child.name === "testcase").map((child) => [child, caseOf(child, suite)]),
+  );
+  if (mayBeReruns && name === "testsuite") mergeReruns(own);
+  const cases = children.flatMap((child) => {
+    const outcome = name === "testcase" ? undefined : failures.get(child.name);
+    if (outcome !== undefined) return [outsideCases({ outcome, ...wordsOf(child) })];
+    return [own.get(child) ?? [], casesIn(child, suite, mayBeReruns)].flat();
+  });
+  const hidden = name === "testsuite" || name === "testsuites" ? hiddenFailures(element) : 0;
+  if (hidden === 0 || cases.some(hasFailed)) return cases;
+  const message = `the JUnit file counts ${hidden} ${hidden === 1 ? "failure" : "failures"} that no test case shows`;
+  return [...cases, outsideCases({ outcome: "error", message, detail: "" })];
+}
+
+function caseOf(element: XmlElement, suite: string): TestCase {
+  const { classname = "", name = "", time } = element.attributes;
+  return { suite, classname, name, seconds: secondsIn(time), ...resultOf(element) };
+}
+
+function resultOf({ attributes, children }: XmlElement): Result {
+  const skipped = children.find(({ name }) => name === "skipped");
+  // A todo test is expected to fail. Any other skip does not excuse a failure, for example in a teardown.
+  if (skipped?.attributes.type === "todo") return { outcome: "skipped", ...wordsOf(skipped) };
+  for (const child of children) {
+    const outcome = failures.get(child.name);
+    if (outcome !== undefined) return { outcome, ...wordsOf(child) };
   }
+  const { status = "", result = "" } = attributes;
+  const outcome = statuses.find(([word]) => word.test(status) || word.test(result))?.[1] ?? "passed";
+  const flake = children.find(({ name }) => flakes.has(name));
+  if (flake !== undefined) {
+    // If the rerun was skipped, the test never passed.
+    const passed = outcome === "passed" && skipped === undefined;
+    return passed ? { outcome, flaky: true, ...wordsOf(flake) } : { outcome: "failed", ...wordsOf(flake) };
+  }
+  if (skipped === undefined) return { outcome, message: "", detail: "" };
+  return { outcome: outcome === "passed" ? "skipped" : outcome, ...wordsOf(skipped) };
+}
+
+function wordsOf({ attributes, children, text }: XmlElement): Pick<TestCase, "message" | "detail"> {
+  const trace = children.find(({ name }) => name === "stackTrace")?.text ?? text;
+  return { message: attributes.message ?? attributes.type ?? "", detail: trace.trim() };
+}
+
+/** Gradle and gotestsum write each attempt as a test case. Replaces them with one flaky case if the last passed. */
+function mergeReruns(cases: Map<XmlElement, TestCase>): void {
+  const attempts = new Map<string, [XmlElement, TestCase][]>();
+  for (const [element, one] of cases) {
+    const key = JSON.stringify([element.attributes.file, element.attributes.line, one.classname, one.name]);
+    const same = attempts.get(key) ?? [];
+    same.push([element, one]);
+    attempts.set(key, same);
+  }
+  for (const same of attempts.values()) {
+    const firstFailure = same.find(([, one]) => hasFailed(one));
+    if (firstFailure === undefined || same.at(-1)?.[1].outcome !== "passed") continue;
+    for (const [element] of same) cases.delete(element);
+    cases.set(firstFailure[0], { ...firstFailure[1], outcome: "passed", flaky: true });
+  }
+}
+
+/** Returns how many more failures a suite counts than its elements show. */
+function hiddenFailures(suite: XmlElement): number {
+  const positive = (text: string | undefined): number => (Number(text) > 0 ? Number(text) : 0);
+  const counted = positive(suite.attributes.failures) + positive(suite.attributes.errors);
+  // Node's runner writes its totals as comments. They leave out todo tests, so there is nothing to subtract.
+  const commented = suite.comments.reduce(
+    (sum, comment) => sum + positive(/^ (?:fail|cancelled) (\d+) $/.exec(comment)?.[1]),
+    0,
+  );
+  return Math.max(counted === 0 ? 0 : counted - failureElements(suite), commented);
+}
+
+function failureElements({ name, children }: XmlElement): number {
+  if (failures.has(name) || flakes.has(name)) return 1;
+  return children.reduce((sum, child) => sum + failureElements(child), 0);
+}
+
+function hasFailed({ outcome }: TestCase): boolean {
+  return outcome === "failed" || outcome === "error";
 }
 
 /** Parses `1.5`, or `1,234.5` as some tools write it. Anything else counts as zero. */

@@ -38,7 +38,7 @@ describe("readJunit", () => {
     for (const [text, why] of [
       [`<testsuite name="s"><testcase name="a">`, /is not well-formed XML \(.*unclosed tag/],
       ["all tests passed\n", /is not well-formed XML/],
-      ["", /is not well-formed XML/],
+      ["", /is empty/],
       ["<html><body/></html>", /is not a JUnit file: its root is html/],
       [`<?xml version="1.0" encoding="klingon"?><testsuite/>`, /encoding klingon, which is not supported/],
     ] as const) {
@@ -61,7 +61,7 @@ describe("collectTests", () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
   const write = (name: string, text: string): void => writeFileSync(path.join(folder, name), text);
 
-  it("warns about an invalid JUnit file but still merges the valid ones", () => {
+  it("names an invalid JUnit file but still merges the valid ones", () => {
     mkdirSync(path.join(folder, "deep"));
     write(
       "a.xml",
@@ -70,7 +70,7 @@ describe("collectTests", () => {
     write("deep/b.xml", `<testsuite name="b"><testcase name="3"><skipped/></testcase></testsuite>`);
     write("c.xml", "Killed\n");
     symlinkSync("/etc/passwd", path.join(folder, "d.xml"));
-    const { tests, warnings } = collectTests(folder, "**/*.xml", []);
+    const { tests, unread, warnings } = collectTests(folder, "**/*.xml", []);
     assert.deepEqual(
       { ...tests, cases: tests?.cases.map(({ name }) => name) },
       {
@@ -82,8 +82,13 @@ describe("collectTests", () => {
         cases: ["1", "2", "3"],
       },
     );
-    assert.equal(warnings.length, 1);
-    assert.match(warnings[0] ?? "", /^test\.junit: c\.xml is not well-formed XML/);
+    assert.deepEqual(warnings, []);
+    assert.deepEqual(
+      unread.map(({ file }) => file),
+      ["c.xml", "d.xml"],
+    );
+    assert.match(unread[0]?.reason ?? "", /^is not well-formed XML/);
+    assert.equal(unread[1]?.reason, "is a symbolic link, which is not followed");
   });
 
   it("keeps the failures and the correct totals if there are too many test cases to report", () => {
@@ -97,7 +102,7 @@ describe("collectTests", () => {
     assert.equal(tests?.cases[0]?.name, "2999");
   });
 
-  it("redacts secrets in names, messages, details and warnings", () => {
+  it("redacts secrets in names, messages, details and reasons", () => {
     const secret = "hunter2&<5";
     const shown = "hunter2&amp;&lt;5";
     const attribute = (length: number): string => `${"x".repeat(length - 5)}${shown}`;
@@ -108,11 +113,11 @@ describe("collectTests", () => {
       </testcase></testsuite>`,
     );
     write("b.xml", "<hunter2>");
-    const { tests, warnings } = collectTests(folder, "*.xml", [secret, "hunter2"]);
+    const { tests, unread } = collectTests(folder, "*.xml", [secret, "hunter2"]);
     assert.equal(tests?.failures, 1);
     assert.equal(tests.cases[0]?.suite, "[secret]");
-    assert.match(warnings[0] ?? "", /^test\.junit: b\.xml is not a JUnit file: its root is \[secret\]/);
-    assert.equal(JSON.stringify([tests, warnings]).includes("hunt"), false);
+    assert.match(unread[0]?.reason ?? "", /^is not a JUnit file: its root is \[secret\]/);
+    assert.equal(JSON.stringify([tests, unread]).includes("hunt"), false);
   });
 
   it("warns if no JUnit file is found", () => {

@@ -1,0 +1,81 @@
+import { clip, readable } from "../../report/text";
+
+/** The first bytes of a file that reveal its encoding: https://www.w3.org/TR/xml/#sec-guessing */
+const signatures: readonly (readonly [hex: string, encoding: string])[] = [
+  ["fffe0000", "UTF-32"],
+  ["0000feff", "UTF-32"],
+  ["efbbbf", "UTF-8"],
+  ["fffe", "UTF-16LE"],
+  ["feff", "UTF-16BE"],
+  ["3c00", "UTF-16LE"],
+  ["003c", "UTF-16BE"],
+];
+
+/** Matches an XML declaration up to its encoding, and then the encoding's name. */
+export const declaredEncoding: RegExp = /^(\s*<\?xml[^>]*\sencoding\s*=\s*["'])([\w.:-]+)/;
+
+/** The Unicode symbol for NUL. The symbols for the other control characters follow it in order. */
+const firstSymbol = 0x2400;
+
+/**
+ * Uses the encoding that the first bytes reveal, then the one in the XML declaration, or UTF-8 by default.
+ * @throws Error if the encoding is not supported
+ */
+export function decoded(bytes: Uint8Array): string {
+  const start = Buffer.from(bytes.subarray(0, 200));
+  const declared = declaredEncoding.exec(start.toString("latin1"))?.[2] ?? "UTF-8";
+  const label =
+    signatures.find(([hex]) => start.toString("hex").startsWith(hex))?.[1] ??
+    // A declaration that can be read as ASCII is not in UTF-16, whatever it says.
+    (/^utf-?16/i.test(declared) ? "UTF-8" : declared);
+  try {
+    return new TextDecoder(label).decode(bytes);
+  } catch (error) {
+    throw new Error(`is in the encoding ${label}, which is not supported`, { cause: error });
+  }
+}
+
+/**
+ * Replaces the characters that XML forbids but tools write anyway, raw or as references. A control character becomes
+ * its symbol, such as ␛, which `shownText` turns back. Yields pieces, so that the caller can refuse a file early.
+ */
+export function* legalPieces(xml: string): Generator<string> {
+  // The second part of the pattern keeps a character reference in one piece.
+  for (const [piece] of xml.matchAll(/[^]{1,65536}[#\w;]{0,16}/g)) {
+    yield (
+      piece
+        // eslint-disable-next-line no-control-regex -- these are the characters to replace
+        .replace(/[\0-\x08\v\f\x0e-\x1f\ufffe\uffff]/g, (char) => substitute(char.charCodeAt(0)) ?? char)
+        .replace(/&#(x[\da-fA-F]+|\d+);/g, (whole, code: string) => substitute(Number(`0${code}`)) ?? whole)
+    );
+  }
+}
+
+/**
+ * Prepares a text from a JUnit file for a report: without colour codes, raw control characters and secrets.
+ * @param clean redacts secrets
+ */
+export function shownText(text: string, longest: number, clean: (text: string) => string): string {
+  // Only the start can be shown. The margin is for colour codes, and for a secret that crosses the limit.
+  const start = withControls(text.slice(0, longest + 65_536));
+  // Redact twice: escaping changes a secret with a control character, and colour codes may have split another.
+  return clip(clean(readable(clean(start), Infinity)), longest);
+}
+
+function substitute(code: number): string | undefined {
+  if (code < 0x20)
+    return [0x9, 0xa, 0xd].includes(code) ? undefined : String.fromCharCode(firstSymbol + code);
+  return (code >= 0xd800 && code <= 0xdfff) || code === 0xfffe || code === 0xffff ? "\ufffd" : undefined;
+}
+
+/** Restores the control characters that `legalPieces` or the test's own tool replaced. */
+function withControls(text: string): string {
+  return (
+    text
+      .replace(/[\u2400-\u241f]/g, (symbol) => String.fromCharCode(symbol.charCodeAt(0) - firstSymbol))
+      // Surefire writes `&#27;` in an attribute and `&amp#27;` in a stack trace.
+      .replace(/&(?:amp)?#([12]?\d|3[01]);/g, (_, code: string) => String.fromCharCode(Number(code)))
+      // pytest writes `#x1B`, Gradle `?` and Go U+FFFD. These are also ordinary text, so a colour code must follow.
+      .replace(/(?:&?#x1b;?|[?\ufffd])(?=\[[\d;]{0,40}m)/gi, "\x1b")
+  );
+}
