@@ -42,6 +42,10 @@ describe("mesos-matrix init", () => {
     assert.equal(spec.test.timeout, 600);
   });
 
+  it("writes a matrix file in which an untested cell fails", () => {
+    assert.equal(matrix(startingFile("matrix", "matrix.yaml", { command: ["a"] })).test.untested, "fail");
+  });
+
   it("writes files that stay valid when their examples are uncommented", () => {
     const spec = cluster(uncommentAll(startingFile("cluster", "cluster.yaml", { command: [] })));
     assert.equal(spec.name, "my-cluster");
