@@ -167,10 +167,11 @@ const release = {
     ["node", "dist/test/warm/rounds.js"],
     forTests,
   ),
-  "build-tools": dockerSuite("init and run with Maven, sbt, tox, Go, Cargo and npm", "test/build-tools", [
-    ...product,
-    ...only("build-tools"),
-  ]),
+  "build-tools": dockerSuite(
+    "init and run with Maven, sbt, tox, Go, Cargo, make and npm",
+    "test/build-tools",
+    [...product, ...only("build-tools")],
+  ),
   images: dockerSuite(
     "every kind of image builds and runs",
     "test/images",

@@ -1,16 +1,7 @@
 import assert from "node:assert/strict";
 import { SampleProject } from "./sample-project";
 
-describe("the file that init writes for a compiled language", function () {
-  this.timeout(1_200_000);
-
-  it("runs a tagged Go test in a workspace's second module, despite the test cache", async () => {
-    using project = new SampleProject({
-      "go.work": "go 1.19\n\nuse (\n\t.\n\t./scheduler\n)\n",
-      "go.mod": "module sample\n\ngo 1.19\n",
-      "sample.go": "package sample\n",
-      "scheduler/go.mod": "module scheduler\n\ngo 1.19\n",
-      "scheduler/state_test.go": `//go:build integration
+const goTest = `//go:build integration
 
 package scheduler
 
@@ -26,12 +17,34 @@ func TestState(t *testing.T) {
 		t.Fatal("no state.json", err)
 	}
 }
-`,
+`;
+
+describe("the file that init writes for a compiled language", function () {
+  this.timeout(1_200_000);
+
+  it("runs a tagged Go test in a workspace's second module, despite the test cache", async () => {
+    using project = new SampleProject({
+      "go.work": "go 1.19\n\nuse (\n\t.\n\t./scheduler\n)\n",
+      "go.mod": "module sample\n\ngo 1.19\n",
+      "sample.go": "package sample\n",
+      "scheduler/go.mod": "module scheduler\n\ngo 1.19\n",
+      "scheduler/state_test.go": goTest,
     });
     project.shell("go", "test", "-tags=integration", "./...", "./scheduler/...");
     const { failed, tookTurns } = await project.initAndRun();
     assert.match(failed.testTail.join("\n"), /FAIL: TestState/);
     assert.equal(tookTurns, false);
+  });
+
+  it("runs a Go test in a nested module, without a workspace", async () => {
+    using project = new SampleProject({
+      "go.mod": "module sample\n\ngo 1.19\n",
+      "sample_test.go": 'package sample\n\nimport "testing"\n\nfunc TestUnit(t *testing.T) {}\n',
+      "cluster tests/go.mod": "module scheduler\n\ngo 1.19\n",
+      "cluster tests/state_test.go": goTest,
+    });
+    const { failed } = await project.initAndRun();
+    assert.match(failed.testTail.join("\n"), /ok\s+sample[^]*FAIL: TestState/);
   });
 
   it("runs an ignored Rust test in a workspace's second package", async () => {

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
 import { casesOf, SampleProject } from "./sample-project";
 
 /** @param imports the line that defines `it`, if the runner does not */
@@ -28,18 +30,19 @@ describe("the file that init writes for npm", function () {
   this.timeout(1_200_000);
 
   for (const [test, devDependencies] of runners) {
-    it(`runs "${test}" in two cells at once, and reports its test cases`, async () => {
+    it(`runs "${test}" in two cells at once, and reports its test cases and its output`, async () => {
       using project = new SampleProject({
         "package.json": JSON.stringify({ scripts: { test }, devDependencies }),
         "state.test.js": test.startsWith("node") ? nodeTest : testFile(),
       });
       project.shell("npm", ...install);
       project.shell("env", "CI=true", "npm", "test");
-      const { passed, failed, tookTurns } = await project.initAndRun();
+      const { passed, failed, tookTurns, out } = await project.initAndRun();
       assert.deepEqual(
         [casesOf(passed), casesOf(failed)].map((cases) => cases.map((one) => one.trim())),
         [["state: passed"], ["state: failed"]],
       );
+      assert.match(readFileSync(path.join(out, failed.name, "test.log"), "utf8"), /no state\.json/);
       assert.equal(tookTurns, false);
     });
   }

@@ -62,6 +62,7 @@ export class SampleProject {
     readonly passed: CellResult;
     readonly failed: CellResult;
     readonly tookTurns: boolean;
+    readonly out: string;
   }> {
     const options = { cwd: this.path, env: this.env, seconds: 900 };
     const init = await cli(["init", "matrix.yaml"], options);
@@ -93,7 +94,7 @@ export class SampleProject {
         .join("\n"),
     );
     const [passed, failed] = cells as [CellResult, CellResult];
-    return { passed, failed, tookTurns: stderr.includes("the cells take turns") };
+    return { passed, failed, out, tookTurns: stderr.includes("the cells take turns") };
   }
 
   [Symbol.dispose](): void {

@@ -3,8 +3,9 @@ import * as path from "node:path";
 import { printable } from "../../../config/problems/wording";
 import { packageRoot } from "../../system/paths";
 import { PreconditionError } from "../../../engine/precondition";
+import { shellQuoted } from "../../../plan/hosts/shell";
 import { say } from "../messages";
-import { Project, type FoundTests } from "./build-tools/project";
+import { Project, type FoundTests, type ProjectScript } from "./build-tools/project";
 import { jvmNeeds, jvmNotes, withJvmKeys } from "./jvm-project";
 import { masterVariable, readsOurVariable, type MasterVariable } from "./master-variable";
 import { testCommand } from "./test-command";
@@ -53,7 +54,7 @@ function create(file: string, text: string): void {
  * Copies a script that the test's commands need into the project. Returns a note for the user.
  * @param matrixFile the new matrix file, which is removed if it would not work
  */
-function provideScript(script: string, matrixFile: string): string {
+function provideScript({ file: script, purpose }: ProjectScript, matrixFile: string): string {
   const text = example(script);
   if (existsSync(script))
     return new Project(".").text(script) === text
@@ -65,7 +66,7 @@ function provideScript(script: string, matrixFile: string): string {
     rmSync(matrixFile);
     throw error;
   }
-  return `wrote ${script}, which makes every cell run the tests; commit it too`;
+  return `wrote ${script}, which ${purpose}; commit it too`;
 }
 
 function example(name: string): string {
@@ -87,7 +88,7 @@ function matrixHints(
   return [
     test === undefined
       ? `no test command was recognised here: write your command into ${file}, after "command:"`
-      : `the test is: ${printable(test.command.join(" "))} (because of ${printable(test.file)})`,
+      : `the test is: ${commandLine(test)} (because of ${printable(test.file)})`,
     ...(test?.turns === undefined ? [] : [`the cells take turns, because ${printable(test.turns)}`]),
     ...(test?.note === undefined ? [] : [test.note]),
     master,
@@ -104,9 +105,7 @@ function clusterHints(file: string, chosen: boolean): string[] {
   if (chosen) return [next];
   const test = testCommand(process.cwd());
   const matrix =
-    test === undefined
-      ? "for a matrix of versions"
-      : `to run "${printable(test.command.join(" "))}" against many versions`;
+    test === undefined ? "for a matrix of versions" : `to run "${commandLine(test)}" against many versions`;
   return [`${file} describes one cluster`, next, `${matrix}: mesos-matrix init matrix.yaml`];
 }
 
@@ -152,6 +151,10 @@ export function startingFile(
     .replaceAll(/^ {2}# (\w+): .*$/gm, (comment, key: string) =>
       keys[key] === undefined ? comment : `  ${keys[key]}`,
     );
+}
+
+function commandLine({ command }: FoundTests): string {
+  return printable(command.map((word) => (/\s/.test(word) ? shellQuoted(word) : word)).join(" "));
 }
 
 const yamlScalar = (word: string): string => (/^[\w./-][\w./=-]*$/.test(word) ? word : JSON.stringify(word));

@@ -1,6 +1,7 @@
 import { cargo } from "./build-tools/cargo";
 import { go } from "./build-tools/go";
 import { gradle } from "./build-tools/gradle";
+import { make } from "./build-tools/make";
 import { maven } from "./build-tools/maven";
 import { node } from "./build-tools/node";
 import { Project, type Detector, type FoundTests, type TestNeeds } from "./build-tools/project";
@@ -18,36 +19,42 @@ interface PlainTool extends Omit<FoundTests, "file"> {
 
 const rakeTests = /\bTestTask\b|\btask[ (]+(?::test\b|test:)/;
 
-const plainTools: readonly PlainTool[] = [
+const rubyTools: readonly PlainTool[] = [
   { files: [".rspec", "Gemfile"], command: ["bundle", "exec", "rspec"] },
   { files: [".rspec"], command: ["rspec"] },
   { files: ["Rakefile", "Gemfile"], says: rakeTests, command: ["bundle", "exec", "rake", "test"] },
   { files: ["Rakefile"], says: rakeTests, command: ["rake", "test"] },
-  {
-    files: ["Makefile"],
-    says: /^test:/m,
-    command: ["make", "test"],
-    turns: "make may compile or write files in this folder",
-  },
-  {
-    files: ["CMakeLists.txt"],
-    says: /^\s*(?:enable_testing\s*\(|include\s*\(\s*CTest\b)/im,
-    command: ["ctest", "--test-dir", "build", "--output-on-failure", "--no-tests=error"],
-    build: ["sh", "-c", "cmake -B build && cmake --build build"],
-  },
 ];
 
-const plain: Detector = (project) => {
-  for (const { files, says, ...tests } of plainTools) {
-    const [file = ""] = files;
-    if (files.every((one) => project.has(one)) && says?.test(project.text(file)) !== false)
-      return { file, ...tests };
-  }
-  return undefined;
+const cmake: PlainTool = {
+  files: ["CMakeLists.txt"],
+  says: /^\s*(?:enable_testing\s*\(|include\s*\(\s*CTest\b)/im,
+  command: ["ctest", "--test-dir", "build", "--output-on-failure", "--no-tests=error"],
+  build: ["sh", "-c", "cmake -B build && cmake --build build"],
 };
 
+function plain({ files, says, ...tests }: PlainTool): Detector {
+  const [file = ""] = files;
+  return (project) =>
+    files.every((one) => project.has(one)) && says?.test(project.text(file)) !== false
+      ? { file, ...tests }
+      : undefined;
+}
+
 /** The first tool that the project uses wins. */
-const detectors = [node, go, gradle, maven, sbt, cargo, tox, plain, python];
+const detectors = [
+  node,
+  go,
+  gradle,
+  maven,
+  sbt,
+  cargo,
+  tox,
+  ...rubyTools.map(plain),
+  make,
+  plain(cmake),
+  python,
+];
 
 /** Detects how the project in `folder` runs its tests. */
 export function testCommand(folder: string, needs: TestNeeds = {}): FoundTests | undefined {

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { startingFile } from "../../../automation/cli/info/init";
 import { testCommand } from "../../../automation/cli/info/test-command";
 import type { TestSpec } from "../../../config/spec";
 import { SampleProject } from "../../build-tools/sample-project";
-import { cli } from "../../e2e/harness";
+import { cli, root } from "../../e2e/harness";
 import { matrixFile } from "../../e2e/matrix-file";
 import { matrix } from "../config/problems";
 
@@ -218,6 +219,45 @@ describe("mesos-matrix init for Go and Cargo", () => {
     );
   });
 
+  it("tests each nested module that has tests in its own folder", () => {
+    const files = { "go.mod": "", "a_test.go": "", "it's/go.mod": "", "it's/a/a_test.go": "" };
+    const script = (options: string): string =>
+      `failed=0; go test ${options} ./... || failed=1; (cd './it'\\''s' && go test ${options} ./...) || failed=1; exit $failed`;
+    const { command, build } = written({ ...files, "tools/go.mod": "" });
+    assert.deepEqual(command, ["sh", "-c", script("-count=1")]);
+    assert.deepEqual(build, ["sh", "-c", script("-exec=true")]);
+  });
+
+  it("leaves out the root module if all tests are in a nested one", () => {
+    assert.equal(
+      command({ "go.mod": "", "it/go.mod": "", "it/a_test.go": "" }),
+      "sh -c failed=0; (cd ./it && go test -count=1 ./...) || failed=1; exit $failed",
+    );
+  });
+
+  it("turns the workspace off for a module that go.work does not use", () => {
+    const modules = { "a/go.mod": "", "a/a_test.go": "", "b/go.mod": "", "b/b_test.go": "" };
+    assert.equal(
+      command({ "go.work": "use ./a\n", ...modules }),
+      "sh -c failed=0; go test -count=1 ./a/... || failed=1; (cd ./b && GOWORK=off go test -count=1 ./...) || failed=1; exit $failed",
+    );
+  });
+
+  it("ignores modules in the folders that Go ignores", () => {
+    for (const folder of ["a/testdata/m", "_old", "vendor/m"])
+      assert.equal(
+        command({ "go.mod": "", [`${folder}/go.mod`]: "", [`${folder}/a_test.go`]: "" }),
+        "go test -count=1 ./...",
+      );
+  });
+
+  it("passes the tests of all modules through one gotestsum", () => {
+    assert.match(
+      command({ "go.mod": "tool gotest.tools/gotestsum\n", "it/go.mod": "", "it/a_test.go": "" }),
+      /^go tool gotestsum --junitfile=OUT\/junit\.xml --raw-command -- sh -c .*cd \.\/it && go test -json /,
+    );
+  });
+
   it("writes JUnit files if gotestsum is one of the module's tools", () => {
     assert.equal(
       command({ "go.mod": "tool gotest.tools/gotestsum\n" }),
@@ -234,6 +274,22 @@ describe("mesos-matrix init for Go and Cargo", () => {
       }),
       "cargo test --workspace --tests --no-fail-fast -- --include-ignored",
     );
+  });
+});
+
+describe("mesos-matrix init for make", () => {
+  const rule = "test:\n\t./run\n";
+
+  it("declares the target phony if a file or folder has its name", () => {
+    for (const other of ["", ".PHONY: unit-test tests\n", ".PHONY: all # test\n"])
+      for (const file of ["test", "test/run"])
+        assert.equal(command({ Makefile: other + rule, [file]: "" }), "make --eval=.PHONY:test test", other);
+  });
+
+  it("runs plain make if that runs the target anyway", () => {
+    assert.equal(command({ Makefile: rule }), "make test");
+    for (const phony of [".PHONY: all test clean\n", ".PHONY:test\n"])
+      assert.equal(command({ Makefile: rule + phony, "test/run": "" }), "make test", phony);
   });
 });
 
@@ -264,6 +320,25 @@ describe("mesos-matrix init for npm", () => {
       [true, true, true, false, false],
     );
     assert.equal(junit(manifest("jest", {}, { devDependencies: { "jest-junit": "16" } })), true);
+  });
+
+  it("makes Mocha report a failure both on the console and in the JUnit file", async () => {
+    using project = new SampleProject({
+      ...manifest("mocha"),
+      "test/a.js": 'it("launches the worker", () => { throw new Error("no offer"); });',
+    });
+    assert.equal((await cli(["init", "matrix.yaml"], { cwd: project.path })).code, 0);
+    const { test } = matrix(readFileSync(path.join(project.path, "matrix.yaml"), "utf8"));
+    const args = test.command.slice(3).map((word) => word.replace("${MESOS_MATRIX_OUT}", project.home));
+    const mocha = path.join(root, "node_modules/mocha/bin/mocha.js");
+    const run = spawnSync(process.execPath, [mocha, ...args], { cwd: project.path, encoding: "utf8" });
+    assert.equal(run.status, 1, run.stderr);
+    for (const text of [run.stdout, readFileSync(path.join(project.home, test.junit ?? ""), "utf8")])
+      assert.match(text, /launches the worker[^]*no offer/);
+  });
+
+  it("gives Mocha no reporter if the script changes to another folder", () => {
+    assert.equal(command(manifest("cd server && mocha")), "npm test -- --exit");
   });
 
   it("keeps Vitest out of its watch mode", () => {

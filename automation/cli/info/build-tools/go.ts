@@ -1,3 +1,5 @@
+import * as path from "node:path";
+import { shellWord } from "../../../../plan/hosts/shell";
 import { out, type Detector, type Project } from "./project";
 
 /** The usual build tags of tests that need a cluster. Without its tag, a test file is silently left out. */
@@ -11,24 +13,64 @@ export const go: Detector = (project) => {
       project.find(/_test\.go$/, new RegExp(`^//(?:go:build| \\+build) .*(?<![!\\w])${tag}\\b`, "m")) !==
       undefined,
   );
-  const tests = [...(tags.length === 0 ? [] : [`-tags=${tags.join(",")}`]), ...packagesOf(project)];
+  const tagged = tags.length === 0 ? [] : [`-tags=${tags.join(",")}`];
+  const modules = modulesOf(project);
+  // `-count=1` disables the test cache, which would replay a test that has passed against another cluster.
+  const options = ["-count=1", ...tagged];
+  // This compiles the tests without running them: `-exec true` replaces each test binary with `true`.
+  const build = goTest(["-exec=true", ...tagged], modules);
   // Go cannot write JUnit files itself.
-  const gotestsum = /^\s*(?:tool\s+)?gotest\.tools\/gotestsum\s*$/m.test(project.text("go.mod"));
-  const run = gotestsum ? ["go", "tool", "gotestsum", `--junitfile=${out}/junit.xml`, "--"] : ["go", "test"];
-  return {
-    file,
-    // `-count=1` disables the test cache, which would replay a test that has passed against another cluster.
-    command: [...run, "-count=1", ...tests],
-    // This compiles the tests without running them: `-exec true` replaces each test binary with `true`.
-    build: ["go", "test", "-exec=true", ...tests],
-    ...(gotestsum ? { junit: "junit.xml" } : {}),
-  };
+  if (!/^\s*(?:tool\s+)?gotest\.tools\/gotestsum\s*$/m.test(project.text("go.mod")))
+    return { file, command: goTest(options, modules), build };
+  const tests =
+    modules.separate.length === 0
+      ? ["--", ...options, ...modules.packages]
+      : ["--raw-command", "--", ...goTest(["-json", ...options], modules)];
+  const command = ["go", "tool", "gotestsum", `--junitfile=${out}/junit.xml`, ...tests];
+  return { file, command, build, junit: "junit.xml" };
 };
 
+interface Modules {
+  /** The patterns of the packages that one `go test` in the project's folder can reach. */
+  readonly packages: readonly string[];
+  /** The folders of the other modules that have tests. */
+  readonly separate: readonly string[];
+  readonly hasWorkspace: boolean;
+}
+
+/** Returns a command that tests every module, even after one has failed. */
+function goTest(options: readonly string[], { packages, separate, hasWorkspace }: Modules): string[] {
+  const run = ["go", "test", ...options];
+  if (separate.length === 0) return [...run, ...packages];
+  const line = (words: readonly string[]): string => words.map(shellWord).join(" ");
+  // Go refuses to test a module that the enclosing workspace does not use.
+  const alone = `${hasWorkspace ? "GOWORK=off " : ""}${line([...run, "./..."])}`;
+  const steps = [
+    ...(packages.length === 0 ? [] : [line([...run, ...packages])]),
+    ...separate.map((folder) => `(cd ${shellWord(`./${folder}`)} && ${alone})`),
+  ];
+  return ["sh", "-c", ["failed=0", ...steps.map((step) => `${step} || failed=1`), "exit $failed"].join("; ")];
+}
+
 /** `./...` stops at the boundary of a module, so a workspace needs one pattern for each of its modules. */
-function packagesOf(project: Project): string[] {
+function modulesOf(project: Project): Modules {
+  const used = workspaceFolders(project);
+  const main = used.length === 0 ? ["."] : used;
+  const isMain = (folder: string): boolean => main.some((one) => path.normalize(one) === folder);
+  const tested = testedModules(project);
+  const separate = tested.filter((folder) => !isMain(folder));
+  // `go test` fails in a module without packages, so leave the main modules out if all tests are elsewhere.
+  const needed = separate.length === 0 || tested.some(isMain) ? main : [];
+  return {
+    packages: needed.map((folder) => `${/^[./]/.test(folder) ? "" : "./"}${folder}/...`),
+    separate,
+    hasWorkspace: project.has("go.work"),
+  };
+}
+
+function workspaceFolders(project: Project): string[] {
   const work = project.text("go.work").replaceAll(/\/\/.*/g, "");
-  const modules = [...work.matchAll(/^\s*use\s*(?:\(([^)]*)\)|(.+))/gm)]
+  return [...work.matchAll(/^\s*use\s*(?:\(([^)]*)\)|(.+))/gm)]
     .flatMap(([, block, single = ""]) => (block ?? single).split("\n"))
     .map((line) =>
       line
@@ -37,7 +79,15 @@ function packagesOf(project: Project): string[] {
         .replace(/\/$/, ""),
     )
     .filter((folder) => folder !== "");
-  return modules.length === 0
-    ? ["./..."]
-    : modules.map((folder) => `${/^[./]/.test(folder) ? "" : "./"}${folder}/...`);
+}
+
+/** Lists the folders of the modules that have tests, apart from those that Go itself ignores. */
+function testedModules(project: Project): string[] {
+  const moduleOf = (file: string): string[] => {
+    const folder = path.dirname(file);
+    if (project.has(path.join(folder, "go.mod"))) return [folder];
+    return folder === "." ? [] : moduleOf(folder);
+  };
+  const tests = project.files(/_test\.go$/).filter((file) => !/(?:^|\/)(?:_|testdata\/)/.test(file));
+  return [...new Set(tests.flatMap(moduleOf))].sort();
 }

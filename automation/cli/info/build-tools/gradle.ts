@@ -46,7 +46,7 @@ export const gradle: Detector = (project, { jar }) => {
     command: [...run, "--continue", ...options],
     build: [...run, ...(jar === true ? ["jar"] : []), "-PmesosMatrixBuild", ...options],
     junit: "gradle/**/TEST-*.xml",
-    script,
+    script: { file: script, purpose: "makes every cell run the tests" },
     ...(rebuilds === undefined ? {} : { turns: `${rebuilds} seems to rebuild some files in every build` }),
   };
 };

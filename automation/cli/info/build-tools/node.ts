@@ -8,12 +8,17 @@ interface Manifest {
 }
 
 /** What a test runner needs in order to run in a cell. */
-interface Runner extends Pick<FoundTests, "env" | "junit"> {
+interface Runner extends Pick<FoundTests, "env" | "junit" | "script"> {
   readonly args?: readonly string[];
 }
 
 const junit = "junit.xml";
 const junitFile = `${out}/${junit}`;
+
+const mochaReporter = {
+  file: "mesos-matrix-mocha.cjs",
+  purpose: "makes Mocha write a JUnit file as well as its usual output",
+};
 
 /** Variables that make the tools for monorepos run a task again, instead of replaying its result. */
 const uncached = [
@@ -29,7 +34,7 @@ export const node: Detector = (project) => {
   if (script === undefined) return program === "npm" ? workspaceTests(project, manifest) : undefined;
   // Extra arguments go to the last command in the script.
   const last = /(?:^|&&)\s*(?:(?:cross-env|npx|\w+=\S*)\s+)*([^&|;]*)$/.exec(script);
-  const runner = runnerOf(last?.[1] ?? "", manifest);
+  const runner = runnerOf(last?.[1] ?? "", manifest, /(?:^|[\s&;(])cd\s/.test(script));
   const args = runner?.args ?? [];
   const hooks = ["pretest", "posttest"].some((name) => manifest.scripts?.[name] !== undefined);
   const onlyTests =
@@ -39,19 +44,29 @@ export const node: Detector = (project) => {
     command: [program, "test", ...(program === "npm" && args.length > 0 ? ["--"] : []), ...args],
     env: { ...runner?.env, ...uncached.find(([tool]) => tool.test(script))?.[1] },
     ...(runner?.junit === undefined ? {} : { junit: runner.junit }),
+    ...(runner?.script === undefined ? {} : { script: runner.script }),
     ...(onlyTests ? {} : { turns: "the test script may compile or write files in this folder" }),
   };
 };
 
-/** Recognises the test runner that a command starts. */
-function runnerOf(command: string, { dependencies, devDependencies }: Manifest): Runner | undefined {
+/**
+ * Recognises the test runner that a command starts.
+ * @param elsewhere whether the command runs in another folder, where it would not find a file that `init` writes
+ */
+function runnerOf(
+  command: string,
+  { dependencies, devDependencies }: Manifest,
+  elsewhere: boolean,
+): Runner | undefined {
   const [, name] = /^(?:(?:c8|nyc)\s+(?:-\S+\s+)*)?(\S+)/.exec(command) ?? [];
   const unlessGiven = (flag: string): string[] => (command.includes(flag) ? [] : [flag]);
   const ownReporter = /\s(?:-R\b|--(?:test-)?reporter)/.test(command);
   // A failed test usually leaves its Mesos subscription open, which would keep Jest or Mocha alive forever.
   if (name === "mocha") {
-    const report = ownReporter ? [] : ["--reporter=xunit", `--reporter-option=output=${junitFile}`];
-    return { args: [...unlessGiven("--exit"), ...report], ...(ownReporter ? {} : { junit }) };
+    const args = unlessGiven("--exit");
+    if (ownReporter || elsewhere) return { args };
+    const report = [`--reporter=./${mochaReporter.file}`, `--reporter-option=output=${junitFile}`];
+    return { args: [...args, ...report], junit, script: mochaReporter };
   }
   if (name === "jest") {
     const args = unlessGiven("--forceExit");

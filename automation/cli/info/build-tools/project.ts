@@ -13,9 +13,15 @@ export interface FoundTests {
   /** The reason why the cells must take turns, if they must. */
   readonly turns?: string;
   /** A file that the commands need in the project's folder. `init` copies it from `examples/`. */
-  readonly script?: string;
+  readonly script?: ProjectScript;
   /** Advice, for the user and as a comment in the matrix file. */
   readonly note?: string;
+}
+
+export interface ProjectScript {
+  readonly file: string;
+  /** Completes the sentence "wrote FILE, which ...". */
+  readonly purpose: string;
 }
 
 /** What `init` found out about a project before it looks for the tests. */
