@@ -1,4 +1,4 @@
-import { accessSync, constants, type Dirent, globSync, readdirSync, statSync } from "node:fs";
+import { type Dirent, globSync, opendirSync, readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
 
 /**
@@ -35,7 +35,8 @@ function isUnreadableFolder(file: string): boolean {
   let isFolder = false;
   try {
     isFolder = statSync(file).isDirectory();
-    if (isFolder) accessSync(file, constants.R_OK | constants.X_OK);
+    // With the dot, this needs permission both to enter the folder and to list it.
+    if (isFolder) opendirSync(`${file}/.`).closeSync();
     return false;
   } catch {
     return isFolder;

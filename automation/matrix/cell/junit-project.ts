@@ -6,7 +6,7 @@ import { redaction } from "../../../engine/redact";
 import type { UnreadFile } from "../../report/run-report";
 import { matchingPaths, unreadableFolders } from "./glob";
 import { limitedReader, reportedFiles, statOf, unreadableFolder } from "./junit-files";
-import { declaredEncoding, decoded } from "./junit-text";
+import { redactedJunit } from "./junit-redact";
 
 /**
  * Supports tools that write their JUnit files into the project, such as Maven and sbt. Call this before the test,
@@ -38,36 +38,19 @@ export function trackProjectJunit(
     stamps(paths).flatMap(([file, stamp]) => (before.get(file) === stamp ? [] : [file]));
   return () => {
     const read = limitedReader();
-    const clean = redaction([...secrets, ...secrets.flatMap(escapedForms)]);
     const unread = changed(folders()).map((file) => ({ file, reason: unreadableFolder }));
     for (const file of changed(files())) {
       try {
-        writeCopy(path.join(out, file), redacted(read(path.join(project, file)), clean));
+        writeCopy(path.join(out, file), redactedJunit(read(path.join(project, file)), secrets));
       } catch (error) {
         unread.push({ file, reason: errorMessage(error) });
       }
     }
-    return reportedFiles(unread, clean);
+    return reportedFiles(unread, redaction(secrets));
   };
 }
 
-/** Tools differ in which characters they write as entities. */
-function escapedForms(secret: string): string[] {
-  const least = secret.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
-  return [least, least.replaceAll(">", "&gt;")].flatMap((text) => {
-    const quoted = text.replaceAll('"', "&quot;");
-    return [text, quoted, quoted.replaceAll("'", "&apos;")];
-  });
-}
-
-function redacted(bytes: Buffer, clean: (text: string) => string): Buffer | string {
-  const text = decoded(bytes);
-  const cleaned = clean(text);
-  // Prefer the original bytes, which may not be UTF-8.
-  return cleaned === text ? bytes : cleaned.replace(declaredEncoding, "$1UTF-8");
-}
-
-function writeCopy(file: string, content: Buffer | string): void {
+function writeCopy(file: string, content: Uint8Array | string): void {
   try {
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, content);

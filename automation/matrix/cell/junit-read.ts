@@ -1,4 +1,5 @@
 import type { TestCase } from "../../report/run-report";
+import { casesOfSuite, failures, flakes, hasFailed, hiddenFailures } from "./junit-suite";
 import { shownText } from "./junit-text";
 import { parseJunit, type XmlElement } from "./junit-xml";
 
@@ -8,17 +9,6 @@ const longestDetail = 4000;
 
 type Outcome = TestCase["outcome"];
 type Result = Pick<TestCase, "outcome" | "message" | "detail" | "flaky">;
-
-/** The elements that report a failure. A `rerun` element is a later attempt that failed too. */
-const failures = new Map<string, Outcome>([
-  ["failure", "failed"],
-  ["error", "error"],
-  ["rerunFailure", "failed"],
-  ["rerunError", "error"],
-]);
-
-/** The elements that report a failed attempt of a test that passed in the end. */
-const flakes = new Set(["flakyFailure", "flakyError"]);
 
 /** Some tools, such as GoogleTest and CTest, give the outcome only in the attribute `status` or `result`. */
 const statuses: readonly (readonly [RegExp, Outcome])[] = [
@@ -66,10 +56,10 @@ function casesIn(element: XmlElement, outerSuite: string, mayBeReruns: boolean):
     seconds: 0,
     ...result,
   });
-  const own = new Map(
+  const written = new Map(
     children.filter((child) => child.name === "testcase").map((child) => [child, caseOf(child, suite)]),
   );
-  if (mayBeReruns && name === "testsuite") mergeReruns(own);
+  const own = name === "testsuite" ? casesOfSuite(element, written, mayBeReruns) : written;
   const cases = children.flatMap((child) => {
     const outcome = name === "testcase" ? undefined : failures.get(child.name);
     if (outcome !== undefined) return [outsideCases({ outcome, ...wordsOf(child) })];
@@ -109,44 +99,6 @@ function resultOf({ attributes, children }: XmlElement): Result {
 function wordsOf({ attributes, children, text }: XmlElement): Pick<TestCase, "message" | "detail"> {
   const trace = children.find(({ name }) => name === "stackTrace")?.text ?? text;
   return { message: attributes.message ?? attributes.type ?? "", detail: trace.trim() };
-}
-
-/** Gradle and gotestsum write each attempt as a test case. Replaces them with one flaky case if the last passed. */
-function mergeReruns(cases: Map<XmlElement, TestCase>): void {
-  const attempts = new Map<string, [XmlElement, TestCase][]>();
-  for (const [element, one] of cases) {
-    const key = JSON.stringify([element.attributes.file, element.attributes.line, one.classname, one.name]);
-    const same = attempts.get(key) ?? [];
-    same.push([element, one]);
-    attempts.set(key, same);
-  }
-  for (const same of attempts.values()) {
-    const firstFailure = same.find(([, one]) => hasFailed(one));
-    if (firstFailure === undefined || same.at(-1)?.[1].outcome !== "passed") continue;
-    for (const [element] of same) cases.delete(element);
-    cases.set(firstFailure[0], { ...firstFailure[1], outcome: "passed", flaky: true });
-  }
-}
-
-/** Returns how many more failures a suite counts than its elements show. */
-function hiddenFailures(suite: XmlElement): number {
-  const positive = (text: string | undefined): number => (Number(text) > 0 ? Number(text) : 0);
-  const counted = positive(suite.attributes.failures) + positive(suite.attributes.errors);
-  // Node's runner writes its totals as comments. They leave out todo tests, so there is nothing to subtract.
-  const commented = suite.comments.reduce(
-    (sum, comment) => sum + positive(/^ (?:fail|cancelled) (\d+) $/.exec(comment)?.[1]),
-    0,
-  );
-  return Math.max(counted === 0 ? 0 : counted - failureElements(suite), commented);
-}
-
-function failureElements({ name, children }: XmlElement): number {
-  if (failures.has(name) || flakes.has(name)) return 1;
-  return children.reduce((sum, child) => sum + failureElements(child), 0);
-}
-
-function hasFailed({ outcome }: TestCase): boolean {
-  return outcome === "failed" || outcome === "error";
 }
 
 /** Parses `1.5`, or `1,234.5` as some tools write it. Anything else counts as zero. */

@@ -1,0 +1,3 @@
+<?xml version="1.0" encoding="utf-8"?><testsuites name="pytest tests"><testsuite name="pytest" errors="1" failures="0" skipped="0" tests="1" time="0.239" timestamp="2026-12-29T00:01:25.549843+00:00"><testcase classname="" name="test_load" time="0.000"><error message="collection failure">test_load.py:1: in &lt;module&gt;
+    raise RuntimeError("cannot load")
+E   RuntimeError: cannot load</error></testcase></testsuite></testsuites>

@@ -1,0 +1,4 @@
+<?xml version="1.0" encoding="utf-8"?><testsuites name="pytest tests"><testsuite name="pytest" errors="0" failures="1" skipped="0" tests="3" time="0.134" timestamp="2026-12-29T00:01:23.723343+00:00"><testcase classname="test_rerun" name="test_reruns" time="0.001" /><testcase classname="test_rerun" name="test_reruns" time="0.001" /><testcase classname="test_rerun" name="test_always" time="0.001" /><testcase classname="test_rerun" name="test_always" time="0.001" /><testcase classname="test_rerun" name="test_always" time="0.001"><failure message="AssertionError: every try">test_rerun.py:8: in test_always
+    def test_always(): raise AssertionError("every try")
+                       ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+E   AssertionError: every try</failure></testcase><testcase classname="test_rerun" name="test_passes" time="0.001" /></testsuite></testsuites>
