@@ -36,7 +36,9 @@ export function readJunit(
     names.set(name, shown);
     return shown;
   };
-  return casesIn(parseJunit(bytes), "", mayBeReruns).map((one) => ({
+  const cases: TestCase[] = [];
+  addCases(cases, parseJunit(bytes), "", mayBeReruns);
+  return cases.map((one) => ({
     ...one,
     suite: shownName(one.suite),
     classname: shownName(one.classname),
@@ -46,7 +48,8 @@ export function readJunit(
   }));
 }
 
-function casesIn(element: XmlElement, outerSuite: string, mayBeReruns: boolean): TestCase[] {
+/** Appends to one list, because returning a list from each level of nesting would copy every case many times. */
+function addCases(cases: TestCase[], element: XmlElement, outerSuite: string, mayBeReruns: boolean): void {
   const { name, attributes, children } = element;
   const suite = name === "testsuite" ? (attributes.name ?? "") : outerSuite;
   const outsideCases = (result: Result): TestCase => ({
@@ -60,15 +63,17 @@ function casesIn(element: XmlElement, outerSuite: string, mayBeReruns: boolean):
     children.filter((child) => child.name === "testcase").map((child) => [child, caseOf(child, suite)]),
   );
   const own = name === "testsuite" ? casesOfSuite(element, written, mayBeReruns) : written;
-  const cases = children.flatMap((child) => {
+  const first = cases.length;
+  for (const child of children) {
     const outcome = name === "testcase" ? undefined : failures.get(child.name);
-    if (outcome !== undefined) return [outsideCases({ outcome, ...wordsOf(child) })];
-    return [own.get(child) ?? [], casesIn(child, suite, mayBeReruns)].flat();
-  });
-  const hidden = name === "testsuite" || name === "testsuites" ? hiddenFailures(element) : 0;
-  if (hidden === 0 || cases.some(hasFailed)) return cases;
+    const one = outcome === undefined ? own.get(child) : outsideCases({ outcome, ...wordsOf(child) });
+    if (one !== undefined) cases.push(one);
+    addCases(cases, child, suite, mayBeReruns);
+  }
+  if ((name !== "testsuite" && name !== "testsuites") || cases.slice(first).some(hasFailed)) return;
+  const hidden = hiddenFailures(element);
   const message = `the JUnit file counts ${hidden} ${hidden === 1 ? "failure" : "failures"} that no test case shows`;
-  return [...cases, outsideCases({ outcome: "error", message, detail: "" })];
+  if (hidden > 0) cases.push(outsideCases({ outcome: "error", message, detail: "" }));
 }
 
 function caseOf(element: XmlElement, suite: string): TestCase {
