@@ -12,7 +12,7 @@ const signatures: readonly (readonly [hex: string, encoding: string])[] = [
 ];
 
 /** Matches an XML declaration up to its encoding, and then the encoding's name. */
-export const declaredEncoding: RegExp = /^(\s*<\?xml[^>]*\sencoding\s*=\s*["'])([\w.:-]+)/;
+export const declaredEncoding = /^(\s*<\?xml[^>]*\sencoding\s*=\s*["'])([\w.:-]+)/;
 
 /** The Unicode symbol for NUL. The symbols for the other control characters follow it in order. */
 const firstSymbol = 0x2400;
