@@ -5,7 +5,6 @@ import "./system/one-pulumi";
 import {
   runnerDiedReason,
   stackOf,
-  untouched,
   type Answers,
   type CellOutcome,
   type HostsJob,
@@ -16,6 +15,7 @@ import {
 import { serveJobs, type JobContext } from "./worker/serve";
 import { expectedFailure } from "../engine/failure";
 import { removeCluster, type RemoveOptions } from "./cluster/remove";
+import { outcomeOf } from "./matrix/cell/judge";
 import { ClusterHeldError, holdCluster, workFor } from "./inventory/hold";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
@@ -31,7 +31,7 @@ async function work(job: Job, context: JobContext): Promise<Answers[keyof Answer
   } catch (error) {
     if (error instanceof ClusterHeldError && job.kind !== "down") {
       const up = { kind: "locked" as const, message: error.message };
-      return job.kind === "cell" ? { ...untouched, up } : up;
+      return job.kind === "cell" ? outcomeOf({ up, interrupted: false }, job.policy) : up;
     }
     // Do not handle a cell job's error here, because the parent process saves the evidence and removes the cluster.
     const expected = job.kind === "cell" ? undefined : expectedFailure(error);
@@ -44,12 +44,9 @@ async function work(job: Job, context: JobContext): Promise<Answers[keyof Answer
 
 /** Runs a job. Pulumi's SDK is loaded lazily, because most removals do not need it. */
 async function runJob(job: Job, context: JobContext): Promise<Answers[keyof Answers]> {
-  const { signal, progress, warn } = context;
   switch (job.kind) {
     case "cell":
-      return (await import("./matrix/cell/run.js")).runCell(job, signal, progress, (text) =>
-        warn("test", text),
-      );
+      return (await import("./matrix/cell/run.js")).runCell(job, context);
     case "up":
       return up(job, context);
     case "hosts":
@@ -97,7 +94,8 @@ async function hosts(job: HostsJob, context: JobContext): Promise<UpOutcome> {
 /** Whether a cell ended in the usual way. A test that merely fails does. */
 function isRoutine(job: Job, answer: Answers[keyof Answers]): boolean {
   if (job.kind !== "cell") return false;
-  const { up, test, left, warnings, engineStop, upgrade, drill } = answer as CellOutcome;
+  const { facts, left, warnings } = answer as CellOutcome;
+  const { up, test, engineStop, upgrade, drill } = facts;
   const troubles = [engineStop, upgrade?.failure, drill?.error, ...left, ...warnings];
   return up.kind === "ready" && test?.timedOut === false && troubles.every((one) => one === undefined);
 }

@@ -26,6 +26,11 @@ export async function countAddresses(name: string, route: DnsRoute): Promise<num
   return count;
 }
 
+/** Whether a DNS message is a query of this process. Unlike a resolver's queries, ours do not ask for recursion. */
+export function isOwnQuery(message: Buffer): boolean {
+  return message.subarray(0, 12).equals(encodeQuery("").subarray(0, 12));
+}
+
 function answerTo(query: Buffer, route: DnsRoute): Promise<Buffer> {
   if ("udp" in route) return overUdp(query, route.udp);
   return "exchange" in route ? route.exchange(query) : overTcp(query, route.tcp);

@@ -13,6 +13,8 @@ export interface NodeObservation {
   readonly version: string | undefined;
   /** The commit that the process reports. Only builds from a git checkout have one. */
   readonly commit?: string | undefined;
+  /** The build date that the process reports. */
+  readonly built?: string | undefined;
   /** Why the node did not respond. */
   readonly error: string | undefined;
   /** The unmet readiness conditions, if the node is a service. */

@@ -89,15 +89,18 @@ function isAccessDenied(status: number): boolean {
 }
 
 /**
- * Fetches a node's version and commit. `/version` was added in Mesos 0.26. Older releases report both values in
+ * Fetches a node's version, commit and build date. `/version` was added in Mesos 0.26. Older releases report them in
  * `/state.json`, which was removed in 1.8.
  */
-async function reportedBuild(route: Route): Promise<Pick<NodeObservation, "version" | "commit">> {
+export async function reportedBuild(
+  route: Route,
+): Promise<Pick<NodeObservation, "version" | "commit" | "built">> {
+  const text = (value: unknown): string | undefined =>
+    typeof value === "string" && value !== "" ? value : undefined;
   for (const path of ["/version", "/state.json"]) {
-    const body = (await getJson(route, path)) as { version?: unknown; git_sha?: unknown } | undefined;
-    const { version, git_sha: commit } = body ?? {};
-    if (typeof version === "string")
-      return { version, commit: typeof commit === "string" && commit !== "" ? commit : undefined };
+    const body = (await getJson(route, path)) as Readonly<Record<string, unknown>> | undefined;
+    const { version, git_sha: commit, build_date: built } = body ?? {};
+    if (typeof version === "string") return { version, commit: text(commit), built: text(built) };
   }
   return { version: undefined };
 }

@@ -3,11 +3,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage } from "../../engine/error-message";
 import { type HostLinks, linkOf, withHosts } from "../../engine/hosts";
 import type { ClusterPlan } from "../../plan/types";
+import type { CaptureSite } from "../exchange/capture/capture";
+import { ContactTap } from "../exchange/capture/contact-tap";
 import { Decoder } from "../exchange/capture/decoder";
 import { RecordFile } from "../exchange/capture/record-file";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
-import type { Recorder, Recording } from "../exchange/recording";
+import type { Reach, Recorder, Recording } from "../exchange/recording";
 import { deliver } from "../images/deliver";
 import { located } from "../inventory/host-addresses";
 
@@ -17,6 +19,8 @@ export interface RecordingOptions {
   readonly secrets: readonly string[];
   /** The path of the record, if one is to be written. */
   readonly file?: string | undefined;
+  /** Whether to also watch for the test's first request to any node. */
+  readonly watchesContact?: boolean;
   /** Shortens every wait. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -42,6 +46,8 @@ class ClusterRecording implements Recording {
   readonly #attached: Promise<void>;
   #ended: Promise<void> | undefined;
   #taps: readonly Tap[] = [];
+  #contactTaps: readonly ContactTap[] = [];
+  #wasReached = false;
   #failure: string | undefined;
   #file: RecordFile | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -68,7 +74,9 @@ class ClusterRecording implements Recording {
   async begin(): Promise<void> {
     const late = await this.#inTime(
       limits.begin,
-      this.#attached.then(() => this.#catchUpTaps()),
+      this.#attached.then(async () => {
+        await Promise.all([this.#catchUpTaps(), ...this.#contactTaps.map((tap) => tap.begin())]);
+      }),
     );
     this.#decoder.isOpen = true;
     const { file } = this.#options;
@@ -99,6 +107,18 @@ class ClusterRecording implements Recording {
     this.#decoder.gap("cut-short", `the last messages may be missing: ${late}`);
   }
 
+  async reach(): Promise<Reach> {
+    let hosts: readonly Reach[] = [];
+    const asking = async (): Promise<void> => {
+      if (!this.#wasReached) hosts = await Promise.all(this.#contactTaps.map((tap) => tap.reach()));
+    };
+    const late = await this.#inTime(limits.catchUp, asking());
+    if (this.#wasReached) return { seen: true };
+    if (hosts.length > 0) return hosts.find(({ gap }) => gap !== undefined) ?? { seen: false };
+    const gap = late === undefined ? this.#failure : `the capture did not answer: ${late}`;
+    return { seen: false, gap: gap ?? "the capture did not start" };
+  }
+
   async stop(): Promise<void> {
     if (this.#closed.signal.aborted) return;
     const at = new Date().toISOString();
@@ -106,7 +126,7 @@ class ClusterRecording implements Recording {
     this.#decoder.isOpen = false;
     clearInterval(this.#timer);
     this.#closed.abort();
-    for (const tap of this.#taps) tap.close();
+    for (const tap of [...this.#taps, ...this.#contactTaps]) tap.close();
     this.#write(() => {
       const dropped = this.#file?.end(at);
       if (dropped !== undefined) this.gaps.push(dropped);
@@ -120,11 +140,13 @@ class ClusterRecording implements Recording {
   }
 
   async #capture(onAttached: () => void): Promise<void> {
-    const { recorder } = this.#options;
+    const { recorder, watchesContact = false } = this.#options;
     if ("unavailable" in recorder) throw new Error(recorder.unavailable);
     const { cluster, hosts, readiness } = located(this.#plan);
     const masters = readiness.nodes.filter(({ role }) => role === "master");
-    const used = hosts.filter(({ key }) => masters.some(({ host }) => host === key));
+    const used = hosts.filter(({ key }) =>
+      (watchesContact ? readiness.nodes : masters).some(({ host }) => host === key),
+    );
     const { signal } = this.#closed;
     const work = async (links: HostLinks): Promise<void> => {
       const idOn = async (key: string): Promise<readonly [string, string]> => {
@@ -138,18 +160,27 @@ class ClusterRecording implements Recording {
       };
       const images = new Map(await Promise.all(used.map(({ key }) => idOn(key))));
       signal.throwIfAborted();
-      this.#taps = masters.map((node) => {
-        const link = linkOf(links, node.host);
-        return new Tap(
-          { cluster, node, engine: link.engine, image: images.get(node.host) ?? "" },
-          link,
-          this.#decoder,
-        );
+      const siteOn = (host: string): CaptureSite => ({
+        cluster,
+        engine: linkOf(links, host).engine,
+        image: images.get(host) ?? "",
       });
+      this.#taps = masters.map(
+        (node) => new Tap({ ...siteOn(node.host), node }, linkOf(links, node.host), this.#decoder),
+      );
+      this.#contactTaps = (watchesContact ? used : []).map(
+        ({ key }) => new ContactTap(this.#plan, key, siteOn(key), () => this.#onContact()),
+      );
       onAttached();
-      await Promise.all(this.#taps.map(({ ended }) => ended));
+      await Promise.all([...this.#taps, ...this.#contactTaps].map(({ ended }) => ended));
     };
     await withHosts(used, work, signal);
+  }
+
+  /** One request is enough, so stop spending processor time on the others. */
+  #onContact(): void {
+    this.#wasReached = true;
+    for (const tap of this.#contactTaps) tap.close();
   }
 
   /** Reports and saves the messages whose order is certain. */

@@ -66,7 +66,7 @@ function testLogs(
   secrets: readonly string[],
 ): NonNullable<Evidence["testLogs"]> {
   const isOurs = (file: string): boolean =>
-    /^(?:test\.log$|cell\.log$|attempt-\d+\/|task-.*-std(?:out|err)\.log$)/.test(file) ||
+    /^(?:test\.log$|cell\.log$|task-.*-std(?:out|err)\.log$)/.test(file) ||
     plan.containers.some(({ name }) => file === `${name}.log`);
   return filesOf(out)
     .filter((file) => file.endsWith(".log") && !isOurs(file))

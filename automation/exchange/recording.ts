@@ -5,6 +5,13 @@ export type Recorder =
   | { readonly image: { readonly id: string; readonly reference: string } }
   | { readonly unavailable: string };
 
+/** Whether the test sent a request to any node of its cluster. */
+export interface Reach {
+  readonly seen: boolean;
+  /** Why a request may have been missed. Absent if the observation is complete. */
+  readonly gap?: string;
+}
+
 /** A running recording of a cluster. No method rejects: whatever goes wrong becomes a gap. */
 export interface Recording extends AsyncDisposable {
   /** Waits until every master's traffic is being captured. The record starts then. */
@@ -13,6 +20,8 @@ export interface Recording extends AsyncDisposable {
   listen(listener: (line: Message | Gap) => void): Disposable;
   /** Waits until everything that was sent so far has been reported, or a gap has. */
   catchUp(): Promise<void>;
+  /** Whether the test has reached any node so far. Needs the option `watchesContact`. */
+  reach(): Promise<Reach>;
   /** The gaps so far. */
   readonly gaps: readonly Gap[];
   /** Catches up, and completes the file. Disposal also waits until the containers are gone. */

@@ -18,7 +18,7 @@ import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import { judgeMissing, judgeRefused } from "./results/verdicts";
 import { RunRecord } from "./results/run-record";
 import type { CellResult, RunReport } from "../report/run-report";
-import { attemptCell, archivePreviousAttempt } from "./cell/attempt";
+import { attemptCell } from "./cell/attempt";
 import { runCells, testSlots, type Attempt, type QueuedCell } from "./schedule";
 import { longestFirst, soonestReady, type Timings } from "./order";
 import { hostsProgram, makePools, onPool, removePools, type Pool } from "./machines";
@@ -27,6 +27,7 @@ import { cellMemory, containerMemory, machineCapacity, runCapacity } from "./cap
 import { chooseCells, type ChosenCell, type Selection } from "./selection";
 import { defaultIdleTimeout } from "./warm/policy";
 import { WarmClusters } from "./warm/warm-clusters";
+import { projectCommit } from "./project-commit";
 import { buildTest } from "./test-build";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import { installPlugins } from "../pulumi/plugins";
@@ -63,13 +64,13 @@ export interface RunOptions {
   /** Whether to stop starting new cells after a cell does not pass. Running cells still finish. */
   readonly failFast?: boolean;
   /**
-   * Whether the run fails if a cell is flaky, may not have been tested, passes despite failed test cases, or is
+   * Whether the run fails if a cell is flaky, untested or unverified, passes despite failed test cases, or is
    * refused by a compatibility rule.
    */
   readonly strict?: boolean;
   /**
    * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a
-   * cell that passes without one is marked as possibly untested. Defaults to the cells of `select.failedIn`.
+   * cell that passes without one is marked as untested. Defaults to the cells of `select.failedIn`.
    */
   readonly earlier?: readonly CellResult[];
   /** Whether to check registries again for images that the engine already has. */
@@ -126,10 +127,12 @@ async function runChosen(
   } = options;
   const { signal = never(), giveUp = never(), superseded = never(), first } = options;
   const { total, run, out } = about;
-  const abouts = about.cells.map(({ cell, index }) => basicsOf(cell, index, matrix, run));
+  // Look at the project before `test.build` can change it.
+  const origin = { run, project: await projectCommit(process.cwd()) };
+  const abouts = about.cells.map(({ cell, index }) => basicsOf(cell, index, matrix, origin));
   const { earlier = options.select?.failedIn?.cells ?? [] } = options;
   const record = new RunRecord(
-    { run, matrix: matrix.name, out, cells: abouts, total, strict, earlier },
+    { run, matrix: matrix.name, out, cells: abouts, total, strict, untested: matrix.test.untested, earlier },
     steadyClock,
   );
   const say = (text: string): void => onEvent({ kind: "images", text });
@@ -140,7 +143,7 @@ async function runChosen(
     const how = { say, signal, refresh: options.refreshImages === true };
     await buildTest(matrix.test, out, how);
     if (matrix.test.build !== undefined) await options.onBuilt?.();
-    const { test, chosen } = afterBuild(matrix, about.cells, run);
+    const { test, chosen } = afterBuild(matrix, about.cells, origin);
     const here = await reviewCellsForLocalEngine(chosen);
     for (const text of cellNotes(here.map(({ cell }) => cell))) onEvent({ kind: "note", text });
     // Take the target from the first cell that will run, because all cells have the same target.
@@ -208,8 +211,6 @@ async function runChosen(
   const attempt: Attempt<QueuedMatrixCell> = async ({ cell, about, images }, n, onCleanup) => {
     if (n > 1) onEvent({ kind: "retry", cell: about.displayName, attempt: n });
     else unstarted--;
-    const folder = path.join(out, about.name);
-    archivePreviousAttempt(folder, n);
     const testStop = new AbortController();
     let onSuperseded: Disposable | undefined;
     const onProgress = (news: Progress): void => {
@@ -233,7 +234,9 @@ async function runChosen(
         testImage: prepared.testImage,
         libmesos: prepared.libmesos.get(about.index),
         recorder: prepared.recorder,
-        folder,
+        folder: path.join(out, about.name),
+        attempt: n,
+        policy: { ...test, strict },
         keep: keepForAttempt(keep, n > retries),
         warm,
       },
@@ -296,6 +299,12 @@ function never(): AbortSignal {
   return new AbortController().signal;
 }
 
+/** What all the cells of a run have in common. */
+interface Origin {
+  readonly run: string;
+  readonly project: CellResult["project"];
+}
+
 interface ReadyCell extends ChosenCell {
   readonly about: CellBasics;
 }
@@ -304,18 +313,18 @@ interface ReadyCell extends ChosenCell {
 function afterBuild(
   matrix: MatrixSpec,
   cells: readonly ChosenCell[],
-  run: string,
+  origin: Origin,
 ): { readonly test: TestSpec; readonly chosen: readonly ReadyCell[] } {
   const before = { ...matrix, cells: cells.map(({ cell }) => cell) };
   const built = matrix.afterBuild?.(before) ?? before;
   const chosen = cells.map(({ cell: unbuilt, index }, i) => {
     const cell = built.cells[i] ?? unbuilt;
-    return { cell, index, about: basicsOf(cell, index, built, run) };
+    return { cell, index, about: basicsOf(cell, index, built, origin) };
   });
   return { test: built.test, chosen };
 }
 
-function basicsOf(cell: CellSpec, index: number, matrix: MatrixSpec, run: string): CellBasics {
+function basicsOf(cell: CellSpec, index: number, matrix: MatrixSpec, { run, project }: Origin): CellBasics {
   const { displayName, coordinates, cluster } = cell;
   return {
     index,
@@ -325,6 +334,7 @@ function basicsOf(cell: CellSpec, index: number, matrix: MatrixSpec, run: string
     fingerprint: fingerprint(cell, matrix.test),
     simulated: [cluster.masters, ...cluster.agents].some((node) => node.image.kind === "simulator"),
     images: [],
+    ...(project === undefined ? {} : { project }),
   };
 }
 

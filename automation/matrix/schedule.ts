@@ -1,7 +1,8 @@
 import type { TestSpec } from "../../config/spec";
-import { judgeCases, judgeRetried, mayRunAgain, mayPassOnRetry, type Judged } from "./results/verdicts";
+import { combineAttempts, mayRunAgain, mayPassOnRetry } from "./results/verdicts";
 import { unstarted, type CellBasics } from "./results/cell-basics";
 import type { CellResult } from "../report/run-report";
+import type { Judged } from "../worker/protocol";
 import { runQueued, type Needs, type Capacity, type Choice } from "./work-queue";
 
 /** A cell that is waiting to run. */
@@ -89,12 +90,11 @@ async function attempts<Cell extends QueuedCell>(
   const results: CellResult[] = [];
   for (let n = 1; ; n++) {
     const isLast = n > policy.retries;
-    // The verdict is known only after the cleanup. If a retry or `--fail-fast` depends on the verdict, hold
+    // The result arrives only after the cleanup. If a retry or `--fail-fast` depends on it, hold
     // the cell's concurrency slot until the cleanup ends.
-    const attempted = await attempt(turn, n, isLast && !policy.failFast ? freeSlot : () => undefined);
-    const result = judgeCases(attempted, policy.strict);
+    const result = await attempt(turn, n, isLast && !policy.failFast ? freeSlot : () => undefined);
     results.push(result);
     const stopped = policy.signal.aborted || policy.superseded?.aborted === true;
-    if (isLast || stopped || !mayPassOnRetry(result)) return judgeRetried(results, policy.strict);
+    if (isLast || stopped || !mayPassOnRetry(result)) return combineAttempts(results, policy.strict);
   }
 }

@@ -49,6 +49,20 @@ const image = z.strictObject({
     .describe("present if the image was made for another tag (as) of the requested version's commit"),
 });
 
+const build = z.strictObject({
+  role: z.enum(["masters", "agents"]),
+  version: z.string(),
+  commit: z.string().optional().describe("absent if Mesos was not built from a git checkout"),
+  built: z.string().optional().describe("the build date, in Mesos' own words"),
+  image: z.string().describe("the id of the image, sha256:..."),
+  upgraded: z.literal(true).optional().describe("present if the nodes ran it only after test.upgrade"),
+});
+
+const project = z.strictObject({
+  commit: z.string().describe("HEAD of the git repository in which the run started"),
+  changed: z.boolean().describe("whether tracked files differed from that commit"),
+});
+
 const cause = z.strictObject({
   id: z.string().describe("a row of the table of causes, or unknown"),
   text: z.string().describe("one sentence"),
@@ -168,6 +182,8 @@ const cell = z.strictObject({
     .describe("hash of its cluster and test: equal ones may use its verdict again"),
   simulated: z.boolean().describe("whether the Mesos in it is the simulator"),
   images: z.array(image).describe("empty when the run ended before they were found"),
+  builds: z.array(build).optional().describe("what the masters and agents reported about themselves"),
+  project: project.optional().describe("absent if the run did not start in a git repository"),
   verdict: z.enum(verdicts),
   reason: z.string().describe("why, in words; usually empty when it passed"),
   exitCode: z.int().describe("the exit code that this cell alone would give"),
@@ -199,11 +215,20 @@ const cell = z.strictObject({
     .literal(true)
     .optional()
     .describe(
-      "present if the test exited with 0 without a framework, although it had one elsewhere in the run",
+      "present if the test exited with 0, but reached no node, ran no test case, or had a framework only elsewhere in the run",
     ),
+  unverified: z
+    .literal(true)
+    .optional()
+    .describe("present if the test exited with 0, but some of the evidence for a pass could not be gathered"),
   difference: difference
     .optional()
     .describe("for a failed cell: how its exchange with Mesos differs from that of the nearest passing cell"),
+  changes: difference
+    .optional()
+    .describe(
+      "for a passing cell that is not a release: what its framework saw differently than on a release",
+    ),
 });
 
 /** The schema of `report.json`. */
@@ -223,6 +248,7 @@ export const runReportSchema = z.strictObject({
   warnings: z.array(z.string()),
   exitCode: z.int(),
   strict: z.literal(true).optional().describe("present if the run used --strict"),
+  untested: z.literal("fail").optional().describe("present if the matrix has test.untested: fail"),
 });
 
 type Fixed<T> = T extends (infer Item)[]
@@ -241,6 +267,8 @@ export type Verdict = CellResult["verdict"];
 export type Contact = NonNullable<CellResult["contact"]>;
 /** The comparison of a failed cell with the nearest passing one. */
 export type CellDifference = NonNullable<CellResult["difference"]>;
+/** A build of Mesos that some of a cell's nodes ran. */
+export type Build = NonNullable<CellResult["builds"]>[number];
 /** A measured phase of a cell. */
 export type PhaseSpan = CellResult["phases"][number];
 export type CellEvent = CellResult["events"][number];

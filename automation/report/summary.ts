@@ -3,21 +3,26 @@ import { count } from "../../plan/changes/wording";
 import { waivers } from "./claims";
 import type { CellDifference, CellResult, RunReport, TestCase, Verdict } from "./run-report";
 
-/** How a cell is labelled in a report: by its verdict, unless it passed but may not have been tested. */
-export type Standing = Verdict | "untested";
+/** How a cell is labelled in a report: by its verdict, unless it passed without the evidence that a pass needs. */
+export type Standing = Verdict | Doubt;
 
-export function standingOf({ verdict, untested }: Pick<CellResult, "verdict" | "untested">): Standing {
-  return untested === true && verdict !== "failed" ? "untested" : verdict;
+const doubts = ["untested", "unverified"] as const;
+type Doubt = (typeof doubts)[number];
+
+export function standingOf(cell: Pick<CellResult, "verdict" | Doubt>): Standing {
+  return (cell.verdict === "failed" ? undefined : doubtOf(cell)) ?? cell.verdict;
 }
 
-export function labelOf(standing: Standing): string {
-  return standing === "untested" ? "possibly untested" : standing;
+/** Returns what a cell's test lacked although it exited with 0, even if that made the cell fail. */
+export function doubtOf(cell: Pick<CellResult, Doubt>): Doubt | undefined {
+  return doubts.find((doubt) => cell[doubt]);
 }
 
 /** The symbol for each verdict. It is always shown together with the verdict's name. */
 export const marks: Readonly<Record<Standing, string>> = {
   passed: "✓",
   untested: "?",
+  unverified: "!",
   flaky: "≈",
   failed: "✗",
   "not-ready": "✗",
@@ -31,18 +36,21 @@ export const marks: Readonly<Record<Standing, string>> = {
 export function headline({ cells, total }: RunReport): string {
   if (cells.length === 0 && total > 0)
     return `nothing to do here: none of the run's ${counted(total)} belongs to this part`;
-  const passed = cells.filter((cell) => cell.verdict === "passed").length;
+  const passed = cells.filter((cell) => standingOf(cell) === "passed").length;
   const stopped = cells.filter((cell) => cell.verdict === "interrupted").length;
   const rest = stopped === 0 ? "" : `, ${stopped} ${stopped === 1 ? "was" : "were"} interrupted`;
-  const doubted = cells.filter((cell) => cell.verdict === "passed" && cell.untested).length;
-  const doubt = doubted === 0 ? "" : ` (${doubted} possibly untested)`;
-  return `${passed} of ${counted(cells.length)} passed${doubt}${rest}`;
+  const doubted = doubts.map((doubt) => {
+    const { length } = cells.filter((cell) => cell[doubt]);
+    return length === 0 ? "" : `, ${length} ${doubt}`;
+  });
+  return `${passed} of ${counted(cells.length)} passed${doubted.join("")}${rest}`;
 }
 
 /** The tone and the symbol of a run's headline. */
 export function overall({ exitCode, cells }: RunReport): readonly ["good" | "doubtful" | "bad", string] {
   if (exitCode !== 0) return ["bad", marks.failed];
-  return cells.some(({ untested }) => untested) ? ["doubtful", marks.untested] : ["good", marks.passed];
+  const doubt = doubts.find((one) => cells.some((cell) => cell[one]));
+  return doubt === undefined ? ["good", marks.passed] : ["doubtful", marks[doubt]];
 }
 
 /** Returns the note that is shown after a cell's duration if the cell reused an existing cluster. */
@@ -87,7 +95,8 @@ export function remarks(
     ...allowed(cells),
     ...waivers(cells),
     ...unexplained(cells),
-    ...possiblyUntested(report),
+    ...doubtNotes(report),
+    ...unreadFiles(cells),
     ...unused(cells),
     ...withoutJunit(cells),
     ...cells.filter(({ kept }) => kept).flatMap(({ name, cluster = name }) => ofKept(cluster)),
@@ -136,22 +145,50 @@ export function comparisonLines(
   return [heading, ...[...texts, ...notes].map((line) => `  ${line}`)];
 }
 
+/** Formats what a framework saw differently in two cells that both passed: a heading, followed by indented lines. */
+export function changeLines(
+  { outcome, findings, notes }: Omit<CellDifference, "against">,
+  other: string,
+): string[] {
+  const heading =
+    findings.length > 0
+      ? `for information, what the framework saw differently than in ${other}:`
+      : outcome === "none"
+        ? `no difference from ${other} was found in what the framework saw`
+        : `incomplete comparison with ${other}:`;
+  return [heading, ...[...findings.map(({ text }) => text), ...notes].map((line) => `  ${line}`)];
+}
+
 /** The cause id for a cell whose evidence matches no known cause. */
 export const unknownCause = "unknown";
 
 /** The warning that is shown if no framework registered with Mesos during a cell's test. */
 export const noFramework = "no framework registered with Mesos while the test ran";
 
-/** An additional warning for a cell in which no framework registered because every test was skipped. */
-export const allSkipped = "every test was skipped";
+/** Says what untested and unverified cells mean for the run, and how to change that. */
+function doubtNotes({ cells }: RunReport): string[] {
+  const texts = {
+    untested: (which: string, fails: boolean): string =>
+      `${which}: untested, although the test exited with code 0\n  ${fails ? "" : "--strict or test.untested: fail makes that a failure\n  "}if the test needs no cluster, set test.framework: false`,
+    unverified: (which: string): string =>
+      `${which}: unverified, because some evidence for a pass is missing`,
+  };
+  return doubts.flatMap((doubt) => {
+    const marked = cells.filter((cell) => cell[doubt]);
+    const fails = marked.some(({ verdict }) => verdict === "failed");
+    return marked.length === 0 ? [] : texts[doubt](named(marked), fails);
+  });
+}
 
-function possiblyUntested({ cells, strict }: RunReport): string[] {
-  const doubted = cells.filter(({ untested }) => untested);
-  if (doubted.length === 0) return [];
-  const effect = strict === true ? "--strict made that a failure" : "--strict makes that a failure";
-  return [
-    `${named(doubted)} may not have been tested: no framework contacted Mesos\n  ${effect}; test.framework: false skips this check`,
-  ];
+const maxUnreadFiles = 5;
+
+/** Names the JUnit files whose results are missing, whatever the verdicts of their cells. */
+function unreadFiles(cells: readonly CellResult[]): string[] {
+  const all = cells.flatMap(({ displayName, unreadJunit = [] }) =>
+    unreadJunit.map(({ file, reason }) => `${displayName}: the JUnit file ${file} ${reason}`),
+  );
+  const more = all.length - maxUnreadFiles;
+  return more > 1 ? [...all.slice(0, maxUnreadFiles), `report.json names ${more} more such files`] : all;
 }
 
 function named(cells: readonly CellResult[]): string {
@@ -174,14 +211,13 @@ function unused(cells: readonly CellResult[]): string[] {
   const which = named(idle);
   const skipped = Math.max(...idle.map(({ tests }) => tests?.skipped ?? 0));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
-  // The address is not the problem if the same test reached Mesos in another cell.
-  if (cells.some(({ contact }) => contact === "framework")) return [`${which}: ${noFramework}${some}`];
-  return idle.every(({ warnings }) => warnings.includes(allSkipped))
-    ? [`${which}: ${allSkipped}\n  see test.log: your tests may need a variable or an option to run`]
-    : [
-        `${which}: ${noFramework}${some}\n  check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
-        "  if the test is not meant to register one, write framework: false under test:",
-      ];
+  // The address is not the problem if the same test had a framework in another cell, or passed without one.
+  if (cells.some(({ contact }) => contact === "framework") || !idle.some(needsReason))
+    return [`${which}: ${noFramework}${some}`];
+  return [
+    `${which}: ${noFramework}${some}\n  check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,
+    "  if the test is not meant to register one, write framework: false under test:",
+  ];
 }
 
 /** The prefix of the warning that is shown if a cell's test produced no JUnit files. */
@@ -230,8 +266,9 @@ export function needsReason(cell: CellResult): boolean {
 /** The heading above the cells that need an explanation. */
 export function troubleHeading(cells: readonly CellResult[]): string {
   const standings = new Set(cells.filter(needsReason).map(standingOf));
-  if (!standings.has("untested")) return "What did not pass";
-  return standings.size === 1
+  const doubted = doubts.filter((doubt) => standings.has(doubt)).length;
+  if (doubted === 0) return "What did not pass";
+  return standings.size === doubted
     ? "What may not have been tested"
     : "What did not pass, or may not have been tested";
 }
@@ -245,7 +282,8 @@ export function testsLine({ tests }: CellResult): string | undefined {
     ...(tests.skipped > 0 ? [`${tests.skipped} skipped`] : []),
   ];
   const passed = tests.total - tests.failures - tests.errors - tests.skipped;
-  return `${count(tests.total, "test case")}: ${[`${passed} passed`, ...bad].join(", ")}`;
+  const reruns = tests.flaky === undefined ? "" : ` (${tests.flaky} only on a rerun)`;
+  return `${count(tests.total, "test case")}: ${[`${passed} passed${reruns}`, ...bad].join(", ")}`;
 }
 
 /** Test cases that failed or ended with an error. */
@@ -253,14 +291,17 @@ export function badCases(tests: CellResult["tests"] | undefined): TestCase[] {
   return (tests?.cases ?? []).filter(({ outcome }) => outcome === "failed" || outcome === "error");
 }
 
-/** Formats the test cases that did not pass as `suite: name: message`. */
+/** Formats the test cases that did not pass. */
 export function badTests({ tests }: { readonly tests: CellResult["tests"] | undefined }): string[] {
-  return badCases(tests).map(({ classname, suite, name, message, detail }) => {
-    const place = classname === "" ? suite : classname;
-    return [place === name ? "" : place, name, message === "" ? (detail.split("\n")[0] ?? "") : message]
-      .filter((part) => part !== "")
-      .join(": ");
-  });
+  return badCases(tests).map(caseLine);
+}
+
+/** Formats a test case as `suite: name: message`. */
+export function caseLine({ classname, suite, name, message, detail }: TestCase): string {
+  const place = classname === "" ? suite : classname;
+  return [place === name ? "" : place, name, message === "" ? (detail.split("\n")[0] ?? "") : message]
+    .filter((part) => part !== "")
+    .join(": ");
 }
 
 /** Lists each compatibility rule that was overridden by `allow`, with the number of cells affected. */

@@ -4,8 +4,16 @@ import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import type { ClusterChange } from "../../plan/cluster-change";
-import type { Recorder } from "../exchange/recording";
-import type { CellTests, CellEvent, Contact, DrillResult } from "../report/run-report";
+import type { Reach, Recorder } from "../exchange/recording";
+import type {
+  Build,
+  CellEvent,
+  CellResult,
+  CellTests,
+  Contact,
+  DrillResult,
+  UnreadFile,
+} from "../report/run-report";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
 export interface CellJob {
@@ -20,6 +28,7 @@ export interface CellJob {
   readonly recorder?: Recorder | undefined;
   /** The folder for the cell's evidence. */
   readonly out: string;
+  readonly policy: VerdictPolicy;
   readonly keep: Keep;
   /** Set only if the run uses `--reuse`. If `leader` is defined, the cluster already exists and is ready. */
   readonly warm?: { readonly leader: string | undefined } | undefined;
@@ -102,27 +111,52 @@ export interface Progress {
   readonly output?: LineBatch;
 }
 
-/** The raw facts about how a cell ended. `judgeCell` turns them into a verdict. */
-export interface CellOutcome {
+/** The settings of a run that decide what an attempt's facts mean. */
+export interface VerdictPolicy extends Pick<TestSpec, "timeout" | "framework" | "record" | "untested"> {
+  readonly strict: boolean;
+}
+
+/** What was observed in one attempt at a cell, up to the end of its test. `judgeAttempt` turns it into a verdict. */
+export interface AttemptFacts {
   readonly up: UpOutcome;
-  readonly test: TestOutcome | undefined;
+  /** Absent if the test never started. */
+  readonly test?: TestOutcome | undefined;
+  readonly interrupted: boolean;
+  /** How far the upgrade got while the test ran. Absent if the cell has no upgrade. */
+  readonly upgrade?: UpgradeOutcome | undefined;
+  /** Absent if the cell has no drill, or its test never started. */
+  readonly drill?: (DrillOutcome & { readonly steps: readonly CellEvent[] }) | undefined;
+  /** Set if a Docker engine stopped under the cluster. */
+  readonly engineStop?: EngineStop | undefined;
+}
+
+/** A verdict, with its reason and exit code. */
+export type Judged = Pick<CellResult, "verdict" | "reason" | "exitCode" | "untested" | "unverified">;
+
+/** How an attempt at a cell ended. */
+export interface CellOutcome extends Cleanup {
+  readonly facts: AttemptFacts;
+  readonly judged: Judged;
+  /** What the masters and agents reported about themselves. */
+  readonly builds: readonly Build[];
   /** The evidence that was collected to diagnose a failure. Undefined if the cell passed. */
   readonly evidence: KeptEvidence | undefined;
-  /** Descriptions of what could not be removed. */
-  readonly left: readonly string[];
-  readonly interrupted: boolean;
+  /** Problems that do not affect the verdict, such as a log that could not be saved. */
+  readonly warnings: readonly string[];
+}
+
+/** What became of a cell's cluster after the verdict. */
+export interface Cleanup {
   /** Whether the cluster was left running on purpose. */
   readonly kept: boolean;
   /** Set if the cluster was left running for the next run to reuse. */
   readonly warm?: true;
-  /** Problems that do not affect the verdict, such as a log that could not be saved. */
-  readonly warnings: readonly string[];
-  /** How far the upgrade got while the test ran. Absent if the cell has no upgrade. */
-  readonly upgrade?: UpgradeOutcome;
-  /** Absent if the cell has no drill, or its test never started. */
-  readonly drill?: DrillOutcome & { readonly steps: readonly CellEvent[] };
-  /** Set if a Docker engine stopped under the cluster. */
+  /** Descriptions of what could not be removed. */
+  readonly left: readonly string[];
+  /** Set if the removal failed because a Docker engine had stopped. */
   readonly engineStop?: EngineStop | undefined;
+  /** Whether the user interrupted the run during the removal. */
+  readonly interrupted?: boolean;
 }
 
 /** The local engine no longer responds, any engine has restarted, or the engine on a host cannot be reached. */
@@ -154,16 +188,6 @@ export interface UpgradeOutcome {
   readonly failure: string | undefined;
 }
 
-/** The initial outcome of a cell, before anything has happened. The caller adds the `up` field. */
-export const untouched: Omit<CellOutcome, "up"> = {
-  test: undefined,
-  evidence: undefined,
-  left: [],
-  interrupted: false,
-  kept: false,
-  warnings: [],
-};
-
 export type UpOutcome =
   | {
       readonly kind: "ready";
@@ -188,10 +212,13 @@ export interface TestOutcome {
   readonly message: string;
   /** The failure message without the names of the failed tests. */
   readonly complaint?: string;
-  /** The results from the test's JUnit files. */
+  /** The results from the test's JUnit files. They are complete only if `unread` is empty. */
   readonly tests: CellTests | undefined;
+  readonly unread: readonly UnreadFile[];
   /** Whether a framework contacted Mesos during the test. Undefined if the test declares that it has none. */
   readonly contact?: Contact | undefined;
+  /** Whether the test sent any request to its cluster. */
+  readonly reach: Reach;
   readonly warnings: readonly string[];
 }
 

@@ -1,5 +1,6 @@
 # Streams one master's TCP packets to standard output, until standard input closes or the master loses its address.
 # Usage: perl record.pl ADDRESS PORT
+#        perl record.pl --filter EXPRESSION    streams whatever tcpdump's expression matches instead
 #
 # Each frame is a 32-bit length, a letter and its fields. automation/exchange/capture/capture.ts reads them.
 #   P  seconds, microseconds, an IP packet
@@ -12,7 +13,8 @@ use IPC::Open3;
 use Socket;
 use Symbol;
 
-my ($address, $port) = @ARGV;
+my $expression = $ARGV[0] eq '--filter' ? $ARGV[1] : undef;
+my ($address, $port) = defined $expression ? ('0.0.0.0', 0) : @ARGV;
 # Matches the addresses and ports of a packet from or to the master.
 my ($master_address, $master_port) = map { quotemeta } inet_aton($address), pack('n', $port);
 my $of_master = qr/$master_address....$master_port..|....$master_address..$master_port/s;
@@ -30,9 +32,10 @@ my $size = "(ip[2:2] - ((ip[0] & 15) << 2) - $header)";
 my $matters = "(tcp[13] & 7 != 0 or $size != 0)";
 my $to_agent = sprintf "($size > 12 and tcp[$header + 4:4] = %d and tcp[$header + 8:4] = %d)", unpack 'N2', ' /slave(';
 # The last clause is for the connections that the master opens to libmesos schedulers, from any port to any port.
-my $filter = "ip and ((udp and dst host 127.0.0.1 and dst port $mark_port) or (tcp and ("
+my $wanted = $expression // "tcp and ("
   . "(dst host $address and dst port $port) or ($matters and ((src host $address and src port $port) or "
-  . "((src host $address or src host 127.0.0.1) and src portrange 1024-65535 and not $to_agent))))))";
+  . "((src host $address or src host 127.0.0.1) and src portrange 1024-65535 and not $to_agent))))";
+my $filter = "ip and ((udp and dst host 127.0.0.1 and dst port $mark_port) or ($wanted))";
 my $errors = gensym;
 my $tcpdump = open3(my $unused, my $packets, $errors, '/opt/mesos-matrix/tcpdump',
   qw(-i any -y LINUX_SLL -p -n -B 16384 -U -Z root -w -), $filter);
@@ -78,13 +81,14 @@ sub is_wanted {
   my ($first, $protocol, $from, $to) = unpack 'C x8 C x2 a4 a4', $packet;
   my $start = ($first & 15) * 4;
   return if length $packet < $start + 20;
-  if ($protocol == 17) {
+  if ($protocol == 17 && $to eq INADDR_LOOPBACK && unpack('n', substr($packet, $start + 2, 2)) == $mark_port) {
     my $number = unpack 'N', substr($packet, $start + 8, 4);
     return if $seen || $number <= $answered;
     $seen = $time . pack('N', $number);
     kill USR1 => $tcpdump;
     return;
   }
+  return 1 if defined $expression;
   my ($from_port, $to_port, $offset, $flags) = unpack 'a2 a2 x8 C C', substr($packet, $start, 14);
   if ("$from$to$from_port$to_port" !~ $of_master) {
     my $flow = "$from$from_port$to$to_port";

@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Endpoints } from "../../automation/cluster/endpoints";
 import { Load } from "../integration/load-balancer-scene";
 import { eventually } from "../integration/mesos";
+import { contactSteps } from "./contact-steps";
 import { webTask } from "./web-task";
 
 /** An app that responds with the address of the task that handled the request. */
@@ -53,6 +54,7 @@ export function split(address: string): [host: string, port: string] {
  * @param outage how long to stop all Marathons at the end, in milliseconds; undefined to skip that step
  */
 export function serviceSteps(scene: () => ServicesScene, outage?: number): void {
+  contactSteps(() => scene().endpoints);
   const ask = (): Promise<{ status: number; body: string }> => {
     const [host, port] = split(scene().balancer);
     return new Promise((resolve, reject) => {

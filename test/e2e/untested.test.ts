@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { RunReport } from "../../automation/report/run-report";
-import { cli, objectsOfRun, patient, Scratch } from "./harness";
+import { cli, clustersIn, objectsOfRun, patient, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 /** Subscribes, and disconnects at the first event. Without a failover timeout, Mesos then removes the framework. */
@@ -15,15 +15,17 @@ process.exit(response.ok ? 0 : 1);`;
 
 const script = `
 case $MESOS_MATRIX_MESOS_VERSION in
-  1.7.3) docker exec "$MESOS_MATRIX_CLUSTER-agent-1" grep compiled /opt/executor.jar ;;
-  1.8.1) docker kill "$MESOS_MATRIX_CLUSTER-master-1" ;;
+  1.7.3) curl -sS --noproxy '*' "$MESOS_MATRIX_MARATHON/v2/info" >/dev/null
+         docker exec "$MESOS_MATRIX_CLUSTER-agent-1" grep compiled /opt/executor.jar ;;
+  1.8.1) docker kill $(docker ps -q -f network=host -f "label=mesos-matrix.cluster=$MESOS_MATRIX_CLUSTER") >/dev/null
+         docker kill "$MESOS_MATRIX_CLUSTER-master-1" >/dev/null ;;
   1.11.0) "$1" framework.mjs ;;
 esac`;
 
 describe("a strict run in which the test starts its framework in only one cell", function () {
   this.timeout(600_000);
 
-  it("fails the cell that had only Marathon, and not the one whose master cannot be queried", async () => {
+  it("fails the others, and says which of them it could not observe", async () => {
     using scratch = new Scratch();
     scratch.file("framework.mjs", framework);
     const cluster = {
@@ -41,18 +43,55 @@ describe("a strict run in which the test starts its framework in only one cell",
     assert.equal(code, 5, stderr + stdout);
     const report = JSON.parse(stdout) as RunReport;
     assert.deepEqual(
-      report.cells.map(({ verdict, contact, untested }) => [verdict, contact, untested]),
+      report.cells.map(({ verdict, contact, untested, unverified }) => [
+        verdict,
+        contact,
+        untested,
+        unverified,
+      ]),
       [
-        ["failed", "none", true],
-        ["passed", "unknown", undefined],
-        ["passed", "framework", undefined],
+        ["failed", "none", true, undefined],
+        ["failed", "unknown", undefined, true],
+        ["passed", "framework", undefined, undefined],
       ],
       report.cells.map(({ reason }) => reason).join("\n"),
     );
     assert.deepEqual(report.cells[0]?.testTail, ["compiled"], "the agent mounts what test.build created");
+    assert.match(report.cells[1]?.reason ?? "", /^could not observe .*\nthe capture on \S+ stopped/);
     assert.match(stderr, /^mesos=1\.7\.3 may not have been tested/m);
     for (const file of ["report.html", "report.md", "junit.xml"])
       assert.match(readFileSync(path.join(report.out, file), "utf8"), /may not have been tested/, file);
     assert.deepEqual(await objectsOfRun(report.run), []);
+  });
+});
+
+/** A build tool that we have never heard of: it runs nothing, and restores the JUnit file of an earlier run. */
+const replay = `
+echo '<testsuite><testcase name="launches"/></testsuite>' >"$MESOS_MATRIX_OUT/junit.xml"
+echo "1 passed (from the cache)"`;
+
+describe("a strict run whose test command only replays an old result", function () {
+  this.timeout(600_000);
+  let scratch: Scratch;
+  before(() => (scratch = new Scratch()));
+  after(async () => {
+    for (const name of await clustersIn(scratch.path)) await cli(["down", name]);
+    scratch[Symbol.dispose]();
+  });
+
+  it("fails, and is retried, kept and documented like any other failure", async () => {
+    const test = { junit: "**/junit.xml" };
+    const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", replay], test }));
+    const flags = ["--strict", "--retry", "1", "--keep", "on-failure", "--out", scratch.path, "--json"];
+    const { code, stdout, stderr } = await cli(["run", file, ...flags], { seconds: 550 });
+    assert.equal(code, 5, stderr + stdout);
+    const [cell] = (JSON.parse(stdout) as RunReport).cells;
+    assert.deepEqual(
+      [cell?.verdict, cell?.untested, cell?.kept, cell?.attempts.map(({ reason }) => reason)],
+      ["failed", true, true, ["the test reached no node of its cluster"]],
+    );
+    assert.equal(cell?.tests?.total, 1, "the first attempt's JUnit file is not counted again");
+    for (const kept of ["story.txt", "attempt-1/story.txt"])
+      assert.ok(cell.evidence.includes(`${cell.name}/${kept}`), cell.evidence.join(" "));
   });
 });

@@ -41,7 +41,8 @@ describe("a matrix run with passing, failing, flaky and incompatible cells", fun
     scratch = new Scratch();
     const script = scratch.file(
       "test.sh",
-      `case $MESOS_MATRIX_MESOS_VERSION in
+      `curl -sS --noproxy '*' "http://$MESOS_MATRIX_MASTER/health"
+      case $MESOS_MATRIX_MESOS_VERSION in
         1.4.3) echo "no offers within 30 s"; exit 3 ;;
         1.7.3) docker kill "$MESOS_MATRIX_CLUSTER-agent-1" >/dev/null; echo "the agent is gone"; exit 4 ;;
         1.8.1) echo "try of 1.8.1"; mkdir "${scratch.path}/once" && exit 1 ;;

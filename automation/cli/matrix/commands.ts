@@ -80,7 +80,7 @@ export function addMatrixCommands(root: Command, act: Act): void {
     .addOption(refresh)
     .option(
       "--strict",
-      "a cell that is flaky, possibly untested, refused by a rule or has failed test cases makes the run fail",
+      "a cell that is flaky, untested, unverified, refused by a rule or has failed test cases makes the run fail",
     )
     .option("--dry-run", "show which cells would run, in which order; nothing is started")
     .addOption(out)

@@ -2,14 +2,15 @@ import { existsSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError } from "../../../config/problems/problem";
 import { oneOf, printable, printableLines } from "../../../config/problems/wording";
-import { compareExchanges } from "../../exchange/difference/compare";
+import { compareExchanges, listChanges } from "../../exchange/difference/compare";
 import { exchangeFile, readExchange } from "../../exchange/message";
 import { recordOf } from "../../matrix/results/differences";
 import { runFolders } from "../../matrix/results/previous-runs";
 import { dataFile, readReport } from "../../matrix/results/run-folder";
+import { isPass } from "../../matrix/results/verdicts";
 import { escapedJson } from "../../report/formats/json";
 import type { CellResult } from "../../report/run-report";
-import { comparisonLines } from "../../report/summary";
+import { changeLines, comparisonLines, standingOf } from "../../report/summary";
 import { print } from "../messages";
 
 export interface CompareCommandOptions {
@@ -34,10 +35,11 @@ export function compareCommand(one: string, other: string, options: CompareComma
       ? record
       : `${cell.displayName}${failed.run === passed.run ? "" : ` in run ${run ?? ""}`}`;
   const names = { failed: nameOf(failed), passed: nameOf(passed) };
-  const comparison = compareExchanges(readExchange(failed.record), readExchange(passed.record), {
-    failure: failed.cell?.reason ?? "",
-    names,
-  });
+  const [here, there] = [readExchange(failed.record), readExchange(passed.record)];
+  const bothPassed = [first, second].every(({ cell }) => cell !== undefined && isPass(cell));
+  const comparison = bothPassed
+    ? listChanges(here, there, [names.failed, names.passed])
+    : compareExchanges(here, there, { failure: failed.cell?.reason ?? "", names });
   if (options.json === true) {
     const about = ({ record, cell, run }: Located): object => ({
       record: path.resolve(record),
@@ -49,10 +51,13 @@ export function compareCommand(one: string, other: string, options: CompareComma
     process.stdout.write(`${escapedJson(JSON.stringify(value, null, 2))}\n`);
     return 0;
   }
-  const against = passed.cell?.verdict === "passed" ? `${names.passed}, which passed` : names.passed;
+  const [own, ofOther] = [failed, passed].map(({ cell }) => cell && standingOf(cell));
+  const against = ofOther === "passed" ? `${names.passed}, which passed` : names.passed;
   const lines = [
-    `${names.failed}: ${failed.cell?.verdict ?? "verdict not known"}`,
-    ...comparisonLines(comparison, against).map((line) => `  ${line}`),
+    `${names.failed}: ${own ?? "verdict not known"}`,
+    ...(bothPassed ? changeLines(comparison, names.passed) : comparisonLines(comparison, against)).map(
+      (line) => `  ${line}`,
+    ),
   ];
   print(`${lines.map(printableLines).join("\n")}\n`);
   return 0;

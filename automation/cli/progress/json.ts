@@ -14,8 +14,18 @@ export function jsonView(write: (text: string) => void, now: () => string, verbo
 
 function fields(event: RunEvent, verbose: boolean): object | undefined {
   if (event.kind === "finished") {
-    const { displayName, name, verdict, exitCode, seconds, reason } = event.result;
-    return { event: event.kind, cell: displayName, name, verdict, exitCode, seconds, reason };
+    const { displayName, name, verdict, exitCode, seconds, reason, untested, unverified } = event.result;
+    return {
+      event: event.kind,
+      cell: displayName,
+      name,
+      verdict,
+      exitCode,
+      seconds,
+      reason,
+      untested,
+      unverified,
+    };
   }
   if (event.kind === "phase") {
     const { cell, phase, text, output } = event;

@@ -1,12 +1,12 @@
 import { printable } from "../../../config/problems/wording";
 import type { CellResult } from "../../report/run-report";
-import { labelOf, marks, reuseMark, standingOf } from "../../report/summary";
+import { marks, reuseMark, standingOf } from "../../report/summary";
 
 /** Formats a finished cell, such as `✓ mesos=1.7.1  41 s`. */
 export function finishedLine(result: CellResult, colours = false): string {
   const { displayName, seconds } = result;
   const standing = standingOf(result);
-  const word = standing === "passed" ? "" : `  ${labelOf(standing)}`;
+  const word = standing === "passed" ? "" : `  ${standing}`;
   return `${markOf(result, colours)} ${printable(`${displayName}${word}`)}  ${seconds.toFixed(0)} s${reuseMark(result)}`;
 }
 

@@ -1,6 +1,6 @@
 import { joinRemedy, printable, printableLines } from "../../../config/problems/wording";
 import type { CellResult } from "../../report/run-report";
-import { reuseMark } from "../../report/summary";
+import { reuseMark, standingOf } from "../../report/summary";
 import { duration, oneLine, readableLine } from "../../report/text";
 import type { Phase } from "../../worker/protocol";
 import type { RunEvent, View } from "../../matrix/events";
@@ -125,9 +125,9 @@ function tableRow(
 ): string {
   if (result === undefined)
     return cell === undefined ? `·  ${printable(name)}  queued` : `›  ${runningLine(name, cell)}`;
-  const { verdict, seconds, reason } = result;
+  const { seconds, reason } = result;
   const note = oneLine(joinRemedy(reason), 500);
-  return `${markOf(result, colours)}  ${printable(name)}  ${verdict.padEnd(7)} ${duration(seconds)}${reuseMark(result)}  ${note}`.trimEnd();
+  return `${markOf(result, colours)}  ${printable(name)}  ${standingOf(result).padEnd(7)} ${duration(seconds)}${reuseMark(result)}  ${note}`.trimEnd();
 }
 
 /** Formats a running cell, such as `mesos=1.7.1  test 00:41  last line`. */

@@ -1,15 +1,19 @@
 import { checkedApiVariable, dockerArgs, dockerFailure } from "../../../engine/docker";
 import { startProgram, type StartedProgram } from "../../../engine/program";
 import { LABEL } from "../../../plan/labels";
-import type { ReadinessNode } from "../../../plan/types";
 import type { PacketSink } from "./decoder";
 
-/** A master, its engine, and the id of the recorder image on that engine. */
+/** An engine that runs some of a cluster's nodes, and the id of the recorder image on it. */
 export interface CaptureSite {
   readonly cluster: string;
-  readonly node: ReadinessNode;
   readonly engine: string | undefined;
   readonly image: string;
+}
+
+/** What to capture: a network namespace, as Docker's `--network` names it, and the arguments of record.pl. */
+export interface CaptureTarget {
+  readonly network: string;
+  readonly args: readonly string[];
 }
 
 /** The counters that the capture reports when it has caught up. */
@@ -24,7 +28,7 @@ export interface Mark {
 const exitMilliseconds = 10_000;
 
 /**
- * One run of images/recorder/record.pl in a master's network namespace. The container exits when its input closes, so
+ * One run of images/recorder/record.pl in a network namespace. The container exits when its input closes, so
  * it does not outlive this process. The packets exist only in pipes.
  */
 export class Capture {
@@ -44,18 +48,19 @@ export class Capture {
   /** How many packets the kernel had dropped at the last mark. */
   dropped = 0;
 
-  static async start(site: CaptureSite, sink: PacketSink): Promise<Capture> {
+  static async start(site: CaptureSite & CaptureTarget, sink: PacketSink): Promise<Capture> {
     return new Capture(site, sink, await checkedApiVariable(site.engine));
   }
 
-  private constructor({ cluster, node, engine, image }: CaptureSite, sink: PacketSink, env: object) {
+  private constructor(site: CaptureSite & CaptureTarget, sink: PacketSink, env: object) {
+    const { cluster, engine, image, network } = site;
     const args = [
-      ...["run", "--rm", "--interactive", "--pull", "never", "--network", `container:${node.container}`],
+      ...["run", "--rm", "--interactive", "--pull", "never", "--network", network],
       // Without this, the engine would write the packets, and the credentials in them, to its log.
       ...["--log-driver", "none"],
       ...["--label", `${LABEL.cluster}=${cluster}`, "--label", `${LABEL.role}=recorder`],
       ...["--cap-drop", "ALL", "--cap-add", "NET_RAW", "--cap-add", "SETUID", "--cap-add", "SETGID"],
-      ...[image, node.address, String(node.port)],
+      ...[image, ...site.args],
     ];
     this.#sink = sink;
     this.started = this.#nextMark();

@@ -3,17 +3,20 @@ import { containerStates } from "../../../engine/container-state";
 import { inspectContainers } from "../../../engine/docker-queries";
 import { errorMessage } from "../../../engine/error-message";
 import type { HostLink } from "../../../engine/hosts";
+import type { ReadinessNode } from "../../../plan/types";
 import { observeNode } from "../../../readiness/observe";
 import type { Message } from "../message";
 import { Capture, type CaptureSite } from "./capture";
 import type { Decoder } from "./decoder";
+
+type MasterSite = CaptureSite & { readonly node: ReadinessNode };
 
 /** Milliseconds between checks of whether a stopped master runs again. */
 const pollMilliseconds = 150;
 
 /** Keeps one master's traffic flowing to the decoder, with a new capture each time that its container restarts. */
 export class Tap {
-  readonly #site: CaptureSite;
+  readonly #site: MasterSite;
   readonly #link: HostLink;
   readonly #decoder: Decoder;
   #capture: Capture | undefined;
@@ -27,7 +30,7 @@ export class Tap {
   /** Resolves when the last container is gone. */
   readonly ended: Promise<void>;
 
-  constructor(site: CaptureSite, link: HostLink, decoder: Decoder) {
+  constructor(site: MasterSite, link: HostLink, decoder: Decoder) {
     [this.#site, this.#link, this.#decoder] = [site, link, decoder];
     this.ended = this.#follow().catch((error: unknown) => this.#fail(errorMessage(error)));
   }
@@ -87,10 +90,14 @@ export class Tap {
   async #captureOnce(
     start: string,
   ): Promise<{ readonly began: boolean; readonly failure: string | undefined }> {
-    const { key, address, port } = this.#site.node;
+    const { key, container, address, port } = this.#site.node;
     const isRestart = this.#decoder.isOpen;
     [this.#subscriptions, this.#dropped] = [{ since: Date.now(), count: 0 }, 0];
-    const capture = await Capture.start(this.#site, this.#decoder.packetsOf(key, `${address}:${port}`));
+    const target = { network: `container:${container}`, args: [address, String(port)] };
+    const capture = await Capture.start(
+      { ...this.#site, ...target },
+      this.#decoder.packetsOf(key, `${address}:${port}`),
+    );
     this.#capture = capture;
     if (this.#closed) capture.close();
     const mark = await capture.started;

@@ -15,6 +15,9 @@ export interface CompareOptions {
 }
 
 const mostFindings = 3;
+const mostChanges = 30;
+
+const uncompared = "values inside the messages, such as Mesos' version, were not compared";
 
 /**
  * Finds out what Mesos did differently in a failed cell than in a passing one. Two releases always differ in
@@ -29,13 +32,7 @@ export function compareExchanges(
   const lacks = [...shortcomings(failed, names.failed), ...shortcomings(passed, names.passed)];
   if (failed === undefined || passed === undefined) return { outcome: "unknown", findings: [], notes: lacks };
   const scene = sceneOf(failed, passed, failure);
-  const all = [
-    ...outcomeCandidates(scene),
-    ...fieldCandidates(scene),
-    ...detailCandidates(scene),
-    ...ownFailures(scene),
-  ];
-  all.sort((a, b) => a.position - b.position);
+  const all = candidatesOf(scene);
   const progress = lastProgress(scene);
   // A detail that the framework has lived with once is harmless from then on.
   const firsts = distinct(all, ({ identity }) => identity);
@@ -67,11 +64,38 @@ export function compareExchanges(
   }
   if (lacks.length > 0) return { outcome: "unknown", findings: [], notes };
   const advice = "look at the test itself, or at what it asks of agents and other services";
-  const values =
-    JSON.stringify(failed.versions) === JSON.stringify(passed.versions)
-      ? []
-      : ["values inside the messages, such as Mesos' version, were not compared"];
+  const values = JSON.stringify(failed.versions) === JSON.stringify(passed.versions) ? [] : [uncompared];
   return { outcome: "none", findings: [], notes: [...notes, advice, ...values] };
+}
+
+/**
+ * Lists what the framework saw differently in two cells that both passed, in the order in which it happened. No
+ * difference is ranked above another, because none of them caused a failure.
+ */
+export function listChanges(
+  here: Exchange | undefined,
+  there: Exchange | undefined,
+  names: readonly [here: string, there: string],
+): Comparison {
+  const lacks = [...shortcomings(here, names[0]), ...shortcomings(there, names[1])];
+  if (here === undefined || there === undefined) return { outcome: "unknown", findings: [], notes: lacks };
+  const scene = sceneOf(here, there, "");
+  const all = distinct(candidatesOf(scene), ({ identity }) => identity);
+  const more = all.length > mostChanges ? [`${all.length - mostChanges} more differences are left out`] : [];
+  return {
+    outcome: all.length > 0 ? "minor" : lacks.length > 0 ? "unknown" : "none",
+    findings: all.slice(0, mostChanges).map(findingOf),
+    notes: [...more, ...lacks, ...departures(scene), uncompared],
+  };
+}
+
+function candidatesOf(scene: Scene): Candidate[] {
+  return [
+    ...outcomeCandidates(scene),
+    ...fieldCandidates(scene),
+    ...detailCandidates(scene),
+    ...ownFailures(scene),
+  ].sort((a, b) => a.position - b.position);
 }
 
 /** Says why a record cannot show that nothing differs. */

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, renameSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
 import { failureMessage } from "../../../engine/failure";
@@ -9,7 +9,9 @@ import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
 import { LABEL } from "../../../plan/labels";
 import type { Checkout, WarmClusters } from "../warm/warm-clusters";
+import { clearForAttempt } from "./attempt-folders";
 import { cellImages } from "./images";
+import { outcomeOf, withCleanup } from "./judge";
 import { keptFiles } from "./kept-files";
 import { CellRecord, steadyClock } from "../results/timeline";
 import { removeCluster } from "../../cluster/remove";
@@ -19,7 +21,6 @@ import { keepEvidence } from "../../evidence/keep";
 import { mergeByTime } from "../../evidence/story";
 import { newOwnership } from "../../inventory/ownership";
 import type { CellBasics } from "../results/cell-basics";
-import { judgeCell } from "../results/verdicts";
 import type { CellResult } from "../../report/run-report";
 import { cellSecrets } from "../../system/secrets";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
@@ -28,13 +29,13 @@ import { readRecord } from "../../inventory/cluster-record";
 import { readDeployed } from "../../inventory/deployed";
 import { targetPlatform } from "../../hosts/platform";
 import { resolveImages } from "../../images/resolve";
-import {
-  type CellJob,
-  type CellOutcome,
-  type ClusterUpgrade,
-  type Keep,
-  type Progress,
-  untouched,
+import type {
+  CellJob,
+  CellOutcome,
+  ClusterUpgrade,
+  Keep,
+  Progress,
+  VerdictPolicy,
 } from "../../worker/protocol";
 import type { WorkerPool } from "../../worker/pool";
 import { withSignalForwarding } from "../../worker/spawn";
@@ -59,6 +60,9 @@ export interface AttemptedCell {
   readonly recorder?: CellJob["recorder"];
   /** The folder for the cell's evidence. */
   readonly folder: string;
+  /** Which attempt this is, counted from 1. */
+  readonly attempt: number;
+  readonly policy: VerdictPolicy;
   readonly keep: Keep;
   /** With `--reuse`, the warm clusters that provide the cell's cluster. */
   readonly warm?: WarmClusters | undefined;
@@ -66,20 +70,83 @@ export interface AttemptedCell {
 
 /** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
 export async function attemptCell(attempted: AttemptedCell, options: AttemptOptions): Promise<CellResult> {
-  const { cell, about, images, run, test, testImage, libmesos, recorder, folder, keep } = attempted;
-  if (images === undefined) throw new Error(`${about.displayName} is to start without images`);
+  const { cell, about, folder } = attempted;
   const record = new CellRecord(steadyClock);
+  const restoreEarlier = clearForAttempt(folder, attempted.attempt);
+  const { outcome, checkout, images, secrets } = await startCell(attempted, record, options);
+  checkout?.end(outcome);
+  restoreEarlier();
+  const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
+  const { evidence, builds } = outcome;
+  const { test, upgrade, drill } = outcome.facts;
+  const { project, ...basics } = about;
+  const times = record.end();
+  const files = keptFiles(folder, verdict, secrets);
+  // Keep the schema's field order, so that reading and rewriting a report does not change it.
+  return {
+    ...basics,
+    images,
+    ...(builds.length === 0 ? {} : { builds }),
+    ...(project === undefined ? {} : { project }),
+    verdict,
+    reason,
+    exitCode,
+    cause: verdict === "interrupted" ? null : (evidence?.cause ?? null),
+    kept: outcome.kept,
+    ...(checkout === undefined
+      ? {}
+      : { cluster: checkout.change.after.spec.name, reused: checkout.leader !== undefined }),
+    attempts: [],
+    ...times,
+    events: mergeByTime(times.events, [
+      ...(evidence?.story ?? []),
+      ...(upgrade?.steps ?? []),
+      ...(drill?.steps ?? []),
+    ]),
+    testTail: files.testTail,
+    tests: test?.tests ?? null,
+    ...(test === undefined || test.unread.length === 0 ? {} : { unreadJunit: test.unread }),
+    ...(drill?.result === undefined ? {} : { drill: drill.result }),
+    logs: files.logs,
+    evidence: files.evidence,
+    warnings: [
+      ...cell.warnings.map(noteLine),
+      ...(test?.warnings ?? []),
+      ...outcome.warnings,
+      ...(evidence?.warnings ?? []),
+    ],
+    ...(test?.contact === undefined ? {} : { contact: test.contact }),
+    ...marks,
+  };
+}
+
+/** An attempt's outcome, and what was prepared for it before it ended. */
+interface Started {
+  readonly outcome: CellOutcome;
+  readonly checkout: Checkout | undefined;
+  readonly images: CellResult["images"];
+  readonly secrets: readonly string[];
+}
+
+/** Plans the cell's cluster, or checks out a warm one, and has a worker run the cell. */
+async function startCell(
+  attempted: AttemptedCell,
+  record: CellRecord,
+  options: AttemptOptions,
+): Promise<Started> {
+  const { cell, about, images, run, test, testImage, libmesos, recorder, folder, policy, keep } = attempted;
+  if (images === undefined) throw new Error(`${about.displayName} is to start without images`);
   const ownership = newOwnership(cell.cluster, {
     kind: "process",
     run,
     cell: cell.displayName,
     testSeconds: test.timeout,
   });
-  let outcome: CellOutcome;
   let checkout: Checkout | undefined;
   let engine: Listening | undefined;
   let found: CellResult["images"] = [];
   let secrets: readonly string[] = [];
+  const ended = (outcome: CellOutcome): Started => ({ outcome, checkout, images: found, secrets });
   try {
     secrets = cellSecrets(cell.cluster, test);
     // Plan the cluster just before the cell starts, so that its subnet and ports are not reserved for the whole run.
@@ -107,69 +174,18 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     found = cellImages(change.after);
     const upgrade =
       test.upgrade === undefined ? {} : { upgrade: await upgradeOf(spec, test.upgrade, options) };
-    outcome = await workerOutcome(
-      {
-        kind: "cell",
-        change,
-        test,
-        testImage,
-        libmesos,
-        recorder,
-        out: folder,
-        keep,
-        warm,
-        ...upgrade,
-        drill: cell.drill,
-      },
-      secrets,
-      record,
-      options,
+    const job = { change, test, testImage, libmesos, recorder, policy, keep, warm, ...upgrade };
+    return ended(
+      await workerOutcome({ kind: "cell", ...job, out: folder, drill: cell.drill }, secrets, record, options),
     );
   } catch (error) {
-    const reason = errorMessage(error);
-    const message = `the cell could not be started (${reason})`;
-    outcome = {
-      ...untouched,
-      up: { kind: "precondition", message },
-      interrupted: options.signal.aborted,
-    };
+    const message = `the cell could not be started (${errorMessage(error)})`;
+    return ended(
+      outcomeOf({ up: { kind: "precondition", message }, interrupted: options.signal.aborted }, policy),
+    );
+  } finally {
+    engine?.stop();
   }
-  engine?.stop();
-  checkout?.end(outcome);
-  const judged = judgeCell(outcome, test.timeout);
-  const { evidence } = outcome;
-  const times = record.end();
-  const files = keptFiles(folder, judged.verdict, secrets);
-  return {
-    ...about,
-    images: found,
-    ...judged,
-    cause: outcome.interrupted ? null : (evidence?.cause ?? null),
-    kept: outcome.kept,
-    ...(checkout === undefined
-      ? {}
-      : { cluster: checkout.change.after.spec.name, reused: checkout.leader !== undefined }),
-    attempts: [],
-    ...times,
-    events: mergeByTime(times.events, [
-      ...(evidence?.story ?? []),
-      ...(outcome.upgrade?.steps ?? []),
-      ...(outcome.drill?.steps ?? []),
-    ]),
-    // Keep the schema's field order, so that reading and rewriting a report does not change it.
-    testTail: files.testTail,
-    tests: outcome.test?.tests ?? null,
-    ...(outcome.drill?.result === undefined ? {} : { drill: outcome.drill.result }),
-    logs: files.logs,
-    evidence: files.evidence,
-    warnings: [
-      ...cell.warnings.map(noteLine),
-      ...(outcome.test?.warnings ?? []),
-      ...outcome.warnings,
-      ...(evidence?.warnings ?? []),
-    ],
-    ...(outcome.test?.contact === undefined ? {} : { contact: outcome.test.contact }),
-  };
 }
 
 /** Plans the cell's upgrade. The required images were already fetched at the start of the run. */
@@ -181,23 +197,6 @@ async function upgradeOf(
   const spec = upgradedCluster(cluster, to);
   const platform = await targetPlatform(spec, signal);
   return { spec, after, images: await resolveImages(spec, { say: () => undefined, signal, platform }) };
-}
-
-/**
- * Moves the previous attempt's files into a subfolder, to empty the cell's folder. The folder is renamed as a
- * whole, because we cannot move individual files that a test's container created as root.
- */
-export function archivePreviousAttempt(folder: string, attempt: number): void {
-  if (attempt === 1 || !existsSync(folder)) return;
-  const whole = `${folder}.aside`;
-  renameSync(folder, whole);
-  mkdirSync(folder);
-  // Keep the folders of earlier attempts at the top level. They are listed by exact name, because a test may
-  // have created similarly named folders.
-  const earlier = Array.from({ length: attempt - 2 }, (_, i) => `attempt-${i + 1}`);
-  for (const name of earlier.filter((name) => existsSync(path.join(whole, name))))
-    renameSync(path.join(whole, name), path.join(folder, name));
-  renameSync(whole, path.join(folder, `attempt-${attempt - 1}`));
 }
 
 /**
@@ -220,14 +219,15 @@ async function workerOutcome(
   const end = await withSignalForwarding(worker, options);
   if ("answer" in end) return end.answer;
   if (end.killed) endLeftoverProcesses(spec.name);
-  if (end.killed) return { ...untouched, up: { kind: "ready" }, interrupted: true };
+  if (end.killed) return outcomeOf({ up: { kind: "ready" }, interrupted: true }, job.policy);
   const message = `the cell's process ended unexpectedly (${end.died})\nsee ${log}`;
   const up = { kind: "error" as const, message };
   const engineStop = await findEngineStop(plan);
+  const outcome = outcomeOf({ up, engineStop, interrupted: false }, job.policy);
   const evidence = await keepEvidence({ plan, out: job.out, engineStop }, up, undefined, secrets);
   record.progress("destroy", engineStop === undefined ? message : "");
   const left = await removeCluster(spec.name).catch((error: unknown) => [
     engineStop === undefined ? failureMessage(error) : leftOnStoppedEngine(spec.name),
   ]);
-  return { ...untouched, up, evidence, engineStop, left };
+  return { ...outcome, evidence, left };
 }

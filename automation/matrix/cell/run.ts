@@ -1,155 +1,52 @@
 import { mkdirSync } from "node:fs";
-import { expectedFailure, failureMessage } from "../../../engine/failure";
-import type { BringUpResult } from "../../cluster/up";
-import { removeCluster } from "../../cluster/remove";
-import { findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
-import type { TestEvidence } from "../../evidence/evidence";
-import { TestLines } from "../../evidence/test-lines";
-import { changeRecord, recordCluster } from "../../inventory/cluster-record";
-import { keepCluster } from "../../inventory/lease";
 import { redact } from "../../../engine/redact";
+import type { BringUpResult } from "../../cluster/up";
+import { findEngineStop } from "../../evidence/engine-stop";
 import { cellSecrets } from "../../system/secrets";
-import {
-  type LineBatch,
-  type CellJob,
-  type CellOutcome,
-  type Phase,
-  type TestOutcome,
-  type UpgradeOutcome,
-  type UpOutcome,
-  runnerDiedReason,
-  untouched,
-} from "../../worker/protocol";
-import { drillPassed } from "../results/verdicts";
+import type { AttemptFacts, CellJob, CellOutcome, KeptEvidence } from "../../worker/protocol";
+import { isPass } from "../results/verdicts";
 import { saveBlueprint } from "../warm/blueprint";
 import { awaitSignature } from "../warm/signature";
-import { watchCrashLoops } from "./crash-loop-watch";
+import { cleanUp } from "./cleanup";
+import { judgeAttempt, outcomeOf } from "./judge";
 import { CellRecorder } from "./recorder";
-import { runTest } from "./test";
-import { upgradeDuringTest } from "./upgrade";
+import { testCluster, type CellContext, type Tested } from "./test-phase";
 
 /**
- * Runs one cell: creates the cluster, runs the test, collects evidence of a failure, and destroys the
- * cluster. With `--reuse`, the cluster may exist already, and is left running.
+ * Runs one attempt at a cell: creates the cluster, runs the test, judges it, collects evidence of a failure, and
+ * destroys the cluster. With `--reuse`, the cluster may exist already, and is left running.
  */
-export async function runCell(
-  job: CellJob,
-  signal: AbortSignal,
-  onProgress: (phase: Phase, text: string, output?: LineBatch) => void,
-  warn: (text: string) => void,
-): Promise<CellOutcome> {
+export async function runCell(job: CellJob, context: CellContext): Promise<CellOutcome> {
   const { spec, plan } = job.change.after;
+  const { signal } = context;
   mkdirSync(job.out, { recursive: true });
   await using recorder = new CellRecorder(job, signal);
-  const { up, stack, instead } = await clusterFor(job, signal, (phase, text) => {
-    // The containers exist by now. Starting the capture while they get ready saves the cell that time.
-    if (phase === "ready") recorder.start();
-    onProgress(phase, text);
-  });
-  if (instead !== undefined) return await runCell({ ...job, change: instead }, signal, onProgress, warn);
+  const { up, stack, instead } = await clusterFor(job, context, recorder);
+  if (instead !== undefined) return await runCell({ ...job, change: instead }, context);
   // Another process is working on this stack, so leave it alone.
-  if (up.kind === "locked") return { ...untouched, up };
+  if (up.kind === "locked") return outcomeOf({ up, interrupted: false }, job.policy);
   const secrets = cellSecrets(spec, job.test);
-  let test: TestEvidence | undefined;
-  let outcome: TestOutcome | undefined;
-  let failure: UpOutcome | undefined;
-  let upgraded: UpgradeOutcome | undefined;
-  let drilled: CellOutcome["drill"];
-  if (up.kind === "ready" && !signal.aborted) {
-    onProgress("test", "");
-    const recording = recorder.start();
-    await recording?.begin();
-    const started = new Date().toISOString();
-    const testOutput = new TestLines();
-    const news = (text: string): void => onProgress("test", text);
-    const upgrade =
-      job.upgrade === undefined
-        ? undefined
-        : upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
-    const drill =
-      job.drill &&
-      (await (await import("./drill.js")).drillDuringTest(job, job.drill, signal, news, recording));
-    try {
-      using _loops = watchCrashLoops(recording, { plan, secrets }, warn);
-      outcome = await runTest(job, {
-        signal,
-        onStart: drill?.begin,
-        secrets,
-        leader: up.leader,
-        onLine: (line) => {
-          testOutput.add(line);
-        },
-        onLines: (batch) => {
-          onProgress("test", batch.lines.at(-1) ?? "", batch);
-        },
-      });
-    } catch (error) {
-      const kind = expectedFailure(error)?.kind === "precondition" ? "precondition" : "error";
-      failure = { kind, message: failureMessage(error) };
-    }
-    const ended = new Date().toISOString();
-    upgraded = await upgrade?.end();
-    drilled = await drill?.end();
-    const { command } = job.test;
-    test = { command, started, ended, outcome, drill: drilled?.result, lines: testOutput.lines() };
-  }
-  const warnings = await recorder.stop();
-  const end = failure ?? up;
-  const passed = outcome?.code === 0 && !outcome.timedOut && upgraded?.over !== false && drillPassed(drilled);
-  const engineStop =
-    passed || signal.aborted || up.kind === "precondition" ? undefined : await findEngineStop(plan);
+
+  const tested: Tested =
+    up.kind === "ready" && !signal.aborted
+      ? await testCluster(job, { ...context, up, secrets, recording: recorder.start() })
+      : { facts: { up }, builds: [] };
+  const [gaps, engineStop] = await Promise.all([
+    recorder.stop(),
+    signal.aborted || up.kind === "precondition" ? undefined : findEngineStop(plan),
+  ]);
+  const facts = redacted({ ...tested.facts, engineStop, interrupted: signal.aborted }, secrets);
+
+  const judged = judgeAttempt(facts, job.policy);
+
   const evidence =
-    passed || up.kind === "precondition"
+    isPass(judged) || up.kind === "precondition"
       ? undefined
-      : await (
-          await import("../../evidence/keep.js")
-        ).keepEvidence({ plan, out: job.out, engineStop }, end, test, secrets);
-  const result = {
-    up: end.kind === "ready" ? end : { ...end, message: redact(end.message, secrets) },
-    test: outcome,
-    evidence,
-    engineStop,
-    left: [],
-    interrupted: signal.aborted,
-    kept: false,
-    // If the engine stopped, that explains the gap already.
-    warnings: engineStop === undefined ? warnings : [],
-    ...(upgraded === undefined ? {} : { upgrade: upgraded }),
-    ...(drilled === undefined ? {} : { drill: drilled }),
-  };
-  if (signal.reason === runnerDiedReason) return result;
-  // Collect no logs after Ctrl-C: an interrupted cell has not failed, and the user wants it removed
-  // quickly.
-  if (!signal.aborted && engineStop?.kind !== "stopped" && (passed ? job.keep.passed : job.keep.failed)) {
-    const plain = Object.entries(job.test.env).flatMap(([name, value]) =>
-      typeof value === "string" ? [[name, value] as const] : [],
-    );
-    await keepCluster(spec.name, Object.fromEntries(plain));
-    return { ...result, kept: true };
-  }
-  if (job.warm !== undefined && up.kind === "ready" && engineStop === undefined) {
-    if (job.upgrade !== undefined) {
-      // Record the pre-upgrade plan as applied, because resetting the warm cluster recreates the original
-      // containers.
-      recordCluster(job.change.after);
-      changeRecord(spec.name, { applied: true });
-    }
-    return { ...result, warm: true };
-  }
-  onProgress("destroy", "");
-  // Let the captures remove themselves first. Docker refuses a second removal, which would slow down the rest.
-  await recorder[Symbol.asyncDispose]();
-  try {
-    const left = await removeCluster(spec.name, { onProgress: (text) => onProgress("destroy", text), stack });
-    const late = passed && left.length > 0 ? await findEngineStop(plan) : undefined;
-    return { ...result, engineStop: engineStop ?? late, left, interrupted: signal.aborted };
-  } catch (error) {
-    const stop = engineStop ?? (await findEngineStop(plan));
-    if (stop === undefined) throw error;
-    // A test that failed while the engine still ran keeps its own verdict.
-    const left = [leftOnStoppedEngine(spec.name)];
-    return { ...result, engineStop: passed ? stop : engineStop, left, interrupted: signal.aborted };
-  }
+      : await collectEvidence(job, tested, facts, secrets);
+  const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder });
+  // If the engine stopped, that explains the gaps already.
+  const warnings = engineStop === undefined ? gaps : [];
+  return { facts, judged, builds: tested.builds, evidence, warnings, ...cleanup };
 }
 
 /**
@@ -158,15 +55,38 @@ export async function runCell(
  */
 async function clusterFor(
   { change, warm }: CellJob,
-  signal: AbortSignal,
-  onProgress: (phase: Phase, text: string) => void,
+  { signal, progress }: CellContext,
+  recorder: CellRecorder,
 ): Promise<BringUpResult> {
   if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, stack: undefined };
-  onProgress("create", "");
-  const created = await (await import("../../cluster/up.js")).bringUp(change, { signal, onProgress });
+  progress("create", "");
+  const { bringUp } = await import("../../cluster/up.js");
+  const created = await bringUp(change, {
+    signal,
+    onProgress: (phase, text) => {
+      // The containers exist by now. Starting the capture while they get ready saves the cell that time.
+      if (phase === "ready") recorder.start();
+      progress(phase, text);
+    },
+  });
   if (warm !== undefined && created.up.kind === "ready") {
     const { plan } = change.after;
     await saveBlueprint(plan, (await awaitSignature(plan, undefined)).frameworks);
   }
   return created;
+}
+
+function redacted(facts: AttemptFacts, secrets: readonly string[]): AttemptFacts {
+  const { up } = facts;
+  return up.kind === "ready" ? facts : { ...facts, up: { ...up, message: redact(up.message, secrets) } };
+}
+
+async function collectEvidence(
+  { change, out }: CellJob,
+  { evidence }: Tested,
+  { up, engineStop }: AttemptFacts,
+  secrets: readonly string[],
+): Promise<KeptEvidence> {
+  const { keepEvidence } = await import("../../evidence/keep.js");
+  return keepEvidence({ plan: change.after.plan, out, engineStop }, up, evidence, secrets);
 }

@@ -9,15 +9,15 @@ import { reachCluster, type Reached } from "../../cluster/connect";
 import { recordEarlier } from "../../drills/earlier";
 import { withProxyBypass } from "../../cluster/proxy-bypass";
 import { observeContact } from "../../cluster/contact";
+import type { Recording } from "../../exchange/recording";
 import { located } from "../../inventory/host-addresses";
 import { Newest } from "../../system/newest";
 import { plainValue } from "../../system/secrets";
 import type { CellJob, TestOutcome, LineBatch } from "../../worker/protocol";
-import { allSkipped, noFramework } from "../../report/summary";
-import { readableLine } from "../../report/text";
+import { noFramework } from "../../report/summary";
 import { collectTests } from "./junit-collect";
 import { trackProjectJunit } from "./junit-project";
-import { skippedAll } from "./skipped-tests";
+import { ignoredFailures } from "./judge";
 import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
 import { withVariables } from "./test-variables";
@@ -27,9 +27,6 @@ import {
   testAddress,
   type CreatedContainer,
 } from "./test-container";
-
-/** The maximum length of a line that is searched for the test tool's summary. Longer lines are ignored. */
-const longestLine = 200;
 
 /** Milliseconds between progress reports from a test. */
 const pause = 200;
@@ -56,6 +53,8 @@ interface TestOptions {
   /** Called just before the command starts. */
   readonly onStart?: (() => void) | undefined;
   readonly secrets: readonly string[];
+  /** Undefined if `test.record` is false. */
+  readonly recording: Recording | undefined;
   /** Receives every line as it arrives. */
   readonly onLine: (line: string) => void;
   /** Periodically receives the newest lines. */
@@ -119,37 +118,30 @@ async function testAt(
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })
       : runChild({ ...common, argv: ["docker", "start", "--attach", container.name], env: apiVariable() }));
     const contact = options.signal.aborted ? undefined : await contactSoFar?.();
-    const fileWarnings = [
-      ...((await container?.collectFiles()) ?? []),
-      ...copyJunit().map(({ file, reason }) => `test.junit: ${file} ${reason}`),
-    ];
-    const collected =
+    const reach = (await options.recording?.reach()) ?? { seen: false, gap: "test.record is false" };
+    const fileWarnings = (await container?.collectFiles()) ?? [];
+    const uncopied = copyJunit();
+    const { tests, unread, warnings } =
       test.junit === undefined
-        ? { tests: undefined, warnings: [] }
+        ? { tests: undefined, unread: [], warnings: [] }
         : collectTests(out, test.junit, options.secrets);
-    const cut = end.incomplete === undefined ? [] : [`test.log is incomplete: ${end.incomplete}`];
     return {
       code: end.code,
       signal: end.signal,
       timedOut: end.timedOut,
       message: ownMessage(newest.items()),
       complaint: ownMessage(newest.items(), false),
-      tests: collected.tests,
+      tests,
+      unread: [...uncopied, ...unread],
       contact,
+      reach,
       warnings: [
-        ...cut,
-        ...fileWarnings,
-        ...collected.warnings,
-        ...contradiction(end.code, collected.tests),
-        ...(contact === "none"
-          ? [
-              noFramework,
-              ...(skippedAll(newest.items().map((line) => readableLine(line, longestLine)))
-                ? [allSkipped]
-                : []),
-            ]
-          : []),
-      ],
+        end.incomplete === undefined ? [] : `test.log is incomplete: ${end.incomplete}`,
+        fileWarnings,
+        warnings,
+        ignoredFailures({ code: end.code, tests }) ?? [],
+        contact === "none" ? noFramework : [],
+      ].flat(),
     };
   } finally {
     paced.flush();
@@ -164,10 +156,4 @@ async function testAt(
 function commandPath(): { readonly PATH?: string } {
   const folder = path.join(packageRoot, "bin");
   return existsSync(folder) ? { PATH: [process.env.PATH, folder].filter(Boolean).join(path.delimiter) } : {};
-}
-
-function contradiction(code: number | undefined, tests: TestOutcome["tests"]): string[] {
-  const bad = (tests?.failures ?? 0) + (tests?.errors ?? 0);
-  if (code !== 0 || bad === 0) return [];
-  return [`the test exited with code 0, but its JUnit files report ${bad} that did not pass`];
 }

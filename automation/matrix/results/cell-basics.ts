@@ -1,4 +1,4 @@
-import type { Judged } from "./verdicts";
+import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { createHash } from "node:crypto";
 import type { CellSpec, TestSpec } from "../../../config/spec";
@@ -6,7 +6,7 @@ import type { CellSpec, TestSpec } from "../../../config/spec";
 /** The fields of a cell's result that are known before the cell starts. */
 export type CellBasics = Pick<
   CellResult,
-  "index" | "name" | "displayName" | "coordinates" | "fingerprint" | "simulated" | "images"
+  "index" | "name" | "displayName" | "coordinates" | "fingerprint" | "simulated" | "images" | "project"
 >;
 
 /** The result of a cell that never started. */

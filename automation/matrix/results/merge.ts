@@ -1,6 +1,6 @@
 import { ConfigError } from "../../../config/problems/problem";
 import { printable } from "../../../config/problems/wording";
-import { hadFramework, judgeCases, judgeContact, runExitCode } from "./verdicts";
+import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { RunReport } from "../../report/run-report";
 
 /** A report and the folder that it was read from. */
@@ -25,13 +25,14 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   ];
   if (problems.length > 0) throw new ConfigError(problems);
   const reports = shards.map(({ report }) => report);
-  const strict = reports.some((report) => report.strict);
-  // Judge the cells again, because a shard does not know whether the cells of other shards had a framework.
+  const policy = {
+    ...(reports.some(({ strict }) => strict) ? { strict: true as const } : {}),
+    ...(reports.some(({ untested }) => untested) ? { untested: "fail" as const } : {}),
+  };
+  // A shard does not know whether the cells of other shards had a framework.
   const frameworkSeen = reports.some((report) => report.cells.some(hadFramework));
   const cells = reports
-    .flatMap((report) =>
-      report.cells.map((cell) => judgeContact(judgeCases(cell, strict), frameworkSeen, strict)),
-    )
+    .flatMap((report) => report.cells.map((cell) => judgeContact(cell, frameworkSeen, failsUntested(policy))))
     .sort((a, b) => a.index - b.index);
   const exitCode = runExitCode(cells, first.report.total);
   const warnings = distinct(reports.flatMap((report) => report.warnings));
@@ -53,7 +54,7 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
     cells,
     warnings,
     exitCode: exitCode === 0 && !whole ? 1 : exitCode,
-    ...(strict ? { strict } : {}),
+    ...policy,
   };
 }
 

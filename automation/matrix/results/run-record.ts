@@ -3,7 +3,7 @@ import { isoTime, secondsBetween, type Clock } from "./timeline";
 import { beginReports, writeData, writeReports } from "./run-folder";
 import { unstarted, type CellBasics } from "./cell-basics";
 import { withDifferences } from "./differences";
-import { hadFramework, judgeContact, runExitCode } from "./verdicts";
+import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
 import type { CellResult, RunReport } from "../../report/run-report";
 
 /**
@@ -28,6 +28,7 @@ export class RunRecord {
       /** The number of cells across all shards. */
       readonly total: number;
       readonly strict?: boolean;
+      readonly untested?: "fail" | undefined;
       /** Earlier results of the same test, which show whether it normally has a framework. */
       readonly earlier?: readonly CellResult[];
     },
@@ -45,16 +46,16 @@ export class RunRecord {
   }
 
   /**
-   * Adds a cell's result, and judges all cells again in the light of it.
-   * @returns the result as judged, and the cells that have now turned out to be possibly untested
+   * Adds a cell's result, and compares all cells with it.
+   * @returns the result as judged, and the cells that have now turned out to be untested
    */
   add(result: CellResult): { readonly judged: CellResult; readonly untested: readonly CellResult[] } {
-    const { strict = false, earlier = [] } = this.about;
+    const { earlier = [] } = this.about;
     const results = [...this.#results.set(result.index, result).values()];
     const frameworkSeen = [...earlier, ...results].some(hadFramework);
     const untested = results
       .filter((cell) => cell.untested !== true)
-      .map((cell) => judgeContact(cell, frameworkSeen, strict))
+      .map((cell) => judgeContact(cell, frameworkSeen, failsUntested(this.about)))
       .filter((cell) => cell.untested);
     for (const cell of untested) this.#results.set(cell.index, cell);
     this.#guarded(() => {
@@ -108,7 +109,7 @@ export class RunRecord {
   }
 
   #report(): RunReport {
-    const { run, matrix, out, cells, total, strict } = this.about;
+    const { run, matrix, out, cells, total, strict, untested } = this.about;
     const reason = "the run ended before this cell did";
     const results = cells.map(
       (cell) =>
@@ -128,6 +129,7 @@ export class RunRecord {
       warnings: [...this.#left],
       exitCode: this.#left.length > 0 && exitCode === 0 ? 1 : exitCode,
       ...(strict === true ? { strict } : {}),
+      ...(untested === undefined ? {} : { untested }),
     };
   }
 }

@@ -1,102 +1,11 @@
 import { noteLine } from "../../../config/compatibility/review";
 import type { RuleNote } from "../../../config/spec";
-import { drillProblem } from "../../drills/problem";
-import type { CellOutcome, DrillOutcome, EngineStop, UpgradeOutcome } from "../../worker/protocol";
+import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
-import { badCases, badTests } from "../../report/summary";
 
-/** A cell's verdict, with its reason and exit code. */
-export type Judged = Pick<CellResult, "verdict" | "reason" | "exitCode">;
-
-/** Turns a cell's outcome into a verdict. This is the only place where verdicts are decided. */
-export function judgeCell(outcome: CellOutcome, testTimeout: number): Judged {
-  const judged = judgeWork(outcome, testTimeout);
-  if (outcome.left.length === 0) return judged;
-  // Always report leftover resources, because the user has to remove them.
-  const left = `could not be removed: ${outcome.left.join(", ")}`;
-  const reason = judged.reason === "" ? left : `${judged.reason}\n${left}`;
-  return judged.verdict === "passed" ? { verdict: "error", reason, exitCode: 1 } : { ...judged, reason };
-}
-
-const engineReasons: Readonly<Record<EngineStop["kind"], string>> = {
-  stopped: "the Docker engine stopped while the cell ran",
-  restarted: "the Docker engine restarted while the cell ran",
-  host: "the Docker engine on a host became unreachable while the cell ran",
-};
-
-function judgeWork(outcome: CellOutcome, testTimeout: number): Judged {
-  const { up, test } = outcome;
-  if (outcome.interrupted) return { verdict: "interrupted", reason: "interrupted", exitCode: 130 };
-  if (outcome.engineStop !== undefined) return judgeMissing(engineReasons[outcome.engineStop.kind]);
-  if (up.kind === "not-ready") return { verdict: "not-ready", reason: up.message, exitCode: 4 };
-  if (up.kind !== "ready") {
-    const machine = up.kind === "precondition" || up.kind === "locked";
-    return { verdict: "error", reason: up.message, exitCode: machine ? 3 : 1 };
-  }
-  const { upgrade } = outcome;
-  if (upgrade?.failure !== undefined)
-    return {
-      verdict: "not-ready",
-      reason: `the upgrade to ${upgrade.to} stopped: ${upgrade.failure}`,
-      exitCode: 4,
-    };
-  // A test that exits with 0 after its timeout has not passed.
-  const passed = test?.code === 0 && !test.timedOut;
-  if (outcome.drill !== undefined && !drillPassed(outcome.drill))
-    return judgeDrill(outcome.drill, passed ? [] : [testFailure(test, testTimeout)]);
-  if (passed && upgrade?.over !== false) {
-    const reason =
-      upgrade === undefined
-        ? ""
-        : upgrade.steps.length > 1
-          ? `also while its cluster changed to ${upgrade.to}`
-          : `its cluster ran Mesos ${upgrade.to} from the start`;
-    return { verdict: "passed", reason, exitCode: 0 };
-  }
-  const reason = passed
-    ? `the test ended before the upgrade to ${upgrade?.to ?? ""} finished\nkeep it running until the file "upgraded" appears in MESOS_MATRIX_OUT`
-    : testFailure(test, testTimeout);
-  return {
-    verdict: "failed",
-    reason: `${reason}${upgrade === undefined ? "" : lastStep(upgrade)}`,
-    exitCode: 5,
-  };
-}
-
-/** Describes which step of the upgrade was in progress. */
-function lastStep({ steps }: UpgradeOutcome): string {
-  const last = steps.at(-1);
-  return last === undefined
-    ? "\nthe upgrade had not begun"
-    : `\nthe last step of the upgrade: ${last.text} (step ${steps.length})`;
-}
-
-/** Whether the cell's drill passed. True if the cell has no drill. */
-export function drillPassed(drill: DrillOutcome | undefined): boolean {
-  return drill === undefined || (drillProblem(drill) === undefined && drill.cutShort !== true);
-}
-
-/**
- * Decides the verdict of a cell that has a drill.
- * @param ofTest why the test failed, if it did
- */
-function judgeDrill(drill: DrillOutcome, ofTest: readonly string[]): Judged {
-  const problem = drillProblem(drill);
-  if (problem?.of === "drill") return { verdict: "error", reason: problem.reason, exitCode: 3 };
-  if (problem?.of === "cluster") return { verdict: "not-ready", reason: problem.reason, exitCode: 4 };
-  const ofDrill = problem === undefined ? [] : [problem.reason];
-  const early = [
-    `the test ended before the drill ${drill.name} was over`,
-    ...(ofTest.length > 0 ? [] : ['keep it running until the file "drilled" appears in MESOS_MATRIX_OUT']),
-  ];
-  // Put the likely root cause first. If the drill ran, its failure probably caused the test to fail. If the drill
-  // never began, the test's failure is probably the reason.
-  const lines = drill.missed === undefined ? [...ofDrill, ...ofTest] : [...ofTest, ...ofDrill];
-  return {
-    verdict: "failed",
-    reason: [...lines, ...(drill.cutShort === true ? early : [])].join("\n"),
-    exitCode: 5,
-  };
+/** Whether a verdict is a pass, at the first try or not. */
+export function isPass({ verdict }: Pick<CellResult, "verdict">): boolean {
+  return verdict === "passed" || verdict === "flaky";
 }
 
 /** Returns the verdict for a cell that a compatibility rule refused. With `--strict`, this is a config error. */
@@ -115,22 +24,24 @@ export function mayPassOnRetry({ verdict, exitCode }: Pick<CellResult, "verdict"
 }
 
 /** Whether a cell counts as unsuccessful, so that `--fail-fast` stops at it and `--rerun` selects it. */
-export function mayRunAgain({ verdict }: Pick<CellResult, "verdict">): boolean {
-  return verdict !== "passed" && verdict !== "flaky" && verdict !== "refused";
+export function mayRunAgain(cell: Pick<CellResult, "verdict">): boolean {
+  return !isPass(cell) && cell.verdict !== "refused";
 }
 
 /**
  * Combines the results of a cell's attempts. The last attempt determines the verdict, except that a cell that
  * passes only on a retry is reported as `flaky`.
  */
-export function judgeRetried(results: readonly CellResult[], strict: boolean): CellResult {
+export function combineAttempts(results: readonly CellResult[], strict: boolean): CellResult {
   const last = results.at(-1);
   if (last === undefined) throw new Error("a cell without an attempt has no result");
   if (results.length === 1) return last;
   const earlier = results.slice(0, -1);
-  const passed = last.verdict === "passed";
+  const passed = isPass(last);
   const tries = earlier.map(({ verdict, reason }, i) => `attempt ${i + 1}: ${verdict}: ${reason}`);
-  const reason = passed ? `passed on attempt ${results.length}` : `attempt ${results.length}: ${last.reason}`;
+  const reason = passed
+    ? `${last.reason}\npassed on attempt ${results.length}`.trimStart()
+    : `attempt ${results.length}: ${last.reason}`;
   return {
     ...last,
     ...(passed ? { verdict: "flaky" as const, exitCode: strict ? 5 : 0 } : {}),
@@ -151,19 +62,12 @@ export function judgeRetried(results: readonly CellResult[], strict: boolean): C
   };
 }
 
-/**
- * With `--strict`, fails a cell whose test exited with 0 although its JUnit files report failures, as Maven does with
- * `testFailureIgnore`. Otherwise, such a cell only has a warning.
- */
-export function judgeCases(cell: CellResult, strict: boolean): CellResult {
-  const passed = cell.verdict === "passed" || cell.verdict === "flaky";
-  const bad = (cell.tests?.failures ?? 0) + (cell.tests?.errors ?? 0);
-  if (!strict || !passed || bad === 0) return cell;
-  const reason = [
-    `the test exited with code 0, but its JUnit files report ${bad} that did not pass`,
-    ...badTests(cell).slice(0, 1),
-  ].join("\n");
-  return { ...cell, verdict: "failed", reason, exitCode: 5 };
+/** Whether a run's settings make an untested cell fail. */
+export function failsUntested(policy: {
+  readonly strict?: boolean | undefined;
+  readonly untested?: "fail" | undefined;
+}): boolean {
+  return policy.strict === true || policy.untested === "fail";
 }
 
 /** Whether Mesos saw a framework from a cell's test, in any attempt. */
@@ -172,15 +76,16 @@ export function hadFramework(cell: CellResult): boolean {
 }
 
 /**
- * Marks a cell as possibly untested if it passed without a framework, although the same test had one in another
- * cell or attempt. With `--strict`, such a cell fails. Judging a cell twice changes nothing.
+ * Marks a cell as untested if it passed without a framework, although the same test had one in another cell or
+ * attempt. This is the only judgement that has to wait for other cells. Repeating it changes nothing.
  * @param frameworkSeen whether `hadFramework` is true for any cell of the run
+ * @param fails whether an untested cell fails
  */
-export function judgeContact(cell: CellResult, frameworkSeen: boolean, strict: boolean): CellResult {
-  const passed = cell.verdict === "passed" || cell.verdict === "flaky";
-  if (!passed || cell.contact !== "none" || !frameworkSeen) return cell;
+export function judgeContact(cell: CellResult, frameworkSeen: boolean, fails: boolean): CellResult {
+  if (!isPass(cell) || cell.contact !== "none" || !frameworkSeen) return cell;
   const reason = cell.untested ? cell.reason : `${untestedReason}\n${cell.reason}`.trimEnd();
-  return { ...cell, ...(strict ? { verdict: "failed", exitCode: 5 } : {}), reason, untested: true };
+  const { unverified: _, ...rest } = cell;
+  return { ...rest, ...(fails ? { verdict: "failed", exitCode: 5 } : {}), reason, untested: true };
 }
 
 const untestedReason = [
@@ -203,33 +108,6 @@ export function runExitCode(
   if (cells.length === 0 && total > 0) return 0;
   const first = [130, 1, 5, 4, 3, 2].find((code) => cells.some((cell) => cell.exitCode === code));
   if (first !== undefined) return first;
-  if (cells.some((cell) => cell.verdict === "passed" || cell.verdict === "flaky")) return 0;
+  if (cells.some(isPass)) return 0;
   return cells.length > 0 && cells.every((cell) => cell.verdict === "refused") ? 2 : 1;
-}
-
-function testFailure(test: CellOutcome["test"], timeout: number): string {
-  if (test === undefined) return "the test did not run";
-  const [failed = test.message, ...more] = failuresOf(test);
-  const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
-  const last = failed === "" ? "" : `: ${failed}${others}`;
-  if (test.timedOut)
-    return `the test timed out after ${timeout} s${last === "" ? "" : `; it printed${last}`}`;
-  if (test.signal !== undefined) return `the test was ended by ${test.signal}${last}`;
-  return `the test ended with exit code ${test.code ?? "?"}${last}`;
-}
-
-/**
- * Describes the failed test cases. For ctest, the failure reasons are taken from the console output, because
- * its JUnit files omit them.
- */
-function failuresOf(test: NonNullable<CellOutcome["test"]>): string[] {
-  const bad = badCases(test.tests);
-  const [first] = bad;
-  if (
-    first === undefined ||
-    test.message === "" ||
-    bad.some(({ message, detail }) => message + detail !== "")
-  )
-    return badTests(test);
-  return [test.message.includes(first.name) ? test.message : `${first.name}: ${test.message}`];
 }

@@ -103,16 +103,16 @@ const usefulFiles = {
 function tests(cell: CellResult): Markup {
   const line = testsLine(cell);
   if (line === undefined) return markup``;
-  const bad = badCases(cell.tests);
+  const bad = [...badCases(cell.tests), ...(cell.tests?.cases.filter(({ flaky }) => flaky) ?? [])];
   const more =
     bad.length > maxTests ? markup`<p class="remark">… and ${bad.length - maxTests} more</p>` : markup``;
   return markup`<p class="about">${line}</p>\n${bad.slice(0, maxTests).map(testCase)}${more}`;
 }
 
-function testCase({ suite, classname, name, outcome, message, detail }: TestCase): Markup {
+function testCase({ suite, classname, name, outcome, flaky, message, detail }: TestCase): Markup {
   const place = classname === "" ? suite : classname;
   const text = detail === "" ? markup`` : block(readable(detail, longestLine), "What the test case says");
-  return markup`<div class="case"><h4><span class="word">${outcome}</span> ${oneLine(place, longestName)} <span aria-hidden="true">›</span> ${oneLine(name, longestName)}</h4>
+  return markup`<div class="case"><h4><span class="word">${flaky ? "flaky" : outcome}</span> ${oneLine(place, longestName)} <span aria-hidden="true">›</span> ${oneLine(name, longestName)}</h4>
 <p class="message">${oneLine(message, longestLine)}</p>
 ${text}</div>
 `;

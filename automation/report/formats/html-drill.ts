@@ -1,6 +1,6 @@
 import { claimCounts, claimMarks, drillSummary, outcomeWord } from "../claims";
 import type { CellResult, DrillResult, Lane } from "../run-report";
-import { marks, needsReason } from "../summary";
+import { marks, needsReason, standingOf } from "../summary";
 import { duration, oneLine } from "../text";
 import { anchor } from "./html-matrix";
 import { place, type Span, timeScale } from "./html-scale";
@@ -36,7 +36,7 @@ export function drillCharts(cells: readonly CellResult[]): Markup[] {
   return drilled.map(({ cell, drill }) => {
     const open = needsReason(cell) || drilled.length <= maxExpanded;
     return markup`<details class="drill"${open ? markup` open` : markup``}>
-<summary><h3><span class="v-${cell.verdict} word" aria-hidden="true">${marks[cell.verdict]}</span> ${oneLine(cell.displayName, longestName)} <small>${claimCounts(drill)}</small></h3></summary>
+<summary><h3><span class="v-${standingOf(cell)} word" aria-hidden="true">${marks[standingOf(cell)]}</span> ${oneLine(cell.displayName, longestName)} <small>${claimCounts(drill)}</small></h3></summary>
 <div id="drill-${anchor(cell)}" class="body">${chart(drill)}</div></details>
 `;
   });

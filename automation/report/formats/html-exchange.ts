@@ -85,7 +85,8 @@ function difference(cell: CellResult, steps: readonly Step[]): Markup {
   return markup`<div class="difference ${outcome}"><h4>${title}</h4>\n${items}${rest}</div>\n`;
 }
 
-function knownChange({ change }: CellDifference["findings"][number]): Markup {
+/** Renders the change between two releases that accounts for a finding. */
+export function knownChange({ change }: CellDifference["findings"][number]): Markup {
   if (change === undefined) return markup``;
   const text = `Since ${change.since}: ${change.fact} (${change.source})`;
   return markup`<span class="seen">${oneLine(text, longestLine)}</span>`;

@@ -1,7 +1,7 @@
 import { gridsOf, type Grid } from "./grid";
 import { markup, type Markup } from "./markup";
 import type { CellResult } from "../run-report";
-import { labelOf, marks, reuseMark, standingOf } from "../summary";
+import { marks, reuseMark, standingOf } from "../summary";
 import { duration, oneLine } from "../text";
 
 const longestName = 120;
@@ -50,7 +50,7 @@ function verdict(cell: CellResult): Markup {
 /** A cell's verdict, with its symbol. */
 export function verdictWord(cell: CellResult): Markup {
   const standing = standingOf(cell);
-  return markup`<span class="word"><span aria-hidden="true">${marks[standing]}</span> ${labelOf(standing)}</span>`;
+  return markup`<span class="word"><span aria-hidden="true">${marks[standing]}</span> ${standing}</span>`;
 }
 
 function name(text: string): string {

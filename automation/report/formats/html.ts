@@ -5,9 +5,10 @@ import type { Records } from "./html-exchange";
 import { script } from "./html-script";
 import { hasPackedSteps } from "./html-sequence";
 import { matrixOverview } from "./html-matrix";
+import { changesSection, testedSection } from "./html-tested";
 import { timeline } from "./html-timeline";
 import { markup, type Markup } from "./markup";
-import { labelOf, marks, headline, overall, remarks, verdictCounts } from "../summary";
+import { marks, headline, overall, remarks, verdictCounts } from "../summary";
 import type { RunReport } from "../run-report";
 import { stylesheet } from "./stylesheet";
 import { duration, oneLine } from "../text";
@@ -45,14 +46,14 @@ export function htmlReport(report: RunReport, records: Records = () => undefined
 ${shares(report)}
 <ul class="counts">${verdictCounts(report.cells).map(
     ({ verdict, count }) =>
-      markup`<li class="v-${verdict}"><span aria-hidden="true">${marks[verdict]}</span> ${count} ${labelOf(verdict)}</li>`,
+      markup`<li class="v-${verdict}"><span aria-hidden="true">${marks[verdict]}</span> ${count} ${verdict}</li>`,
   )}</ul>
 <p class="about">Run ${oneLine(report.run, longestText)}, <time datetime="${report.started}">${readableTime(report.started)}</time>, ${duration(Math.max(0, took))}, exit code ${report.exitCode}</p>
 ${remarks(report).map((remark, i) => markup`<p class="${simulated && i === 0 ? "remark simulated" : "remark"}">${oneLine(joinRemedy(remark.trim()), longestText)}</p>\n`)}</header>
 <main id="main">
 ${matrixOverview(report.cells)}
 ${why}
-${timeline(report)}
+${changesSection(report.cells)}${testedSection(report.cells)}${timeline(report)}
 ${passed}
 </main>
 <footer><p>Written by mesos-matrix; the data is in <a href="report.json">report.json</a>.</p></footer>${isPacked ? markup`\n<script>${script}</script>` : ""}

@@ -3,6 +3,7 @@ import { joinRemedy } from "../../../config/problems/wording";
 import { markup, type Markup } from "./markup";
 import type { CellResult, CellTests, RunReport, TestCase } from "../run-report";
 import { explanation, headline, remarks, sameCommits, standingOf, type Standing } from "../summary";
+import { testedLines } from "../tested";
 import { oneLine, readable } from "../text";
 
 type Cases = Pick<CellTests, "total" | "cases">;
@@ -12,12 +13,13 @@ type Kind = "passed" | "failure" | "error" | "skipped";
 /**
  * Maps verdicts to JUnit outcomes. A JUnit failure indicates a problem in the framework, and a JUnit error
  * indicates a problem in the environment. A cell that the compatibility rules reject is reported as skipped. A
- * flaky cell passes, but includes a `flakyFailure` element for Jenkins. A cell that may not have been tested is
+ * flaky cell passes, but includes a `flakyFailure` element for Jenkins. An untested or unverified cell is
  * reported as skipped, because CI systems show no message for a test that passed.
  */
 const kinds: Readonly<Record<Standing, Kind>> = {
   passed: "passed",
   untested: "skipped",
+  unverified: "skipped",
   flaky: "passed",
   failed: "failure",
   "not-ready": "error",
@@ -119,7 +121,8 @@ function result(cell: CellResult): Markup[] {
   const message = oneLine(joinRemedy(cell.reason), longestMessage);
   const text = readable(explanation(cell), longestLine);
   if (standing === "flaky") {
-    return cell.attempts.map(
+    // If the test's own tool did the rerun, the cell has no earlier attempt.
+    return (cell.attempts.length > 0 ? cell.attempts : [cell]).map(
       ({ verdict, reason }) =>
         markup`      <flakyFailure type="${verdict}" message="${oneLine(joinRemedy(reason), longestMessage)}"><stackTrace>${readable(reason, longestLine)}</stackTrace></flakyFailure>\n`,
     );
@@ -142,8 +145,13 @@ function output(cell: CellResult): Markup[] {
     .map(({ role, reference }) => `${role}: ${reference} is the simulator, not a real Mesos`);
   const warnings = cell.warnings.map((warning) => `warning: ${warning}`);
   const reused = cell.reused === true ? [`reused the warm cluster ${cell.cluster ?? ""}`] : [];
-  const lines = [...reused, ...images, ...sameCommits([cell]), ...warnings, ...cell.testTail].map((line) =>
-    readable(line, longestLine),
-  );
+  const lines = [
+    ...testedLines(cell),
+    ...reused,
+    ...images,
+    ...sameCommits([cell]),
+    ...warnings,
+    ...cell.testTail,
+  ].map((line) => readable(line, longestLine));
   return lines.length === 0 ? [] : [markup`      <system-out>${lines.join("\n")}</system-out>\n`];
 }

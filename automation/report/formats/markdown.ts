@@ -5,10 +5,10 @@ import { code, codeBlock, tableRow } from "./markdown-text";
 import type { CellResult, DrillResult, RunReport } from "../run-report";
 import {
   badTests,
+  changeLines,
   differenceLines,
   explanation,
   headline,
-  labelOf,
   marks,
   needsReason,
   overall,
@@ -19,6 +19,7 @@ import {
   troubleHeading,
   verdictCounts,
 } from "../summary";
+import { testedGroups } from "../tested";
 import { duration, oneLine, readable, readableLine } from "../text";
 
 /**
@@ -33,6 +34,7 @@ const longestReason = 2000;
 const linesOfTail = 20;
 const linesOfReason = 30;
 const linesOfTests = 20;
+const namesOfGroup = 10;
 
 /**
  * Renders Markdown for a job summary or a comment: a grid if the matrix has two axes, and otherwise a list.
@@ -43,7 +45,7 @@ const linesOfTests = 20;
 export function markdownReport(report: RunReport, limit = commentLimit): string {
   const { cells } = report;
   const [, mark] = overall(report);
-  const counts = verdictCounts(cells).map(({ verdict, count }) => `${count} ${labelOf(verdict)}`);
+  const counts = verdictCounts(cells).map(({ verdict, count }) => `${count} ${verdict}`);
   const notes = remarks(report).map((remark) => `> ${code(oneLine(joinRemedy(remark.trim()), longestLine))}`);
   const head = [
     `## ${mark} ${code(oneLine(report.matrix, longestName))}: ${headline(report)}`,
@@ -64,12 +66,20 @@ export function markdownReport(report: RunReport, limit = commentLimit): string 
   const heading = shown.length > 0 ? `\n### ${troubleHeading(cells)}\n` : "";
   const leftDetails =
     folded > 0 ? `\n_Details of ${folded} more cells are left out here; the other reports have them._\n` : "";
-  const text = `${body}${heading}${shown.join("")}${leftDetails}`;
-  const drills = fit(
-    cells.filter((cell) => !needsReason(cell)).flatMap(passedDrill),
-    limit - text.length - reserve,
+  const sections = {
+    "What was tested": testedGroups(cells).map(tested),
+    "What changed": cells.flatMap(changes),
+    "Drills that passed": cells.filter((cell) => !needsReason(cell)).flatMap(passedDrill),
+  };
+  return Object.entries(sections).reduce(
+    (text, [title, parts]) => {
+      const fitting = fit(parts, limit - text.length - reserve);
+      if (fitting.length === 0) return text;
+      const rest = fitting.length < parts.length ? "\n_The other reports have more._\n" : "";
+      return `${text}\n### ${title}\n${fitting.join("")}${rest}`;
+    },
+    `${body}${heading}${shown.join("")}${leftDetails}`,
   );
-  return `${text}${drills.length > 0 ? "\n### Drills that passed\n" : ""}${drills.join("")}`;
 }
 
 /** Characters reserved for headings and for the note about omissions. */
@@ -80,33 +90,44 @@ interface Table {
   readonly rows: readonly string[];
 }
 
+/** The widest column that is padded. One long name should not make every row long. */
+const widestPadding = 30;
+
+/** Pads the columns, so that the table can also be read as plain text in a mail. */
+function tableOf(titles: readonly string[], rows: readonly (readonly string[])[]): Table {
+  const widths = titles.map((title, i) =>
+    Math.min(widestPadding, Math.max(3, title.length, ...rows.map((row) => row[i]?.length ?? 0))),
+  );
+  const padded = (row: readonly string[]): string =>
+    tableRow(row.map((text, i) => text.padEnd(widths[i] ?? 0)));
+  return {
+    head: padded(titles) + tableRow(widths.map((width) => "-".repeat(width))),
+    rows: rows.map(padded),
+  };
+}
+
 function rowsOf({ rowAxis, columnAxis, columns, rows }: Grid): Table {
   const names = columns.map((value) => code(oneLine(value, longestName)));
   const corner = `${code(oneLine(rowAxis, longestName))} ╲ ${code(oneLine(columnAxis, longestName))}`;
-  return {
-    head: tableRow([corner, ...names]) + tableRow(["---", ...names.map(() => "---")]),
-    rows: rows.map(({ value, cells }) =>
-      tableRow([
-        code(oneLine(value, longestName)),
-        ...cells.map((cell) => (cell === undefined ? "" : inGrid(cell))),
-      ]),
-    ),
-  };
+  return tableOf(
+    [corner, ...names],
+    rows.map(({ value, cells }) => [
+      code(oneLine(value, longestName)),
+      ...cells.map((cell) => (cell === undefined ? "" : inGrid(cell))),
+    ]),
+  );
 }
 
 function listOf(cells: readonly CellResult[]): Table {
   const axes = axesOf(cells);
-  const titles = [...axes.map((axis) => code(oneLine(axis, longestName))), "verdict", "time"];
-  return {
-    head: tableRow(titles) + tableRow(titles.map(() => "---")),
-    rows: cells.map((cell) =>
-      tableRow([
-        ...axes.map((axis) => code(oneLine(cell.coordinates[axis] ?? "", longestName))),
-        markedLabel(cell),
-        cell.started === null ? "" : duration(cell.seconds) + reuseMark(cell),
-      ]),
-    ),
-  };
+  return tableOf(
+    [...axes.map((axis) => code(oneLine(axis, longestName))), "verdict", "time"],
+    cells.map((cell) => [
+      ...axes.map((axis) => code(oneLine(cell.coordinates[axis] ?? "", longestName))),
+      markedLabel(cell),
+      cell.started === null ? "" : duration(cell.seconds) + reuseMark(cell),
+    ]),
+  );
 }
 
 function inGrid(cell: CellResult): string {
@@ -116,7 +137,7 @@ function inGrid(cell: CellResult): string {
 
 function markedLabel(cell: CellResult): string {
   const standing = standingOf(cell);
-  return `${marks[standing]} ${labelOf(standing)}`;
+  return `${marks[standing]} ${standing}`;
 }
 
 function detail(cell: CellResult): string {
@@ -139,6 +160,22 @@ function detail(cell: CellResult): string {
       ? []
       : ["<details><summary>Last lines of the test</summary>", "", codeBlock(tail), "</details>", ""]),
   ].join("\n");
+}
+
+function tested({ cells, lines }: ReturnType<typeof testedGroups>[number]): string {
+  const names = cells
+    .slice(0, namesOfGroup)
+    .map(({ displayName }) => code(oneLine(displayName, longestName)));
+  const more = cells.length > names.length ? ` and ${cells.length - names.length} more` : "";
+  return `\n${names.join(", ")}${more}\n\n${codeBlock(lines)}`;
+}
+
+function changes({ displayName, changes: compared }: CellResult): string[] {
+  if (compared === undefined) return [];
+  const lines = changeLines(compared, compared.against.displayName).map((line) =>
+    readableLine(line, longestLine),
+  );
+  return [`\n${code(oneLine(displayName, longestName))}\n\n${codeBlock(lines)}`];
 }
 
 function passedDrill({ displayName, drill }: CellResult): string[] {

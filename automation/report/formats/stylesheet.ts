@@ -31,7 +31,7 @@ ul.counts li { padding: .1rem .7rem; border-radius: 1rem; }
 
 .v-passed { --ink: var(--good); --paper: var(--good-soft); }
 .v-failed, .v-not-ready, .v-error { --ink: var(--bad); --paper: var(--bad-soft); }
-.v-flaky, .v-untested, .v-interrupted { --ink: var(--warn); --paper: var(--warn-soft); }
+.v-flaky, .v-untested, .v-unverified, .v-interrupted { --ink: var(--warn); --paper: var(--warn-soft); }
 .v-refused, .v-skipped { --ink: var(--quiet); --paper: var(--soft); }
 rect[class^="v-"] { fill: var(--ink); } .word { color: var(--ink); font-weight: 600; white-space: nowrap; }
 .counts li, .grid td, .tiles a { background: var(--paper); color: var(--ink); }
@@ -81,6 +81,8 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 .events { border-collapse: collapse; font-size: .85rem; } .events th, .events td { padding: .2rem .8rem .2rem 0; text-align: left; vertical-align: top; }
 .events td:first-child { white-space: nowrap; } .files { margin: .25rem 0; }
 
+.tested { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 39rem), 1fr)); gap: 0 1.5rem; } .tested pre { overflow-wrap: anywhere; }
+.difference ul { margin: .25rem 0; padding-left: 1.25rem; }
 .difference { border-left: .25rem solid var(--line); background: var(--soft); border-radius: 0 .4rem .4rem 0; padding: .5rem .75rem; margin: .75rem 0; }
 .difference.found { border-color: var(--warn); background: var(--warn-soft); } .difference.found h4, .difference.found a { color: var(--warn); }
 .difference h4, .difference p { margin: .1rem 0; } .difference h4::first-letter { text-transform: uppercase; }

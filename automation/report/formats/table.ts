@@ -2,17 +2,17 @@ import { claimCounts, claimMarks } from "../claims";
 import { printableLines } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../run-report";
 import {
-  allSkipped,
+  doubtOf,
   explanation,
   headline,
   keptClusterLines,
-  labelOf,
   marks,
   needsReason,
   remarks,
   reuseMark,
   standingOf,
 } from "../summary";
+import { readableLine } from "../text";
 
 /**
  * Renders the verdict table with one line per cell, followed by the reasons for any failures and a summary.
@@ -27,13 +27,13 @@ export function verdictTable(
   const { cells, out, started, ended } = report;
   const width = (of: (cell: CellResult) => string): number => Math.max(0, ...cells.map((c) => of(c).length));
   const names = width((c) => c.displayName);
-  const verdicts = width((c) => c.verdict);
+  const verdicts = width(standingOf);
   const rowOf = (cell: CellResult): string => {
     const time = `${cell.seconds.toFixed(1)} s`.padStart(8) + reuseMark(cell);
     const row = [
       marks[standingOf(cell)],
       cell.displayName.padEnd(names),
-      cell.verdict.padEnd(verdicts),
+      standingOf(cell).padEnd(verdicts),
       time,
     ];
     return rowWithReason(row.join("  "), noteOf(cell), columns);
@@ -47,10 +47,11 @@ export function verdictTable(
     .filter((cell) => cell.reason !== "" && !needsNoDetails(cell))
     .flatMap((cell) => [
       "",
-      `${cell.displayName}: ${labelOf(standingOf(cell))}`,
+      `${cell.displayName}: ${standingOf(cell)}`,
       ...explanation(cell)
         .split("\n")
         .map((l) => `  ${l}`),
+      ...(doubtOf(cell) === undefined ? [] : lastLines(cell, columns)),
       ...(cell.drill?.claims ?? []).map(({ outcome, title }) => `  ${claimMarks[outcome]} ${title}`),
       ...(cell.evidence.length > 0 && exists(`${out}/${cell.name}`) ? [`  logs: ${out}/${cell.name}`] : []),
     ]);
@@ -69,11 +70,24 @@ export function verdictTable(
     .join("\n");
 }
 
-/** Returns the note to show next to a verdict. A passing cell also gets a note if all its tests were skipped. */
-function noteOf({ verdict, reason, warnings, drill, untested }: CellResult): string {
-  if (untested === true) return reason;
-  if (reason === "" && warnings.includes(allSkipped)) return `but ${allSkipped}`;
-  if (verdict === "passed" && drill !== undefined) return claimCounts(drill);
+const linesOfTail = 5;
+
+/** Shows the end of a test's output, which usually says why the test did nothing. */
+function lastLines({ testTail }: CellResult, columns: number): string[] {
+  const lines = testTail
+    .map((line) => readableLine(line, Math.max(20, columns - 4)))
+    .filter((line) => line !== "");
+  if (lines.length === 0) return ["  the test printed nothing"];
+  return [
+    "  last lines of the test:",
+    ...lines.slice(-linesOfTail).map((line) => `    ${line.replaceAll("\t", " ")}`),
+  ];
+}
+
+/** Returns the note to show next to a verdict. */
+function noteOf(cell: CellResult): string {
+  const { verdict, reason, drill } = cell;
+  if (standingOf(cell) === "passed" && drill !== undefined) return claimCounts(drill);
   return reason === verdict ? "" : reason;
 }
 

@@ -1,5 +1,8 @@
 import { type MarathonState, readState } from "./marathon-model";
 
+/** Keeps mesos-matrix from taking these requests for those of a test. */
+const ownHeaders = { "User-Agent": "mesos-matrix" };
+
 /** The request timeout in seconds. */
 const requestTimeout = 5;
 /** Reopen the event stream after this many seconds of silence, since a connection can die unnoticed. */
@@ -44,7 +47,7 @@ export class MarathonClient {
     let idleTimer = setTimeout(() => controller.abort(), requestTimeout * 1000);
     try {
       const response = await fetch(`${this.current}/v2/events`, {
-        headers: { Accept: "text/event-stream" },
+        headers: { ...ownHeaders, Accept: "text/event-stream" },
         signal: AbortSignal.any([controller.signal, signal]),
       });
       if (!response.ok || response.body === null) throw new Error(`/v2/events returned ${response.status}`);
@@ -65,7 +68,7 @@ export class MarathonClient {
 
   async #get(path: string): Promise<unknown> {
     const response = await fetch(`${this.current}${path}`, {
-      headers: { Accept: "application/json" },
+      headers: { ...ownHeaders, Accept: "application/json" },
       signal: AbortSignal.timeout(requestTimeout * 1000),
     });
     if (!response.ok) throw new Error(`${path} returned ${response.status}`);

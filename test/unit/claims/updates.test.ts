@@ -98,7 +98,8 @@ describe("the witness of a drill", () => {
     const done = (): Promise<void> => Promise.resolve();
     const catchUp = (): Promise<void> => done().then(() => void gaps.push(...late));
     const listen = (): Disposable => ({ [Symbol.dispose]: () => undefined });
-    return { gaps, catchUp, listen, begin: done, stop: done, [Symbol.asyncDispose]: done };
+    const reach = () => Promise.resolve({ seen: false });
+    return { gaps, catchUp, listen, reach, begin: done, stop: done, [Symbol.asyncDispose]: done };
   }
   const never = new AbortController().signal;
 

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { clusterNotReady } from "../../../automation/drills/moment";
-import { judgeCell } from "../../../automation/matrix/results/verdicts";
+import { judgeAttempt } from "../../../automation/matrix/cell/judge";
 import type { Claim, DrillResult } from "../../../automation/report/run-report";
-import { type DrillOutcome, untouched } from "../../../automation/worker/protocol";
+import type { DrillOutcome } from "../../../automation/worker/protocol";
+import { factsOf, plain } from "../matrix/attempt-facts";
 
 const at = "2026-01-01T00:00:00.000Z";
 
@@ -16,11 +17,9 @@ function result(...failed: readonly Claim["id"][]): DrillResult {
 }
 
 function verdictFor(drill: Omit<DrillOutcome, "name">, code = 0): string {
-  const test = { code, timedOut: false, signal: undefined, message: "", tests: undefined, warnings: [] };
-  const outcome = { ...untouched, up: { kind: "ready" as const }, test };
-  const { verdict, exitCode, reason } = judgeCell(
-    { ...outcome, drill: { name: "leader-dies", ...drill, steps: [] } },
-    60,
+  const { verdict, exitCode, reason } = judgeAttempt(
+    { ...factsOf({ code }), drill: { name: "leader-dies", ...drill, steps: [] } },
+    plain,
   );
   return `${verdict} ${exitCode} ${reason}`;
 }

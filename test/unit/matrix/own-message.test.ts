@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { ownMessage } from "../../../automation/matrix/cell/own-message";
-import { skippedAll } from "../../../automation/matrix/cell/skipped-tests";
 
 const messageOf = (text: string): string => ownMessage(text.split("\n"));
 
@@ -151,37 +150,6 @@ During handling of the above exception, another exception occurred:
 
 E   requests.exceptions.ConnectionError: refused
 E    by 10.0.0.1`;
-
-describe("skippedAll", () => {
-  const none = "test result: ok. 0 passed; 0 failed; 0 ignored; 0 measured";
-  const scenes: readonly (readonly [boolean, ...string[]])[] = [
-    [true, none, "test result: ok. 0 passed; 0 failed; 4 ignored; 0 measured"],
-    [
-      false,
-      "test result: ok. 1 passed; 0 failed; 0 ignored",
-      "test result: ok. 0 passed; 0 failed; 4 ignored",
-    ],
-    [false, none],
-    [true, "============================== 5 skipped in 0.02s =============================="],
-    [true, "5 skipped in 0.02s"],
-    [false, "=================== 1 passed, 4 skipped in 0.52s ==================="],
-    [true, "[WARNING] Tests run: 3, Failures: 0, Errors: 0, Skipped: 3"],
-    [false, "[WARNING] Tests run: 3, Failures: 0, Errors: 0, Skipped: 2"],
-    [true, "3 runs, 0 assertions, 0 failures, 0 errors, 3 skips"],
-    [false, "13 runs, 9 assertions, 0 failures, 0 errors, 3 skips"],
-    [true, "1/1 Test #1: Runs ...........***Skipped   0.01 sec"],
-    [
-      false,
-      "1/2 Test #1: Runs ...........***Skipped   0.01 sec",
-      "2/2 Test #2: Reads ....   Passed    0.00 sec",
-    ],
-    [false, "all 5 were skipped in my own words"],
-  ];
-  for (const [all, ...lines] of scenes)
-    it(`returns ${all} for: ${lines.join(" / ")}`, () => {
-      assert.equal(skippedAll(lines), all);
-    });
-});
 
 describe("failure message extraction from test output", () => {
   it("extracts the message from Vitest and node:test output", () => {

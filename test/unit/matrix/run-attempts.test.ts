@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { archivePreviousAttempt } from "../../../automation/matrix/cell/attempt";
+import { clearForAttempt } from "../../../automation/matrix/cell/attempt-folders";
 
 /** Runs `work` as the user nobody if the tests are running as root. */
 function withoutRoot(work: () => void): void {
@@ -15,7 +15,7 @@ function withoutRoot(work: () => void): void {
   }
 }
 
-describe("archivePreviousAttempt", () => {
+describe("clearForAttempt", () => {
   let folder: string;
   let cell: string;
   beforeEach(() => {
@@ -34,21 +34,39 @@ describe("archivePreviousAttempt", () => {
     writeFileSync(path.join(cell, file), "");
   };
 
-  it("moves a failed attempt's files to attempt-N, even if the test created a folder of that name", () => {
-    archivePreviousAttempt(cell, 1);
-    leave("test.log");
-    leave("attempt-1/own.txt");
-    archivePreviousAttempt(cell, 2);
-    assert.deepEqual(files(), ["attempt-1/attempt-1/own.txt", "attempt-1/test.log"]);
-    leave("test.log");
-    leave("attempt-2/own.txt");
-    archivePreviousAttempt(cell, 3);
+  /** Runs an attempt that leaves these files, and returns what it found in its folder. */
+  const attempt = (number: number, ...left: string[]): string[] => {
+    const restore = clearForAttempt(cell, number);
+    const found = files().filter((file) => !file.startsWith(".."));
+    left.forEach(leave);
+    restore();
+    return found;
+  };
+
+  it("starts every attempt in an empty folder", () => {
+    assert.deepEqual(
+      [1, 2, 3].flatMap((number) => attempt(number, "junit/a.xml")),
+      [],
+    );
+  });
+
+  it("ends with the last attempt's files at the top, and the others in attempt-N", () => {
+    attempt(1, "test.log", "attempt-1/own.txt");
+    attempt(2, "test.log", "attempt-2/own.txt");
+    attempt(3, "test.log");
     assert.deepEqual(files(), [
       "attempt-1/attempt-1/own.txt",
       "attempt-1/test.log",
       "attempt-2/attempt-2/own.txt",
       "attempt-2/test.log",
+      "test.log",
     ]);
+  });
+
+  it("loses nothing if the test creates the folder of an earlier attempt", () => {
+    attempt(1, "test.log");
+    attempt(2, "attempt-1/own.txt");
+    assert.deepEqual(files(), ["../cell-1.attempt-1/test.log", "attempt-1/own.txt"]);
   });
 
   it("moves folders that the runner cannot write to", () => {
@@ -57,7 +75,7 @@ describe("archivePreviousAttempt", () => {
       // Use a read-only folder to simulate a folder owned by root. Linux checks the same write permission before
       // moving a folder in both cases (fs/namei.c, vfs_rename).
       chmodSync(path.join(cell, "shots"), 0o555);
-      archivePreviousAttempt(cell, 2);
+      attempt(2);
       assert.deepEqual(files(), ["attempt-1/shots/a.txt"]);
       chmodSync(path.join(cell, "attempt-1", "shots"), 0o755);
     });

@@ -105,6 +105,47 @@ describe("the first difference in a run's reports", function () {
     );
   });
 
+  describe("if a candidate passes beside a release", () => {
+    const candidate = (): Recorded => [
+      cell("1.11.0-rc1", 1, "passed"),
+      new Script("1.11.0-rc1").subscribe().start("web").teardown(),
+    ];
+    const change = /Mesos sent TASK_STARTING for \S+ before TASK_RUNNING \(new in 1\.5\.0\)/;
+    const blame = /first difference|likeliest|likely cause/i;
+
+    it("is replaced by a list of what changed, without blame", () => {
+      const report = run("a", passes(), candidate());
+      assert.deepEqual(
+        report.cells.map(({ changes, difference }) => [changes?.against.displayName, difference]),
+        [
+          [undefined, undefined],
+          ["mesos=1.4.3", undefined],
+        ],
+      );
+      for (const said of [
+        text("a", "report.html"),
+        text("a", "report.md"),
+        cli("compare", "a/mesos=1.11.0-rc1", "a/mesos=1.4.3").stdout,
+      ]) {
+        assert.match(said, change);
+        assert.doesNotMatch(said, blame);
+      }
+      assert.equal(cli("report", "a", "--format", "json").stdout, text("a", "report.json"));
+    });
+
+    it("lists nothing for a release, or against a release that was not tested", () => {
+      const [[release, record], [, newer]] = [passes(), candidate()];
+      const reports = [
+        run("a", passes(), [cell("1.11.0", 1, "passed"), newer]),
+        run("b", [{ ...release, untested: true }, record], candidate()),
+      ];
+      assert.deepEqual(
+        reports.flatMap(({ cells }) => cells.filter(({ changes }) => changes !== undefined)),
+        [],
+      );
+    });
+  });
+
   it("is printed by report exactly as it was written", () => {
     run("a", passes(), fails());
     assert.equal(cli("report", "a", "--format", "json").stdout, text("a", "report.json"));

@@ -135,11 +135,23 @@ describe("report file reading and writing", () => {
       additionalProperties: unknown;
     };
     const report = sampleReport();
-    assert.deepEqual(Object.keys(schema.properties), [...Object.keys(report), "strict"]);
+    assert.deepEqual(Object.keys(schema.properties), [...Object.keys(report), "strict", "untested"]);
     assert.deepEqual(schema.required, Object.keys(report));
     assert.equal(schema.additionalProperties, false);
     const { items } = schema.properties.cells;
-    const optional = ["drill", "cluster", "reused", "contact", "untested", "difference"];
+    const optional = [
+      "drill",
+      "cluster",
+      "reused",
+      "contact",
+      "untested",
+      "difference",
+      "builds",
+      "project",
+      "unreadJunit",
+      "unverified",
+      "changes",
+    ];
     assert.deepEqual(
       Object.keys(items.properties).sort(),
       [...Object.keys(report.cells[0] ?? {}), ...optional].sort(),

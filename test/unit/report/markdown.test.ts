@@ -10,12 +10,15 @@ describe("Markdown report", () => {
     assert.equal(lines[0], "## ✗ `nightly`: 20 of 24 cells passed");
     const rows = lines.filter((line) => line.startsWith("|"));
     assert.equal(rows.length, 2 + 6);
-    assert.equal(rows[0], "| `mesos` ╲ `marathon` | `1.4.14` | `1.6.549` | `1.8.222` | `1.11.24` |");
+    assert.equal(
+      rows[0],
+      "| `mesos` ╲ `marathon` | `1.4.14`        | `1.6.549`       | `1.8.222`       | `1.11.24`       |",
+    );
     assert.equal(
       rows[4],
-      "| `1.7.1` | ✓ passed 21.0 s | ✗ failed 23.0 s | ✓ passed 20.0 s | ✓ passed 22.0 s |",
+      "| `1.7.1`              | ✓ passed 21.0 s | ✗ failed 23.0 s | ✓ passed 20.0 s | ✓ passed 22.0 s |",
     );
-    assert.match(rows[2] ?? "", /⊘ refused \|/);
+    assert.match(rows[2] ?? "", /⊘ refused +\|/);
     assert.match(rows[5] ?? "", /≈ flaky 21\.0 s/);
   });
 
@@ -27,7 +30,7 @@ describe("Markdown report", () => {
     const rows = markdownReport(runReport(cells))
       .split("\n")
       .filter((line) => line.startsWith("|"));
-    assert.equal(rows[2], "| `1.7.1` | ✓ passed 17.0 s |  |");
+    assert.equal(rows[2], "| `1.7.1`             | ✓ passed 17.0 s |                 |");
   });
 
   it("shows a list if the matrix has one axis or more than two", () => {
@@ -36,13 +39,13 @@ describe("Markdown report", () => {
         .split("\n")
         .filter((line) => line.startsWith("|"));
     assert.deepEqual(rowsOf({ mesos: "1.7.1" }), [
-      "| `mesos` | verdict | time |",
-      "| --- | --- | --- |",
+      "| `mesos` | verdict  | time   |",
+      "| ------- | -------- | ------ |",
       "| `1.7.1` | ✓ passed | 41.2 s |",
     ]);
     assert.equal(
       rowsOf({ mesos: "1", zookeeper: "2", timings: "3" })[2],
-      "| `1` | `2` | `3` | ✓ passed | 41.2 s |",
+      "| `1`     | `2`         | `3`       | ✓ passed | 41.2 s |",
     );
   });
 

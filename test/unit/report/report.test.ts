@@ -1,94 +1,12 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { CellEvent } from "../../../automation/report/run-report";
-import type { CellOutcome } from "../../../automation/worker/protocol";
 import { cellName } from "../../../automation/system/names";
-import { judgeCell, runExitCode } from "../../../automation/matrix/results/verdicts";
+import { runExitCode } from "../../../automation/matrix/results/verdicts";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { printable } from "../../../config/problems/wording";
 import { cellResult as cell, runReport } from "./fixtures";
 
-const passed: CellOutcome = {
-  up: { kind: "ready" },
-  test: { code: 0, timedOut: false, signal: undefined, message: "", tests: undefined, warnings: [] },
-  left: [],
-  evidence: undefined,
-  kept: false,
-  interrupted: false,
-  warnings: [],
-};
-
-describe("cell verdict calculation", () => {
-  it("passes a cell only if its test exited with code 0 and no resources were left behind", () => {
-    assert.equal(judgeCell(passed, 60).verdict, "passed");
-    assert.equal(judgeCell({ ...passed, left: ["container x"] }, 60).verdict, "error");
-    assert.equal(judgeCell({ ...passed, test: undefined }, 60).verdict, "failed");
-    assert.equal(judgeCell({ ...passed, interrupted: true }, 60).verdict, "interrupted");
-  });
-
-  it("describes how a test failed", () => {
-    const failed = (test: Partial<NonNullable<CellOutcome["test"]>>): string =>
-      judgeCell({ ...passed, test: { ...passed.test!, ...test } }, 60).reason;
-    assert.equal(failed({ code: 3, message: "no offers" }), "the test ended with exit code 3: no offers");
-    assert.equal(failed({ code: undefined, timedOut: true }), "the test timed out after 60 s");
-    const bad = {
-      suite: "offers",
-      classname: "",
-      name: "are accepted",
-      seconds: 1,
-      detail: "2 !== 3\n  at x",
-    };
-    const cases = [
-      { ...bad, outcome: "failed" as const, message: "" },
-      { ...bad, outcome: "error" as const, message: "gone" },
-    ];
-    const tests = { files: 1, total: 2, failures: 1, errors: 1, skipped: 0, cases };
-    assert.equal(
-      failed({ code: 1, message: "npm said this", tests }),
-      "the test ended with exit code 1: offers: are accepted: 2 !== 3 (and 1 more)",
-    );
-    const withoutDetail = { ...tests, cases: [{ ...cases[0]!, name: "A.b", classname: "A.b", detail: "" }] };
-    assert.match(
-      failed({ code: 8, message: "A.b: a.cpp:3: no offer", tests: withoutDetail }),
-      /8: A\.b: a\.cpp:3: no offer$/,
-    );
-    assert.match(failed({ code: 8, message: "bye", tests: withoutDetail }), /8: A\.b: bye$/);
-    assert.equal(failed({ code: 0, timedOut: true }), "the test timed out after 60 s");
-    assert.equal(failed({ code: undefined, signal: "SIGSEGV" }), "the test was ended by SIGSEGV");
-  });
-
-  it("marks an upgrade test as passed only if the upgrade finished", () => {
-    const step = (text: string): CellEvent => ({ at: "2026-01-01T00:00:00.000Z", source: "upgrade", text });
-    const upgrade = {
-      to: "1.11.0",
-      steps: [step("master-1 changes"), step("agent-1 changes")],
-      over: true,
-      failure: undefined,
-    };
-    assert.equal(judgeCell({ ...passed, upgrade }, 60).verdict, "passed");
-    const early = judgeCell({ ...passed, upgrade: { ...upgrade, over: false } }, 60);
-    assert.equal(early.verdict, "failed");
-    assert.match(early.reason, /ended before the upgrade to 1\.11\.0 finished/);
-    const broken = judgeCell({ ...passed, test: { ...passed.test!, code: 1 }, upgrade }, 60);
-    assert.match(broken.reason, /the last step of the upgrade: agent-1 changes \(step 2\)$/);
-    const stopped = judgeCell({ ...passed, upgrade: { ...upgrade, over: false, failure: "no leader" } }, 60);
-    assert.deepEqual(
-      [stopped.verdict, stopped.reason],
-      ["not-ready", "the upgrade to 1.11.0 stopped: no leader"],
-    );
-  });
-
-  it("distinguishes between the ways in which a cluster can fail to start", () => {
-    const up = (kind: "not-ready" | "wrong-version" | "precondition" | "error"): [string, number] => {
-      const { verdict, exitCode } = judgeCell({ ...passed, test: undefined, up: { kind, message: "m" } }, 60);
-      return [verdict, exitCode];
-    };
-    assert.deepEqual(up("not-ready"), ["not-ready", 4]);
-    assert.deepEqual(up("wrong-version"), ["error", 1]);
-    assert.deepEqual(up("precondition"), ["error", 3]);
-    assert.deepEqual(up("error"), ["error", 1]);
-  });
-
+describe("runExitCode", () => {
   it("chooses the run's exit code in this order of precedence: 130, 1, 5, 4, 3, 2", () => {
     const code = (...codes: number[]): number => runExitCode(codes.map((exitCode) => cell({ exitCode })));
     assert.equal(code(0, 0), 0);
@@ -143,10 +61,10 @@ describe("verdictTable", () => {
     assert.doesNotMatch(table, /--keep/, "the run command prints the full command itself");
   });
 
-  it("adds a note if every test was skipped or JUnit files are missing", () => {
-    const warnings = ["every test was skipped", "test.junit: no file matches *.xml below /out"];
-    const table = verdictTable(runReport([cell({ warnings })]));
-    assert.match(table, /^✓ .* passed .* s {2}but every test was skipped$/m);
+  it("adds a note if JUnit files are missing", () => {
+    const table = verdictTable(
+      runReport([cell({ warnings: ["test.junit: no file matches *.xml below /out"] })]),
+    );
     assert.match(table, /^test\.junit: no file matches in 1 cell\n.*MESOS_MATRIX_OUT$/m);
   });
 

@@ -4,12 +4,13 @@ import * as os from "node:os";
 import * as path from "node:path";
 import fc from "fast-check";
 import { bisectStep } from "../../../automation/cli/matrix/next-steps";
+import { jsonView } from "../../../automation/cli/progress/json";
 import { finishedLine } from "../../../automation/cli/progress/lines";
 import { earlierVerdict, isConclusive, testedCell } from "../../../automation/matrix/bisect/earlier-results";
 import { mergeReports } from "../../../automation/matrix/results/merge";
 import { readReport } from "../../../automation/matrix/results/run-folder";
 import { RunRecord } from "../../../automation/matrix/results/run-record";
-import { judgeRetried } from "../../../automation/matrix/results/verdicts";
+import { combineAttempts } from "../../../automation/matrix/results/verdicts";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { junitReport } from "../../../automation/report/formats/junit";
@@ -17,7 +18,7 @@ import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, Contact, RunReport, Verdict } from "../../../automation/report/run-report";
 import { noFramework } from "../../../automation/report/summary";
-import { placedCell } from "./fixtures";
+import { placedCell, runReport } from "./fixtures";
 import { assertValidJunit } from "./junit-schema";
 
 const versions = ["1.4.3", "1.7.3", "1.8.1", "1.11.0"];
@@ -67,12 +68,13 @@ describe("a cell that passes without a framework", () => {
   });
 
   it("is marked if its own failed attempt had a framework", () => {
-    const report = run([judgeRetried([cell(0, "framework", "failed"), cell(0, "none")], false)]);
+    const report = run([combineAttempts([cell(0, "framework", "failed"), cell(0, "none")], false)]);
     assert.deepEqual([report.cells[0]?.verdict, marked(report)], ["flaky", [true]]);
     assert.match(report.cells[0]?.reason ?? "", /^may not have been tested\n[^]*\npassed on attempt 2\n/);
-    assert.deepEqual(marked(run([judgeRetried([cell(0, "none", "failed"), cell(0, "framework")], false)])), [
-      false,
-    ]);
+    assert.deepEqual(
+      marked(run([combineAttempts([cell(0, "none", "failed"), cell(0, "framework")], false)])),
+      [false],
+    );
   });
 
   it("still fails under --strict when it is rerun alone", () => {
@@ -83,15 +85,15 @@ describe("a cell that passes without a framework", () => {
     const report = run([cell(0, "none"), cell(1, "framework")]);
     assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [0, "passed"]);
     const table = verdictTable(report);
-    assert.match(table, /^\? {2}mesos=1\.4\.3 +passed .* may not have been tested$/m);
-    assert.match(table, /^2 of 2 cells passed \(1 possibly untested\)/m);
+    assert.match(table, /^\? {2}mesos=1\.4\.3 +untested .* may not have been tested$/m);
+    assert.match(table, /^1 of 2 cells passed, 1 untested /m);
     assert.doesNotMatch(table, /check which address/, "the same address worked in the other cell");
     assert.deepEqual(
       report.cells.map((one) => finishedLine(one)),
-      ["? mesos=1.4.3  possibly untested  17 s", "✓ mesos=1.7.3  19 s"],
+      ["? mesos=1.4.3  untested  17 s", "✓ mesos=1.7.3  19 s"],
     );
-    assert.match(markdownReport(report), /^## \? [^]*^\| `1\.4\.3` \| \? possibly untested \|/m);
-    assert.match(htmlReport(report), /<li class="v-untested"><a href="#cell-cell-0">.*possibly untested/);
+    assert.match(markdownReport(report), /^## \? [^]*^\| `1\.4\.3` +\| \? untested \|/m);
+    assert.match(htmlReport(report), /<li class="v-untested"><a href="#cell-cell-0">.*untested/);
     assert.doesNotMatch(htmlReport(report) + markdownReport(report), /did not pass/);
     assert.match(junitReport(report), /skipped="1"[^]*<skipped type="untested" message="may not have been/);
     await assertValidJunit(junitReport(report));
@@ -101,10 +103,21 @@ describe("a cell that passes without a framework", () => {
   it("fails under --strict, without a suggestion to bisect", () => {
     const report = run([cell(0, "none"), cell(1, "framework")], { strict: true });
     assert.deepEqual([report.exitCode, report.cells[0]?.verdict], [5, "failed"]);
-    assert.match(verdictTable(report), /^✗ .* failed .* may not have been tested$[^]*--strict made that/m);
+    assert.match(
+      verdictTable(report),
+      /^✗ .* failed .* may not have been tested$[^]*^1 of 2 cells passed, 1 untested/m,
+    );
     assert.match(junitReport(report), /<failure type="failed" message="may not have been tested/);
     assert.deepEqual(bisectStep("m.yaml", report.cells), []);
     assert.equal(jsonReport(readReport(out)), readFileSync(path.join(out, "report.json"), "utf8"));
+  });
+
+  it("fails with test.untested: fail, also if only a merge reveals it", () => {
+    const shards = [cell(0, "none"), cell(1, "framework")].map((one) => ({
+      folder: one.name,
+      report: run([one], { untested: "fail", total: 2 }),
+    }));
+    assert.deepEqual([shards[0]?.report.exitCode, mergeReports(shards, out).exitCode], [0, 5]);
   });
 
   it("tells bisect nothing about its version", () => {
@@ -135,5 +148,45 @@ describe("a cell that passes without a framework", () => {
       }),
       { numRuns: 60 },
     );
+  });
+});
+
+describe("a cell whose own facts cast doubt on its pass", () => {
+  const testTail = ["compiling", "\u001b[32mreplayed from the cache\u001b[0m", ""];
+  const unreadJunit = [{ file: "junit/<b>.xml", reason: "is empty" }];
+  const report = runReport([
+    { ...cell(0, "none"), reason: "the test reached no node of its cluster", untested: true, testTail },
+    { ...cell(1, "framework"), reason: "some JUnit results are missing", unverified: true, unreadJunit },
+  ]);
+
+  it("has a count of its own, and no green tick, in every summary", () => {
+    const texts = [verdictTable(report), markdownReport(report), htmlReport(report), junitReport(report)];
+    for (const text of texts) assert.match(text, /0 of 2 cells passed, 1 untested, 1 unverified/);
+    for (const text of [...texts, ...report.cells.map((one) => finishedLine(one))])
+      assert.doesNotMatch(text, /✓/);
+  });
+
+  it("is marked in the JSON progress", () => {
+    let line = "";
+    const view = jsonView(
+      (text) => (line = text),
+      () => "",
+      false,
+    );
+    view.show({ kind: "finished", result: report.cells[0]! });
+    assert.match(line, /"untested":true/);
+  });
+
+  it("shows the last lines of its test in the terminal", () => {
+    assert.match(
+      verdictTable(report),
+      /^ {2}last lines of the test:\n {4}compiling\n {4}replayed from the cache\n {2}logs/m,
+    );
+  });
+
+  it("has its unread JUnit file named in the summary, even if the cell failed", () => {
+    const failed = runReport([{ ...cell(0, "framework", "failed"), unreadJunit }]);
+    assert.match(verdictTable(failed), /^mesos=1\.4\.3: the JUnit file junit\/<b>\.xml is empty$/m);
+    assert.match(htmlReport(failed), /the JUnit file junit\/&lt;b&gt;\.xml is empty/);
   });
 });

@@ -1,0 +1,63 @@
+import { removeCluster } from "../../cluster/remove";
+import type { BringUpResult } from "../../cluster/up";
+import { findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
+import { changeRecord, recordCluster } from "../../inventory/cluster-record";
+import { keepCluster } from "../../inventory/lease";
+import {
+  type CellJob,
+  type Cleanup,
+  type EngineStop,
+  type Judged,
+  runnerDiedReason,
+} from "../../worker/protocol";
+import { isPass } from "../results/verdicts";
+import type { CellContext } from "./test-phase";
+
+interface CleanupContext extends CellContext, Pick<BringUpResult, "up" | "stack"> {
+  readonly judged: Judged;
+  readonly engineStop: EngineStop | undefined;
+  readonly recorder: AsyncDisposable;
+}
+
+/** Keeps a judged cell's cluster for the user, leaves it for the next run, or removes it. */
+export async function cleanUp(job: CellJob, context: CleanupContext): Promise<Cleanup> {
+  const { signal, judged, engineStop, up } = context;
+  const { name } = job.change.after.spec;
+  if (signal.reason === runnerDiedReason) return { kept: false, left: [] };
+  const isWanted = isPass(judged) ? job.keep.passed : job.keep.failed;
+  // An interrupted cell has not failed, and the user wants it removed quickly.
+  if (isWanted && !signal.aborted && engineStop?.kind !== "stopped") {
+    const plain = Object.entries(job.test.env).flatMap(([variable, value]) =>
+      typeof value === "string" ? [[variable, value] as const] : [],
+    );
+    await keepCluster(name, Object.fromEntries(plain));
+    return { kept: true, left: [] };
+  }
+  if (job.warm === undefined || up.kind !== "ready" || engineStop !== undefined) return remove(job, context);
+  if (job.upgrade !== undefined) {
+    // Record the pre-upgrade plan as applied, because resetting the warm cluster recreates the original
+    // containers.
+    recordCluster(job.change.after);
+    changeRecord(name, { applied: true });
+  }
+  return { kept: false, warm: true, left: [] };
+}
+
+async function remove({ change }: CellJob, context: CleanupContext): Promise<Cleanup> {
+  const { signal, progress, stack, recorder } = context;
+  const { spec, plan } = change.after;
+  const findStop = async (): Promise<EngineStop | undefined> =>
+    context.engineStop ?? (await findEngineStop(plan));
+  progress("destroy", "");
+  // Let the captures remove themselves first. Docker refuses a second removal, which would slow down the rest.
+  await recorder[Symbol.asyncDispose]();
+  try {
+    const left = await removeCluster(spec.name, { onProgress: (text) => progress("destroy", text), stack });
+    const engineStop = left.length > 0 ? await findStop() : undefined;
+    return { kept: false, left, engineStop, interrupted: signal.aborted };
+  } catch (error) {
+    const engineStop = await findStop();
+    if (engineStop === undefined) throw error;
+    return { kept: false, left: [leftOnStoppedEngine(spec.name)], engineStop, interrupted: signal.aborted };
+  }
+}

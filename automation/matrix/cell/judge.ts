@@ -1,0 +1,193 @@
+import { count } from "../../../plan/changes/wording";
+import { drillProblem } from "../../drills/problem";
+import type { CellTests } from "../../report/run-report";
+import { badTests, caseLine } from "../../report/summary";
+import type {
+  AttemptFacts,
+  CellOutcome,
+  Cleanup,
+  DrillOutcome,
+  EngineStop,
+  Judged,
+  TestOutcome,
+  UpgradeOutcome,
+  VerdictPolicy,
+} from "../../worker/protocol";
+import { failsUntested, isPass, judgeMissing } from "../results/verdicts";
+import { testFailure } from "./test-failure";
+
+/**
+ * Decides the verdict of one attempt at a cell, before its cluster is touched. Nothing else reads the facts to
+ * decide whether an attempt passed.
+ */
+export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged {
+  if (facts.interrupted) return interrupted;
+  const judged = judgeWork(facts, policy);
+  // An engine that stopped explains any failure.
+  if (isPass(judged) || facts.engineStop === undefined) return judged;
+  return judgeMissing(engineReasons[facts.engineStop.kind]);
+}
+
+/** Returns the outcome of an attempt that has no cluster to collect evidence from or to remove. */
+export function outcomeOf(facts: AttemptFacts, policy: VerdictPolicy): CellOutcome {
+  const judged = judgeAttempt(facts, policy);
+  return { facts, judged, builds: [], evidence: undefined, warnings: [], kept: false, left: [] };
+}
+
+/** Adds what went wrong while the cluster was removed. The user has to act on leftovers, so they spoil a pass. */
+export function withCleanup(judged: Judged, { left, engineStop, interrupted: stopped }: Cleanup): Judged {
+  const ended = stopped === true ? interrupted : judged;
+  if (left.length === 0) return ended;
+  const stop =
+    isPass(ended) && engineStop !== undefined ? judgeMissing(engineReasons[engineStop.kind]) : ended;
+  const reason = lines(stop.reason, `could not be removed: ${left.join(", ")}`);
+  return isPass(stop) ? { verdict: "error", reason, exitCode: 1 } : { ...stop, reason };
+}
+
+const interrupted: Judged = { verdict: "interrupted", reason: "interrupted", exitCode: 130 };
+
+const engineReasons: Readonly<Record<EngineStop["kind"], string>> = {
+  stopped: "the Docker engine stopped while the cell ran",
+  restarted: "the Docker engine restarted while the cell ran",
+  host: "the Docker engine on a host became unreachable while the cell ran",
+};
+
+function judgeWork({ up, test, upgrade, drill }: AttemptFacts, policy: VerdictPolicy): Judged {
+  if (up.kind === "not-ready") return { verdict: "not-ready", reason: up.message, exitCode: 4 };
+  if (up.kind !== "ready") {
+    const machine = up.kind === "precondition" || up.kind === "locked";
+    return { verdict: "error", reason: up.message, exitCode: machine ? 3 : 1 };
+  }
+  if (upgrade?.failure !== undefined) {
+    const reason = `the upgrade to ${upgrade.to} stopped: ${upgrade.failure}`;
+    return { verdict: "not-ready", reason, exitCode: 4 };
+  }
+  // A test that exits with 0 after its timeout has not passed.
+  const failure = test?.code === 0 && !test.timedOut ? "" : testFailure(test, policy.timeout);
+  const ofDrill = drill && judgeDrill(drill, failure);
+  if (ofDrill !== undefined) return ofDrill;
+  if (test === undefined || failure !== "") return failed(failure, lastStep(upgrade));
+  if (upgrade?.over === false) {
+    const remedy = 'keep it running until the file "upgraded" appears in MESOS_MATRIX_OUT';
+    return failed(`the test ended before the upgrade to ${upgrade.to} finished`, remedy, lastStep(upgrade));
+  }
+  return judgeSuccess(test, policy, upgradeNote(upgrade));
+}
+
+/** A reason not to take a test's exit code of 0 at its word. */
+interface Doubt {
+  /** `untested`: the facts show that the test did not run. `unverified`: some facts are missing. */
+  readonly mark?: "untested" | "unverified";
+  readonly text: string;
+  readonly fails: boolean;
+}
+
+/** Judges a test that exited with 0. Missing facts have the effect that the worst of their values could have. */
+function judgeSuccess(test: TestOutcome, policy: VerdictPolicy, note: string): Judged {
+  const doubts = [...failedCases(test, policy), ...signsOfLife(test, policy), ...unreadFiles(test, policy)];
+  const has = (wanted: Doubt["mark"]): boolean => doubts.some(({ mark }) => mark === wanted);
+  const mark = has("untested")
+    ? { untested: true as const }
+    : has("unverified") && { unverified: true as const };
+  const flakes = flakyCases(test.tests);
+  const reason = lines(...doubts.map(({ text }) => text), flakes, note);
+  if (doubts.some(({ fails }) => fails)) return { ...failed(reason), ...mark };
+  if (flakes !== "") return { verdict: "flaky", reason, exitCode: policy.strict ? 5 : 0, ...mark };
+  return { verdict: "passed", reason, exitCode: 0, ...mark };
+}
+
+/** Maven's `testFailureIgnore`, for example, hides failed test cases from the exit code. */
+function failedCases(test: TestOutcome, { strict }: VerdictPolicy): Doubt[] {
+  const ignored = ignoredFailures(test);
+  return strict && ignored !== undefined
+    ? [{ text: lines(ignored, ...badTests(test).slice(0, 1)), fails: true }]
+    : [];
+}
+
+/** Describes the failed test cases of a test that exited with 0, if it has any. */
+export function ignoredFailures({ code, tests }: Pick<TestOutcome, "code" | "tests">): string | undefined {
+  const bad = (tests?.failures ?? 0) + (tests?.errors ?? 0);
+  if (code !== 0 || bad === 0) return undefined;
+  return `the test exited with code 0, but its JUnit files report ${bad} that did not pass`;
+}
+
+/** A cached or skipped test also exits with 0, so a pass needs a test case that ran and a request to the cluster. */
+function signsOfLife({ tests, unread, contact, reach }: TestOutcome, policy: VerdictPolicy): Doubt[] {
+  if (policy.framework === false) return [];
+  const fails = failsUntested(policy);
+  const doubts: Doubt[] = [];
+  if (unread.length > 0 && (tests?.total ?? 0) === (tests?.skipped ?? 0))
+    doubts.push({ mark: "unverified", text: "could not tell whether any test case ran", fails });
+  else if (tests !== undefined && tests.total === tests.skipped) {
+    const why =
+      tests.total === 0 ? "its JUnit files list none" : `${tests.total} of ${tests.total} were skipped`;
+    doubts.push({ mark: "untested", text: `no test case ran: ${why}`, fails });
+  }
+  if (reach.seen || contact === "framework") return doubts;
+  const ofContact: Pick<Doubt, "mark" | "text"> =
+    reach.gap === undefined
+      ? { mark: "untested", text: "the test reached no node of its cluster" }
+      : { mark: "unverified", text: `could not observe whether the test reached its cluster\n${reach.gap}` };
+  // With `record: false`, the user has chosen not to have this observed.
+  return [...doubts, { ...ofContact, fails: fails && policy.record !== false }];
+}
+
+function unreadFiles({ unread }: TestOutcome, { strict }: VerdictPolicy): Doubt[] {
+  if (unread.length === 0) return [];
+  const text = lines(
+    "some JUnit results are missing",
+    ...unread.map(({ file, reason }) => `${file} ${reason}`),
+  );
+  return [{ mark: "unverified", text, fails: strict }];
+}
+
+function flakyCases(tests: CellTests | undefined): string {
+  if (tests?.flaky === undefined) return "";
+  const [first] = tests.cases.filter(({ flaky }) => flaky);
+  const summary = `${count(tests.flaky, "test case")} passed only on a rerun`;
+  return first === undefined ? summary : `${summary}\n${caseLine(first)}`;
+}
+
+/**
+ * Decides the verdict of a cell whose drill did not pass. Returns undefined if it passed.
+ * @param ofTest why the test failed, or an empty string
+ */
+function judgeDrill(drill: DrillOutcome, ofTest: string): Judged | undefined {
+  const problem = drillProblem(drill);
+  if (problem === undefined && drill.cutShort !== true) return undefined;
+  if (problem?.of === "drill") return { verdict: "error", reason: problem.reason, exitCode: 3 };
+  if (problem?.of === "cluster") return { verdict: "not-ready", reason: problem.reason, exitCode: 4 };
+  const ofDrill = problem?.reason ?? "";
+  const early = [
+    `the test ended before the drill ${drill.name} was over`,
+    ofTest === "" ? 'keep it running until the file "drilled" appears in MESOS_MATRIX_OUT' : "",
+  ];
+  // Put the likely root cause first. If the drill ran, its failure probably caused the test to fail. If the drill
+  // never began, the test's failure is probably the reason.
+  const causes = drill.missed === undefined ? [ofDrill, ofTest] : [ofTest, ofDrill];
+  return failed(...causes, ...(drill.cutShort === true ? early : []));
+}
+
+function upgradeNote(upgrade: UpgradeOutcome | undefined): string {
+  if (upgrade === undefined) return "";
+  return upgrade.steps.length > 1
+    ? `also while its cluster changed to ${upgrade.to}`
+    : `its cluster ran Mesos ${upgrade.to} from the start`;
+}
+
+/** Describes which step of the upgrade was in progress. */
+function lastStep(upgrade: UpgradeOutcome | undefined): string {
+  if (upgrade === undefined) return "";
+  const last = upgrade.steps.at(-1);
+  return last === undefined
+    ? "the upgrade had not begun"
+    : `the last step of the upgrade: ${last.text} (step ${upgrade.steps.length})`;
+}
+
+function failed(...reasons: readonly string[]): Judged {
+  return { verdict: "failed", reason: lines(...reasons), exitCode: 5 };
+}
+
+function lines(...texts: readonly string[]): string {
+  return texts.filter((text) => text !== "").join("\n");
+}

@@ -1,0 +1,72 @@
+import { expectedFailure, failureMessage } from "../../../engine/failure";
+import type { TestEvidence } from "../../evidence/evidence";
+import { TestLines } from "../../evidence/test-lines";
+import type { Recording } from "../../exchange/recording";
+import type { Build } from "../../report/run-report";
+import type { AttemptFacts, CellJob, LineBatch, Phase, UpOutcome } from "../../worker/protocol";
+import { reportedBuilds } from "./builds";
+import { watchCrashLoops } from "./crash-loop-watch";
+import { runTest } from "./test";
+import { upgradeDuringTest } from "./upgrade";
+
+/** How a cell's steps are stopped, and how they report. */
+export interface CellContext {
+  readonly signal: AbortSignal;
+  readonly progress: (phase: Phase, text: string, output?: LineBatch) => void;
+  readonly warn: (phase: Phase, text: string) => void;
+}
+
+/** What was observed while a cell's test ran. */
+export interface Tested {
+  readonly facts: Omit<AttemptFacts, "interrupted" | "engineStop">;
+  readonly builds: readonly Build[];
+  readonly evidence?: TestEvidence;
+}
+
+interface TestContext extends CellContext {
+  readonly up: UpOutcome & { readonly kind: "ready" };
+  readonly secrets: readonly string[];
+  readonly recording: Recording | undefined;
+}
+
+/** Runs the test on a cluster that is ready, with the cell's upgrade or drill alongside it. */
+export async function testCluster(job: CellJob, context: TestContext): Promise<Tested> {
+  const { up, signal, progress, secrets, recording } = context;
+  const { plan } = job.change.after;
+  const news = (text: string): void => progress("test", text);
+  news("");
+  const [builds] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
+  const started = new Date().toISOString();
+  const output = new TestLines();
+  const upgrading = job.upgrade && upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
+  const drilling =
+    job.drill &&
+    (await (await import("./drill.js")).drillDuringTest(job, job.drill, signal, news, recording));
+  let ran: Pick<AttemptFacts, "up" | "test">;
+  try {
+    using _loops = watchCrashLoops(recording, { plan, secrets }, (text) => context.warn("test", text));
+    const test = await runTest(job, {
+      signal,
+      onStart: drilling?.begin,
+      secrets,
+      recording,
+      leader: up.leader,
+      onLine: (line) => output.add(line),
+      onLines: (batch) => progress("test", batch.lines.at(-1) ?? "", batch),
+    });
+    ran = { up, test };
+  } catch (error) {
+    const kind = expectedFailure(error)?.kind === "precondition" ? "precondition" : "error";
+    ran = { up: { kind, message: failureMessage(error) } };
+  }
+  const ended = new Date().toISOString();
+  const upgrade = await upgrading?.end();
+  const drill = await drilling?.end();
+  const upgraded = upgrade?.over === true ? await reportedBuilds(plan, job.upgrade?.images) : [];
+  const { command } = job.test;
+  return {
+    facts: { ...ran, upgrade, drill },
+    builds: [...builds, ...upgraded],
+    evidence: { command, started, ended, outcome: ran.test, drill: drill?.result, lines: output.lines() },
+  };
+}

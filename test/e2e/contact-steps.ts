@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { setTimeout as pause } from "node:timers/promises";
+import type { Endpoints } from "../../automation/cluster/endpoints";
+import { recordExchange } from "../../automation/cluster/recording";
+import type { Reach } from "../../automation/exchange/recording";
+import { prepareRecorder } from "../../automation/images/sources/recorder";
+import { readDeployed } from "../../automation/inventory/deployed";
+import { withHosts } from "../../engine/hosts";
+import type { ClusterPlan } from "../../plan/types";
+import { observe } from "../../readiness/observe";
+import { quietOptions } from "./harness";
+
+/** Longer than the intervals at which Mesos-DNS and the load balancer poll. */
+const quietSeconds = 11;
+
+/** Declares the tests of what counts as a test's contact, for a cluster that has every service. */
+export function contactSteps(endpointsOf: () => Endpoints): void {
+  async function reachOf(test: (plan: ClusterPlan) => Promise<unknown>): Promise<Reach> {
+    const plan = (await readDeployed(endpointsOf().cluster))!.applied!;
+    const recorder = await prepareRecorder(undefined, quietOptions);
+    await using recording = recordExchange(plan, { recorder, secrets: [], watchesContact: true });
+    await recording.begin();
+    await test(plan);
+    return await recording.reach();
+  }
+
+  it("takes neither the nodes' traffic nor our own for a test's contact", async () => {
+    const reach = await reachOf(async ({ hosts, readiness }) => {
+      await withHosts(hosts, (links) => observe(readiness, links));
+      await pause(quietSeconds * 1000);
+    });
+    assert.deepEqual(reach, { seen: false });
+  });
+
+  const requests: Readonly<Record<string, (endpoints: Endpoints) => Promise<unknown>>> = {
+    "the operator API": ({ leader }) =>
+      fetch(`http://${leader.published!}/api/v1`, {
+        method: "POST",
+        headers: { "Content-Type": "application/json" },
+        body: '{"type":"GET_HEALTH"}',
+      }),
+    "an agent": ({ agents }) => fetch(`http://${agents.at(-1)!.published ?? agents.at(-1)!.address}/health`),
+    Marathon: ({ marathon }) => fetch(`http://${marathon!.all[0]!.published!}/v2/info`),
+    ZooKeeper: async ({ zookeeper }) => {
+      const { hostname, port } = new URL(zookeeper);
+      await once(connect(Number(port), hostname).end("srvr").resume(), "close");
+    },
+  };
+  for (const [node, request] of Object.entries(requests))
+    it(`takes a single request to ${node} for a test's contact`, async () => {
+      assert.deepEqual(await reachOf(() => request(endpointsOf())), { seen: true });
+    });
+}

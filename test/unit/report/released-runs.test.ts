@@ -1,0 +1,65 @@
+// Each test/stored/<commit>/run was written by that release, with its folders renamed.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import type { RunReport } from "../../../automation/report/run-report";
+import { packageRoot } from "../../../automation/system/paths";
+import { matrixFile } from "../../e2e/matrix-file";
+import { storedFile } from "../../stored/stacks";
+
+for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95"]) {
+  describe(`a run's folder from commit ${release}`, function () {
+    this.timeout(60_000);
+    const written = readFileSync(storedFile(release, "run", "report.json"), "utf8");
+    const { matrix, cells } = JSON.parse(written) as RunReport;
+    const [failed, passed] = [cells[0]!, cells[1]!];
+    let folder: string;
+    before(() => {
+      folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-released-"));
+      cpSync(storedFile(release, "run"), path.join(folder, "old"), { recursive: true });
+    });
+    after(() => rmSync(folder, { recursive: true }));
+
+    function cli(...args: string[]): string {
+      const main = path.join(packageRoot, "dist/automation/cli/main.js");
+      const { stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
+        cwd: folder,
+        encoding: "utf8",
+      });
+      return stdout + stderr;
+    }
+
+    it("opens in report, unchanged", () => {
+      assert.equal(cli("report", "old", "--format", "json"), written);
+    });
+
+    it("opens in merge, which writes every format", () => {
+      assert.match(cli("merge", "old", "--out", "merged"), /^1 of 2 cells passed/m);
+      const files = readdirSync(path.join(folder, "merged"), { recursive: true }).join(" ");
+      for (const file of ["report.json", "report.html", "report.md", "junit.xml"])
+        assert.ok(files.includes(file), files);
+    });
+
+    it("opens in compare", () => {
+      const expected =
+        release === "e4756e95" ? /Mesos did the same as in mesos=1\.11\.0/ : /has no exchange\.jsonl/;
+      assert.match(cli("compare", `old/${failed.displayName}`, `old/${passed.displayName}`), expected);
+    });
+
+    it("opens in --rerun", () => {
+      const versions = cells.map(({ coordinates }) => coordinates.mesos!);
+      const file = JSON.parse(
+        matrixFile({ versions, command: ["true"], cluster: { mesos: { image: "simulator" } } }),
+      ) as object;
+      writeFileSync(path.join(folder, "m.yaml"), JSON.stringify({ ...file, name: matrix }));
+      const said = cli("run", "m.yaml", "--rerun", "failed", "--previous", "old", "--dry-run");
+      assert.deepEqual(
+        [said.includes(failed.displayName), said.includes(passed.displayName)],
+        [true, false],
+        said,
+      );
+    });
+  });
+}
