@@ -211,6 +211,10 @@ const cell = z.strictObject({
   evidence: z.array(file).describe("every file that was kept, sorted"),
   warnings: z.array(z.string()).describe("what went wrong without changing the verdict"),
   contact,
+  reached: z
+    .boolean()
+    .optional()
+    .describe("whether the test sent a request to any node; absent if that was not observed"),
   untested: z
     .literal(true)
     .optional()

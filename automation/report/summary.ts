@@ -211,8 +211,8 @@ function unused(cells: readonly CellResult[]): string[] {
   const which = named(idle);
   const skipped = Math.max(...idle.map(({ tests }) => tests?.skipped ?? 0));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
-  // The address is not the problem if the same test had a framework in another cell, or passed without one.
-  if (cells.some(({ contact }) => contact === "framework") || !idle.some(needsReason))
+  // The address is not the problem if the same test had a framework in another cell, or reached its cluster.
+  if (cells.some(({ contact }) => contact === "framework") || idle.every(({ reached }) => reached))
     return [`${which}: ${noFramework}${some}`];
   return [
     `${which}: ${noFramework}${some}\n  check which address your framework gets in test.env; if it needs a URL, write "http://\${MESOS_MATRIX_MASTER}"`,

@@ -39,6 +39,7 @@ needsRoot("create network namespaces").describe("a Docker engine on an unreachab
     const report = JSON.parse(stdout) as RunReport;
     const log = cellFile(report, "test.log");
     assert.match(report.cells[0]?.reason ?? "", /exit code 7/, log);
+    assert.equal(report.cells[0]?.reached, true);
     assert.match(log, /^2 tasks finished\n[\d.]+\.21\n.*"version":"1\.7\.3"/m);
     assert.match(cellFile(report, "state/master-1.json"), /TASK_FINISHED/);
     assert.match(cellFile(report, "zookeeper.txt"), /^\/mesos\/json\.info_/m);

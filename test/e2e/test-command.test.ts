@@ -43,10 +43,11 @@ describe("the test command in a matrix", function () {
     assert.match(log, new RegExp(`^MESOS_MATRIX_HOST_IP=${own}$`, "m"));
     assert.match(log, /^token 12$/m);
     assert.deepEqual([cell?.tests?.total, cell?.tests?.failures], [1, 1]);
-    assert.match(
-      cell?.warnings.join("\n") ?? "",
-      /test\.junit: junit\/b\.xml is not a JUnit file: its root is html/,
+    assert.deepEqual(
+      cell?.unreadJunit?.map(({ file }) => file),
+      ["junit/b.xml"],
     );
+    assert.equal(cell.reached, true);
     assert.match(stdout, /no framework registered/);
     const junit = readFileSync(path.join(report.out, "junit.xml"), "utf8");
     await assertValidJunit(junit);

@@ -116,6 +116,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
       ...(evidence?.warnings ?? []),
     ],
     ...(test?.contact === undefined ? {} : { contact: test.contact }),
+    ...(test === undefined || test.reach.gap !== undefined ? {} : { reached: test.reach.seen }),
     ...marks,
   };
 }

@@ -124,7 +124,7 @@ async function testAt(
     const { tests, unread, warnings } =
       test.junit === undefined
         ? { tests: undefined, unread: [], warnings: [] }
-        : collectTests(out, test.junit, options.secrets);
+        : collectTests(out, test.junit, options.secrets, end.code === 0);
     return {
       code: end.code,
       signal: end.signal,

@@ -150,6 +150,7 @@ describe("report file reading and writing", () => {
       "project",
       "unreadJunit",
       "unverified",
+      "reached",
       "changes",
     ];
     assert.deepEqual(
