@@ -26,9 +26,9 @@ export async function countAddresses(name: string, route: DnsRoute): Promise<num
   return count;
 }
 
-/** Whether a DNS message is a query of this process. Unlike a resolver's queries, ours do not ask for recursion. */
+/** Whether a DNS message is one of our queries. Unlike a resolver's, they do not ask for recursion. */
 export function isOwnQuery(message: Buffer): boolean {
-  return message.subarray(0, 12).equals(encodeQuery("").subarray(0, 12));
+  return message.subarray(2, 12).equals(encodeQuery("").subarray(2, 12));
 }
 
 function answerTo(query: Buffer, route: DnsRoute): Promise<Buffer> {

@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage } from "../../engine/error-message";
 import { type HostLinks, linkOf, withHosts } from "../../engine/hosts";
-import type { ClusterPlan } from "../../plan/types";
+import type { ClusterPlan, HostPlan } from "../../plan/types";
 import type { CaptureSite } from "../exchange/capture/capture";
-import { ContactTap } from "../exchange/capture/contact-tap";
+import { ContactWatch } from "../exchange/capture/contact-watch";
 import { Decoder } from "../exchange/capture/decoder";
 import { RecordFile } from "../exchange/capture/record-file";
 import { Tap } from "../exchange/capture/tap";
@@ -44,10 +44,11 @@ class ClusterRecording implements Recording {
   readonly #listeners = new Set<(line: Message | Gap) => void>();
   readonly #closed = new AbortController();
   readonly #attached: Promise<void>;
-  #ended: Promise<void> | undefined;
-  #taps: readonly Tap[] = [];
-  #contactTaps: readonly ContactTap[] = [];
-  #wasReached = false;
+  readonly #contact: ContactWatch;
+  /** Resolves when the hosts without a master are being watched for contact, or cannot be. */
+  readonly #othersAttached: Promise<void>;
+  readonly #ended: Promise<void>[] = [];
+  readonly #taps: Tap[] = [];
   #failure: string | undefined;
   #file: RecordFile | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -63,21 +64,29 @@ class ClusterRecording implements Recording {
       // Messages that wait for the timer survive into V8's old generation, whose collection costs more than decoding.
       onPause: () => this.#release(),
     });
-    this.#attached = new Promise((resolve) => {
-      this.#ended = this.#capture(resolve).catch((error: unknown) => {
-        this.#failure = errorMessage(error).split("\n", 1)[0];
-        resolve();
-      });
-    });
+    this.#contact = new ContactWatch(plan);
+    const { hosts, readiness } = located(plan);
+    const runs = ({ key }: HostPlan, wanted?: string): boolean =>
+      readiness.nodes.some(({ host, role }) => host === key && role === (wanted ?? role));
+    const ofMasters = hosts.filter((host) => runs(host, "master"));
+    const others = hosts.filter(
+      (host) => options.watchesContact === true && runs(host) && !ofMasters.includes(host),
+    );
+    // A problem on one of the other hosts must not delay the masters' record, or cost it.
+    this.#attached = this.#attach(ofMasters, (why) => (this.#failure = why));
+    this.#othersAttached = others.length === 0 ? Promise.resolve() : this.#attach(others);
   }
 
   async begin(): Promise<void> {
-    const late = await this.#inTime(
-      limits.begin,
-      this.#attached.then(async () => {
-        await Promise.all([this.#catchUpTaps(), ...this.#contactTaps.map((tap) => tap.begin())]);
-      }),
-    );
+    const watching = Promise.all([this.#attached, this.#othersAttached]).then(() => this.#contact.begin());
+    const [late, lateToWatch] = await Promise.all([
+      this.#inTime(
+        limits.begin,
+        this.#attached.then(() => this.#catchUpTaps()),
+      ),
+      this.#inTime(limits.begin, watching),
+    ]);
+    if (lateToWatch !== undefined) this.#contact.miss(`the capture did not start: ${lateToWatch}`);
     this.#decoder.isOpen = true;
     const { file } = this.#options;
     const versionsOf = (wanted: string): string[] =>
@@ -108,15 +117,9 @@ class ClusterRecording implements Recording {
   }
 
   async reach(): Promise<Reach> {
-    let hosts: readonly Reach[] = [];
-    const asking = async (): Promise<void> => {
-      if (!this.#wasReached) hosts = await Promise.all(this.#contactTaps.map((tap) => tap.reach()));
-    };
-    const late = await this.#inTime(limits.catchUp, asking());
-    if (this.#wasReached) return { seen: true };
-    if (hosts.length > 0) return hosts.find(({ gap }) => gap !== undefined) ?? { seen: false };
-    const gap = late === undefined ? this.#failure : `the capture did not answer: ${late}`;
-    return { seen: false, gap: gap ?? "the capture did not start" };
+    const late = await this.#inTime(limits.catchUp, this.#contact.catchUp());
+    if (late !== undefined) this.#contact.miss(`the capture did not answer: ${late}`);
+    return this.#contact.reach;
   }
 
   async stop(): Promise<void> {
@@ -126,7 +129,8 @@ class ClusterRecording implements Recording {
     this.#decoder.isOpen = false;
     clearInterval(this.#timer);
     this.#closed.abort();
-    for (const tap of [...this.#taps, ...this.#contactTaps]) tap.close();
+    for (const tap of this.#taps) tap.close();
+    this.#contact.close();
     this.#write(() => {
       const dropped = this.#file?.end(at);
       if (dropped !== undefined) this.gaps.push(dropped);
@@ -136,16 +140,28 @@ class ClusterRecording implements Recording {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
-    await this.#inTime(limits.removal, this.#ended ?? Promise.resolve());
+    await this.#inTime(limits.removal, Promise.all(this.#ended));
   }
 
-  async #capture(onAttached: () => void): Promise<void> {
+  /** Starts the captures on some hosts. Resolves when they have been started, or have failed. */
+  #attach(hosts: readonly HostPlan[], onFailure?: (why: string) => void): Promise<void> {
+    return new Promise((resolve) => {
+      const failed = (error: unknown): void => {
+        const [why = ""] = errorMessage(error).split("\n", 1);
+        this.#contact.miss(why);
+        onFailure?.(why);
+        resolve();
+      };
+      this.#ended.push(this.#capture(hosts, resolve).catch(failed));
+    });
+  }
+
+  async #capture(used: readonly HostPlan[], onAttached: () => void): Promise<void> {
     const { recorder, watchesContact = false } = this.#options;
     if ("unavailable" in recorder) throw new Error(recorder.unavailable);
-    const { cluster, hosts, readiness } = located(this.#plan);
-    const masters = readiness.nodes.filter(({ role }) => role === "master");
-    const used = hosts.filter(({ key }) =>
-      (watchesContact ? readiness.nodes : masters).some(({ host }) => host === key),
+    const { cluster, readiness } = this.#plan;
+    const masters = readiness.nodes.filter(
+      ({ role, host }) => role === "master" && used.some(({ key }) => key === host),
     );
     const { signal } = this.#closed;
     const work = async (links: HostLinks): Promise<void> => {
@@ -165,22 +181,15 @@ class ClusterRecording implements Recording {
         engine: linkOf(links, host).engine,
         image: images.get(host) ?? "",
       });
-      this.#taps = masters.map(
+      const taps = masters.map(
         (node) => new Tap({ ...siteOn(node.host), node }, linkOf(links, node.host), this.#decoder),
       );
-      this.#contactTaps = (watchesContact ? used : []).map(
-        ({ key }) => new ContactTap(this.#plan, key, siteOn(key), () => this.#onContact()),
-      );
+      this.#taps.push(...taps);
+      const watches = watchesContact ? used.map(({ key }) => this.#contact.watch(key, siteOn(key))) : [];
       onAttached();
-      await Promise.all([...this.#taps, ...this.#contactTaps].map(({ ended }) => ended));
+      await Promise.all([...taps.map(({ ended }) => ended), ...watches]);
     };
     await withHosts(used, work, signal);
-  }
-
-  /** One request is enough, so stop spending processor time on the others. */
-  #onContact(): void {
-    this.#wasReached = true;
-    for (const tap of this.#contactTaps) tap.close();
   }
 
   /** Reports and saves the messages whose order is certain. */
@@ -195,7 +204,7 @@ class ClusterRecording implements Recording {
   }
 
   /** Returns why the work did not finish, or undefined if it did. */
-  async #inTime(limit: number, work: Promise<void>): Promise<string | undefined> {
+  async #inTime(limit: number, work: Promise<unknown>): Promise<string | undefined> {
     const { signal } = this.#options;
     const done = new AbortController();
     const after = (seconds: number, why: string): Promise<string> =>

@@ -53,7 +53,7 @@ const build = z.strictObject({
   role: z.enum(["masters", "agents"]),
   version: z.string(),
   commit: z.string().optional().describe("absent if Mesos was not built from a git checkout"),
-  built: z.string().optional().describe("the build date, in Mesos' own words"),
+  built: z.string().optional().describe("the build date, as Mesos reports it"),
   image: z.string().describe("the id of the image, sha256:..."),
   upgraded: z.literal(true).optional().describe("present if the nodes ran it only after test.upgrade"),
 });

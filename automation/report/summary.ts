@@ -171,7 +171,7 @@ function doubtNotes({ cells }: RunReport): string[] {
     untested: (which: string, fails: boolean): string =>
       `${which}: untested, although the test exited with code 0\n  ${fails ? "" : "--strict or test.untested: fail makes that a failure\n  "}if the test needs no cluster, set test.framework: false`,
     unverified: (which: string): string =>
-      `${which}: unverified, because some evidence for a pass is missing`,
+      `${which}: unverified, because some evidence for a pass is missing\n  the cell's reason says which; docs/matrix.md#untested-cells has the rules`,
   };
   return doubts.flatMap((doubt) => {
     const marked = cells.filter((cell) => cell[doubt]);

@@ -112,7 +112,10 @@ export interface Progress {
 }
 
 /** The settings of a run that decide what an attempt's facts mean. */
-export interface VerdictPolicy extends Pick<TestSpec, "timeout" | "framework" | "record" | "untested"> {
+export interface VerdictPolicy extends Pick<
+  TestSpec,
+  "timeout" | "junit" | "framework" | "record" | "untested"
+> {
   readonly strict: boolean;
 }
 

@@ -46,6 +46,8 @@ export function compareCommand(one: string, other: string, options: CompareComma
       run: run ?? null,
       displayName: cell?.displayName ?? null,
       verdict: cell?.verdict ?? null,
+      untested: cell?.untested,
+      unverified: cell?.unverified,
     });
     const value = { schema: 1, cell: about(failed), against: about(passed), ...comparison };
     process.stdout.write(`${escapedJson(JSON.stringify(value, null, 2))}\n`);

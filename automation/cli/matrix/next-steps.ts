@@ -1,6 +1,7 @@
 import { allVersions, findVersion } from "../../../mesos/versions";
 import { nearestPassing } from "../../matrix/results/differences";
 import { runFolderOf } from "../../matrix/results/previous-runs";
+import { isMoot } from "../../matrix/results/verdicts";
 import type { RunOptions } from "../../matrix/run";
 import type { Shard } from "../../matrix/shard";
 import { readWarm } from "../../inventory/warm-record";
@@ -29,14 +30,14 @@ export function nextSteps(
 /** Suggests running `bisect` if the cells differ only in their Mesos version and have different verdicts. */
 export function bisectStep(
   file: string,
-  cells: readonly Pick<CellResult, "coordinates" | "verdict" | "untested">[],
+  cells: readonly Pick<CellResult, "coordinates" | "verdict" | "untested" | "unverified">[],
   out = defaultOut,
 ): string[] {
   if (cells.some(({ coordinates }) => Object.keys(coordinates).join() !== "mesos")) return [];
   const judged = allVersions().flatMap(({ tag }) =>
     cells.filter(
-      ({ coordinates, verdict, untested }) =>
-        coordinates.mesos === tag && untested !== true && ["passed", "failed"].includes(verdict),
+      (cell) =>
+        cell.coordinates.mesos === tag && !isMoot(cell) && ["passed", "failed"].includes(cell.verdict),
     ),
   );
   const change = judged.findIndex(({ verdict }) => verdict !== judged[0]?.verdict);

@@ -56,6 +56,8 @@ export class Capture {
     const { cluster, engine, image, network } = site;
     const args = [
       ...["run", "--rm", "--interactive", "--pull", "never", "--network", network],
+      // An engine that remaps user ids refuses the host's network without this.
+      ...(network === "host" ? ["--userns", "host"] : []),
       // Without this, the engine would write the packets, and the credentials in them, to its log.
       ...["--log-driver", "none"],
       ...["--label", `${LABEL.cluster}=${cluster}`, "--label", `${LABEL.role}=recorder`],

@@ -59,7 +59,8 @@ export class TestRequests {
     const mayBeNode = this.#nodes.has(from) || from === "127.0.0.1";
     if (mayBeNode && this.#hasOwnAddresses) return false;
     const segment = packet.subarray((packet.readUInt8(0) & 15) * 4);
-    if (packet[9] === udp) return !isOwnQuery(segment.subarray(8));
+    // ssh forwards no UDP, so a query from a node's address did not come through a tunnel.
+    if (packet[9] === udp) return !mayBeNode && !isOwnQuery(segment.subarray(8));
     if (packet[9] !== tcp) return false;
     const connection = `${from} ${to} ${segment.readUInt32BE(0)}`;
     if ((segment.readUInt8(13) & (syn | ack)) === syn) this.#opened.add(connection);

@@ -4,13 +4,15 @@ import type { CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
 import { readReport } from "../results/run-folder";
 import { runFolders } from "../results/previous-runs";
-import { hadFramework, judgeContact } from "../results/verdicts";
+import { hadFramework, isMoot, judgeContact } from "../results/verdicts";
 import type { VersionStatus } from "./search";
 
 /** The result for one version. */
 export interface Tested {
   readonly version: string;
   readonly verdict: CellResult["verdict"];
+  /** Set if the cell passed without all the evidence for a pass. */
+  readonly unverified?: true;
   readonly reason: string;
   /** The likely cause of the failure, or null if unknown. */
   readonly cause: string | null;
@@ -50,9 +52,7 @@ export function earlierVerdict(
   const found = reports.flatMap(({ run, out, cells }) =>
     cells
       .map((cell) => judgeContact(cell, frameworkSeen, false))
-      .filter(
-        (cell) => prints.includes(cell.fingerprint) && cell.untested !== true && isConclusive(cell.verdict),
-      )
+      .filter((cell) => prints.includes(cell.fingerprint) && !isMoot(cell) && isConclusive(cell.verdict))
       .map((cell) => ({ run, out, cell })),
   );
   const [newest] = found;
@@ -81,8 +81,8 @@ export function testedCell(
   const { verdict, reason, cause, evidence, name } = cell;
   return {
     version,
-    // A cell that may not have been tested says nothing about its version.
-    verdict: cell.untested === true ? "skipped" : verdict,
+    verdict: isMoot(cell) ? "skipped" : verdict,
+    ...(cell.unverified === true && !isMoot(cell) ? { unverified: true } : {}),
     reason,
     cause: cause === null || cause.id === unknownCause ? null : cause.text,
     logs: evidence.length > 0 ? `${out}/${name}` : null,

@@ -1,5 +1,5 @@
 import { printableLines } from "../../../config/problems/wording";
-import { differenceLines, marks } from "../../report/summary";
+import { differenceLines, marks, standingOf } from "../../report/summary";
 import { rowWithReason } from "../../report/formats/table";
 import type { Bisection } from "./bisect";
 import { isConclusive, type Tested } from "./earlier-results";
@@ -13,13 +13,13 @@ export function bisectionText(result: Bisection, columns = 80): string {
   const rows = tested.map((one) => {
     const { version, verdict, reused } = one;
     const isLeftOut = !isConclusive(verdict) && ![result.good, result.bad].includes(version);
-    const word = isLeftOut ? "left out" : `${verdict}${reused ? " earlier" : ""}`;
-    return { ...one, mark: isLeftOut ? marks.skipped : marks[verdict], word };
+    const word = isLeftOut ? "left out" : `${standingOf(one)}${reused ? " earlier" : ""}`;
+    return { ...one, mark: isLeftOut ? marks.skipped : marks[standingOf(one)], word };
   });
   const width = (of: "version" | "word"): number => Math.max(0, ...rows.map((row) => row[of].length));
   const table = rows.map((row) => {
     const begin = [row.mark, row.version.padEnd(width("version")), row.word.padEnd(width("word"))];
-    return rowWithReason(begin.join("  "), row.verdict === "passed" ? "" : row.reason, columns).trimEnd();
+    return rowWithReason(begin.join("  "), standingOf(row) === "passed" ? "" : row.reason, columns).trimEnd();
   });
   const reused = tested.filter((one) => one.reused).length;
   const ran = cells === 0 ? "no cell ran" : `${cells} ${cells === 1 ? "cell" : "cells"} ran`;

@@ -16,10 +16,7 @@ import type {
 import { failsUntested, isPass, judgeMissing } from "../results/verdicts";
 import { testFailure } from "./test-failure";
 
-/**
- * Decides the verdict of one attempt at a cell, before its cluster is touched. Nothing else reads the facts to
- * decide whether an attempt passed.
- */
+/** Decides the verdict of one attempt at a cell, before its cluster is touched. */
 export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged {
   if (facts.interrupted) return interrupted;
   const judged = judgeWork(facts, policy);
@@ -84,7 +81,11 @@ interface Doubt {
 
 /** Judges a test that exited with 0. Missing facts have the effect that the worst of their values could have. */
 function judgeSuccess(test: TestOutcome, policy: VerdictPolicy, note: string): Judged {
-  const doubts = [...failedCases(test, policy), ...signsOfLife(test, policy), ...unreadFiles(test, policy)];
+  const doubts = [
+    ...failedCases(test, policy),
+    ...missingEvidence(test, policy),
+    ...missingResults(test, policy),
+  ];
   const has = (wanted: Doubt["mark"]): boolean => doubts.some(({ mark }) => mark === wanted);
   const mark = has("untested")
     ? { untested: true as const }
@@ -112,7 +113,7 @@ export function ignoredFailures({ code, tests }: Pick<TestOutcome, "code" | "tes
 }
 
 /** A cached or skipped test also exits with 0, so a pass needs a test case that ran and a request to the cluster. */
-function signsOfLife({ tests, unread, contact, reach }: TestOutcome, policy: VerdictPolicy): Doubt[] {
+function missingEvidence({ tests, unread, contact, reach }: TestOutcome, policy: VerdictPolicy): Doubt[] {
   if (policy.framework === false) return [];
   const fails = failsUntested(policy);
   const doubts: Doubt[] = [];
@@ -132,8 +133,14 @@ function signsOfLife({ tests, unread, contact, reach }: TestOutcome, policy: Ver
   return [...doubts, { ...ofContact, fails: fails && policy.record !== false }];
 }
 
-function unreadFiles({ unread }: TestOutcome, { strict }: VerdictPolicy): Doubt[] {
-  if (unread.length === 0) return [];
+/** Results that are missing may hide a failure. If all are, they may also hide that no test case ran. */
+function missingResults({ tests, unread }: TestOutcome, policy: VerdictPolicy): Doubt[] {
+  const { junit, framework, strict } = policy;
+  if (unread.length === 0) {
+    if (junit === undefined || tests !== undefined) return [];
+    const fails = framework === false ? strict : failsUntested(policy);
+    return [{ mark: "unverified", text: `no JUnit file matches ${junit}`, fails }];
+  }
   const text = lines(
     "some JUnit results are missing",
     ...unread.map(({ file, reason }) => `${file} ${reason}`),

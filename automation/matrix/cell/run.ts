@@ -31,11 +31,11 @@ export async function runCell(job: CellJob, context: CellContext): Promise<CellO
     up.kind === "ready" && !signal.aborted
       ? await testCluster(job, { ...context, up, secrets, recording: recorder.start() })
       : { facts: { up }, builds: [] };
-  const [gaps, engineStop] = await Promise.all([
+  const [gaps, foundStop] = await Promise.all([
     recorder.stop(),
     signal.aborted || up.kind === "precondition" ? undefined : findEngineStop(plan),
   ]);
-  const facts = redacted({ ...tested.facts, engineStop, interrupted: signal.aborted }, secrets);
+  const facts = redacted({ ...tested.facts, engineStop: foundStop, interrupted: signal.aborted }, secrets);
 
   const judged = judgeAttempt(facts, job.policy);
 
@@ -43,6 +43,8 @@ export async function runCell(job: CellJob, context: CellContext): Promise<CellO
     isPass(judged) || up.kind === "precondition"
       ? undefined
       : await collectEvidence(job, tested, facts, secrets);
+  // An engine that was merely too busy to answer must not cost a passed cell its cluster.
+  const engineStop = isPass(judged) ? undefined : foundStop;
   const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder });
   // If the engine stopped, that explains the gaps already.
   const warnings = engineStop === undefined ? gaps : [];

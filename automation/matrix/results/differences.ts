@@ -5,7 +5,7 @@ import { allVersions, findVersion } from "../../../mesos/versions";
 import { compareExchanges, listChanges } from "../../exchange/difference/compare";
 import { exchangeFile, readExchange } from "../../exchange/message";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
-import { isPass } from "./verdicts";
+import { isMoot, isPass } from "./verdicts";
 
 /** A cell, and the folder of its run. */
 export interface StoredCell {
@@ -40,7 +40,7 @@ export function withDifferences(report: RunReport): RunReport {
  * closest in the order of Mesos' versions, then the older. A cell with another drill had other faults, and never counts.
  */
 export function nearestPassing(failed: CellResult, cells: readonly CellResult[]): CellResult | undefined {
-  if (failed.verdict !== "failed" || failed.untested === true) return undefined;
+  if (failed.verdict !== "failed" || isMoot(failed)) return undefined;
   const drilled = cells.filter(({ coordinates }) => coordinates.drill === failed.coordinates.drill);
   return byDistance(failed, drilled)[0]?.cell;
 }
@@ -56,7 +56,7 @@ function isRelease({ coordinates }: CellResult): boolean {
 }
 
 function wasTestedAndPassed(cell: CellResult): boolean {
-  return isPass(cell) && cell.untested !== true;
+  return isPass(cell) && !isMoot(cell);
 }
 
 /** Sorts the passing cells by how much they resemble a cell. */

@@ -62,6 +62,15 @@ export function combineAttempts(results: readonly CellResult[], strict: boolean)
   };
 }
 
+/** Whether a cell's verdict says nothing about its version: its test did not run, or it failed for lack of evidence. */
+export function isMoot({
+  verdict,
+  untested,
+  unverified,
+}: Pick<CellResult, "verdict" | "untested" | "unverified">): boolean {
+  return untested === true || (unverified === true && verdict === "failed");
+}
+
 /** Whether a run's settings make an untested cell fail. */
 export function failsUntested(policy: {
   readonly strict?: boolean | undefined;

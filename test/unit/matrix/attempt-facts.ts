@@ -1,7 +1,7 @@
 import type { CellTests } from "../../../automation/report/run-report";
 import type { AttemptFacts, TestOutcome, VerdictPolicy } from "../../../automation/worker/protocol";
 
-export const plain: VerdictPolicy = { timeout: 60, strict: false };
+export const plain: VerdictPolicy = { timeout: 60, junit: undefined, strict: false };
 export const strict: VerdictPolicy = { ...plain, strict: true };
 
 /** The facts of an attempt whose test reached its cluster and exited with 0, unless `test` says otherwise. */

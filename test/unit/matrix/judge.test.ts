@@ -155,6 +155,10 @@ describe("a test that exits with 0", () => {
     assert.match(reasonFor({ unread }), /^a\.xml is empty$/m);
   });
 
+  it("is unverified if it wrote none of the JUnit files that it should have", () => {
+    assert.equal(standings({}, { junit: "*.xml" }), "unverified 0, failed 5, failed 5");
+  });
+
   it("is flaky if its own tool had to rerun a test case", () => {
     const about = { suite: "", classname: "Launch", name: "starts", seconds: 1, detail: "" };
     const cases = [{ ...about, outcome: "passed" as const, flaky: true as const, message: "no offer" }];
@@ -199,6 +203,7 @@ describe("the judge, with generated facts", () => {
     timedOut: fc.constantFrom(false, false, false, false, true),
     sent: fc.constantFrom("nothing", "a request", "a subscription"),
     files: fc.array(file, { maxLength: 3 }),
+    areFilesElsewhere: fc.constantFrom(false, false, false, true),
     capture: fc.constantFrom("complete", "missed it", "had a gap elsewhere"),
     isCensusLost: fc.boolean(),
     upgrade: fc.constantFrom(undefined, undefined, true, false),
@@ -206,17 +211,19 @@ describe("the judge, with generated facts", () => {
   const policies = fc.record(
     {
       timeout: fc.constant(60),
+      junit: fc.constant("*.xml"),
       strict: fc.boolean(),
       untested: fc.constant("fail" as const),
       framework: fc.constant(false as const),
       record: fc.constant(false as const),
     },
-    { requiredKeys: ["timeout", "strict"] },
+    { requiredKeys: ["timeout", "junit", "strict"] },
   );
   type World = typeof world extends fc.Arbitrary<infer Value> ? Value : never;
 
   function observed(real: World, isComplete: boolean): AttemptFacts {
-    const read = real.files.filter(({ isUnread }) => isComplete || !isUnread);
+    const found = !isComplete && real.areFilesElsewhere ? [] : real.files;
+    const read = found.filter(({ isUnread }) => isComplete || !isUnread);
     const sum = (key: "passed" | "skipped" | "flaky" | "failures"): number =>
       read.reduce((total, one) => total + one[key], 0);
     const [skipped, flaky, failures] = [sum("skipped"), sum("flaky"), sum("failures")];
@@ -227,7 +234,7 @@ describe("the judge, with generated facts", () => {
       code: real.code,
       timedOut: real.timedOut,
       tests: read.length === 0 ? undefined : casesWith({ ...counts, ...(flaky === 0 ? {} : { flaky }) }),
-      unread: real.files.slice(read.length).map(() => ({ file: "a.xml", reason: "is empty" })),
+      unread: found.slice(read.length).map(() => ({ file: "a.xml", reason: "is empty" })),
       contact: !isComplete && real.isCensusLost ? "unknown" : counted,
       reach: {
         seen: real.sent !== "nothing" && capture !== "missed it",

@@ -7,6 +7,7 @@ import { bisectStep } from "../../../automation/cli/matrix/next-steps";
 import { jsonView } from "../../../automation/cli/progress/json";
 import { finishedLine } from "../../../automation/cli/progress/lines";
 import { earlierVerdict, isConclusive, testedCell } from "../../../automation/matrix/bisect/earlier-results";
+import { nearestPassing } from "../../../automation/matrix/results/differences";
 import { mergeReports } from "../../../automation/matrix/results/merge";
 import { readReport } from "../../../automation/matrix/results/run-folder";
 import { RunRecord } from "../../../automation/matrix/results/run-record";
@@ -164,6 +165,13 @@ describe("a cell whose own facts cast doubt on its pass", () => {
     for (const text of texts) assert.match(text, /0 of 2 cells passed, 1 untested, 1 unverified/);
     for (const text of [...texts, ...report.cells.map((one) => finishedLine(one))])
       assert.doesNotMatch(text, /✓/);
+  });
+
+  it("is not blamed on its version if it failed only for lack of evidence", () => {
+    const blind: CellResult = { ...cell(0, "unknown", "failed"), unverified: true };
+    const cells = [blind, cell(1, "framework")];
+    assert.equal(isConclusive(testedCell("1.4.3", blind, report, false).verdict), false);
+    assert.deepEqual([bisectStep("m.yaml", cells), nearestPassing(blind, cells)], [[], undefined]);
   });
 
   it("is marked in the JSON progress", () => {
