@@ -1,5 +1,5 @@
 import { posix, win32 } from "node:path";
-import { withValue } from "./axes/axis-names";
+import { withBuild } from "./axes/axis-builds";
 import { buildCluster, checkCluster } from "./cluster";
 import type { Fault } from "./problems/fault";
 import { clusterFileSchema, clusterFrame } from "./file-schema";
@@ -77,7 +77,7 @@ function overridden(cluster: unknown, { version, image, name }: ClusterOverrides
     [["name"], name],
   ];
   return set.reduce(
-    (value, [path, wanted]) => (wanted === undefined ? value : withValue(value, path, wanted)),
+    (value, [path, wanted]) => (wanted === undefined ? value : withBuild(value, path, wanted)),
     cluster,
   );
 }

@@ -1,6 +1,5 @@
 import { z } from "zod";
-import { everyFlagName, type MesosRole } from "../mesos/flags/flags";
-import { allVersions } from "../mesos/versions";
+import { allVersions, versionPattern } from "../mesos/versions";
 import { mesosEnvNameRule } from "./fields/env-names";
 import { countSchema, durationSchema, envSchema, flagsSchema, ttlSchema } from "./fields/field-schemas";
 import { customIssue, field, withRule, recordWithKeyRule } from "./problems/hints";
@@ -35,7 +34,7 @@ import { appsSchema, loadBalancerSchema, marathonSchema, mesosDnsSchema } from "
 const version = field(withRule(z.string(), mesosVersionRule), {
   wanted: "a Mesos version in quotes, such as 1.11.0 or 1.8.0-rc3",
   example: '"1.11.0"',
-  editor: { enum: allVersions().map(({ tag }) => tag) },
+  editor: { enum: allVersions().map(({ tag }) => tag), pattern: versionPattern.source },
 });
 
 const zookeeperVersion = field(withRule(z.string(), zookeeperVersionRule), {
@@ -46,13 +45,16 @@ const zookeeperVersion = field(withRule(z.string(), zookeeperVersionRule), {
 
 const countLimits = { minimum: 1, maximum: 5 };
 
-/** Builds the schema for master or agent flags. Version-specific checks of names and values are in flag-check.ts. */
-const mesosFlags = (...roles: readonly MesosRole[]): typeof flagsSchema =>
-  field(flagsSchema, {
-    wanted: "a mapping from flags of Mesos to values",
-    example: "{ zk_session_timeout: 2secs }",
-    editor: { propertyNames: { enum: [...new Set(roles.flatMap(everyFlagName))] } },
-  });
+/** The long form of `mesos`, and a value on an axis that brings its own source. */
+export const mesosBuildSchema = z.strictObject({
+  version: version.optional(),
+  image: mesosImageSchema.optional(),
+  commit: field(withRule(z.string(), commitRule), {
+    wanted: "a commit of Mesos in quotes, 7 to 40 digits of its hash",
+    example: '"c1b42f79d157"',
+  }).optional(),
+  base: version.optional(),
+});
 
 export const nameSchema = field(withRule(z.string(), nameRule), {
   wanted: "a name of a-z, 0-9 and hyphens",
@@ -90,20 +92,10 @@ export const clusterSchema = field(
     mesos: field(
       z.union([
         version,
-        z
-          .strictObject({
-            version: version.optional(),
-            image: mesosImageSchema.optional(),
-            commit: field(withRule(z.string(), commitRule), {
-              wanted: "a commit of Mesos in quotes, 7 to 40 digits of its hash",
-              example: '"c1b42f79d157"',
-            }).optional(),
-            base: version.optional(),
-          })
-          .superRefine((mesos, context) => {
-            if (context.issues.length > 0) return;
-            for (const { finding, path } of commitFaults(mesos)) context.addIssue(customIssue(finding, path));
-          }),
+        mesosBuildSchema.superRefine((mesos, context) => {
+          if (context.issues.length > 0) return;
+          for (const { finding, path } of commitFaults(mesos)) context.addIssue(customIssue(finding, path));
+        }),
       ]),
       {
         wanted: "a Mesos version in quotes, or its version and image",
@@ -130,7 +122,7 @@ export const clusterSchema = field(
         count: countSchema(mastersCountRule, "3", countLimits).optional(),
         version: version.optional(),
         image: mesosImageSchema.optional(),
-        flags: mesosFlags("master").optional(),
+        flags: flagsSchema.optional(),
         env: envSchema(mesosEnvNameRule).optional(),
         mounts: mountsSchema.optional(),
       }),
@@ -157,7 +149,7 @@ export const clusterSchema = field(
                 wanted: "the containerizers for tasks: mesos, or docker,mesos",
                 example: '"docker,mesos"',
               }).optional(),
-              flags: mesosFlags("agent").optional(),
+              flags: flagsSchema.optional(),
               env: envSchema(mesosEnvNameRule).optional(),
               mounts: mountsSchema.optional(),
             }),
@@ -179,7 +171,7 @@ export const clusterSchema = field(
     loadBalancer: loadBalancerSchema.optional(),
     apps: appsSchema.optional(),
     appsTimeout: durationSchema("5m").optional(),
-    flags: mesosFlags("master", "agent").optional(),
+    flags: flagsSchema.optional(),
     timings: field(withRule(z.string(), timingsRule), {
       wanted: "default or fast",
       example: "fast",

@@ -10,7 +10,7 @@ import { libraryFor } from "./fields/libmesos";
 import { buildMounts } from "./fields/mounts";
 import { parseDuration } from "./fields/duration";
 import type { Fault, Path } from "./problems/fault";
-import { checkFlags } from "./flags/flag-check";
+import { checkFlags, type FlagCheckOptions } from "./flags/flag-check";
 import { buildImage, buildOwnImage } from "./images/image-source";
 import { withCoercedValues } from "./one-meaning";
 import { inexactTexts } from "./services/app-values";
@@ -22,6 +22,7 @@ import type { AgentGroupSpec, ClusterSpec, ImageSource, MastersSpec } from "./sp
 import { buildServices, serviceFaults, serviceVersionsMissing } from "./service-specs";
 import { buildEnv, buildFlags } from "./flags/spec-values";
 import { buildTarget, targetFaults } from "./targets/target";
+import { unlistedVersionFaults } from "./fields/unlisted-versions";
 import { withoutTagPrefixes } from "./fields/version-tags";
 import { isMapping, valueAt } from "./problems/document-part";
 import { viewAt, type View } from "./problems/document-part";
@@ -46,12 +47,13 @@ export interface ClusterCheck {
 export type SecretAt = (path: Path) => string | undefined;
 
 /** Validates a raw cluster config. `home` is the schema of the document that contains the config. */
-export function checkCluster(written: View, home: z.ZodType): ClusterCheck {
+export function checkCluster(written: View, home: z.ZodType, options: FlagCheckOptions = {}): ClusterCheck {
   const view = withCoercedValues(withoutTagPrefixes(written), clusterSchema);
   const { output, faults: schemaFaults } = checkSchema(clusterSchema, view, home);
   const faults = [
     ...schemaFaults,
-    ...checkFlags(view),
+    ...unlistedVersionFaults(view),
+    ...checkFlags(view, options),
     ...checkMarathonFlags(view),
     ...serviceFaults(view),
     ...inexactTexts(viewAt(view, ["apps"])),
@@ -153,7 +155,7 @@ export function buildCluster(
     },
     masters,
     agents,
-    ...(libmesos === false ? {} : { libmesos: libmesos === true ? libraryFor(masters.version) : libmesos }),
+    ...(libmesos === false ? {} : { libmesos: libmesos === true ? libraryFor(masters) : libmesos }),
     ...buildServices(input, secretAt),
     flags: buildFlags(input.flags, (key) => secretAt(["flags", key])),
     timings: input.timings === "fast" ? "fast" : "default",

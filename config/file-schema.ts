@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { clusterSchema, nameSchema } from "./cluster-schema";
+import { clusterSchema, mesosBuildSchema, nameSchema } from "./cluster-schema";
 import { drillSchema } from "./drills/drill-schema";
 import { durationSchema, envSchema } from "./fields/field-schemas";
 import { mountsSchema } from "./fields/mounts";
@@ -119,7 +119,7 @@ const included = z.enum(["include", "exclude"]).optional();
 const rangeSchema = z.strictObject({ range: z.string(), rc: included, clusterd: included });
 
 const axisSchema = z.union([
-  z.array(z.union([z.string(), z.number(), rangeSchema])),
+  z.array(z.union([z.string(), z.number(), rangeSchema, mesosBuildSchema])),
   z.string().describe("a range of versions of Mesos"),
   rangeSchema,
 ]);

@@ -1,4 +1,6 @@
 import { z } from "zod";
+import { everyFlagName, type MesosRole } from "../mesos/flags/flags";
+import { allVersions } from "../mesos/versions";
 import { clusterFileSchema, matrixFileSchema } from "./file-schema";
 import { enumValuesOf } from "./one-meaning";
 
@@ -19,7 +21,42 @@ export function fileJsonSchema(kind: "cluster" | "matrix"): object {
     reused: "ref",
     override: ({ zodSchema, jsonSchema }) => allowOtherSpellings(zodSchema, jsonSchema),
   });
-  return { title: `mesos-matrix ${kind} file`, ...json };
+  return { title: `mesos-matrix ${kind} file`, ...json, if: bringsBuild, else: listedOnly() };
+}
+
+const having = (key: string, schema: object): object => ({
+  type: "object",
+  required: [key],
+  properties: { [key]: schema },
+});
+const containing = (schema: object): object => ({ type: "array", contains: schema });
+const ownImage = having("image", { anyOf: [{ type: "object" }, { const: "clusterd" }] });
+
+/** Matches a file with an image source that may hold a build which our tables do not describe. */
+const bringsBuild = {
+  anyOf: [
+    having("cluster", {
+      anyOf: [having("mesos", ownImage), having("masters", ownImage), having("agents", containing(ownImage))],
+    }),
+    having("axes", { not: { additionalProperties: { not: containing(ownImage) } } }),
+    having("include", containing({ not: { additionalProperties: { not: ownImage } } })),
+  ],
+};
+
+/** Limits versions and flags to those in our tables. Checks that depend on the version are in flag-check.ts. */
+function listedOnly(): object {
+  const version = { enum: allVersions().map(({ tag }) => tag) };
+  const flags = (...roles: readonly MesosRole[]): object => ({
+    propertyNames: { enum: [...new Set(roles.flatMap(everyFlagName))] },
+  });
+  const listed = { $ref: "#/else/$defs/version" };
+  const properties = {
+    mesos: { if: { type: "object" }, else: listed, properties: { version: listed } },
+    masters: { properties: { version: listed, flags: flags("master") } },
+    agents: { items: { properties: { version: listed, flags: flags("agent") } } },
+    flags: flags("master", "agent"),
+  };
+  return { $defs: { version }, properties: { cluster: { properties } } };
 }
 
 /**
@@ -41,6 +78,12 @@ function allowOtherSpellings(schema: z.core.$ZodType, json: Record<string, unkno
     delete json.const;
     // Put the enum before the pattern, so that editors offer its values as completions.
     json.anyOf = [{ enum: words }, { pattern: anyCase(words) }];
+  }
+  if (json.enum !== undefined && json.pattern !== undefined) {
+    // The values are only the known ones among those that match the pattern.
+    json.anyOf = [{ enum: json.enum }, { pattern: json.pattern }];
+    delete json.enum;
+    delete json.pattern;
   }
   const takes = (...texts: string[]): boolean => texts.some((text) => schema.safeParse(text).success);
   const others = [...(takes("1", "3.8", "1234567") ? ["number"] : []), ...(takes("true") ? ["boolean"] : [])];

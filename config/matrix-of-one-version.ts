@@ -1,21 +1,54 @@
 import { isMap, parseDocument } from "yaml";
+import { cellView, readAxes, type AxisValue } from "./axes/axes";
+import { readCells } from "./axes/cells";
+import { runsUnlisted } from "./fields/unlisted-versions";
 import { parseMatrix } from "./matrix";
+import { viewAt } from "./problems/document-part";
 import type { CellSpec, MatrixSpec } from "./spec";
+import { readSource } from "./yaml/source";
 
 /**
  * Parses a matrix with one axis pinned to `value`. `include` and `exclude` are dropped, because they refer to
  * the original values. Returns undefined if the file has no such axis.
  * @param text a valid matrix file
+ * @param value a value that keeps its own source, if it is the name of a mapping on that axis
  * @throws ConfigError if the value is invalid for that axis
  */
-export function matrixAt(text: string, file: string, axis: string, value: string): MatrixSpec | undefined {
+export function matrixAt(
+  text: string,
+  file: string,
+  axis: string,
+  value: string,
+  { values, besideUnlisted }: WrittenAxis = writtenAxis(text, file, axis),
+): MatrixSpec | undefined {
   const document = parseDocument(text);
   const axes = document.get("axes");
   if (!isMap(axes) || !axes.has(axis)) return undefined;
-  axes.set(axis, [value]);
+  axes.set(axis, [values.find((one) => one.text === value)?.value ?? value]);
   document.delete("include");
   document.delete("exclude");
-  return parseMatrix(document.toString(), file);
+  return parseMatrix(document.toString(), file, { besideUnlisted });
+}
+
+/** What a pinned matrix keeps of the axis that it replaces. */
+export interface WrittenAxis {
+  /** The values on the axis and in `include`. */
+  readonly values: readonly AxisValue[];
+  /** Whether any cell runs a build that the tables do not describe. */
+  readonly besideUnlisted: boolean;
+}
+
+/** Reads one axis of a valid matrix file. */
+export function writtenAxis(text: string, file: string, name: string): WrittenAxis {
+  const source = readSource(text, file);
+  const cluster = viewAt(source, ["cluster"]);
+  const { axes } = readAxes(viewAt(source, ["axes"]), cluster.value);
+  const { cells } = readCells(axes, true, source);
+  const index = axes.findIndex((axis) => axis.name === name);
+  return {
+    values: [...(axes[index]?.values ?? []), ...cells.flatMap((cell) => cell[index] ?? [])],
+    besideUnlisted: cells.some((cell) => runsUnlisted(cellView(cluster, axes, cell))),
+  };
 }
 
 /** Whether two cells have the same value on every axis except `axis`. */

@@ -7,11 +7,13 @@ import { buildCluster, checkCluster } from "./cluster";
 import { stemOf } from "./cluster-file";
 import { cellDrill, drillFaults } from "./drills/cell-drills";
 import { buildMounts } from "./fields/mounts";
+import { runsUnlisted } from "./fields/unlisted-versions";
+import type { FlagCheckOptions } from "./flags/flag-check";
 import { parseDuration } from "./fields/duration";
 import type { Fault } from "./problems/fault";
 import { matrixFileSchema, matrixFrame } from "./file-schema";
 import type { TestInput } from "./file-schema";
-import { equivalentValues, ineffectiveAxes } from "./axes/axes-without-effect";
+import { equivalentValues, ineffectiveAxes, replacedFaults } from "./axes/axes-without-effect";
 import { withCoercedValues } from "./one-meaning";
 import { checkSchema } from "./problems/schema-check";
 import { nearestName } from "./fields/name";
@@ -31,8 +33,8 @@ const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
 
 /** Parses a `kind: Matrix` file. Throws a ConfigError that lists every problem. */
-export function parseMatrix(text: string, file: string): MatrixSpec {
-  const typed = readSource(text, file, (other) => parseMatrix(other, file));
+export function parseMatrix(text: string, file: string, options: FlagCheckOptions = {}): MatrixSpec {
+  const typed = readSource(text, file, (other) => parseMatrix(other, file, options));
   const source = withCoercedValues(typed, matrixFileSchema);
   const other = wrongKind(source, "Matrix");
   if (other !== undefined) throw new ConfigError(source.problems([other]));
@@ -50,10 +52,12 @@ export function parseMatrix(text: string, file: string): MatrixSpec {
   const specs: CellSpec[] = [];
   const inCells: Fault[] = [];
   const images: ImageUse[] = [];
-  for (const cell of cells) {
-    if (!isMapping(cluster.value)) break;
-    const view = cellView(cluster, axes, cell);
-    const { input, faults: wrong, missing } = checkCluster(view, matrixFileSchema);
+  const views = isMapping(cluster.value)
+    ? cells.map((cell) => ({ cell, view: cellView(cluster, axes, cell) }))
+    : [];
+  const besideUnlisted = options.besideUnlisted ?? views.some(({ view }) => runsUnlisted(view));
+  for (const { cell, view } of views) {
+    const { input, faults: wrong, missing } = checkCluster(view, matrixFileSchema, { besideUnlisted });
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));
     if (input === undefined) continue;
     const spec = cellSpec(axes, cell, buildCluster(input, input.name ?? name));
@@ -64,6 +68,7 @@ export function parseMatrix(text: string, file: string): MatrixSpec {
   faults.push(
     ...mergeSimilar(inCells),
     ...unversionedImageFaults(images),
+    ...replacedFaults(axes, source),
     ...ineffectiveAxes(axes, first, source),
   );
   const test = frame.output?.test;

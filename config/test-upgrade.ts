@@ -1,5 +1,5 @@
 import { apacheLibrary, apacheVersions } from "../mesos/images/apache";
-import { findVersion } from "../mesos/versions";
+import { isVersion } from "../mesos/versions";
 import type { Fault, Finding } from "./problems/fault";
 import type { View } from "./problems/document-part";
 import { show } from "./problems/wording";
@@ -8,10 +8,9 @@ import type { CellSpec, ClusterSpec } from "./spec";
 /** Validates the target Mesos version of `test.upgrade`. */
 export function upgradeRule(version: string): Finding | undefined {
   if (apacheLibrary(version) !== undefined) return undefined;
-  const message =
-    findVersion(version) === undefined
-      ? `${show(version)} is not a known Mesos version`
-      : `image: apache has no Mesos ${version}`;
+  const message = isVersion(version)
+    ? `image: apache has no Mesos ${version}`
+    : `${show(version)} is not a known Mesos version`;
   return { message, cure: `write one of ${apacheVersions().join(", ")}` };
 }
 

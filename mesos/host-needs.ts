@@ -81,7 +81,7 @@ export function dockerCliMinimum(version: string): string {
  * enable_cgroupsv2 flag to do so. Source: m3scluster/clusterd src/docker/docker.cpp, at each tag.
  */
 export function dockerOnCgroupV2(version: string): "starts" | "with enable_cgroupsv2" | "exits" {
-  if (version === "1.11.0-0.2.0" || atLeast(version, "1.11.0-0.5.1")) return "starts";
+  if (inRange(version, ["1.11.0-0.2.0", "1.11.0-0.2.0"]) || atLeast(version, "1.11.0-0.5.1")) return "starts";
   return atLeast(version, "1.11.0-0.4.0") ? "with enable_cgroupsv2" : "exits";
 }
 
@@ -98,7 +98,7 @@ export function wantsCniFolders(version: string): boolean {
  * Source: m3scluster/clusterd src/slave/containerizer/mesos/linux_launcher.cpp.
  */
 export function launcherNeedsCgroupV1(version: string): boolean {
-  return version !== "master" && !atLeast(version, "1.11.0-0.5.1");
+  return !atLeast(version, "master") && !atLeast(version, "1.11.0-0.5.1");
 }
 
 /**
@@ -106,7 +106,7 @@ export function launcherNeedsCgroupV1(version: string): boolean {
  * Source: m3scluster/clusterd src/slave/containerizer/mesos/isolators/cgroups2/cgroups2.cpp.
  */
 export function needsCgroupV1(isolator: string, version: string): boolean {
-  if (version === "master") return false;
+  if (atLeast(version, "master")) return false;
   if (atLeast(version, "1.11.0-0.5.1")) return /^cgroups\/(?:blkio|net_cls|net_prio)$/.test(isolator);
   return /^(?:cgroups\/|namespaces\/|filesystem\/linux$|linux\/)/.test(isolator);
 }

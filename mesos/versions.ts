@@ -34,6 +34,14 @@ export interface MesosVersion {
  */
 const MASTER_REPORTS = "1.12.0";
 
+/** The release of Apache from which Clusterd was forked. */
+const FORKED_AT = "1.11.0";
+
+const NUMBERS = Array<string>(3).fill("(?:0|[1-9]\\d{0,3})").join("\\.");
+
+/** The form of every tag but `master`. */
+export const versionPattern = new RegExp(`^${NUMBERS}(?:-rc[1-9]\\d{0,2}|-${NUMBERS})?$`);
+
 const table = flagFile.versions as Readonly<
   Record<string, Pick<MesosVersion, "commit" | "date" | "alsoReports">>
 >;
@@ -42,7 +50,7 @@ const all: readonly MesosVersion[] = Object.entries(table).map(([tag, row]) => (
   tag,
   kind: kindOf(tag),
   ...row,
-  reports: tag === "master" ? MASTER_REPORTS : tag.replace(/-.*/, ""),
+  reports: releaseOf(tag),
 }));
 
 const positions = new Map(all.map((v, i) => [v.tag, i]));
@@ -62,9 +70,61 @@ export function newestRelease(): string {
   return tag;
 }
 
+/** Looks up a version in the table. To ask whether rules exist for a version, use `isVersion`. */
 export function findVersion(tag: string): MesosVersion | undefined {
   const position = positions.get(tag);
   return position === undefined ? undefined : all[position];
+}
+
+/**
+ * Returns the version whose flags, endpoints and rules apply to `tag`: itself if it is in the table, and otherwise the
+ * nearest earlier one. A version of Clusterd follows Clusterd's releases, and one of Apache follows Apache's.
+ * Undefined if the tag is malformed, or older than the table.
+ */
+export function rulesOf(tag: string): MesosVersion | undefined {
+  const listed = findVersion(tag);
+  if (listed !== undefined || sortKey(tag) === undefined) return listed;
+  const isClusterd = kindOf(tag) === "clusterd";
+  const earlier = all.filter((known) => compareVersions(known.tag, tag) < 0);
+  return (
+    earlier.findLast(({ kind }) => (kind === "clusterd") === isClusterd) ??
+    // The first releases of Clusterd continue from Apache's last.
+    earlier.find((known) => known.tag === releaseOf(tag) && known.tag === FORKED_AT)
+  );
+}
+
+/** Whether the lookups in mesos/ accept this tag, although the table may lack it. */
+export function isVersion(tag: string): boolean {
+  return rulesOf(tag) !== undefined;
+}
+
+/** A build of Mesos: a version, or a commit and the version that it is based on. */
+export interface MesosBuild {
+  readonly version: string;
+  readonly commit?: string | undefined;
+}
+
+/** Whether the tables were written without seeing this build, so that it may have flags and values that they lack. */
+export function isUnlisted({ version, commit }: MesosBuild): boolean {
+  return commit !== undefined || findVersion(version) === undefined;
+}
+
+/** Returns the number that a build of this tag reports: `1.8.0` for 1.8.0-rc3. */
+export function releaseOf(tag: string): string {
+  return tag === "master" ? MASTER_REPORTS : tag.replace(/-.*/, "");
+}
+
+/**
+ * Orders versions as the table does, whether or not they are in it. `master` precedes the candidates of 1.12.0, which
+ * would be cut from it. Throws on a malformed tag.
+ */
+export function compareVersions(one: string, other: string): number {
+  const [from, to] = [positions.get(one), positions.get(other)];
+  if (from !== undefined && to !== undefined) return from - to;
+  const [left, right] = [sortKey(one), sortKey(other)];
+  if (left === undefined || right === undefined)
+    throw new Error(`${left === undefined ? one : other} is no known Mesos version`);
+  return left.map((number, i) => number - (right[i] ?? 0)).find((difference) => difference !== 0) ?? 0;
 }
 
 /**
@@ -75,7 +135,7 @@ export function twinOf(tag: string): string | undefined {
   return all.find((other) => other.commit === commit && other.tag !== tag)?.tag;
 }
 
-/** Whether `tag` lies in the inclusive range `[first, last]` of known tags. Throws on an unknown tag. */
+/** Whether the rules of `tag` lie in the inclusive range `[first, last]` of known tags. Throws if it has none. */
 export function inRange(tag: string, [first, last]: readonly [string, string]): boolean {
   const at = positionOf(tag);
   return positionOf(first) <= at && at <= positionOf(last);
@@ -86,7 +146,7 @@ export function inRange(tag: string, [first, last]: readonly [string, string]): 
  * because it lacks Clusterd's changes.
  */
 export function atLeast(tag: string, first: string): boolean {
-  return positionOf(tag) >= positionOf(first) && (kindOf(first) !== "clusterd" || kindOf(tag) === "clusterd");
+  return compareVersions(tag, first) >= 0 && (kindOf(first) !== "clusterd" || kindOf(tag) === "clusterd");
 }
 
 /** Suggests known versions for an unknown tag. Versions from the same minor release are listed first. */
@@ -128,13 +188,23 @@ function nearestClusterd(minor: number, count: number): string[] {
     .map(({ tag }) => tag);
 }
 
-function kindOf(tag: string): MesosVersion["kind"] {
+/** Returns the numbers by which a tag is sorted, or undefined if it is malformed. */
+function sortKey(tag: string): number[] | undefined {
+  if (tag === "master") return sortKey(`${MASTER_REPORTS}-rc1`)?.with(4, 0);
+  if (!versionPattern.test(tag)) return undefined;
+  const [major = 0, minor = 0, patch = 0, ...suffix] = (tag.match(/\d+/g) ?? []).map(Number);
+  const stage = ["candidate", "release", "clusterd"].indexOf(kindOf(tag));
+  return [major, minor, patch, stage, ...[...suffix, 0, 0, 0].slice(0, 3)];
+}
+
+/** Tells a well-formed tag's kind from its form. */
+export function kindOf(tag: string): MesosVersion["kind"] {
   if (tag === "master") return "master";
   return tag.includes("-rc") ? "candidate" : tag.includes("-") ? "clusterd" : "release";
 }
 
 function positionOf(tag: string): number {
-  const position = positions.get(tag);
+  const position = positions.get(tag) ?? positions.get(rulesOf(tag)?.tag ?? "");
   if (position === undefined) throw new Error(`${tag} is no known Mesos version`);
   return position;
 }

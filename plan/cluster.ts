@@ -129,7 +129,7 @@ function zookeepers(spec: ClusterSpec, places: Places, inputs: PlanInputs, label
 function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: Labels): Planned[] {
   const image = imageOf(inputs.images, "masters");
   const { env, uploads } = containerEnvironment(spec.masters.env, "masters");
-  const flags = flagsOf(spec, "masters");
+  const flags = flagsOf(spec, inputs, "masters");
   return numbers(spec.masters.count).map((n) => {
     const key = nodeKey.master(n);
     const place = places.master(n);
@@ -141,7 +141,7 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
       container: {
         ...common(spec, key, "master", image, place, labels),
         entrypoint: kept(image, masterProgram),
-        argv: masterArgv(spec, flags.values, place, zkOf(spec, places)),
+        argv: masterArgv(spec, flags.values, place, zkOf(spec, places), image),
         env: { ...image.env, ...env },
         hostMounts: avoidingVarRun(hostMounts(spec.masters), key, inputs),
         publish: published(place),
@@ -157,7 +157,7 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
     const owner = `agents[${g}]`;
     const image = imageOf(inputs.images, owner);
     const own = containerEnvironment(group.env, owner);
-    const flags = flagsOf(spec, owner);
+    const flags = flagsOf(spec, inputs, owner);
     return numbers(group.count).flatMap((n): Planned[] => {
       const key = nodeKey.agent(g + 1, n);
       const place = places.agent(g + 1, n);
@@ -188,6 +188,7 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
           ],
           entrypoint,
           argv: agentArgv(spec, group, flags.values, place, zkOf(spec, places), {
+            image,
             docker,
             ownNames: access.flags,
             kept: entrypoint.length > 1,
@@ -270,8 +271,8 @@ function ownershipLabels(cluster: string, ownership: Ownership): Labels {
   };
 }
 
-function flagsOf(spec: ClusterSpec, owner: string): UserFlags {
-  const found = flagOwners(spec).find(({ name }) => name === owner);
+function flagsOf(spec: ClusterSpec, { images }: PlanInputs, owner: string): UserFlags {
+  const found = flagOwners(spec, images).find(({ name }) => name === owner);
   return found === undefined ? { values: {}, uploads: [] } : userFlags(found);
 }
 

@@ -21,6 +21,8 @@ export interface ResolvedImage {
   readonly keeper?: true;
   /** The Mesos tag that the image was built for. Set only if it differs from the requested tag (on the same commit). */
   readonly sameCommitAs?: string;
+  /** The flags in the `--help` of an unlisted build's master or agent. Absent for other images, or if it printed none. */
+  readonly flags?: readonly string[];
 }
 
 /** The information that planning needs besides the spec. It is gathered before planning starts. */

@@ -1,5 +1,6 @@
 import { noteLine, reviewCluster } from "../config/compatibility/review";
 import type { CellSpec, ClusterSpec, MatrixSpec, RuleNote } from "../config/spec";
+import { isUnlisted, rulesOf } from "../mesos/versions";
 import { flagNotes } from "./containers/user-flags";
 import { billingNote } from "./hosts/gcp";
 import { machinePools } from "./hosts/pools";
@@ -9,7 +10,22 @@ import { machinePools } from "./hosts/pools";
  * costs.
  */
 export function clusterNotes(spec: ClusterSpec, review = reviewCluster(spec)): string[] {
-  return [...review.warnings.map(warning), ...flagNotes(spec), ...billingNotes(spec)];
+  return [...review.warnings.map(warning), ...buildNotes(spec), ...billingNotes(spec)];
+}
+
+/** Lists what follows from the nodes' versions: whose rules and library an unlisted build gets, and omitted flags. */
+export function buildNotes(spec: ClusterSpec): string[] {
+  const { masters, agents, libmesos } = spec;
+  const rules = [...new Set([masters, ...agents].map(({ version }) => version))].flatMap((version) => {
+    const { tag = version, date = "" } = rulesOf(version) ?? {};
+    const name = tag === "master" ? `master as of ${date}` : tag;
+    return tag === version ? [] : [`Mesos ${version} is not in our tables, so the rules of ${name} apply`];
+  });
+  const library =
+    libmesos !== undefined && isUnlisted(masters)
+      ? [`tests of ${masters.commit ?? masters.version} get libmesos ${libmesos}, not that build's own`]
+      : [];
+  return [...rules, ...library, ...flagNotes(spec)];
 }
 
 /** Returns a note about cloud costs, if the cluster creates machines. */
@@ -27,7 +43,7 @@ export function cellNotes(cells: readonly CellSpec[]): string[] {
   const counts = new Map<string, number>();
   const texts = cells.flatMap(({ cluster, refused, warnings }) => [
     ...warnings.map(warning),
-    ...(refused.length > 0 ? [] : flagNotes(cluster)),
+    ...(refused.length > 0 ? [] : buildNotes(cluster)),
   ]);
   for (const text of texts) {
     counts.set(text, (counts.get(text) ?? 0) + 1);

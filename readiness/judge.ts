@@ -1,5 +1,5 @@
 import { isMarathonFailover } from "../mesos/services/marathon-exit-codes";
-import { atLeast, findVersion } from "../mesos/versions";
+import { atLeast, isVersion } from "../mesos/versions";
 import type { ReadinessNode } from "../plan/types";
 import { versionMismatch } from "./reported-version";
 import { unmetMarathonConditions } from "./marathon";
@@ -141,5 +141,5 @@ function isDead({ node, container }: NodeObservation): boolean {
 function needsRegistrar(node: ReadinessNode): boolean {
   if (node.withoutLog === true) return false;
   const tag = node.version;
-  return tag === undefined || findVersion(tag) === undefined || atLeast(tag, "1.0.0-rc1");
+  return tag === undefined || !isVersion(tag) || atLeast(tag, "1.0.0-rc1");
 }

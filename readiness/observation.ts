@@ -13,6 +13,8 @@ export interface NodeObservation {
   readonly version: string | undefined;
   /** The commit that the process reports. Only builds from a git checkout have one. */
   readonly commit?: string | undefined;
+  /** The git tag that the process reports, if it was built from a checkout of one. */
+  readonly tag?: string | undefined;
   /** The build date that the process reports. */
   readonly built?: string | undefined;
   /** Why the node did not respond. */

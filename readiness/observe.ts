@@ -94,13 +94,14 @@ function isAccessDenied(status: number): boolean {
  */
 export async function reportedBuild(
   route: Route,
-): Promise<Pick<NodeObservation, "version" | "commit" | "built">> {
+): Promise<Pick<NodeObservation, "version" | "commit" | "tag" | "built">> {
   const text = (value: unknown): string | undefined =>
     typeof value === "string" && value !== "" ? value : undefined;
   for (const path of ["/version", "/state.json"]) {
     const body = (await getJson(route, path)) as Readonly<Record<string, unknown>> | undefined;
-    const { version, git_sha: commit, build_date: built } = body ?? {};
-    if (typeof version === "string") return { version, commit: text(commit), built: text(built) };
+    const { version, git_sha: commit, git_tag: tag, build_date: built } = body ?? {};
+    if (typeof version === "string")
+      return { version, commit: text(commit), tag: text(tag), built: text(built) };
   }
   return { version: undefined };
 }

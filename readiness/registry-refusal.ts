@@ -1,5 +1,5 @@
 import { registryFeatures } from "../mesos/upgrades";
-import { atLeast, findVersion } from "../mesos/versions";
+import { atLeast, isVersion } from "../mesos/versions";
 import type { ReadinessNode } from "../plan/types";
 import type { HostLinks } from "../engine/hosts";
 import { queryNode } from "./ask";
@@ -25,8 +25,7 @@ export async function registryRefusal(
   const lines = next.flatMap(({ version = "" }) =>
     registryFeatures
       .filter(
-        ({ capability, since }) =>
-          held.has(capability) && findVersion(version) !== undefined && !atLeast(version, since),
+        ({ capability, since }) => held.has(capability) && isVersion(version) && !atLeast(version, since),
       )
       .map(
         ({ capability, what, cure }) =>

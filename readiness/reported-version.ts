@@ -1,4 +1,4 @@
-import { allVersions, findVersion } from "../mesos/versions";
+import { allVersions, findVersion, isVersion, kindOf } from "../mesos/versions";
 import type { NodeObservation } from "./observation";
 
 /** How many characters of a commit hash to show in messages. */
@@ -9,7 +9,7 @@ const shown = 12;
  * the build matches or is unknown. Release candidates and Clusterd report an Apache release number, so they can only be
  * identified by their commit.
  */
-export function versionMismatch({ node, version, commit }: NodeObservation): string | undefined {
+export function versionMismatch({ node, version, commit, tag }: NodeObservation): string | undefined {
   if (version === undefined || node.reports === undefined) return undefined;
   if (node.commit !== undefined) {
     if (commit === undefined || sameCommit(node.commit, commit)) return undefined;
@@ -17,11 +17,24 @@ export function versionMismatch({ node, version, commit }: NodeObservation): str
   }
   const asked = findVersion(node.version ?? "");
   if (!matchesVersion(node.reports, version) && version !== asked?.alsoReports) return version;
-  if (asked === undefined || commit === undefined || sameCommit(asked.commit, commit)) return undefined;
+  if (node.role === "marathon" || node.version === undefined) return undefined;
+  const sibling = [version, tag?.replace(/^v/, "")].find((one) => isSibling(node.version ?? "", one));
+  if (asked === undefined && sibling !== undefined) return sibling;
+  if (commit === undefined || (asked !== undefined && sameCommit(asked.commit, commit))) return undefined;
   // Report a mismatch only if the commit belongs to another Mesos tag. An unknown commit may be a vendor's build of the
   // right version.
   const other = allVersions().findLast((known) => sameCommit(known.commit, commit));
-  return other === undefined ? undefined : `${other.tag} (commit ${other.commit.slice(0, shown)})`;
+  // A new version may be cut from the last known commit of the master branch.
+  if (other === undefined || (asked === undefined && other.kind === "master")) return undefined;
+  return `${other.tag} (commit ${other.commit.slice(0, shown)})`;
+}
+
+/**
+ * Whether a build names itself as another candidate, or another release of Clusterd, than the requested one. A release
+ * and a candidate may be the same commit, so they do not contradict each other.
+ */
+function isSibling(asked: string, named: string | undefined): boolean {
+  return named !== undefined && named !== asked && isVersion(named) && kindOf(named) === kindOf(asked);
 }
 
 /** Whether a reported version matches the requested one, ignoring a distributor's suffix as in `1.7.1-1.0`. */

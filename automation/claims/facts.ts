@@ -1,5 +1,5 @@
 import type { ClaimId } from "../../config/drills/drill-spec";
-import { findVersion } from "../../mesos/versions";
+import { isVersion } from "../../mesos/versions";
 import { type Earlier, isOwnFramework } from "../../plan/drills/earlier";
 import type { PerformedDrill } from "../../plan/drills/performed";
 import type { ReadinessNode } from "../../plan/types";
@@ -87,8 +87,7 @@ export function agentOf({ agent }: TaskHistory, { history, nodes }: Facts): stri
  */
 export function everyMaster(nodes: readonly ReadinessNode[], has: (version: string) => boolean): boolean {
   return nodes.every(
-    ({ role, version }) =>
-      role !== "master" || version === undefined || findVersion(version) === undefined || has(version),
+    ({ role, version }) => role !== "master" || version === undefined || !isVersion(version) || has(version),
   );
 }
 

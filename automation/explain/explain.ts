@@ -15,7 +15,7 @@ import {
   zookeeperSubject,
 } from "./other-topics";
 import type { Subject, Topic } from "./topic";
-import { versionSubject } from "./version-topic";
+import { unlistedTopics, versionSubject } from "./version-topic";
 
 const subjects: readonly Subject[] = [
   ...[flagSubject, variableSubject, ruleSubject, dangerSubject, versionSubject, imageSubject],
@@ -42,6 +42,8 @@ export function topicsOf(word: string): Topic[] {
   const chosen = subjects.filter((subject) => subject.kind === kind);
   const asked = chosen.length === 0 ? subjects : chosen;
   const found = asked.flatMap((subject) => subject.find(chosen.length === 0 ? word : rest) ?? []);
+  if (asked.includes(versionSubject) && !found.some((topic) => topic.kind === "version"))
+    found.unshift(...unlistedTopics(chosen.length === 0 ? word : rest, found.length > 0));
   // If several topics match, drop the protobuf fields. Many flags and config keys have the same name as a
   // field, and the user rarely means the field.
   return found.length > 1 ? found.filter((topic) => topic.kind !== "field") : found;

@@ -1,3 +1,4 @@
+import { amongKnownVersions, versionInName } from "../../config/axes/version-order";
 import {
   agentCapabilities,
   capabilitySource,
@@ -16,7 +17,18 @@ import { isolatorsOf, isolatorSource } from "../../mesos/isolators";
 import { marathonLines } from "../../mesos/services/marathon";
 import { metrics } from "../../mesos/api/metrics";
 import { upgradesBetween } from "../../mesos/upgrades";
-import { allVersions, atLeast, findVersion, inRange, twinOf, type MesosVersion } from "../../mesos/versions";
+import {
+  allVersions,
+  atLeast,
+  findVersion,
+  inRange,
+  isVersion,
+  kindOf,
+  releaseOf,
+  rulesOf,
+  twinOf,
+  type MesosVersion,
+} from "../../mesos/versions";
 import { wireChanges } from "../../mesos/changes/wire";
 import { bundledZookeeperClient } from "../../mesos/services/zookeeper";
 import { flagChanges } from "./flag-topic";
@@ -43,16 +55,31 @@ export const versionSubject: Subject = {
   names: () => tags,
 };
 
+/**
+ * Explains a version that the table lacks. Marathon and ZooKeeper number their releases alike, so if the word has
+ * another meaning, it counts as a version of Mesos only if it has a suffix or is the next patch release.
+ */
+export function unlistedTopics(word: string, hasOtherMeaning: boolean): Topic[] {
+  const name = word.replace(/^v/, "");
+  const previous = name.replace(/\d+$/, (patch) => String(Number(patch) - 1));
+  const isLikely = !hasOtherMeaning || /[-+]/.test(name) || findVersion(previous) !== undefined;
+  return isLikely ? [unlistedTopic(name) ?? []].flat() : [];
+}
+
 function versionOf(word: string): MesosVersion | undefined {
   return findVersion(word) ?? newestOf(word) ?? versionOfCommit(word);
 }
 
 /** Builds the topic that lists the changes between two versions, which may be given in either order. */
 function betweenTopic(word: string): Topic | undefined {
-  const ends = word.split("..").map((end) => versionOf(end.replace(/^v/, ""))?.tag);
-  const [older, newer] = tags.filter((tag) => ends.includes(tag));
+  const words = word.split("..").map((end) => end.replace(/^v/, ""));
+  const ends = words.map((end) => versionOf(end)?.tag ?? end);
+  const [older, newer] = amongKnownVersions(ends).filter((name) => ends.includes(name));
   if (ends.length !== 2 || older === undefined || newer === undefined) return undefined;
-  const facts = changesSince(older, newer);
+  const facts = [
+    ...[older, newer].flatMap(rulesFacts),
+    ...changesSince(versionInName(older), versionInName(newer)),
+  ];
   return {
     kind: "version",
     name: `${older}..${newer}`,
@@ -62,6 +89,35 @@ function betweenTopic(word: string): Topic | undefined {
         ? facts
         : [{ label: "nothing", text: "no change of flags, paths or messages is known" }],
   };
+}
+
+/** Describes a version that the table lacks, or a commit by its name on an axis. */
+function unlistedTopic(name: string): Topic | undefined {
+  const version = versionInName(name);
+  if (!isVersion(version)) return undefined;
+  const packages = kindOf(version) === "clusterd" ? "clusterd, " : "";
+  return {
+    kind: "version",
+    name,
+    title: "a build of Mesos that is not in our tables",
+    facts: [
+      ...rulesFacts(name),
+      ...(name === version ? [{ label: "reports", text: `${releaseOf(version)} as its version` }] : []),
+      { label: "flags", text: "checked against the --help of its image" },
+      {
+        label: "image",
+        text: `${packages}custom, archive, build or installTree`,
+        source: "mesos-matrix docs/candidates.md",
+      },
+    ],
+  };
+}
+
+function rulesFacts(name: string): Fact[] {
+  const tag = rulesOf(versionInName(name))?.tag ?? name;
+  return tag === name
+    ? []
+    : [{ label: "rules", text: `${name} takes those of ${tag}; its own changes are unknown` }];
 }
 
 function newestOf(line: string): MesosVersion | undefined {

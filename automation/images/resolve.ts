@@ -3,6 +3,7 @@ import { clusterdVersions } from "../../mesos/images/clusterd";
 import type { PlanInputs, ResolvedImage } from "../../plan/inputs";
 import { DockerError, NoEngineError } from "../../engine/docker";
 import { PreconditionError } from "../../engine/precondition";
+import { withBuildFlags } from "./build-flags";
 import { requireRunnable } from "./emulation";
 import { findImage } from "./engine-images";
 import { architectureOf, processorOf, samePlatform, x86 } from "./platform";
@@ -53,7 +54,7 @@ interface ImageRequest {
 /**
  * Finds, loads or builds every image that a cluster needs. A pinned image is reused without contacting a
  * registry, unless it is built from the user's files or `refresh` is set.
- * @throws PreconditionError if an image is unavailable
+ * @throws PreconditionError if an image is unavailable, or lacks a flag
  */
 export async function resolveImages(
   spec: ClusterSpec,
@@ -86,7 +87,7 @@ export async function resolveImages(
   const zookeeper = inTurn(all.filter(({ owner }) => owner === "zookeeper"));
   const others = inTurn(all.filter(({ owner }) => owner !== "zookeeper"));
   await Promise.allSettled([zookeeper, others]);
-  return { ...(await zookeeper), ...(await others) };
+  return withBuildFlags(spec, { ...(await zookeeper), ...(await others) }, resolving);
 }
 
 /**

@@ -1,8 +1,9 @@
 import type { Axis } from "./axes";
-import type { Fault, Path } from "../problems/fault";
+import { buildKeys } from "./axis-builds";
+import { formatPath, type Fault, type Path } from "../problems/fault";
 import type { CellSpec } from "../spec";
-import { valueAt, type View } from "../problems/document-part";
-import { show } from "../problems/wording";
+import { isMapping, valueAt, type View } from "../problems/document-part";
+import { printable, show } from "../problems/wording";
 
 /** Maps each key under `mesos:` to the key that overrides it in `masters` or in an agent group. */
 const OWN = new Map<string | number, "version" | "image">([
@@ -31,12 +32,21 @@ export function noEffectReason(cluster: unknown, [head, key = ""]: Path): string
  * @param cluster the cluster config of any one cell; all cells have the same keys
  */
 export function ineffectiveAxes(axes: readonly Axis[], cluster: unknown, document: View): Fault[] {
-  return axes.flatMap(({ name, targets }): Fault[] => {
+  return axes.flatMap(({ name, targets, values }): Fault[] => {
     const why = targets.map((target) => noEffectReason(cluster, target)).find((one) => one !== undefined);
-    if (why === undefined) return [];
+    if (why === undefined) return targets[0]?.[0] === "mesos" ? ineffectiveImages(values, cluster) : [];
     const message = `this axis changes nothing: ${why}`;
     const path = document.toDocument(["axes", name]);
     return [{ path, at: "key", message, cure: "remove these, or remove the axis" }];
+  });
+}
+
+function ineffectiveImages(values: Axis["values"], cluster: unknown): Fault[] {
+  const why = noEffectReason(cluster, ["mesos", "image"]);
+  return values.flatMap(({ value, path }): Fault[] => {
+    if (why === undefined || valueAt(value, ["image"]) === undefined) return [];
+    const cure = "move their image to cluster.mesos, where a value of the axis can replace it";
+    return [{ path: [...path, "image"], at: "key", message: `this image would not be used: ${why}`, cure }];
   });
 }
 
@@ -57,5 +67,46 @@ export function equivalentValues(axes: readonly Axis[], cells: readonly CellSpec
       const message = `${show(text)} produces the same cluster as ${show(twin)} on this axis`;
       return [{ path, at: "value", message, cure: "keep one of the two" }];
     });
+  });
+}
+
+/** Reports what the cluster or another axis sets in vain, because the values of a version axis replace it. */
+export function replacedFaults(axes: readonly Axis[], document: View): Fault[] {
+  const setting = (path: Path): Axis | undefined =>
+    axes.find(({ targets }) =>
+      targets.some((target) => formatPath(target.slice(0, path.length)) === formatPath(path)),
+    );
+  const mesos = valueAt(document.value, ["cluster", "mesos"]);
+  const written = (key: string, example: string): string => {
+    const value = valueAt(mesos, [key]);
+    return typeof value === "string" ? show(value) : example;
+  };
+  const move = `{ commit: ${written("commit", '"c1b42f79d157"')}, base: ${written("base", "master")} }`;
+  return axes.flatMap(({ name, targets, values }): Fault[] => {
+    const [target = []] = targets;
+    const sets = (key: string): boolean =>
+      values.some(({ value }) => (isMapping(value) ? key in value : key === "version"));
+    const faults = (key: string, message: string, cure: string, inCluster: boolean): Fault[] => {
+      const rival = setting([...target.slice(0, -1), key]);
+      if (rival === undefined && !inCluster) return [];
+      const path = rival === undefined ? ["cluster", "mesos", key] : ["axes", rival.name];
+      return [{ path: document.toDocument(path), at: "key", message, cure }];
+    };
+    if (buildKeys(targets).length === 0) return [];
+    const axis = `the axis ${printable(name)}`;
+    const commit = ["commit", "base"].flatMap((key) =>
+      target[0] === "mesos" && (sets("version") || (key === "commit" && sets("commit")))
+        ? faults(
+            key,
+            `${axis} chooses the Mesos of each cell, so this ${key} would not be tested`,
+            `move it to that axis, as one more value: ${move}`,
+            valueAt(mesos, [key]) !== undefined,
+          )
+        : [],
+    );
+    const image = sets("image")
+      ? faults("image", `a value of ${axis} brings its own image`, "set every image on that axis", false)
+      : [];
+    return [...commit.slice(0, 1), ...image];
   });
 }

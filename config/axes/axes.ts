@@ -1,17 +1,22 @@
-import { axisTargets, withValue, writtenPath } from "./axis-names";
+import { buildKeys, buildName, withBuild, withSourceName, type BuildValue } from "./axis-builds";
+import { axisTargets, writtenPath } from "./axis-names";
 import { axisSource, type AxisSource } from "./axis-source";
 import { expandRange, isRange, takesVersions } from "./axis-ranges";
+import { IMAGES } from "../fields/field-rules";
+import { sourceName } from "../images/image-source";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { formatPath } from "../problems/fault";
-import { isMapping, startsWith } from "../problems/document-part";
+import { isMapping, startsWith, valueAt, viewAt } from "../problems/document-part";
 import type { View } from "../problems/document-part";
 import { printable, show } from "../problems/wording";
 
 /** One value of an axis, with its location in the document. */
 export interface AxisValue {
   readonly text: string;
-  readonly value: string | number;
+  readonly value: string | number | BuildValue;
   readonly path: Path;
+  /** For a mapping: its part of the document. */
+  readonly view?: View;
 }
 
 /** One dimension of the matrix. */
@@ -56,13 +61,28 @@ export function readAxes(view: View, cluster: unknown): Axes {
     if ("message" in targets) fault([name], "key", targets);
     const known = "message" in targets ? [] : targets;
     const source = takesVersions(known) ? axisSource(cluster, known, varies) : undefined;
-    axes.push({ name, targets: known, values: readValues(name, listed, view, source, fault, notes) });
+    axes.push({
+      name,
+      targets: known,
+      values: readValues({ name, targets: known }, listed, view, source, fault, notes),
+    });
   }
   return { axes, faults, notes };
 }
 
 /** Reads one axis value from an axis list, or from an `include` or `exclude` entry. */
-export function readValue(value: unknown, path: Path, view: View): AxisValue | Finding {
+export function readValue(
+  value: unknown,
+  path: Path,
+  view: View,
+  targets: readonly Path[],
+): AxisValue | Finding {
+  if (isMapping(value) && buildKeys(targets).length > 0) {
+    const own = viewAt(view, path);
+    const name = buildName(value, buildKeys(targets), own);
+    const named = typeof name === "string" ? readValue(name, path, view, targets) : name;
+    return "message" in named ? named : { ...named, value, view: own };
+  }
   if (typeof value !== "string" && typeof value !== "number") {
     return {
       message: `${show(value)} was given, but the value of an axis must be text or a number`,
@@ -79,6 +99,15 @@ export function readValue(value: unknown, path: Path, view: View): AxisValue | F
   return { text, value, path: view.toDocument(path) };
 }
 
+/** Renames a mapping whose name belongs to a different value of the axis, such as the same version from another source. */
+export function namedApart(value: AxisValue, others: readonly AxisValue[]): AxisValue {
+  const written = (one: AxisValue): string => JSON.stringify(one.value);
+  const isTaken = others.some((other) => other.text === value.text && written(other) !== written(value));
+  return isTaken && isMapping(value.value)
+    ? { ...value, text: withSourceName(value.text, value.value) }
+    : value;
+}
+
 /**
  * Applies one cell's axis values to the cluster config. Errors in those values are still reported at the axis, where
  * the user wrote them.
@@ -92,16 +121,44 @@ export function cellView(
     const chosen = values[i];
     return chosen === undefined ? [] : targets.map((target) => ({ target, chosen }));
   });
-  const settingOf = (path: Path): AxisValue | undefined =>
-    settings.find(({ target }) => startsWith(path, target))?.chosen;
+  const places = settings.flatMap(({ target, chosen: { value, view, path, text } }): Place[] =>
+    view === undefined
+      ? [{ at: target, view: { toDocument: () => path, textAt: () => text } }]
+      : Object.keys(value).map((key) => ({ at: [...target.slice(0, -1), key], view: viewAt(view, [key]) })),
+  );
+  // If a commit inherits a built-in source, the remedy is an image of its own, so report that on the axis.
+  const inherited = sourceName(valueAt(cluster.value, ["mesos", "image"])) ?? "";
+  const commit = settings.find(({ chosen }) => valueAt(chosen.value, ["commit"]) !== undefined)?.chosen;
+  if (commit !== undefined && IMAGES.includes(inherited)) {
+    const view = { toDocument: () => [...commit.path, "commit"], textAt: () => undefined };
+    places.push({ at: ["mesos", "image"], view });
+  }
+  const locate = (path: Path): [Place["view"], Path] => {
+    const place = places.find(({ at }) => startsWith(path, at));
+    return place === undefined
+      ? [cluster, writtenPath(cluster.value, path)]
+      : [place.view, path.slice(place.at.length)];
+  };
   return {
     value: settings.reduce(
-      (value, { target, chosen }) => withValue(value, target, chosen.value),
+      (value, { target, chosen }) => withBuild(value, target, chosen.value),
       cluster.value,
     ),
-    toDocument: (path) => settingOf(path)?.path ?? cluster.toDocument(writtenPath(cluster.value, path)),
-    textAt: (path) => settingOf(path)?.text ?? cluster.textAt(writtenPath(cluster.value, path)),
+    toDocument: (path) => {
+      const [view, inside] = locate(path);
+      return view.toDocument(inside);
+    },
+    textAt: (path) => {
+      const [view, inside] = locate(path);
+      return view.textAt(inside);
+    },
   };
+}
+
+/** A field of the cluster that an axis sets, and where the user wrote its value. */
+interface Place {
+  readonly at: Path;
+  readonly view: Omit<View, "value">;
 }
 
 function freeTargets(name: string, cluster: unknown, axes: readonly Axis[]): readonly Path[] | Finding {
@@ -118,7 +175,7 @@ function freeTargets(name: string, cluster: unknown, axes: readonly Axis[]): rea
 }
 
 function readValues(
-  name: string,
+  { name, targets }: Omit<Axis, "values">,
   listed: unknown,
   view: View,
   source: AxisSource | undefined,
@@ -137,32 +194,35 @@ function readValues(
     const message = "the axis has no values, so the matrix would have no cells";
     fault([name], "value", { message, cure: "give it values, or remove the axis" });
   }
-  const values = new Map<string, AxisValue>();
-  const single = new Set<string>();
-  for (const { item, path } of items) {
+  const read = items.flatMap(({ item, path }): { value: AxisValue; path?: Path }[] => {
     if (source !== undefined && isRange(item)) {
       const range = expandRange(item, source);
       const place = [...path, ...range.path];
       if ("finding" in range) {
         fault(place, "value", range.finding);
-        continue;
+        return [];
       }
-      // A range may overlap other ranges or individually listed versions, so duplicates are not an error here.
-      for (const value of rangeValues(range.versions, view.toDocument(place), values))
-        values.set(value.text, value);
       if (range.absent.length > 0) notes.push(leftOut(name, range.absent, source));
-      continue;
+      return range.versions.map((text) => ({ value: { text, value: text, path: view.toDocument(place) } }));
     }
-    const value = readValue(item, path, view);
-    if ("message" in value) {
-      fault(path, "value", value);
-    } else if (single.has(value.text)) {
-      const message = `${show(value.text)} appears twice on this axis, and two cells would be the same`;
+    const value = readValue(item, path, view, targets);
+    if (!("message" in value)) return [{ value, path }];
+    fault(path, "value", value);
+    return [];
+  });
+  const all = read.map(({ value }) => value);
+  const values = new Map<string, AxisValue>();
+  const single = new Set<string>();
+  for (const { value: written, path } of read) {
+    const value = written.view === undefined ? written : namedApart(written, all);
+    // A range may overlap other ranges or individually listed versions, so duplicates are not an error for it.
+    if (path !== undefined && single.has(value.text)) {
+      const result = value.view === undefined ? "be the same" : "have the same name";
+      const message = `${show(value.text)} appears twice on this axis, and two cells would ${result}`;
       fault(path, "value", { message, cure: "keep one of the two" });
-    } else {
-      single.add(value.text);
-      if (!values.has(value.text)) values.set(value.text, value);
     }
+    if (path !== undefined) single.add(value.text);
+    if (!values.has(value.text)) values.set(value.text, value);
   }
   return [...values.values()];
 }
@@ -180,12 +240,4 @@ function itemsOf(
 function leftOut(axis: string, versions: readonly string[], { name }: AxisSource): string {
   const shown = versions.length > 8 ? [...versions.slice(0, 7), `${versions.length - 7} more`] : versions;
   return `${printable(axis)}: the range skips versions that ${name} does not have: ${shown.join(", ")}`;
-}
-
-function rangeValues(
-  versions: readonly string[],
-  path: Path,
-  taken: ReadonlyMap<string, AxisValue>,
-): AxisValue[] {
-  return versions.filter((text) => !taken.has(text)).map((text) => ({ text, value: text, path }));
 }

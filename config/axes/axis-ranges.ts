@@ -38,7 +38,8 @@ export function takesVersions(targets: readonly Path[]): boolean {
 
 /** Whether an axis value is a version range, written either as a string such as `">=1.4 <1.8"` or as a mapping. */
 export function isRange(value: unknown): boolean {
-  if (isMapping(value)) return "range" in value || "rc" in value || "clusterd" in value;
+  if (isMapping(value))
+    return "range" in value || (!("version" in value) && ("rc" in value || "clusterd" in value));
   return typeof value === "string" && looksLikeRange(value);
 }
 
@@ -87,8 +88,8 @@ function expand(
         )
       : found(
           path,
-          `${show(range.wrong)} names a version that Mesos never had`,
-          `the nearest are ${oneOf(near)}`,
+          `${show(range.wrong)} names an unknown version, and a range covers only known ones`,
+          `the nearest are ${oneOf(near)}; list any other version by itself, with its image (docs/candidates.md)`,
         );
   }
   const versions = versionsIn(range, { candidates, clusterd, has });

@@ -1,4 +1,5 @@
-import { readValue } from "./axes";
+import { isDeepStrictEqual } from "node:util";
+import { namedApart, readValue } from "./axes";
 import type { Axis, AxisValue } from "./axes";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { nearest } from "../problems/nearest";
@@ -83,10 +84,11 @@ function readEntries(
       const cure = near === undefined ? `the axes are ${oneOf(names)}` : `did you mean ${near}?`;
       fault([i, key], "key", { message: `${show(key)} is not an axis of this matrix`, cure });
     }
-    const values = names.map((name) => {
+    const values = axes.map(({ name, targets, values: listed }, a) => {
       if (!Object.hasOwn(item, name)) return undefined;
-      const value = readValue(item[name], [i, name], view);
-      if (!("message" in value)) return value;
+      const value = readValue(item[name], [i, name], view, targets);
+      if (!("message" in value))
+        return amongValues(value, [...listed, ...entries.flatMap((entry) => entry.values[a] ?? [])]);
       fault([i, name], "value", value);
       return undefined;
     });
@@ -99,6 +101,16 @@ function readEntries(
     if (faults.length === before) entries.push({ path: view.toDocument([i]), values });
   }
   return { entries, faults };
+}
+
+/** Lets an entry refer to a mapping on the axis, by its name or by repeating it. */
+function amongValues(value: AxisValue, listed: readonly AxisValue[]): AxisValue {
+  const same = listed.find(
+    (other) =>
+      other.view !== undefined &&
+      (value.view === undefined ? other.text === value.text : isDeepStrictEqual(other.value, value.value)),
+  );
+  return same ?? namedApart(value, listed);
 }
 
 function product(axes: readonly Axis[]): Coordinates[] {

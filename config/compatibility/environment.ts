@@ -1,7 +1,7 @@
 import { readsAdvertised } from "../../mesos/flags/env-rules";
 import { flagValueFault } from "../../mesos/flags/flag-values";
 import { acceptsFlag, flagType } from "../../mesos/flags/flags";
-import { atLeast } from "../../mesos/versions";
+import { atLeast, isUnlisted } from "../../mesos/versions";
 import type { ClusterSpec } from "../spec";
 import { show } from "../problems/wording";
 import { suggestFlag } from "../flags/known-flags";
@@ -10,7 +10,7 @@ import { nodesOf, variablesOf } from "./settings";
 import type { Variable } from "./settings";
 
 /** MESOS_ variables that libmesos and executors read, but that are not master or agent flags. */
-const NO_FLAGS = ["native_java_library", "native_library", "sandbox", "directory"];
+export const NO_FLAGS: readonly string[] = ["native_java_library", "native_library", "sandbox", "directory"];
 
 /** The flag types whose values Mesos validates at parse time. Values of other types are checked later, if at all. */
 const PARSED = ["bool", "int", "double", "duration", "bytes"];
@@ -103,8 +103,11 @@ export const environmentRules: readonly ClusterRule[] = [
   },
 ];
 
+/** Lists the MESOS_ variables of the nodes whose flags are in our tables. */
 function flags(spec: ClusterSpec): Variable[] {
-  return nodesOf(spec).flatMap((node) => variablesOf(node, "MESOS"));
+  return nodesOf(spec)
+    .filter((node) => !isUnlisted(node))
+    .flatMap((node) => variablesOf(node, "MESOS"));
 }
 
 /** Whether a variable has the form `MESOS_NO-FOO`, which turns a boolean flag off. Few shells allow such a name. */

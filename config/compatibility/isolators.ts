@@ -17,7 +17,7 @@ import {
   otherFeatures,
   tooManyCapabilities,
 } from "../../mesos/isolators";
-import { atLeast } from "../../mesos/versions";
+import { atLeast, isUnlisted } from "../../mesos/versions";
 import { nearest } from "../problems/nearest";
 import type { AgentGroupSpec, ClusterSpec } from "../spec";
 import { placedAgents } from "../targets/agent-placement";
@@ -47,7 +47,7 @@ export const isolatorRules: readonly ClusterRule[] = [
       spec.agents.flatMap((group, i) =>
         listed(agentFlags(spec, group), "isolation").flatMap((name): Hit[] => {
           const since = isolatorSince(name);
-          if (since === undefined || atLeast(group.version, `${since}-rc1`)) return [];
+          if (since === undefined || isUnlisted(group) || atLeast(group.version, `${since}-rc1`)) return [];
           const why = `Mesos ${group.version} has no isolator ${name}, which was added in ${since}`;
           return [{ path: ["agents", i], why, cure: `remove ${name}, or use agents of ${since} or newer` }];
         }),
@@ -205,7 +205,7 @@ function eachFeature(
 function features(spec: ClusterSpec, group: AgentGroupSpec): UsedFeature[] {
   if (group.image.kind === "simulator") return [];
   return featuresOf(agentFlags(spec, group)).filter(
-    ({ since }) => since === undefined || atLeast(group.version, `${since}-rc1`),
+    ({ since }) => since === undefined || isUnlisted(group) || atLeast(group.version, `${since}-rc1`),
   );
 }
 

@@ -10,6 +10,7 @@ import type { AgentGroupSpec, ClusterSpec, EnvValue, Flags, ImageSource, MountSp
 export interface Node {
   readonly role: MesosRole;
   readonly version: string;
+  readonly commit: string | undefined;
   readonly env: Readonly<Record<string, EnvValue>>;
   /** The location of these settings in the cluster spec. */
   readonly path: Path;
@@ -98,10 +99,10 @@ export function cgroupMountOf({ mounts = [] }: AgentGroupSpec): MountSpec | unde
   return mounts.find(({ target }) => posix.normalize(`${target}/`) === `${cgroupFolder}/`);
 }
 
-function masterNode({ masters: { version, env } }: ClusterSpec): Node {
-  return { role: "master", version, env, path: ["masters"], label: "the masters" };
+function masterNode({ masters: { version, commit, env } }: ClusterSpec): Node {
+  return { role: "master", version, commit, env, path: ["masters"], label: "the masters" };
 }
 
-function agentNode({ version, env }: AgentGroupSpec, i: number): Node {
-  return { role: "agent", version, env, path: ["agents", i], label: `agents[${i}]` };
+function agentNode({ version, commit, env }: AgentGroupSpec, i: number): Node {
+  return { role: "agent", version, commit, env, path: ["agents", i], label: `agents[${i}]` };
 }

@@ -1,5 +1,5 @@
 import { acceptsFlag } from "../../mesos/flags/flags";
-import { atLeast, findVersion } from "../../mesos/versions";
+import { atLeast, releaseOf } from "../../mesos/versions";
 import { admitsAgent, masterInfoLabel, readableLabels } from "../../mesos/changes/wire";
 import type { AgentGroupSpec, ClusterSpec } from "../spec";
 import type { ClusterRule, Hit } from "./rule";
@@ -106,7 +106,7 @@ function pairs(
 }
 
 function isIgnored(agent: string, master: string): boolean {
-  return !admitsAgent(master, findVersion(agent)?.reports ?? agent);
+  return !admitsAgent(master, releaseOf(agent));
 }
 
 function changesPings(spec: ClusterSpec): boolean {

@@ -1,6 +1,6 @@
 import { dangers } from "../../mesos/dangers";
 import { vendors } from "../../mesos/images/images";
-import { findVersion, nearestVersions } from "../../mesos/versions";
+import { findVersion, isVersion, nearestVersions } from "../../mesos/versions";
 import type { Finding, Rule } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { oneOf, show } from "../problems/wording";
@@ -14,9 +14,9 @@ export const IMAGES: readonly string[] = ["apache", "clusterd", "simulator", ...
 export const MAX_AGENTS = 250;
 export const MAX_GROUPS = 15;
 
-/** Checks that a version is a Mesos tag, a Clusterd tag or `master`. */
+/** Checks only the form of a Mesos version. Whether it has an image is checked in unlisted-versions.ts. */
 export const mesosVersionRule: Rule<string> = (version) => {
-  if (findVersion(version) !== undefined) return undefined;
+  if (isVersion(version)) return undefined;
   const bare = version.replace(/^v/, "");
   const full = /^\d+\.\d+$/.test(bare) ? `${bare}.0` : bare;
   if (findVersion(full) !== undefined) {
@@ -25,9 +25,12 @@ export const mesosVersionRule: Rule<string> = (version) => {
       cure: `write "${full}"`,
     };
   }
+  // A new candidate is near no known version, so correct its spelling: 1.12-RC1, 1.12.0.rc1.
+  const [, line, patch = ".0", candidate] = /^(\d+\.\d+)(\.\d+)?[-._ ]?rc[-._ ]?(\d+)$/i.exec(bare) ?? [];
+  const meant = `${line ?? ""}${patch}-rc${Number(candidate)}`;
   return {
     message: `${show(version)} was never a release or a release candidate of Mesos`,
-    cure: `the nearest are ${oneOf(nearestVersions(full))}`,
+    cure: isVersion(meant) ? `write "${meant}"` : `the nearest are ${oneOf(nearestVersions(full))}`,
   };
 };
 

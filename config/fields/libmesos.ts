@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { apacheLibrary, apacheVersions } from "../../mesos/images/apache";
 import { nearestOf } from "../../mesos/images/availability";
-import { findVersion, twinOf } from "../../mesos/versions";
+import { atLeast, isUnlisted, isVersion, twinOf, type MesosBuild } from "../../mesos/versions";
 import type { Rule } from "../problems/fault";
 import { field, withRule } from "../problems/hints";
 import { oneOf, show } from "../problems/wording";
@@ -13,7 +13,7 @@ const libmesosRule: Rule<string> = (version) => {
   const patches = apacheVersions().filter((release) => release.startsWith(`${version}.`));
   if (patches.length > 0)
     return { message: `${show(version)} is not a full version`, cure: `write ${oneOf(patches.map(show))}` };
-  const near = findVersion(version) === undefined ? apacheVersions() : nearestOf("apache", version, 2);
+  const near = !isVersion(version) ? apacheVersions() : nearestOf("apache", version, 2);
   return {
     message: `the Apache Mesos project published no library for ${show(version)}`,
     cure: `write ${oneOf(near)}`,
@@ -39,10 +39,12 @@ export const libmesosSchema = field(
 
 /**
  * Returns the libmesos release that `libmesos: true` selects. If a release candidate is identical to the final release,
- * the final release's library is used.
+ * the final release's library is used. An unlisted build has no published library, and gets the nearest earlier one.
  */
-export function libraryFor(version: string): string {
-  return apacheLibrary(twinOf(version) ?? version)?.version ?? version;
+export function libraryFor(build: MesosBuild): string {
+  const { version } = build;
+  const earlier = isUnlisted(build) ? apacheVersions().findLast((one) => atLeast(version, one)) : undefined;
+  return apacheLibrary(twinOf(version) ?? version)?.version ?? earlier ?? version;
 }
 
 /** The schema for an agent group's `java` key. */

@@ -4,13 +4,12 @@ import { flagBuildOption, flagsAt, flagStatus } from "../../mesos/flags/flag-his
 import { acceptsFlag, canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
 import { publishedSources, defaultSource } from "../../mesos/images/availability";
-import { findVersion } from "../../mesos/versions";
 import type { Fault, Finding, Path } from "../problems/fault";
 import { flagNameFault, RESERVED, recipientName, type FlagRecipient } from "./flag-names";
 import { flagText, flagValueFinding } from "./flag-values";
 import { resourceRoleFinding } from "./role-names";
 import { sourceName } from "../images/image-source";
-import { commonVersionPath } from "../fields/mesos-commit";
+import { writtenNodes, type WrittenNode } from "../fields/unlisted-versions";
 import { isMapping, valueAt } from "../problems/document-part";
 import type { View } from "../problems/document-part";
 import { oneOf, show } from "../problems/wording";
@@ -18,13 +17,13 @@ import { oneOf, show } from "../problems/wording";
 /** The maximum number of flags in a config. No Mesos version has this many master and agent flags combined. */
 const MAX_FLAGS = 300;
 
-interface Holder {
+interface Holder extends WrittenNode {
   readonly role: MesosRole;
-  /** The node's path in the cluster config: `["masters"]` or `["agents", 0]`. */
-  readonly path: Path;
-  /** The node's Mesos version, or undefined if the configured version is missing or unknown. */
-  readonly version: string | undefined;
-  readonly image: unknown;
+}
+
+export interface FlagCheckOptions {
+  /** Whether another cell of the matrix runs an unlisted build, for which a flag that no table has may be meant. */
+  readonly besideUnlisted?: boolean;
 }
 
 /** One `flags` mapping in the config, and the nodes that it applies to. */
@@ -38,7 +37,7 @@ interface Level {
  * Checks the flags of a raw cluster config. First, each flag is checked against every role and version that it is
  * passed to. Then each process's flags and environment are checked together. Error paths are relative to the document.
  */
-export function checkFlags(view: View): Fault[] {
+export function checkFlags(view: View, options: FlagCheckOptions = {}): Fault[] {
   if (!isMapping(view.value)) return [];
   const holders = holdersOf(view.value);
   const level = (path: Path, takers: readonly Holder[]): Level => {
@@ -53,7 +52,7 @@ export function checkFlags(view: View): Fault[] {
     return { ...holder, flags: containerizers === undefined ? {} : { containerizers }, holders: [holder] };
   };
   const faults = [
-    ...[common, ...own].flatMap((one) => levelFaults(one, view)),
+    ...[common, ...own].flatMap((one) => levelFaults(one, view, options)),
     ...holders.flatMap((holder, i) =>
       combinationFaults(holder, [common, keyed(holder), ...own.slice(i, i + 1)], view),
     ),
@@ -64,29 +63,22 @@ export function checkFlags(view: View): Fault[] {
 }
 
 /** Checks the role names in an agent group's `resources` setting, which becomes the agent's `--resources` flag. */
-function resourceFaults({ path: group, version }: Holder, cluster: unknown): Fault[] {
+function resourceFaults({ path: group, version, unlisted }: Holder, cluster: unknown): Fault[] {
   const path = [...group, "resources"];
-  const finding = version === undefined ? undefined : resourceRoleFinding(valueAt(cluster, path), version);
+  const finding =
+    version === undefined || unlisted ? undefined : resourceRoleFinding(valueAt(cluster, path), version);
   return finding === undefined ? [] : [{ path, at: "value", ...finding }];
 }
 
 function holdersOf(cluster: Readonly<Record<string, unknown>>): Holder[] {
-  const at = (path: Path): unknown => valueAt(cluster, path);
-  const common = at(commonVersionPath(cluster));
-  const groups = Array.isArray(cluster.agents) ? cluster.agents.length : 1;
-  const paths: Path[] = [["masters"], ...Array.from({ length: groups }, (_, i) => ["agents", i])];
-  return paths.map((path) => {
-    const version = at([...path, "version"]) ?? common;
-    return {
-      role: path[0] === "masters" ? "master" : "agent",
-      path,
-      version: typeof version === "string" && findVersion(version) !== undefined ? version : undefined,
-      image: at([...path, "image"]) ?? at(["mesos", "image"]) ?? defaultSource(String(version)),
-    };
-  });
+  return writtenNodes(cluster).map((node) => ({
+    ...node,
+    role: node.path[0] === "masters" ? "master" : "agent",
+    image: node.image ?? (node.version === undefined ? undefined : defaultSource(node.version)),
+  }));
 }
 
-function levelFaults({ path, flags, holders }: Level, view: View): Fault[] {
+function levelFaults({ path, flags, holders }: Level, view: View, options: FlagCheckOptions): Fault[] {
   const takers = flagRecipientsOf(holders);
   const roles = [...new Set(holders.map(({ role }) => role))];
   const count = Object.keys(flags).length;
@@ -102,7 +94,7 @@ function levelFaults({ path, flags, holders }: Level, view: View): Fault[] {
       const message = `${show(name)} and ${show(partner)} are two names of one flag, with two values`;
       return [{ path: place, at: "value", message, cure: "give both the same value, or keep one of them" }];
     }
-    const finding = flagNameFault(name, takers, roles);
+    const finding = flagNameFault(name, takers, roles, options.besideUnlisted);
     if (finding !== undefined) return [{ path: place, at: "key", ...finding }];
     const wrong = flagValueFinding(name, value, view.textAt(place), takers);
     if (wrong !== undefined) return [{ path: place, at: "value", ...wrong }];
@@ -113,8 +105,8 @@ function levelFaults({ path, flags, holders }: Level, view: View): Fault[] {
 
 function flagRecipientsOf(holders: readonly Holder[]): FlagRecipient[] {
   const takers = new Map<string, FlagRecipient>();
-  for (const { role, version } of holders) {
-    if (version !== undefined) takers.set(`${role} ${version}`, { role, version });
+  for (const { role, version, unlisted } of holders) {
+    if (version !== undefined) takers.set(`${role} ${version} ${unlisted}`, { role, version, unlisted });
   }
   return [...takers.values()];
 }
@@ -217,10 +209,12 @@ function combinationFaults(holder: Holder, levels: readonly Level[], view: View)
  * Reports secret environment variables that Mesos cannot read from a file. Secrets are always passed as files (see
  * plan/containers/environment.ts).
  */
-function secretFaults({ role, path }: Holder, version: string, cluster: unknown): Fault[] {
+function secretFaults({ role, path, unlisted }: Holder, version: string, cluster: unknown): Fault[] {
   return variablesOf(path, cluster).flatMap(([variable, value]): Fault[] => {
     const isSecret = valueAt(value, ["secret"]) !== undefined;
-    if (!isSecret || variableMayNameFile(role, version, flagOf(variable) ?? "")) return [];
+    const flag = flagOf(variable);
+    const mayBeNew = unlisted && flag !== undefined && !acceptsFlag(role, version, flag);
+    if (!isSecret || mayBeNew || variableMayNameFile(role, version, flag ?? "")) return [];
     return [
       {
         path: [...path, "env", variable],

@@ -1,4 +1,4 @@
-import { everyFlagName, flagNames, flagRow, type MesosRole } from "../../mesos/flags/flags";
+import { everyFlagName, flagNames, flagRow, isNewFlag, type MesosRole } from "../../mesos/flags/flags";
 import { flagStatus, type FlagStatus } from "../../mesos/flags/flag-history";
 import { atLeast } from "../../mesos/versions";
 import type { Finding } from "../problems/fault";
@@ -8,8 +8,9 @@ import { oneOf, show } from "../problems/wording";
 /** The role and Mesos version of the nodes that a flag is passed to: the masters, or one agent group. */
 export interface FlagRecipient {
   readonly role: MesosRole;
-  /** The nodes' Mesos version. It must be listed in mesos/versions.ts. */
   readonly version: string;
+  /** Whether the nodes run a build that the tables do not describe. */
+  readonly unlisted?: boolean;
 }
 
 /**
@@ -31,11 +32,18 @@ export const RESERVED: Readonly<Record<MesosRole, Readonly<Record<string, string
   },
 };
 
-/** Reports a flag that is not accepted by any of the masters or agents that would receive it. */
+/** The form of every name in Mesos' flag tables. Anything else cannot be passed as `--name=value`, or name a file. */
+const FLAG_NAME = /^[a-z][a-z0-9_]{0,99}$/;
+
+/**
+ * Reports a flag that is not accepted by any of the masters or agents that would receive it. An unlisted build may have
+ * any flag, so its image is checked later (automation/images/build-flags.ts).
+ */
 export function flagNameFault(
   name: string,
   takers: readonly FlagRecipient[],
   roles: readonly MesosRole[],
+  besideUnlisted = false,
 ): Finding | undefined {
   const reserved = roles.map((role) => own(RESERVED[role], name)).find((cure) => cure !== undefined);
   if (reserved !== undefined) return { message: `--${name} is set by mesos-matrix itself`, cure: reserved };
@@ -55,6 +63,8 @@ export function flagNameFault(
     standing.kind === "renamed" ? [{ taker, ...standing }] : [],
   )[0];
   if (renamed !== undefined) return renamedFinding(name, renamed.taker, renamed.to, renamed.isOld);
+  const isNew = besideUnlisted && isNewFlag(name);
+  if (FLAG_NAME.test(name) && (isNew || takers.some(({ unlisted }) => unlisted === true))) return undefined;
   const missing = standings.filter(({ standing }) => standing.kind === "absent");
   if (missing.length > 0) return absentFinding(name, missing);
   // Without a valid version, we can only check whether any version has this flag.

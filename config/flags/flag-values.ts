@@ -49,6 +49,9 @@ export function flagValueFinding(
 function textFinding(name: string, text: string, taker: FlagRecipient): Finding | undefined {
   const { role, version } = taker;
   const form = flagFileForm(role, version, name);
+  // An unlisted build decides for itself which values it accepts. We still keep a password off its command line, and
+  // refuse ACLs that lock out the readiness check.
+  if (taker.unlisted === true && !flagFileIsSecret(name)) return inlineAclFinding(name, text, taker);
   const badRole = roleFinding(name, text, version);
   if (badRole !== undefined) return badRole;
   const type = form === "path" ? "path" : (flagType(role, version, name) ?? "string");
@@ -60,9 +63,7 @@ function textFinding(name: string, text: string, taker: FlagRecipient): Finding 
   if (name === "registry_strict" && /^(?:true|1|)$/.test(validText) && atLeast(version, "1.0.0-rc1")) {
     return { message: `registry_strict: true makes ${recipientName(taker)} exit`, cure: "remove it" };
   }
-  if (fault === undefined) {
-    return name === "acls" && text.trimStart().startsWith("{") ? aclFinding(role, version, text) : undefined;
-  }
+  if (fault === undefined) return inlineAclFinding(name, text, taker);
   // Keep the value out of the logs, because the user may have written a password instead of a file name.
   const shown = flagFileIsSecret(name) ? "the value" : show(text);
   const message = `${shown} is ${fault.why}, which --${name} requires`;
@@ -72,6 +73,10 @@ function textFinding(name: string, text: string, taker: FlagRecipient): Finding 
     return { message, cure };
   }
   return { message, cure: `write ${name}: ${validText}` };
+}
+
+function inlineAclFinding(name: string, text: string, { role, version }: FlagRecipient): Finding | undefined {
+  return name === "acls" && text.trimStart().startsWith("{") ? aclFinding(role, version, text) : undefined;
 }
 
 function fileFinding(name: string, supporting: readonly FlagRecipient[]): Finding | undefined {

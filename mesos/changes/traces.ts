@@ -3,7 +3,7 @@ import { everyEndpoint, servesEndpoint } from "../api/endpoints";
 import { everyField, type FieldRow } from "../api/fields";
 import { metrics } from "../api/metrics";
 import type { Fact } from "../fact";
-import { allVersions, findVersion, inRange } from "../versions";
+import { allVersions, isVersion, rulesOf, inRange } from "../versions";
 import { hasWireChange, wireChange } from "./wire";
 
 /** The versions of a cluster's nodes. */
@@ -72,7 +72,7 @@ export function changeBehind(trace: Trace, present: Releases, absent: Releases):
     const versionsOf = ({ masters, agents }: Releases): readonly string[] =>
       of === "agents" ? agents : [masters];
     const [here, there] = [versionsOf(present), versionsOf(absent)];
-    if (![...here, ...there].every((tag) => findVersion(tag) !== undefined)) continue;
+    if (![...here, ...there].every(isVersion)) continue;
     const [has, [lacks]] = [here.find(holds), there];
     if (has !== undefined && lacks !== undefined && !there.some(holds))
       return { ...about, ...turningPoint(holds, has, lacks) };
@@ -82,7 +82,7 @@ export function changeBehind(trace: Trace, present: Releases, absent: Releases):
 
 /** The names of the fields and enum values that exactly one of the two masters knows. */
 export function namesThatDiffer(one: Releases, other: Releases): Set<string> {
-  if (findVersion(one.masters) === undefined || findVersion(other.masters) === undefined) return new Set();
+  if (!isVersion(one.masters) || !isVersion(other.masters)) return new Set();
   const differs = (row: FieldRow): boolean => defines(row, one.masters) !== defines(row, other.masters);
   return new Set(
     everyField()
@@ -156,7 +156,7 @@ function fieldRules(
   present: Releases,
   absent: Releases,
 ): Rule[] {
-  if (findVersion(present.masters) === undefined || findVersion(absent.masters) === undefined) return [];
+  if (!isVersion(present.masters) || !isVersion(absent.masters)) return [];
   const known = siblings.filter((sibling) => allNames.has(sibling));
   const fits = (message: string): boolean =>
     known.every((sibling) => qualifiedNames.has(`${message}.${sibling}`));
@@ -187,8 +187,9 @@ function turningPoint(
   lacks: string,
 ): Pick<TracedChange, "since" | "effect"> {
   const tags = allVersions().map(({ tag }) => tag);
-  const newer = Math.max(tags.indexOf(has), tags.indexOf(lacks));
-  const isNew = tags[newer] === has;
+  const placeOf = (tag: string): number => tags.indexOf(rulesOf(tag)?.tag ?? tag);
+  const newer = Math.max(placeOf(has), placeOf(lacks));
+  const isNew = newer === placeOf(has);
   const last = tags.slice(0, newer).findLastIndex((tag) => holds(tag) !== isNew);
   return { since: (tags[last + 1] ?? has).replace(/-rc\d+$/, ""), effect: isNew ? "new" : "removed" };
 }

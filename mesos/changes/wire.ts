@@ -1,4 +1,4 @@
-import { atLeast, findVersion } from "../versions";
+import { atLeast, isVersion } from "../versions";
 import { change, changeTable } from "./change";
 
 const { has, get, all } = changeTable({
@@ -199,6 +199,5 @@ export function readableLabels(version: string): readonly MasterInfoLabel[] {
  */
 export function admitsAgent(masterVersion: string, agentReports: string): boolean {
   if (!has("ignoresOldAgents", masterVersion)) return true;
-  const known = findVersion(agentReports);
-  return known === undefined || atLeast(known.tag, "1.0.0-rc1");
+  return !isVersion(agentReports) || atLeast(agentReports, "1.0.0-rc1");
 }

@@ -1,5 +1,5 @@
 import { acceptsFlag, atVersion, flagRow, type FlagRange, type MesosRole } from "./flags";
-import { allVersions, inRange } from "../versions";
+import { allVersions, inRange, rulesOf } from "../versions";
 
 /** The status of a flag name for one role and version. */
 export type FlagStatus =
@@ -79,7 +79,7 @@ function otherNames(role: MesosRole, name: string): { to: string; isOld: boolean
 
 function absent(ranges: readonly FlagRange[], version: string): FlagStatus {
   const tags = allVersions().map(({ tag }) => tag);
-  const at = tags.indexOf(version);
+  const at = tags.indexOf(rulesOf(version)?.tag ?? version);
   const ends = ranges.map(([first, last]) => [tags.indexOf(first), tags.indexOf(last)] as const);
   const before = Math.max(-1, ...ends.map(([, last]) => last).filter((last) => last < at));
   const after = Math.min(tags.length, ...ends.map(([first]) => first).filter((first) => first > at));

@@ -1,5 +1,5 @@
 import flagFile from "../data/flags.json";
-import { atLeast, inRange } from "../versions";
+import { atLeast, inRange, newestRelease } from "../versions";
 
 export type MesosRole = "master" | "agent";
 
@@ -27,6 +27,12 @@ const flags = flagFile.flags as unknown as Readonly<Record<string, Readonly<Reco
 export function flagRow(role: MesosRole | "libprocess" | "ssl", name: string): FlagRow | undefined {
   const table = flags[role] ?? {};
   return Object.hasOwn(table, name) ? table[name] : undefined;
+}
+
+/** Whether no release of Apache has a flag of this name, for masters or for agents. */
+export function isNewFlag(name: string): boolean {
+  const rows = [flagRow("master", name), flagRow("agent", name)];
+  return !rows.some((row) => row?.ranges.some(([first]) => atLeast(newestRelease(), first)));
 }
 
 /** Returns the sorted names of all flags that exist for this role in any Mesos version. */

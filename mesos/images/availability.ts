@@ -1,4 +1,4 @@
-import { allVersions, twinOf } from "../versions";
+import { allVersions, rulesOf, twinOf } from "../versions";
 import { apacheLibrary } from "./apache";
 import { clusterdPackages } from "./clusterd";
 import { isVendor, vendorImage, vendors } from "./images";
@@ -40,7 +40,7 @@ export function nearestWith(has: (version: string) => boolean, wanted: string, c
   // The closest version to a release candidate is its final release.
   const release = wanted.replace(/-rc\d+$/, "");
   const distance = (tag: string): number =>
-    tag === release ? 0 : Math.abs(tags.indexOf(tag) - tags.indexOf(wanted));
+    tag === release ? 0 : Math.abs(tags.indexOf(tag) - tags.indexOf(rulesOf(wanted)?.tag ?? wanted));
   const hasTwin = (tag: string): boolean => {
     const twin = twinOf(tag);
     return twin !== undefined && has(twin);

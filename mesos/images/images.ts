@@ -86,7 +86,8 @@ function knownTag(vendor: ImageVendor, version: string): string | undefined {
       // The mesos/mesos-centos images are built from branches rather than tags (see support/jenkins). The tag 1.9.x
       // holds the newest 1.9, and there are no images before 1.7.
       if (version === "master") return version;
-      if (!atLeast(version, "1.7.0-rc1") || findVersion(version)?.kind === "clusterd") return undefined;
+      const kind = findVersion(version)?.kind;
+      if (kind === undefined || kind === "clusterd" || !atLeast(version, "1.7.0-rc1")) return undefined;
       const [major, minor] = version.split(".");
       return `${major ?? ""}.${minor ?? ""}.x`;
     }

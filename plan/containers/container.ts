@@ -1,6 +1,6 @@
 import { LABEL } from "../labels";
 import type { ClusterSpec } from "../../config/spec";
-import { atLeast, findVersion } from "../../mesos/versions";
+import { atLeast, isVersion, releaseOf } from "../../mesos/versions";
 import type { PlanInputs, ResolvedImage } from "../inputs";
 import type { Place, Places } from "../addresses-and-ports";
 import { portsText } from "../ports";
@@ -99,7 +99,7 @@ export function readinessNode({
   anyAnswer = false,
   member,
 }: Planned): ReadinessNode {
-  const reports = version === undefined ? undefined : (findVersion(version)?.reports ?? version);
+  const reports = version !== undefined && isVersion(version) ? releaseOf(version) : version;
   const { key, name, host, role, address, listen, uploads } = container;
   const secretFiles = uploads.flatMap((upload) => ("secret" in upload ? [upload.path] : []));
   const port = listen[0] ?? 0;
@@ -121,7 +121,7 @@ export function readinessNode({
 
 /** Masters before 1.0 are never asked about their log, so their stored plans stay as they are. */
 function isWithoutLog({ argv, env }: ContainerPlan, version = ""): boolean {
-  if (findVersion(version) !== undefined && !atLeast(version, "1.0.0-rc1")) return false;
+  if (isVersion(version) && !atLeast(version, "1.0.0-rc1")) return false;
   const flag = argv.find((word) => word.startsWith("--registry="));
   return (flag?.slice("--registry=".length) ?? env.MESOS_REGISTRY) === "in_memory";
 }

@@ -1,3 +1,4 @@
+import { RESERVED } from "../../config/flags/flag-names";
 import type { AgentGroupSpec, ClusterSpec, EnvValue } from "../../config/spec";
 import { fastPings } from "../../mesos/agent-timeout";
 import { firstKnown } from "../../mesos/flags/flag-history";
@@ -6,7 +7,8 @@ import { canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { atLeast } from "../../mesos/versions";
 import { defaultPorts, type Place } from "../addresses-and-ports";
 import type { DockerTasks } from "./docker-tasks";
-import type { UserFlags, Flag } from "./user-flags";
+import type { ResolvedImage } from "../inputs";
+import { hasFlag, type UserFlags, type Flag } from "./user-flags";
 
 /** The data folder of a master or agent inside its container. */
 export const workDir = "/var/lib/mesos";
@@ -44,9 +46,10 @@ export function masterArgv(
   user: UserFlags["values"],
   { address, ports }: Place,
   zk: string,
+  image: ResolvedImage,
 ): string[] {
   const settings = { flags: user, env: spec.masters.env };
-  return argv("master", spec.masters.version, settings, [
+  return argv("master", spec.masters.version, image, settings, [
     ["zk", zk],
     ["quorum", String(majorityOf(spec.masters.count))],
     ["cluster", spec.name],
@@ -72,6 +75,7 @@ const agentDefaults: readonly (readonly [flag: string, value: string])[] = [
 ];
 
 interface AgentOptions {
+  readonly image: ResolvedImage;
   readonly docker: Pick<DockerTasks, "workDir" | "flags"> | undefined;
   /**
    * Flags that set this agent's own names for host-wide objects, such as the cgroup root. Unique names prevent
@@ -94,12 +98,12 @@ export function agentArgv(
   user: UserFlags["values"],
   { address, ports, tasks }: Place,
   zk: string,
-  { docker, ownNames, kept, earlierDefaults }: AgentOptions,
+  { image, docker, ownNames, kept, earlierDefaults }: AgentOptions,
 ): string[] {
   const resources = withTaskPorts(group.resources, tasks);
   const attributes = Object.entries(group.attributes).map(([name, value]) => `${name}:${value}`);
   const lacksSystemd = group.image.kind === "apache" && !earlierDefaults;
-  return argv("agent", group.version, { flags: user, env: group.env }, [
+  return argv("agent", group.version, image, { flags: user, env: group.env }, [
     ["master", zk],
     ["ip", address],
     ...portFlag("agent", ports[0]),
@@ -134,7 +138,13 @@ export function agentProgram(version: string): string {
  * in the environment. Mesos up to 1.0.1 exits if a flag is set both ways, and every version exits if a flag is set
  * under two names (stout flags.hpp).
  */
-function argv(role: MesosRole, version: string, user: UserSettings, flags: readonly Flag[]): string[] {
+function argv(
+  role: MesosRole,
+  version: string,
+  image: ResolvedImage,
+  user: UserSettings,
+  flags: readonly Flag[],
+): string[] {
   const variables = Object.keys(user.env).flatMap((name) =>
     name.startsWith("MESOS_") ? [name.slice("MESOS_".length).toLowerCase()] : [],
   );
@@ -142,7 +152,11 @@ function argv(role: MesosRole, version: string, user: UserSettings, flags: reado
     [...Object.keys(user.flags), ...variables].map((name) => canonicalFlag(role, version, name)),
   );
   const ours = flags.flatMap(([names, value]) => {
-    const known = firstKnown(role, version, [names].flat());
+    // An unlisted build may have dropped one of our defaults. No cluster works without the reserved flags, though.
+    const offered = [names]
+      .flat()
+      .filter((name) => Object.hasOwn(RESERVED[role], name) || hasFlag(image, name));
+    const known = firstKnown(role, version, offered);
     const free = known !== undefined && !theirs.has(canonicalFlag(role, version, known));
     return free ? [`--${known}=${value}`] : [];
   });

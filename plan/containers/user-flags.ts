@@ -2,7 +2,10 @@ import type { ClusterSpec, FileValue, FlagValue, SecretValue } from "../../confi
 import { flagFileForm, flagFileIsSecret } from "../../mesos/flags/flag-files";
 import { absenceOf } from "../../config/flags/flag-names";
 import { flagsAt, flagStatus } from "../../mesos/flags/flag-history";
-import type { MesosRole } from "../../mesos/flags/flags";
+import { flagNames, flagRow, type MesosRole } from "../../mesos/flags/flags";
+import { isUnlisted } from "../../mesos/versions";
+import { nearest } from "../../config/problems/nearest";
+import type { PlanInputs, ResolvedImage } from "../inputs";
 import type { UploadPlan } from "../types";
 
 /** The masters or one agent group, together with the flags that the user set for them. */
@@ -11,6 +14,8 @@ export interface FlagOwner {
   readonly name: string;
   readonly role: MesosRole;
   readonly version: string;
+  /** Whether they run a build that the tables do not describe. */
+  readonly unlisted: boolean;
   readonly flags: Readonly<Record<string, FlagValue>>;
 }
 
@@ -31,17 +36,38 @@ export interface UserFlags {
   readonly uploads: readonly UploadPlan[];
 }
 
-/** Lists the masters and each agent group with their flags, in plan order. */
-export function flagOwners(spec: ClusterSpec): FlagOwner[] {
-  const owner = (
-    name: string,
-    role: MesosRole,
-    { version, flags }: { version: string; flags: FlagOwner["flags"] },
-  ): FlagOwner => ({ name, role, version, flags: flagsAt(role, version, spec.flags, flags) });
-  return [
-    owner("masters", "master", spec.masters),
-    ...spec.agents.map((group, g) => owner(`agents[${g}]`, "agent", group)),
+/**
+ * Lists the masters and each agent group with their flags, in plan order. Given their images, it leaves out the flags
+ * that an unlisted build turned out not to have.
+ */
+export function flagOwners(spec: ClusterSpec, images: PlanInputs["images"] = {}): FlagOwner[] {
+  const nodes = [
+    { ...spec.masters, name: "masters", role: "master" as const },
+    ...spec.agents.map((group, g) => ({ ...group, name: `agents[${g}]`, role: "agent" as const })),
   ];
+  const isListed = (flag: string): boolean =>
+    nodes.some(({ role, version }) => flagStatus(role, version, flag).kind === "known");
+  return nodes.map((node) => {
+    const { name, role, version } = node;
+    const listed = flagsAt(role, version, spec.flags, node.flags);
+    if (!isUnlisted(node)) return { name, role, version, unlisted: false, flags: listed };
+    // A cluster-wide flag is not meant for this node if the tables assign it to another node, or to the other role.
+    const otherRole = role === "master" ? "agent" : "master";
+    const common = Object.entries(spec.flags).filter(
+      ([flag]) =>
+        !isListed(flag) && (flagRow(role, flag) !== undefined || flagRow(otherRole, flag) === undefined),
+    );
+    const others = [...common, ...Object.entries(node.flags)].filter(([flag]) =>
+      ["unknown", "absent"].includes(flagStatus(role, version, flag).kind),
+    );
+    const flags = [...Object.entries(listed), ...others].filter(([flag]) => hasFlag(images[name], flag));
+    return { name, role, version, unlisted: true, flags: Object.fromEntries(flags) };
+  });
+}
+
+/** Whether an image has a flag. True if its flags are unknown, so that Mesos decides. */
+export function hasFlag(image: Pick<ResolvedImage, "flags"> | undefined, flag: string): boolean {
+  return image?.flags?.includes(flag) ?? true;
 }
 
 /** The container path of the file that a flag refers to. */
@@ -74,15 +100,25 @@ export function flagFiles(spec: ClusterSpec): FlagFile[] {
 }
 
 /**
- * Returns a note for each cluster-wide flag that is omitted because a node's Mesos version does not support it. A flag
- * that no version supports for the node's role (master or agent) is omitted without a note.
+ * Returns a note for each flag that is omitted because a node's Mesos version does not support it, and for each flag
+ * that is left to an unlisted build. A cluster-wide flag of the other role (master or agent) is omitted without a note.
  */
 export function flagNotes(spec: ClusterSpec): string[] {
-  const notes = flagOwners(spec).flatMap(({ role, version }) =>
-    Object.keys(spec.flags).flatMap((name) => {
+  const own = [spec.masters, ...spec.agents].map(({ flags }) => flags);
+  const notes = flagOwners(spec).flatMap(({ role, version, flags }, i) =>
+    Object.keys({ ...spec.flags, ...own[i] }).flatMap((name) => {
       const standing = flagStatus(role, version, name);
-      if (standing.kind !== "absent") return [];
-      return [`${role}s of ${version} start without --${name}: ${absenceOf(standing)}`];
+      if (standing.kind === "known" || standing.kind === "renamed") return [];
+      if (Object.hasOwn(flags, name)) {
+        const near = nearest(name, flagNames(role, version));
+        const hint = near === undefined ? "" : `; the nearest in them is ${near}`;
+        return [`--${name} is not in our tables for ${version}, so the image decides${hint}`];
+      }
+      if (standing.kind === "absent")
+        return [`${role}s of ${version} start without --${name}: ${absenceOf(standing)}`];
+      const isOtherRoles = flagRow(role === "master" ? "agent" : "master", name) !== undefined;
+      if (isOtherRoles && !Object.hasOwn(own[i] ?? {}, name)) return [];
+      return [`${role}s of ${version} start without --${name}, which they do not have`];
     }),
   );
   return [...new Set(notes)];

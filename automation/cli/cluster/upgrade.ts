@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { InvalidArgumentError } from "commander";
 import { releaseBetween } from "../../../mesos/upgrades";
-import { findVersion } from "../../../mesos/versions";
+import { isVersion } from "../../../mesos/versions";
 import { PreconditionError } from "../../../engine/precondition";
 import type { ClusterSpec } from "../../../config/spec";
 import type { ClusterPlan } from "../../../plan/types";
@@ -69,8 +69,7 @@ export async function upgradeCommand(
  */
 function requireDirectUpgrade({ cluster, readiness }: ClusterPlan, to: string): void {
   for (const from of new Set(readiness.nodes.map(versionOf))) {
-    const between =
-      findVersion(from) === undefined || findVersion(to) === undefined ? undefined : releaseBetween(from, to);
+    const between = !isVersion(from) || !isVersion(to) ? undefined : releaseBetween(from, to);
     if (between === undefined) continue;
     const { release, rule } = between;
     throw new InvalidArgumentError(

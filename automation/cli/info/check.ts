@@ -3,11 +3,10 @@ import { noteLine, refusedCell, reviewCluster } from "../../../config/compatibil
 import { loadAnyFile } from "../../../config/load";
 import type { ClusterSpec, MatrixSpec } from "../../../config/spec";
 import { printableLines } from "../../../config/problems/wording";
-import { flagNotes } from "../../../plan/containers/user-flags";
 import { count } from "../../../plan/changes/wording";
 import { answer } from "../messages";
 import { readContents } from "../../system/secrets";
-import { clusterNotes, matrixNotes } from "../../../plan/notes";
+import { buildNotes, clusterNotes, matrixNotes } from "../../../plan/notes";
 import { contentsOf, type Content } from "../../../plan/contents";
 
 /**
@@ -57,7 +56,7 @@ function matrixLines(matrix: MatrixSpec): string[] {
 /** Builds the `--json` output for a cluster: its kind, name, rule warnings and notes. */
 function clusterJson(cluster: ClusterSpec): object {
   const { warnings } = reviewCluster(cluster);
-  return { kind: "Cluster", name: cluster.name, warnings, notes: flagNotes(cluster) };
+  return { kind: "Cluster", name: cluster.name, warnings, notes: buildNotes(cluster) };
 }
 
 function matrixJson({ name, cells }: MatrixSpec): object {
@@ -69,7 +68,7 @@ function matrixJson({ name, cells }: MatrixSpec): object {
       coordinates,
       refused,
       warnings,
-      notes: flagNotes(cluster),
+      notes: buildNotes(cluster),
     })),
   };
 }

@@ -1,13 +1,7 @@
 import { ConfigError } from "../../../config/problems/problem";
 import { realSources, sourceHas } from "../../../mesos/images/availability";
 import type { ImageVendor } from "../../../mesos/images/images";
-import {
-  allVersions,
-  atLeast,
-  findVersion,
-  nearestVersions,
-  type MesosVersion,
-} from "../../../mesos/versions";
+import { allVersions, atLeast, isVersion, nearestVersions, type MesosVersion } from "../../../mesos/versions";
 import { answer } from "../messages";
 
 export interface VersionsCommandOptions {
@@ -22,7 +16,7 @@ export interface VersionsCommandOptions {
  * available. `--rc` adds release candidates.
  */
 export function versionsCommand({ since, rc, vendor, json }: VersionsCommandOptions): number {
-  if (since !== undefined && findVersion(since) === undefined) throw unknown(since);
+  if (since !== undefined && !isVersion(since)) throw unknown(since);
   const wanted = allVersions()
     .filter(({ kind }) => rc === true || kind !== "candidate")
     .filter(({ tag }) => since === undefined || atLeast(tag, since))

@@ -1,5 +1,5 @@
 import { majorityOf } from "../../../mesos/majority";
-import { findVersion } from "../../../mesos/versions";
+import { isVersion } from "../../../mesos/versions";
 import { admitsAgent } from "../../../mesos/changes/wire";
 import { isDown, type NodeEvidence } from "../evidence";
 import { firstLine, nodesWithRole, type Cause } from "./cause";
@@ -94,7 +94,7 @@ function quorumOf({ argv, env }: NodeEvidence): number | undefined {
 }
 
 function isKnown(version: string | undefined): version is string {
-  return version !== undefined && findVersion(version) !== undefined;
+  return version !== undefined && isVersion(version);
 }
 
 function described(fate: NodeEvidence["fate"]): string {

@@ -1,4 +1,6 @@
+import { flagFileIsSecret } from "../../../mesos/flags/flag-files";
 import { withoutLogNoise } from "../../../mesos/log-noise";
+import { oneLine } from "../../report/text";
 import { isDown, type Evidence, type NodeEvidence } from "../evidence";
 import { firstLine, firstMatch, versionSuffix, type Cause } from "./cause";
 import { taskStart } from "./task-start";
@@ -36,9 +38,12 @@ export const startCauses: readonly Cause[] = [
     title: "a flag's value that cannot be read",
     source: "apache/mesos 3rdparty/stout/include/stout/flags/flags.hpp",
     find: ({ nodes }) => {
-      const found = firstLine(nodes, /Failed to load (?:non-boolean |boolean )?flag '([^']+)'/);
+      const found = firstLine(nodes, /Failed to load (?:non-boolean |boolean )?flag '([^']+)'(?:: (.+))?/);
       if (found === undefined) return undefined;
-      return `${found.node.plan.key} exits because it cannot parse the value of its flag --${found.match[1] ?? ""}, from its command line or environment\n  correct the value`;
+      const [, flag = "", said] = found.match;
+      const quote =
+        said === undefined || flagFileIsSecret(flag) ? "" : `\n  Mesos says: ${oneLine(said, 200)}`;
+      return `${found.node.plan.key} exits because it cannot parse the value of its flag --${flag}, from its command line or environment${quote}\n  correct the value`;
     },
   },
   {

@@ -1,9 +1,9 @@
 import { withDiskFiles } from "../../../config/load";
-import { matrixAt, agreeExceptOn } from "../../../config/matrix-of-one-version";
+import { matrixAt, agreeExceptOn, writtenAxis } from "../../../config/matrix-of-one-version";
 import { ConfigError } from "../../../config/problems/problem";
 import type { CellSpec, ClusterSpec, MatrixSpec } from "../../../config/spec";
 import { sourceHas } from "../../../mesos/images/availability";
-import { twinOf } from "../../../mesos/versions";
+import { isUnlisted, isVersion, twinOf } from "../../../mesos/versions";
 import { oneOf } from "../../../config/problems/wording";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
 import { chooseCells } from "../selection";
@@ -85,14 +85,18 @@ type Answer = Found | { readonly kind: "impossible" | "interrupted"; readonly wh
  * @throws ConfigError if the file, the versions or the cell selection is invalid
  */
 export async function bisect(text: string, file: string, given: BisectOptions): Promise<Bisection> {
+  const written = writtenAxis(text, file, axis);
+  const own = [...written.values.map((value) => value.text), ...endsWithSource(text, file, given)];
   // Swap the two versions if `good` is the newer one, which happens when the user is looking for a fix.
-  const options = isNewer(given.good, given.bad) ? { ...given, good: given.bad, bad: given.good } : given;
+  const options = isNewer(given.good, given.bad, own)
+    ? { ...given, good: given.bad, bad: given.good }
+    : given;
   const { good, bad, earlier, signal, onProgress } = options;
+  const between = seriesBetween(good, bad, own);
   const chosen = chooseCell(text, file, options);
-  const between = seriesBetween(good, bad);
   const cellAt = (version: string): MatrixSpec | string => {
     try {
-      const matrix = matrixAt(text, file, axis, version);
+      const matrix = matrixAt(text, file, axis, version, written);
       const cell = matrix?.cells.find((one) => agreeExceptOn(one, chosen.cell, axis));
       return matrix === undefined || cell === undefined
         ? "the file has no such cell"
@@ -141,7 +145,7 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
     answer,
     alike:
       answer.kind === "found" ? (series.find(({ version }) => version === answer.first)?.alike ?? []) : [],
-    withoutImage: answer.kind === "found" ? leftOut(absent, answer) : [],
+    withoutImage: answer.kind === "found" ? leftOut(absent, answer, own) : [],
     ...(answer.kind === "found" ? differenceOfPair([answer.before, answer.first], probes) : {}),
     tested: series.flatMap(({ version }) => tested.get(version) ?? []),
     cells,
@@ -196,6 +200,19 @@ export async function bisect(text: string, file: string, given: BisectOptions): 
   }
 }
 
+/** Lists the ends of the search that the table lacks, but for which the file has an image source. */
+function endsWithSource(text: string, file: string, { good, bad }: BisectOptions): string[] {
+  const hasSource = (version: string): boolean => {
+    try {
+      return matrixAt(text, file, axis, version) !== undefined;
+    } catch (error) {
+      if (error instanceof ConfigError) return false;
+      throw error;
+    }
+  };
+  return [good, bad].filter((version) => isVersion(version) && isUnlisted({ version }) && hasSource(version));
+}
+
 /** Compares the two versions of the answer. Both ran in this search, because `versionToRetest` sees to that. */
 function differenceOfPair(
   pair: readonly string[],
@@ -213,11 +230,13 @@ function differenceOfPair(
  * Lists the versions that have no image and lie between the last unchanged version and the first changed one.
  * Release candidates are included only if the first changed version is itself a release candidate.
  */
-function leftOut(absent: readonly string[], { before, first }: Found): string[] {
+function leftOut(absent: readonly string[], { before, first }: Found, own: readonly string[]): string[] {
   const isCandidate = (version: string): boolean => version.includes("-rc");
   return absent.filter(
     (version) =>
-      isNewer(version, before) && isNewer(first, version) && (isCandidate(first) || !isCandidate(version)),
+      isNewer(version, before, own) &&
+      isNewer(first, version, own) &&
+      (isCandidate(first) || !isCandidate(version)),
   );
 }
 

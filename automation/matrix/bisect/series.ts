@@ -1,5 +1,6 @@
 import { ConfigError } from "../../../config/problems/problem";
-import { allVersions, nearestVersions } from "../../../mesos/versions";
+import { amongKnownVersions, versionInName } from "../../../config/axes/version-order";
+import { findVersion, isVersion, kindOf, nearestVersions } from "../../../mesos/versions";
 import { oneOf, show } from "../../../config/problems/wording";
 
 /** One version in the range that is being bisected. */
@@ -14,44 +15,57 @@ export interface Member {
 /**
  * Lists the versions from `good` to `bad`, oldest first. Each commit appears once, under its release tag if
  * it has one. Clusterd versions are included only if `good` or `bad` is a Clusterd version.
+ * @param own the versions and commits that the matrix file brings, by their names on the axis
  * @throws ConfigError if either version is unknown, or both are the same commit
  */
-export function seriesBetween(good: string, bad: string): Member[] {
-  const all = allVersions();
-  const places = [good, bad].map((version) => all.findIndex(({ tag }) => tag === version));
-  const [from = -1, to = -1] = places;
+export function seriesBetween(good: string, bad: string, own: readonly string[] = []): Member[] {
+  const all = amongKnownVersions(own);
+  const [from, to] = [all.indexOf(good), all.indexOf(bad)];
   const problems = [
-    ...(from < 0 ? [unknown("--good", good)] : []),
-    ...(to < 0 ? [unknown("--bad", bad)] : []),
+    ...(from < 0 ? [unknown("--good", good, own)] : []),
+    ...(to < 0 ? [unknown("--bad", bad, own)] : []),
     ...(from >= 0 && from === to ? [sameVersion(good)] : []),
   ];
   if (problems.length > 0) throw new ConfigError(problems);
-  const clusterd = [from, to].some((at) => all[at]?.kind === "clusterd");
-  const between = all.slice(from, to + 1).filter(({ kind }) => clusterd || kind !== "clusterd");
-  const commits = [...new Set(between.map(({ commit }) => commit))];
+  const isClusterd = (name: string): boolean => kindOf(versionInName(name)) === "clusterd";
+  const clusterd = [good, bad].some(isClusterd);
+  // A branch, or a second build of some version, has no fixed place in the history.
+  const isStep = (name: string): boolean =>
+    name !== "master" && !/\+(?![0-9a-f]+$)/.test(name) && (clusterd || !isClusterd(name));
+  const between = all.slice(from, to + 1).filter((name) => name === good || name === bad || isStep(name));
+  const commitOf = (name: string): string => findVersion(name)?.commit ?? name;
+  const commits = [...new Set(between.map(commitOf))];
   if (commits.length === 1) throw new ConfigError([sameCommit(good, bad)]);
   return commits.map((commit) => {
-    const tags = between.filter((one) => one.commit === commit).map(({ tag }) => tag);
+    const tags = between.filter((name) => commitOf(name) === commit);
     // Keep the tags that the user gave for `good` and `bad`, even if the commit has another tag.
     const version = tags.find((tag) => tag === good || tag === bad) ?? tags.at(-1) ?? "";
     return { version, alike: tags.filter((tag) => tag !== version), rank: rankOf(version) };
   });
 }
 
-/** Whether both versions are known and the first is newer. */
-export function isNewer(one: string, other: string): boolean {
-  const tags = allVersions().map(({ tag }) => tag);
+/** Whether both versions are known, or among `own`, and the first is newer. */
+export function isNewer(one: string, other: string, own: readonly string[]): boolean {
+  const tags = amongKnownVersions(own);
   return tags.includes(other) && tags.indexOf(one) > tags.indexOf(other);
 }
 
 function rankOf(version: string): number {
-  if (/-rc\d+$/.test(version)) return 2;
+  if (/-rc\d+$|\+/.test(version)) return 2;
   return version.endsWith(".0") ? 0 : 1;
 }
 
-function unknown(option: string, version: string): ConfigError["problems"][number] {
+function unknown(option: string, version: string, own: readonly string[]): ConfigError["problems"][number] {
   const message = `${show(version)} is not a known Mesos version`;
-  return problem(option, message, `the nearest are ${oneOf(nearestVersions(version))}`);
+  const builds = own.filter((name) => findVersion(name) === undefined);
+  const cures = [
+    `the nearest are ${oneOf(nearestVersions(version))}`,
+    ...(builds.length === 0 ? [] : [`the file brings ${builds.slice(0, 8).join(", ")}`]),
+    ...(isVersion(version)
+      ? ["to bring a build of it, add it to the axis with its image (docs/candidates.md)"]
+      : []),
+  ];
+  return problem(option, message, cures.join("; "));
 }
 
 function sameVersion(version: string): ConfigError["problems"][number] {

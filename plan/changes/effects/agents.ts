@@ -1,6 +1,7 @@
+import { isVersion } from "../../../mesos/versions";
 import type { DangerId } from "../../../mesos/dangers";
 import { upgradesBetween } from "../../../mesos/upgrades";
-import { known, lost } from "./masters";
+import { lost } from "./masters";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { list } from "../wording";
@@ -61,7 +62,13 @@ export function effectOnAgents(owner: Owner): Effect {
 }
 
 function version({ versions: { before, after } }: Owner): Consequence[] {
-  if (before === undefined || after === undefined || before === after || !known(before) || !known(after)) {
+  if (
+    before === undefined ||
+    after === undefined ||
+    before === after ||
+    !isVersion(before) ||
+    !isVersion(after)
+  ) {
     return [];
   }
   return [

@@ -2,7 +2,7 @@ import { majorityOf } from "../../../mesos/majority";
 import type { DangerId } from "../../../mesos/dangers";
 import { endpointsLost } from "../../../mesos/api/endpoints";
 import { downgradesBetween, fromOneMaster, type UpgradeRule, upgradesBetween } from "../../../mesos/upgrades";
-import { findVersion } from "../../../mesos/versions";
+import { isVersion } from "../../../mesos/versions";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { count, list } from "../wording";
@@ -98,7 +98,13 @@ function danger(text: string): Effect {
 
 function version({ versions, keptRunning }: Owner): Effect {
   const { before, after } = versions;
-  if (before === undefined || after === undefined || before === after || !known(before) || !known(after)) {
+  if (
+    before === undefined ||
+    after === undefined ||
+    before === after ||
+    !isVersion(before) ||
+    !isVersion(after)
+  ) {
     return { consequences: [], dangers: [] };
   }
   const back = downgradesBetween(before, after);
@@ -135,9 +141,4 @@ export function lost(role: "master" | "agent", before: string, after: string): C
   if (paths.length === 0) return [];
   const text = `${list(paths, 20)} ${paths.length === 1 ? "is" : "are"} gone from ${role}s`;
   return [{ about: "endpoints", text }];
-}
-
-/** Whether a version is in the version tables. Builds from an untagged commit are not. */
-export function known(version: string): boolean {
-  return findVersion(version) !== undefined;
 }

@@ -162,7 +162,7 @@ describe("mesos-matrix explain", () => {
     assert.match(textOf("0.28.3..1.0.4", "version"), /environment +executors inherit nothing/);
     assert.doesNotMatch(textOf("1.11.0..1.11.0-0.9.0", "version"), /gone paths/);
     assert.equal(textOf("v1.6.1..1.5", "version"), text);
-    for (const word of ["1.5.3..", "1.5.3..1.5.3", "1.5.3..9.9.9", "1.4.3..1.5.3..1.6.1"])
+    for (const word of ["1.5.3..", "1.5.3..1.5.3", "1.5.3..9.9", "1.4.3..1.5.3..1.6.1"])
       assert.deepEqual(topicsOf(word), [], word);
   });
 

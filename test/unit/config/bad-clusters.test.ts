@@ -61,7 +61,7 @@ const cases: readonly Case[] = [
   [
     "a Mesos version that never existed",
     'mesos: «"1.8.7"',
-    { path: "mesos", message: /"1\.8\.7" was never a release/, cure: /the nearest are .*1\.8\.1/ },
+    { path: "mesos", message: /"1\.8\.7" is not a known Mesos version/, cure: /the nearest are .*1\.8\.1/ },
   ],
   [
     "a Mesos version with only two components",

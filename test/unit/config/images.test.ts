@@ -312,9 +312,9 @@ describe('the "mesos.commit" key', () => {
     it(`rejects a commit ${title}`, () => assertRefused(cluster, clusterFile(keys), expected));
   }
 
-  it("causes flags to be checked against the commit's base version", () => {
-    const keys = `mesos: { commit: abcdef1, base: "1.4.0", ${image} }\nagents: [{ flags: { «zk_session_timeout: 2secs } }]`;
-    assertRefused(cluster, clusterFile(keys), { message: /zk_session_timeout/, cure: /./ });
+  it("leaves a flag that the commit's base version lacks to the image", () => {
+    const keys = `mesos: { commit: abcdef1, base: "1.4.0", ${image} }\nagents: [{ flags: { zk_session_timeout: 2secs } }]`;
+    assert.deepEqual(cluster(clusterFile(keys)).agents[0]?.flags, { zk_session_timeout: "2secs" });
   });
 });
 

@@ -57,6 +57,16 @@ describe("the JSON Schema for config files", () => {
     assert.deepEqual(faults("matrix", matrixFile("mesos: { image: simulator }", axes)), []);
   });
 
+  it("accepts a new version and a new flag if the file brings an image", () => {
+    const build = '{ version: "1.12.0-rc1", image: { archive: rc.tar } }';
+    const flags = "masters: { flags: { brand_new: 1 } }";
+    const axes = (value: string): string => `axes: { mesos: ["1.11.0", ${value}] }\ntest: { command: [a] }`;
+    assert.deepEqual(faults("cluster", clusterFile(`mesos: ${build}\n${flags}`)), []);
+    assert.deepEqual(faults("matrix", matrixFile(flags, axes(build))), []);
+    assert.notDeepEqual(faults("matrix", matrixFile(flags, axes('"1.8.1"'))), []);
+    assert.notDeepEqual(faults("cluster", clusterFile(`mesos: ${build.replace("-rc1", "-x")}`)), []);
+  });
+
   it("rejects unknown keys and invalid values", () => {
     const wrong: readonly [keys: string, at: RegExp][] = [
       ["mesos: 1.10", /\/cluster\/mesos must be/],

@@ -43,7 +43,7 @@ describe("config file loading", () => {
     const problems = refusals(() => defaultCluster({ version: "1.8.99" }));
     assert.match(
       new ConfigError(problems).message,
-      /^command line: cluster\.mesos\.version: "1\.8\.99" was never/,
+      /^command line: cluster\.mesos\.version: "1\.8\.99" is not a known/,
     );
   });
 

@@ -225,7 +225,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "an unknown version on an axis without repeating the error for each cell",
     `axes: { mesos: [1.9.0, «1.99.0], timings: [fast, default] }\n${TEST}`,
-    { path: "axes.mesos[1]", message: /"1\.99\.0" was never a release/, cure: /1\.11\.0/ },
+    { path: "axes.mesos[1]", message: /"1\.99\.0" is not a known Mesos version/, cure: /1\.11\.0/ },
   ],
   [
     "a number on a version axis",
@@ -243,8 +243,8 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   ],
   [
     "a value that is not a scalar",
-    `axes: { mesos: [1.9.0, «{ version: 1.8.0 }] }\n${TEST}`,
-    { path: "axes.mesos[1]", message: /a mapping was given/, cure: /"1\.11\.0"/ },
+    `axes: { mesos: [1.9.0, «[1.8.0]] }\n${TEST}`,
+    { path: "axes.mesos[1]", message: /a list was given/, cure: /"1\.11\.0"/ },
   ],
   [
     "too many masters on an axis",
@@ -273,7 +273,7 @@ const cases: readonly [title: string, rest: string, expected: Expected][] = [
   [
     "an included version that never existed",
     `${AXIS}\ninclude: [{ mesos: «1.8.9 }]\n${TEST}`,
-    { path: "include[0].mesos", message: /"1\.8\.9" was never a release/, cure: /1\.8\.1/ },
+    { path: "include[0].mesos", message: /"1\.8\.9" is not a known Mesos version/, cure: /1\.8\.1/ },
   ],
   [
     "an unknown axis in an exclusion",

@@ -46,7 +46,7 @@ describe("version range expansion on a matrix axis", () => {
     assert.deepEqual(cellsOf('mesos: "=1.11.0-0.5"'), ["1.11.0-0.5.0", "1.11.0-0.5.1"]);
     assert.deepEqual(cellsOf('mesos: ">=1.10"'), ["1.10.0", "1.11.0"]);
     assertRefused(matrix, file('mesos: «">=1.11.0-0.12.0"'), {
-      message: /names a version that Mesos never had/,
+      message: /names an unknown version/,
       cure: /nearest are 1\.11\.0-0\.9\.0, /,
     });
   });
@@ -83,7 +83,7 @@ describe("version range expansion on a matrix axis", () => {
 
   it("rejects a range with an unknown version or keyword", () => {
     const bound = {
-      message: /">=1\.13" names a version that Mesos never had/,
+      message: /">=1\.13" names an unknown version/,
       cure: /nearest are .*1\.11\.0/,
     };
     assertRefused(matrix, file('mesos: ["1.7.1", «">=1.13"]'), { path: "axes.mesos[1]", ...bound });

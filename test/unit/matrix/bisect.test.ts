@@ -78,6 +78,49 @@ const from =
   (version: string): CellResult["verdict"] =>
     atLeast(version, first) ? "failed" : "passed";
 
+describe("bisect with builds that the table lacks", () => {
+  const file = `
+apiVersion: mesos-matrix/v1
+kind: Matrix
+cluster: { mesos: { image: apache } }
+axes:
+  mesos:
+    - { version: 1.12.0-rc2, image: { archive: two.tar } }
+    - { version: 1.12.0-rc1, image: { archive: one.tar } }
+    - { commit: abcdef1234, base: 1.11.0, image: { archive: commit.tar } }
+test: { command: [npm, test] }
+`;
+  const ends = { good: "1.9.0", bad: "1.12.0-rc2", only: [] };
+
+  for (const [before, first] of [
+    ["1.11.0", "1.11.0+abcdef1234"],
+    ["1.11.0+abcdef1234", "1.12.0-rc1"],
+  ] as const) {
+    it(`finds a change between ${before} and ${first}`, async () => {
+      const failing = [first, "1.12.0-rc1", "1.12.0-rc2"];
+      const { result } = await search(
+        (version) => (failing.includes(version) ? "failed" : "passed"),
+        ends,
+        file,
+      );
+      assert.deepEqual(result.answer, { ...result.answer, kind: "found", before, first });
+    });
+  }
+
+  it("takes an end that is not on the axis from the cluster's own source", async () => {
+    const own = text.replace("simulator", '{ archive: "{version}.tar" }');
+    const { versions } = await search(() => "passed", { good: "1.11.0", bad: "1.12.0-rc1" }, own);
+    assert.deepEqual(versions, ["1.11.0", "1.12.0-rc1"]);
+  });
+
+  it("refuses an end that has no source, and lists the file's builds", async () => {
+    await assert.rejects(
+      search(() => "passed", { ...ends, bad: "1.12.0-rc3" }, file),
+      /--bad: "1\.12\.0-rc3" is not a known Mesos version\n.*the file brings 1\.12\.0-rc2, .*with its image/,
+    );
+  });
+});
+
 describe("bisect", () => {
   it("never includes two versions with the same commit in the search range", () => {
     const tags = allVersions().filter(({ kind }) => kind !== "clusterd");

@@ -1,0 +1,78 @@
+import { isVersion, findVersion, kindOf, nearestVersions } from "../../mesos/versions";
+import { sourceName } from "../images/image-source";
+import { isMapping, valueAt, type View } from "../problems/document-part";
+import { formatPath, type Fault, type Path } from "../problems/fault";
+import { oneOf, show } from "../problems/wording";
+import { commonVersionPath } from "./mesos-commit";
+import { withoutTagPrefixes } from "./version-tags";
+
+/** The masters or one group of agents in a raw cluster config, with what they inherit from `mesos`. */
+export interface WrittenNode {
+  /** `["masters"]` or `["agents", 0]`. */
+  readonly path: Path;
+  /** Where their version is set. */
+  readonly versionPath: Path;
+  /** Undefined if the version is missing or malformed. */
+  readonly version: string | undefined;
+  /** Whether they run a commit, or a version that the table lacks. */
+  readonly unlisted: boolean;
+  /** Undefined for the default source. */
+  readonly image: unknown;
+}
+
+/** Lists the masters and each group of agents. Works on the raw value, which may have failed the schema check. */
+export function writtenNodes(cluster: unknown): WrittenNode[] {
+  const at = (path: Path): unknown => valueAt(cluster, path);
+  const agents = at(["agents"]);
+  const groups = Array.isArray(agents) ? agents.length : 1;
+  const paths: Path[] = [["masters"], ...Array.from({ length: groups }, (_, i) => ["agents", i])];
+  return paths.map((path) => {
+    const versionPath = at([...path, "version"]) == null ? commonVersionPath(cluster) : [...path, "version"];
+    const written = at(versionPath);
+    const version = typeof written === "string" && isVersion(written) ? written : undefined;
+    const unlisted =
+      version !== undefined && (versionPath.at(-1) === "base" || findVersion(version) === undefined);
+    return { path, versionPath, version, unlisted, image: at([...path, "image"]) ?? at(["mesos", "image"]) };
+  });
+}
+
+/** Whether any node of a raw cluster config runs a build that the tables do not describe. */
+export function runsUnlisted(cluster: View): boolean {
+  return writtenNodes(withoutTagPrefixes(cluster).value).some(({ unlisted }) => unlisted);
+}
+
+/** Reports versions that the table lacks, unless the user brings an image of them. */
+export function unlistedVersionFaults(view: View): Fault[] {
+  const faults = writtenNodes(view.value).flatMap((node): Fault[] => {
+    const { version, versionPath, image } = node;
+    // The image of a commit is checked in mesos-commit.ts.
+    if (version === undefined || findVersion(version) !== undefined || versionPath.at(-1) === "base")
+      return [];
+    const isClusterd = kindOf(version) === "clusterd";
+    if (sourceName(image) === "clusterd" ? isClusterd : isMapping(image)) return [];
+    const source =
+      image === undefined ? "there is no default image of it" : `image: ${imageName(image)} lacks it`;
+    const example = isClusterd ? "clusterd" : '{ custom: { repository: my/mesos, tag: "{version}" } }';
+    const overridden = valueAt(view.value, [...node.path, "image"]) !== undefined;
+    const remedy =
+      overridden && versionPath[0] === "mesos"
+        ? `image: ${example} for ${formatPath(node.path)}`
+        : `{ version: "${version}", image: ${example} }`;
+    return [
+      {
+        path: view.toDocument(versionPath),
+        at: "value",
+        message: `${show(version)} is not a known Mesos version, and ${source}`,
+        cure: `the nearest are ${oneOf(nearestVersions(version))}; to bring a build of it (docs/candidates.md), write ${remedy}`,
+      },
+    ];
+  });
+  return faults.filter(
+    (fault, i) => faults.findIndex(({ path }) => formatPath(path) === formatPath(fault.path)) === i,
+  );
+}
+
+function imageName(image: unknown): string {
+  const name = sourceName(image);
+  return name !== undefined && /^\w+$/.test(name) ? name : show(image);
+}

@@ -1,0 +1,366 @@
+import assert from "node:assert/strict";
+import { flagsInHelp, reviewFlags } from "../../../automation/images/build-flags";
+import { chooseCells } from "../../../automation/matrix/selection";
+import { parseCluster } from "../../../config/cluster-file";
+import { parseSettings } from "../../../config/settings";
+import type { ClusterSpec } from "../../../config/spec";
+import { flagNames } from "../../../mesos/flags/flags";
+import { planCluster } from "../../../plan/cluster";
+import type { PlanInputs } from "../../../plan/inputs";
+import { clusterNotes, matrixNotes } from "../../../plan/notes";
+import { versionMismatch } from "../../../readiness/reported-version";
+import { image, planInputs } from "../fixtures";
+import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
+
+const own = "{ archive: rc.tar }";
+const candidate = `{ version: 1.12.0-rc1, image: ${own} }`;
+const commit = `{ commit: abcdef0123456789, base: 1.4.3, image: ${own} }`;
+
+const specOf = (mesos: string, keys = ""): ClusterSpec => cluster(clusterFile(`mesos: ${mesos}\n${keys}`));
+
+const axisFile = (values: string, keys = "mesos: { image: apache }", rest = ""): string =>
+  matrixFile(keys, `axes:\n  mesos: [${values}]\n${rest}\ntest: { command: [a] }`);
+
+/** The images of a cluster whose `--help` names the flags of 1.11.0, with these changes. */
+function imagesWith(master: readonly string[], agent: readonly string[], gone = ""): PlanInputs["images"] {
+  const flags = (role: "master" | "agent", more: readonly string[]): string[] =>
+    [...flagNames(role, "1.11.0"), ...more].filter((name) => name !== gone);
+  return {
+    ...planInputs().images,
+    masters: { ...image("rc"), reference: "my/rc:1", flags: flags("master", master) },
+    "agents[0]": { ...image("rc"), reference: "my/rc:1", flags: flags("agent", agent) },
+  };
+}
+
+/** The roles that are started with this argument. */
+function given(spec: ClusterSpec, argument: string, images = planInputs().images): string[] {
+  const { containers } = planCluster(spec, planInputs(1, { images }));
+  return containers.filter(({ argv }) => argv.includes(argument)).map(({ role }) => role);
+}
+
+describe("a cluster of a version that the table lacks", () => {
+  for (const [version, source] of [
+    ["1.12.0-rc1", '{ custom: { repository: my/mesos, tag: "{version}" } }'],
+    ["1.11.1", own],
+    ["1.10.1-rc1", "{ build: { context: rc } }"],
+    ["2.0.0", "{ installTree: rc }"],
+    ["1.11.0-0.99.0", "clusterd"],
+    ["1.11.0-0.99.0", "{ clusterd: { key: key.asc } }"],
+  ] as const) {
+    it(`is planned for ${version} from ${source}, with one note`, () => {
+      const spec = specOf(`{ version: ${version}, image: ${source} }`);
+      const master = planCluster(spec, planInputs()).readiness.nodes.find(({ role }) => role === "master");
+      assert.deepEqual([master?.version, master?.reports], [version, version.split("-")[0]]);
+      assert.equal(clusterNotes(spec).length, 1);
+      assert.match(clusterNotes(spec).join(), /is not in our tables, so the rules of .* apply/);
+    });
+  }
+
+  it("is accepted in a stack's config and in a program's settings", () => {
+    const value = { mesos: { version: "1.12.0-rc1", image: { archive: "rc.tar" } } };
+    assert.equal(stack(stackFile(`mesos: ${candidate}`)).masters.version, "1.12.0-rc1");
+    assert.equal(
+      parseSettings({ value, secrets: [], shown: "", defaultName: "a" }).masters.version,
+      "1.12.0-rc1",
+    );
+  });
+
+  for (const keys of [
+    "mesos: «1.12.0-rc1",
+    "mesos: { version: «1.12.0-rc1, image: apache }",
+    "mesos: { version: «1.12.0-rc1, image: simulator }",
+    "mesos: { version: «1.12.0-rc1, image: clusterd }",
+    "mesos: 1.11.0\nagents: [{ version: «1.12.0-rc1 }]",
+  ]) {
+    it(`is refused without a source of the user's: ${keys.replace("\n", ", ")}`, () => {
+      const cure = /the nearest are 1\.11\.0.*write \{ version: "1\.12\.0-rc1", image: \{ custom:/;
+      assertRefused(cluster, clusterFile(keys), { message: /is not a known Mesos version/, cure });
+    });
+  }
+
+  it("is refused if its version is malformed, with the right spelling", () => {
+    const text = clusterFile(`mesos: { version: «1.12-RC1, image: ${own} }`);
+    assertRefused(cluster, text, { message: /was never a release/, cure: /write "1\.12\.0-rc1"/ });
+  });
+
+  it("gives tests the nearest earlier libmesos, and says so", () => {
+    const spec = specOf(candidate, "libmesos: true");
+    assert.equal(spec.libmesos, "1.11.0");
+    assert.match(clusterNotes(spec).join("\n"), /tests of 1\.12\.0-rc1 get libmesos 1\.11\.0/);
+  });
+
+  it("warns of agents that are a later candidate than their masters", () => {
+    const notes = (agents: string): string =>
+      clusterNotes(
+        specOf(
+          '{ version: 1.12.0-rc2, image: { archive: "{version}.tar" } }',
+          `agents: [{ version: ${agents} }]`,
+        ),
+      ).join();
+    assert.match(notes("1.12.0-rc3"), /should not be newer/);
+    assert.doesNotMatch(notes("1.12.0-rc1"), /should not be newer/);
+  });
+
+  it("replaces a file's commit if it is given on the command line", () => {
+    const options = { defaultName: "a", overrides: { version: "1.12.0-rc1" } };
+    const { masters } = parseCluster(clusterFile(`mesos: ${commit}`), "c.yaml", options);
+    assert.deepEqual([masters.version, masters.commit], ["1.12.0-rc1", undefined]);
+  });
+
+  describe("in the readiness check", () => {
+    const mismatch = (
+      asked: string,
+      reported: { version: string; commit?: string; tag?: string },
+    ): string | undefined => {
+      const { nodes } = planCluster(specOf(`{ version: ${asked}, image: ${own} }`), planInputs()).readiness;
+      const node = nodes.find(({ role }) => role === "master")!;
+      return versionMismatch({
+        node,
+        container: undefined,
+        healthy: true,
+        metrics: {},
+        error: undefined,
+        unmet: [],
+        ...reported,
+      });
+    };
+
+    it("may report its release number, and the last known commit of master", () => {
+      assert.equal(mismatch("1.12.0-rc1", { version: "1.12.0", commit: "c1b42f79d157" }), undefined);
+    });
+
+    it("must not report another release", () => {
+      assert.equal(mismatch("1.12.0-rc1", { version: "1.11.0" }), "1.11.0");
+    });
+
+    it("must not report another candidate", () => {
+      assert.equal(mismatch("1.12.0-rc2", { version: "1.12.0-rc1" }), "1.12.0-rc1");
+      assert.equal(mismatch("1.12.0-rc2", { version: "1.12.0", tag: "1.12.0-rc1" }), "1.12.0-rc1");
+    });
+
+    it("may report the tag of its release, which can be the same commit", () => {
+      assert.equal(mismatch("1.12.0-rc2", { version: "1.12.0", tag: "1.12.0" }), undefined);
+    });
+
+    it("must not report the commit of a known tag", () => {
+      const reported = { version: "1.11.0", commit: "abc0162cc105e5cf0cb777128f1542915b451d58" };
+      assert.equal(mismatch("1.11.0-0.99.0", reported), "1.11.0-0.9.0 (commit abc0162cc105)");
+    });
+  });
+});
+
+for (const [name, mesos] of Object.entries({
+  "a version that the table lacks": candidate,
+  "a commit": commit,
+})) {
+  describe(`the flags of ${name}`, () => {
+    it("may include a new flag, a new value and a new isolator", () => {
+      const flags =
+        "{ brand_new: 1, recovery_timeout: forever, isolation: 'volume/host_path,filesystem/linux,brand/new', launcher: linux }";
+      const spec = specOf(mesos, `agents: [{ flags: ${flags} }]`);
+      for (const argument of ["--brand_new=1", "--recovery_timeout=forever"])
+        assert.deepEqual(given(spec, argument), ["agent"]);
+    });
+
+    it("may include a new value in the environment", () => {
+      const spec = specOf(
+        mesos,
+        "agents: [{ env: { MESOS_RECOVERY_TIMEOUT: forever, MESOS_NEW: { secret: { env: A } } } }]",
+      );
+      assert.doesNotMatch(clusterNotes(spec).join(), /MESOS_/);
+    });
+
+    it("reach only the role whose image has them", () => {
+      const spec = specOf(mesos, "flags: { brand_new: 1, isolation: posix/cpu }");
+      assert.deepEqual(given(spec, "--brand_new=1", imagesWith(["brand_new"], [])), ["master"]);
+      assert.deepEqual(reviewFlags(spec, imagesWith(["brand_new"], [])).refusals, []);
+      assert.deepEqual(given(spec, "--isolation=posix/cpu"), ["agent"]);
+    });
+
+    it("are refused together if the image lacks them, with the names that it has", () => {
+      const spec = specOf(mesos, "flags: { brand_nwe: 1 }\nagents: [{ flags: { strict: true } }]");
+      assert.deepEqual(reviewFlags(spec, imagesWith(["brand_new"], [], "strict")).refusals, [
+        "flags: the master and agent in my/rc:1 have no flag --brand_nwe\n  did you mean brand_new?",
+        "agents[0].flags: the agent in my/rc:1 has no flag --strict\n  remove it",
+      ]);
+    });
+
+    it("get a warning if they are variables that the image ignores", () => {
+      const spec = specOf(mesos, "masters: { env: { MESOS_BRAND_NEW: a, MESOS_BRAND_NWE: a } }");
+      const { warnings } = reviewFlags(spec, imagesWith(["brand_new"], []));
+      assert.equal(warnings.length, 1);
+      assert.match(warnings.join(), /"MESOS_BRAND_NWE" is not a flag of my\/rc:1.*\n.*MESOS_BRAND_NEW\?/);
+    });
+
+    it("lose a default of ours that the image no longer has", () => {
+      assert.deepEqual(given(specOf(mesos), "--switch_user=false", imagesWith([], [])), ["agent"]);
+      assert.deepEqual(given(specOf(mesos), "--switch_user=false", imagesWith([], [], "switch_user")), []);
+    });
+
+    for (const [flags, message] of [
+      ["«quorum: 1", /set by mesos-matrix itself/],
+      ['«"../../x": { file: a }', /is not a flag/],
+      ['«"a=b --c": 1', /is not a flag/],
+      ["credentials: «hunter2", /^the value is not an absolute path/],
+    ] as const) {
+      it(`still exclude ${flags.replace("«", "")}`, () => {
+        assertRefused(cluster, clusterFile(`mesos: ${mesos}\nmasters: { flags: { ${flags} } }`), {
+          message,
+          cure: /./,
+        });
+      });
+    }
+  });
+}
+
+describe("the flags in an image's --help", () => {
+  it("include switches and aliases, but no flag that a description mentions", () => {
+    const help = [
+      "Usage: mesos-master [options]",
+      "  --[no-]authenticate_agents, --[no-]authenticate_slaves   --quiet is not needed",
+      "                       --mentioned=1 is an example",
+      "  --work_dir=VALUE     Path of the work directory",
+    ];
+    assert.deepEqual(flagsInHelp(help.join("\n")), [
+      "authenticate_agents",
+      "authenticate_slaves",
+      "work_dir",
+    ]);
+  });
+
+  it("are unknown if another program answered", () => {
+    assert.equal(flagsInHelp("Usage: wrapper\n  --verbose   says more"), undefined);
+  });
+});
+
+describe("a value on the mesos axis that brings its own source", () => {
+  const names = (text: string): string[] => matrix(text).cells.map(({ displayName }) => displayName);
+
+  it("stands beside releases from the cluster's source", () => {
+    const { cells } = matrix(axisFile(`1.11.0, ${candidate}, ${commit}`));
+    assert.deepEqual(
+      cells.map(({ displayName, cluster: { masters } }) => [
+        displayName,
+        masters.version,
+        masters.image.kind,
+      ]),
+      [
+        ["mesos=1.11.0", "1.11.0", "apache"],
+        ["mesos=1.12.0-rc1", "1.12.0-rc1", "archive"],
+        ["mesos=1.4.3+abcdef012345", "1.4.3", "archive"],
+      ],
+    );
+    assert.equal(cells[2]?.cluster.agents[0]?.commit, "abcdef0123456789");
+  });
+
+  it("leaves the other cells' clusters as they were", () => {
+    assert.deepEqual(matrix(axisFile(`1.11.0, ${candidate}`)).cells[0], matrix(axisFile("1.11.0")).cells[0]);
+  });
+
+  it("inherits the cluster's image if it has none", () => {
+    const text = axisFile(
+      "1.11.0, { commit: abcdef1, base: master }",
+      'mesos: { version: 1.9.0, image: { archive: "{version}.tar" } }',
+    );
+    assert.deepEqual(matrix(text).cells[1]?.cluster.masters.image, { kind: "archive", file: "abcdef1.tar" });
+  });
+
+  it("is named after its source if another value has its version", () => {
+    const values = `{ version: 1.11.0, image: ${own} }, ">=1.11"`;
+    assert.deepEqual(names(axisFile(values)), ["mesos=1.11.0+archive", "mesos=1.11.0"]);
+  });
+
+  it("is selected by its name", () => {
+    const { cells } = chooseCells(matrix(axisFile(`1.4.3, ${commit}`)), {
+      only: ["mesos=1.4.3+abcdef012345"],
+    });
+    assert.deepEqual(
+      cells.map(({ cell }) => cell.cluster.masters.commit),
+      ["abcdef0123456789"],
+    );
+  });
+
+  it("keeps its source in entries of include and exclude that name it", () => {
+    const rest = `  timings: [default]\nexclude: [{ mesos: 1.12.0-rc1 }]\ninclude: [{ mesos: 1.12.0-rc1, timings: fast }, { mesos: ${commit}, timings: fast }]`;
+    assert.deepEqual(names(axisFile(`1.11.0, ${candidate}`, undefined, rest)), [
+      "mesos=1.11.0 timings=default",
+      "mesos=1.12.0-rc1 timings=fast",
+      "mesos=1.4.3+abcdef012345 timings=fast",
+    ]);
+  });
+
+  it("also works on an axis of the masters' version", () => {
+    const axes = `axes: { masters.version: [1.11.0, ${candidate}] }\ntest: { command: [a] }`;
+    const { masters, agents } = matrix(matrixFile("mesos: { version: 1.11.0, image: apache }", axes))
+      .cells[1]!.cluster;
+    assert.deepEqual([masters.image.kind, agents[0]?.image.kind], ["archive", "apache"]);
+  });
+
+  it("gets a new flag that the releases beside it start without", () => {
+    const spec = matrix(
+      axisFile(`1.11.0, ${candidate}`, "mesos: { image: apache }\nmasters: { flags: { brand_new: 1 } }"),
+    );
+    assert.deepEqual(
+      spec.cells.map((cell) => given(cell.cluster, "--brand_new=1")),
+      [[], ["master"]],
+    );
+    assert.match(matrixNotes(spec).join("\n"), /masters of 1\.11\.0 start without --brand_new/);
+  });
+
+  const withCommit = "mesos: { «commit: abcdef1, base: master, image: { archive: '{version}.tar' } }";
+  const ownImages = "masters: { image: apache }\nagents: [{ image: apache }]";
+  for (const [what, text, message, cure] of [
+    [
+      "a commit under cluster",
+      axisFile("1.11.0, master", withCommit),
+      /the axis mesos chooses/,
+      /one more value: \{ commit: "abcdef1", base: "master" \}/,
+    ],
+    [
+      "a misspelt key",
+      axisFile(`«{ version: 1.12.0-rc1, imgae: ${own} }`),
+      /"imgae" is not a key/,
+      /did you mean image/,
+    ],
+    [
+      "a source without image:",
+      axisFile("«{ version: 1.12.0-rc1, archive: a }"),
+      /"archive" is not a key/,
+      /write image: \{ archive/,
+    ],
+    ["no version", axisFile(`«{ image: ${own} }`), /has no version/, /add version/],
+    [
+      "a commit without a base",
+      axisFile(`{ «commit: abcdef1, image: ${own} }`),
+      /are unknown/,
+      /base: master/,
+    ],
+    [
+      "a commit on the cluster's apache",
+      axisFile("{ «commit: abcdef1, base: master }"),
+      /does not contain commit/,
+      /installTree/,
+    ],
+    [
+      "a fault inside its image",
+      axisFile("{ version: 1.12.0-rc1, image: { archive: «'{v}' } }"),
+      /only \{version\}/,
+      /./,
+    ],
+    ["two values of one name", axisFile(`${candidate}, «${candidate}`), /appears twice/, /keep one/],
+    [
+      "an axis of images beside it",
+      axisFile(candidate.replace("1.12.0-rc1", "1.9.0"), undefined, "  «mesos.image: [apache]"),
+      /brings its own image/,
+      /./,
+    ],
+    [
+      "an image that no node would use",
+      axisFile(`{ version: 1.11.0, «image: ${own} }`, ownImages),
+      /would not be used/,
+      /cluster\.mesos/,
+    ],
+  ] as const) {
+    it(`reports ${what} where it was written`, () => assertRefused(matrix, text, { message, cure }));
+  }
+});
