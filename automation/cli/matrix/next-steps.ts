@@ -1,4 +1,5 @@
-import { allVersions, findVersion } from "../../../mesos/versions";
+import { amongKnownVersions } from "../../../config/axes/version-order";
+import { findVersion } from "../../../mesos/versions";
 import { nearestPassing } from "../../matrix/results/differences";
 import { runFolderOf } from "../../matrix/results/previous-runs";
 import { isMoot } from "../../matrix/results/verdicts";
@@ -34,7 +35,8 @@ export function bisectStep(
   out = defaultOut,
 ): string[] {
   if (cells.some(({ coordinates }) => Object.keys(coordinates).join() !== "mesos")) return [];
-  const judged = allVersions().flatMap(({ tag }) =>
+  const names = cells.flatMap(({ coordinates }) => coordinates.mesos ?? []);
+  const judged = amongKnownVersions(names).flatMap((tag) =>
     cells.filter(
       (cell) =>
         cell.coordinates.mesos === tag && !isMoot(cell) && ["passed", "failed"].includes(cell.verdict),
@@ -45,7 +47,7 @@ export function bisectStep(
   const pair = judged
     .slice(change - 1, change + 1)
     .map(({ verdict, coordinates: { mesos = "" } }) => ({ verdict, mesos }));
-  if (new Set(pair.map(({ mesos }) => findVersion(mesos)?.commit)).size === 1) return [];
+  if (new Set(pair.map(({ mesos }) => findVersion(mesos)?.commit ?? mesos)).size === 1) return [];
   const ends = pair.flatMap(({ verdict, mesos }) => [verdict === "passed" ? "--good" : "--bad", mesos]);
   const words = [...ends, ...(out === defaultOut ? [] : ["--out", out])];
   return [

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { amongKnownVersions } from "../../../config/axes/version-order";
 import { errorMessage } from "../../../engine/error-message";
-import { allVersions, findVersion } from "../../../mesos/versions";
+import { findVersion } from "../../../mesos/versions";
 import { compareExchanges, listChanges } from "../../exchange/difference/compare";
 import { exchangeFile, readExchange } from "../../exchange/message";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
@@ -64,7 +65,8 @@ function byDistance(
   from: CellResult,
   cells: readonly CellResult[],
 ): { readonly cell: CellResult; readonly unlike: number }[] {
-  const places = new Map(allVersions().map(({ tag }, place) => [tag, place]));
+  const names = [from, ...cells].flatMap(({ coordinates }) => coordinates.mesos ?? []);
+  const places = new Map(amongKnownVersions(names).map((name, place) => [name, place]));
   const placeOf = ({ coordinates }: CellResult): number => places.get(coordinates.mesos ?? "") ?? 0;
   const axes = Object.keys(from.coordinates).filter((axis) => axis !== "mesos");
   return cells

@@ -62,6 +62,14 @@ describe("a message that suggests a command", () => {
     assert.deepEqual(bisectStep("m.yaml", twoAxes), []);
   });
 
+  it("suggests bisecting between two candidates that the table lacks", () => {
+    const cells = [
+      { coordinates: { mesos: "1.12.0-rc2" }, verdict: "failed" },
+      { coordinates: { mesos: "1.12.0-rc1" }, verdict: "passed" },
+    ] as const;
+    assert.match(bisectStep("m.yaml", cells).join(), /--good 1\.12\.0-rc1 --bad 1\.12\.0-rc2$/);
+  });
+
   it("suggests comparing a cell that failed again with one that passed in the earlier run", () => {
     const cell = (mesos: string, verdict: CellResult["verdict"], more = {}): CellResult =>
       ({ displayName: `mesos=${mesos}`, coordinates: { mesos }, verdict, ...more }) as unknown as CellResult;

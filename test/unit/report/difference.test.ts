@@ -30,6 +30,12 @@ describe("the cell that a failed one is compared with", () => {
     assert.equal(nearest(cell("1.11.0", 0, "failed"), ...others), "mesos=1.9.0");
   });
 
+  it("is the closest one also for a commit, or a version that the table lacks", () => {
+    const others = [cell("1.4.3", 1, "passed"), cell("1.9.0", 2, "passed"), cell("1.11.0", 3, "passed")];
+    assert.equal(nearest(cell("1.12.0-rc1", 0, "failed"), ...others), "mesos=1.11.0");
+    assert.equal(nearest(cell("1.9.0+abcdef1", 0, "failed"), ...others), "mesos=1.9.0");
+  });
+
   it("agrees on the other axes if possible, and always on the drill", () => {
     const failed = cell("1.11.0", 0, "failed", { timings: "fast", drill: "agent-lost" });
     const far = cell("1.4.3", 1, "passed", { timings: "fast", drill: "agent-lost" });
