@@ -56,6 +56,7 @@ export class SteadyFramework implements AsyncDisposable {
     readonly perOffer: number,
     readonly checkpoint = true,
     readonly image?: string,
+    readonly user = "root",
   ) {
     this.#work = this.#stay();
   }
@@ -87,7 +88,7 @@ export class SteadyFramework implements AsyncDisposable {
     const id = this.#id === undefined ? {} : { id: this.#id };
     const { checkpoint } = this;
     const framework = {
-      ...{ user: "root", name: checkpoint ? "steady" : "hasty", checkpoint },
+      ...{ user: this.user, name: checkpoint ? "steady" : "hasty", checkpoint },
       ...{ failover_timeout: checkpoint ? 600 : 0, ...id },
     };
     const subscribe = { type: "SUBSCRIBE", subscribe: { framework_info: framework } };
