@@ -4,6 +4,7 @@ import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import { queryNode } from "../../readiness/ask";
 import { judge } from "../../readiness/judge";
 import { observe } from "../../readiness/observe";
+import { queryState } from "../claims/visibility";
 
 /** What the leading master reports about agents, frameworks and tasks. */
 export interface LeaderView {
@@ -28,19 +29,27 @@ interface MasterState {
   }[];
 }
 
-/** Queries the leading master. Returns undefined if there is no leader or it does not respond. */
-export async function leaderView(plan: ReadinessPlan, links: HostLinks): Promise<LeaderView | undefined> {
+/**
+ * Queries the leading master. Returns undefined if there is no leader or it does not respond.
+ * @param onHidden called with the reason and the remedy if ACLs or authentication hide frameworks or tasks
+ */
+export async function leaderView(
+  plan: ReadinessPlan,
+  links: HostLinks,
+  onHidden?: (problem: string) => void,
+): Promise<LeaderView | undefined> {
   const seen = await observe({ ...plan, nodes: plan.nodes.filter(({ role }) => role === "master") }, links);
   const { leader } = judge(seen);
-  const ask = (path: string): Promise<unknown> =>
-    queryNode(
-      seen.find(({ node }) => node === leader),
-      path,
-      links,
-    ).catch(() => undefined);
+  const leading = seen.find(({ node }) => node === leader);
+  if (leading === undefined) return undefined;
+  const answer = await queryState(leading, "/state", links);
+  if (answer.hidden !== undefined) onHidden?.(answer.hidden);
   // Fall back to /state.json, because Mesos versions before 0.25 do not have /state.
-  const state = ((await ask("/state")) ?? (await ask("/state.json"))) as MasterState | undefined;
-  return leader === undefined || state === undefined ? undefined : viewOf(plan, leader, state);
+  const state =
+    answer.status === 404
+      ? await queryNode(leading, "/state.json", links).catch(() => undefined)
+      : answer.state;
+  return state === undefined ? undefined : viewOf(plan, leading.node, state as MasterState);
 }
 
 export function viewOf(

@@ -5,6 +5,7 @@ import { faultsOf } from "../../plan/drills/faults";
 import { faultText, undoText } from "../../plan/drills/wording";
 import type { ClusterPlan } from "../../plan/types";
 import { monitorCluster } from "../claims/monitor";
+import { requireFullView } from "../claims/visibility";
 import type { Witness } from "../claims/witness";
 import type { DrillOutcome } from "../worker/protocol";
 import { readEarlier } from "./earlier";
@@ -45,6 +46,7 @@ const leaderSeconds = 30;
 /**
  * Waits for the drill's trigger, injects its fault, undoes it, and checks that the cluster and its frameworks
  * recover.
+ * @throws PreconditionError if ACLs or authentication hide frameworks or tasks
  */
 export async function performDrill(
   plan: ClusterPlan,
@@ -62,6 +64,7 @@ export async function performDrill(
   if (typeof view === "string") return { name, missed: view };
   const agent = busiestAgent(view, subject);
   if (agent === undefined) throw new Error("a drill's moment has come without an agent");
+  await requireFullView(plan.readiness, links, signal);
 
   await using monitor = await monitorCluster(
     plan.readiness,
@@ -105,7 +108,10 @@ export async function performDrill(
   const result = await monitor.judge(performed, { within: drill.recovery, testEnded, onProgress: onWaiting });
   // Mark the drill as cut short if the test has already exited, because the recovery checks are meaningless
   // once the framework is gone.
-  return { name, result, cutShort: testEnded.aborted, ...(ineffective === undefined ? {} : { ineffective }) };
+  const cutShort = testEnded.aborted;
+  // A hidden framework or task may have appeared only after the fault began.
+  await requireFullView(plan.readiness, links, signal);
+  return { name, result, cutShort, ...(ineffective === undefined ? {} : { ineffective }) };
 }
 
 /**
@@ -124,7 +130,9 @@ async function awaitMoment(
   const viewWhen = (moment: DrillSpec["when"], seconds: number): Promise<LeaderView | undefined> =>
     poll(
       async () => {
-        const view = await leaderView(readiness, links);
+        const view = await leaderView(readiness, links, (problem) => {
+          throw new PreconditionError(problem);
+        });
         wasReady = view !== undefined && isMomentReached("now", view, options);
         return view !== undefined && isMomentReached(moment, view, options) ? view : undefined;
       },
