@@ -52,9 +52,15 @@ export async function killCommand(
     if (options.whenTaskRuns === true) {
       const subject = { earlier: readEarlier(name), needsFramework: false };
       working(`waiting until a task runs on ${name}`);
+      // Keep waiting if something is hidden, because the test's own task may be visible.
+      let hidden: string | undefined;
+      const onHidden = (problem: string): void => {
+        if (hidden === undefined) warn(problem);
+        hidden = problem;
+      };
       const runs = await poll(
         async () => {
-          const view = await leaderView(readiness, links);
+          const view = await leaderView(readiness, links, onHidden);
           return view !== undefined && isMomentReached("task", view, subject) ? view : undefined;
         },
         taskSeconds,
@@ -63,7 +69,9 @@ export async function killCommand(
       rest();
       if (signal.aborted) return 130;
       if (runs === undefined) {
-        warn(`no task ran on ${name} within ${taskSeconds} s, so nothing was killed`);
+        warn(
+          `no ${hidden === undefined ? "" : "visible "}task ran on ${name} within ${taskSeconds} s, so nothing was killed`,
+        );
         return 4;
       }
     }
