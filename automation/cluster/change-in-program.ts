@@ -3,7 +3,7 @@ import { noteLine } from "../../config/compatibility/review";
 import type { ClusterSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
 import type { ClusterChange } from "../../plan/cluster-change";
-import { billingNotes } from "../../plan/notes";
+import { billingNotes, buildNotes } from "../../plan/notes";
 import { readDeployed, readRemains } from "../inventory/deployed";
 import { refuseDeadAgent } from "../pulumi/ssh-agent";
 import { readyToChange } from "./before-change";
@@ -54,7 +54,7 @@ export async function changeInProgram(spec: ClusterSpec, owner: ProgramOwner = {
     onReview: ({ warnings }) => warnings.forEach((note) => void pulumi.log.warn(noteLine(note))),
   });
   const change = deployed === undefined ? await withRecoveredPlan(planned, options) : planned;
-  billingNotes(spec).forEach(say);
+  [...buildNotes(spec), ...billingNotes(spec)].forEach(say);
   const warning = dangerWarning(change);
   if (warning !== undefined) await pulumi.log.warn(warning);
   if (!pulumi.runtime.isDryRun()) await readyToChange(change, { onProgress: say });

@@ -5,8 +5,7 @@ import { ConfigError, formatProblem } from "../../config/problems/problem";
 import type { ClusterSpec } from "../../config/spec";
 import { dangersOf } from "../../plan/changes/dangers";
 import type { Change } from "../../plan/changes/types";
-import { flagNotes } from "../../plan/containers/user-flags";
-import { billingNotes } from "../../plan/notes";
+import { billingNotes, buildNotes } from "../../plan/notes";
 import type { ClusterComparison } from "./against-deployed";
 import { readVersions, type Versions } from "./against-earlier";
 import { againstSpec } from "./against-spec";
@@ -133,7 +132,7 @@ function clusterPreview(spec: ClusterSpec, compared: Compared, yes: boolean): Cl
       confirmed: yes || spec.confirm.includes(danger.id),
     })),
     notes: [...review.refused, ...review.warnings],
-    remarks: [...flagNotes(spec), ...billingNotes(spec), ...compared.remarks],
+    remarks: [...buildNotes(spec), ...billingNotes(spec), ...compared.remarks],
     pulumi: compared.pulumi,
   };
 }
