@@ -129,7 +129,8 @@ export class PackageRepository implements AsyncDisposable {
 
 /**
  * Builds a fake Clusterd package by repackaging the real Mesos 1.11.0 from `image: apache`. Its libmesos
- * reports the commit of the given Clusterd release, because the readiness check would otherwise reject it.
+ * reports the commit of the given Clusterd release, because the readiness check would otherwise reject it. A release that
+ * the table lacks gets an invented commit.
  */
 export async function clusterdPackage(image: string, release: string, folder: string): Promise<string> {
   const root = path.join(folder, "root");
@@ -146,7 +147,7 @@ export async function clusterdPackage(image: string, release: string, folder: st
   }
   const library = path.join(root, "usr/lib/mesos/libmesos.so");
   const content = readFileSync(library);
-  const [from = "", to = ""] = ["1.11.0", release].map((tag) => findVersion(tag)?.commit);
+  const [from = "", to = ""] = ["1.11.0", release].map((tag) => findVersion(tag)?.commit ?? "f".repeat(40));
   for (let at = content.indexOf(from); at >= 0; at = content.indexOf(from, at)) content.write(to, at);
   writeFileSync(library, content);
   const about = [
