@@ -182,7 +182,8 @@ describe("mesos-matrix resource usage", () => {
     const limits = {
       // The check of its version, and `stack init` and `up` for each cell.
       pulumi: 5,
-      docker: 15,
+      // Each cell has two captures: of the exchange, and of the test's first request.
+      docker: 17,
       question: 55,
       engine: 110,
       ssh: 0,
