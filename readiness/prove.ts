@@ -1,4 +1,3 @@
-import { printable } from "../config/problems/wording";
 import { marathonExit } from "../mesos/services/marathon-exit-codes";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
 import { judge, type Judgement } from "./judge";
@@ -99,7 +98,7 @@ async function failedTasks(
 function wrongVersion(judgement: Judgement): NotReady {
   const lines = judgement.wrongVersions.map(
     ({ node, reports }) =>
-      `${node.container} runs ${node.role === "marathon" ? "Marathon" : "Mesos"} ${printable(reports.slice(0, 100))}, but ${node.commit === undefined ? (node.version ?? "") : `commit ${node.commit}`} was requested: its image contains a different version`,
+      `${node.container} runs ${node.role === "marathon" ? "Marathon" : "Mesos"} ${reports}, but ${node.commit === undefined ? (node.version ?? "") : `commit ${node.commit}`} was requested: its image contains a different version`,
   );
   return { kind: "wrong-version", message: lines.join("\n"), missing: lines, blame: undefined };
 }

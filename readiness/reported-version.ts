@@ -1,15 +1,23 @@
+import { printable } from "../config/problems/wording";
 import { allVersions, findVersion, isVersion, kindOf } from "../mesos/versions";
 import type { NodeObservation } from "./observation";
 
 /** How many characters of a commit hash to show in messages. */
 const shown = 12;
+const longestText = 100;
 
 /**
  * Describes the build that a node is running if it differs from the requested version or commit. Returns undefined if
  * the build matches or is unknown. Release candidates and Clusterd report an Apache release number, so they can only be
  * identified by their commit.
  */
-export function versionMismatch({ node, version, commit, tag }: NodeObservation): string | undefined {
+export function versionMismatch(observation: NodeObservation): string | undefined {
+  const other = otherBuild(observation);
+  // The text comes from the image.
+  return other === undefined ? undefined : printable(other.slice(0, longestText));
+}
+
+function otherBuild({ node, version, commit, tag }: NodeObservation): string | undefined {
   if (version === undefined || node.reports === undefined) return undefined;
   if (node.commit !== undefined) {
     if (commit === undefined || sameCommit(node.commit, commit)) return undefined;

@@ -63,7 +63,7 @@ export function unlistedVersionFaults(view: View): Fault[] {
         path: view.toDocument(versionPath),
         at: "value",
         message: `${show(version)} is not a known Mesos version, and ${source}`,
-        cure: `the nearest are ${oneOf(nearestVersions(version))}; to bring a build of it (docs/candidates.md), write ${remedy}`,
+        cure: `the nearest are ${oneOf(nearestVersions(version))}. To bring a build of it, write ${remedy} in a config file (docs/candidates.md)`,
       },
     ];
   });

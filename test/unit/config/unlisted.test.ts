@@ -8,6 +8,7 @@ import { flagNames } from "../../../mesos/flags/flags";
 import { planCluster } from "../../../plan/cluster";
 import type { PlanInputs } from "../../../plan/inputs";
 import { clusterNotes, matrixNotes } from "../../../plan/notes";
+import { unresolvedInputs } from "../../../plan/sample-inputs";
 import { versionMismatch } from "../../../readiness/reported-version";
 import { image, planInputs } from "../fixtures";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
@@ -55,6 +56,17 @@ describe("a cluster of a version that the table lacks", () => {
       assert.match(clusterNotes(spec).join(), /is not in our tables, so the rules of .* apply/);
     });
   }
+
+  it("is planned with Docker tasks and every service", () => {
+    const services = "marathon: 1.8.222\nmesosDns: 0.7.0-rc2\nloadBalancer: { image: haproxy }";
+    for (const version of ["1.10.1-rc1", "1.12.0-rc1", "1.11.0-0.99.0"]) {
+      const keys = `${services}\nagents: [{ containerizers: "docker,mesos" }]`;
+      const spec = specOf(`{ version: ${version}, image: ${own} }`, keys);
+      const roles = planCluster(spec, unresolvedInputs(spec)).containers.map(({ role }) => role);
+      for (const role of ["agent", "marathon", "mesos-dns", "load-balancer"] as const)
+        assert.ok(roles.includes(role), role);
+    }
+  });
 
   it("is accepted in a stack's config and in a program's settings", () => {
     const value = { mesos: { version: "1.12.0-rc1", image: { archive: "rc.tar" } } };
@@ -131,6 +143,10 @@ describe("a cluster of a version that the table lacks", () => {
 
     it("must not report another release", () => {
       assert.equal(mismatch("1.12.0-rc1", { version: "1.11.0" }), "1.11.0");
+    });
+
+    it("cannot put control characters into the message", () => {
+      assert.match(mismatch("1.12.0-rc1", { version: "2\u001b[2J\npassed" }) ?? "", /^2[ -~]+passed$/);
     });
 
     it("must not report another candidate", () => {
