@@ -171,7 +171,7 @@ function doubtNotes({ cells }: RunReport): string[] {
     untested: (which: string, fails: boolean): string =>
       `${which}: untested, although the test exited with code 0\n  ${fails ? "" : "--strict or test.untested: fail makes that a failure\n  "}if the test needs no cluster, set test.framework: false`,
     unverified: (which: string): string =>
-      `${which}: unverified, because some evidence for a pass is missing\n  the cell's reason says which; docs/matrix.md#untested-cells has the rules`,
+      `${which}: unverified, because some evidence for a pass is missing\n  see docs/matrix.md#untested-cells`,
   };
   return doubts.flatMap((doubt) => {
     const marked = cells.filter((cell) => cell[doubt]);
@@ -237,7 +237,8 @@ function withoutJunit(cells: readonly CellResult[]): string[] {
 /** Builds one troubleshooting hint that covers all the cells that failed for an unknown reason. */
 function unexplained(cells: readonly CellResult[]): string[] {
   const unknown = cells.filter(
-    ({ cause, difference }) => cause?.id === unknownCause && difference?.outcome !== "found",
+    (cell) =>
+      cell.cause?.id === unknownCause && cell.difference?.outcome !== "found" && doubtOf(cell) === undefined,
   );
   const [first, second] = unknown;
   if (first === undefined) return [];

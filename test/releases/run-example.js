@@ -41,7 +41,10 @@ function runExample(name, file, flags) {
     ["run", file, "--json", ...flags],
     options,
   );
-  return stdout.trim() === "" ? [] : JSON.parse(stdout).cells;
+  /** @type {(Cell & {untested?: true, unverified?: true})[]} */
+  const cells = stdout.trim() === "" ? [] : JSON.parse(stdout).cells;
+  // A pass without evidence must not count as one here.
+  return cells.map((cell) => (cell.untested || cell.unverified ? { ...cell, verdict: "untested" } : cell));
 }
 
 /** Prints a row of a Markdown table. @param {string[]} words */
