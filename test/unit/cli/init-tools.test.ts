@@ -228,10 +228,18 @@ describe("mesos-matrix init for Go and Cargo", () => {
     assert.deepEqual(build, ["sh", "-c", script("-exec=true")]);
   });
 
-  it("leaves out the root module if all tests are in a nested one", () => {
+  it("leaves out the root module if all code is in a nested one", () => {
     assert.equal(
       command({ "go.mod": "", "it/go.mod": "", "it/a_test.go": "" }),
       "sh -c failed=0; (cd ./it && go test -count=1 ./...) || failed=1; exit $failed",
+    );
+  });
+
+  it("keeps the root module if it has code, even if its tests are in a folder named build", () => {
+    const nested = { "it/go.mod": "", "it/a_test.go": "" };
+    assert.match(
+      command({ "go.mod": "", "main.go": "", "build/a_test.go": "", ...nested }),
+      /^sh -c failed=0; go test /,
     );
   });
 
@@ -288,7 +296,7 @@ describe("mesos-matrix init for make", () => {
 
   it("runs plain make if that runs the target anyway", () => {
     assert.equal(command({ Makefile: rule }), "make test");
-    for (const phony of [".PHONY: all test clean\n", ".PHONY:test\n"])
+    for (const phony of [".PHONY: all test clean\n", ".PHONY:test\n", ".PHONY: all \\\n\ttest\n"])
       assert.equal(command({ Makefile: rule + phony, "test/run": "" }), "make test", phony);
   });
 });

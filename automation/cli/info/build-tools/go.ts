@@ -57,10 +57,9 @@ function modulesOf(project: Project): Modules {
   const used = workspaceFolders(project);
   const main = used.length === 0 ? ["."] : used;
   const isMain = (folder: string): boolean => main.some((one) => path.normalize(one) === folder);
-  const tested = testedModules(project);
-  const separate = tested.filter((folder) => !isMain(folder));
-  // `go test` fails in a module without packages, so leave the main modules out if all tests are elsewhere.
-  const needed = separate.length === 0 || tested.some(isMain) ? main : [];
+  const separate = modulesWith(/_test\.go$/, project).filter((folder) => !isMain(folder));
+  // `go test` fails in a module without packages, so leave the main modules out if all code is elsewhere.
+  const needed = separate.length === 0 || modulesWith(/\.go$/, project).some(isMain) ? main : [];
   return {
     packages: needed.map((folder) => `${/^[./]/.test(folder) ? "" : "./"}${folder}/...`),
     separate,
@@ -81,13 +80,13 @@ function workspaceFolders(project: Project): string[] {
     .filter((folder) => folder !== "");
 }
 
-/** Lists the folders of the modules that have tests, apart from those that Go itself ignores. */
-function testedModules(project: Project): string[] {
+/** Lists the folders of the modules that have such files, apart from those that Go itself ignores. */
+function modulesWith(pattern: RegExp, project: Project): string[] {
   const moduleOf = (file: string): string[] => {
     const folder = path.dirname(file);
     if (project.has(path.join(folder, "go.mod"))) return [folder];
     return folder === "." ? [] : moduleOf(folder);
   };
-  const tests = project.files(/_test\.go$/).filter((file) => !/(?:^|\/)(?:_|testdata\/)/.test(file));
-  return [...new Set(tests.flatMap(moduleOf))].sort();
+  const files = project.files(pattern).filter((file) => !/(?:^|\/)(?:_|testdata\/)/.test(file));
+  return [...new Set(files.flatMap(moduleOf))].sort();
 }

@@ -4,7 +4,7 @@ export const make: Detector = (project) => {
   const file = "Makefile";
   const text = project.text(file);
   if (!/^test:/m.test(text)) return undefined;
-  const isPhony = /^\.PHONY\s*:[^#\n]*(?<![^\s:])test(?![^\s#])/m.test(text);
+  const isPhony = /^\.PHONY\s*:[^#\n]*(?<![^\s:])test(?![^\s#])/m.test(text.replaceAll(/\\\r?\n/g, " "));
   // make takes a file or folder named like the target for its result, and then finds nothing to do.
   const isShadowed = project.has("test") && !isPhony;
   return {
