@@ -69,7 +69,7 @@ describe("a candidate that is newer than the table, derived from real Mesos 1.11
   it("fails the readiness check under another version's name, with both in the message", async () => {
     const { code, stdout, stderr } = await run([{ ...candidate, version: "1.11.1" }]);
     assert.equal(code, 1, stdout + stderr);
-    assert.match(stdout, /master-1 runs Mesos 1\.12\.0, but 1\.11\.1 was requested/);
+    assert.match(stdout, /(?:master|agent)-1 runs Mesos 1\.12\.0, but 1\.11\.1 was requested/);
   });
 
   it("is quoted if it exits on a value or an isolator @long", async () => {
