@@ -1,7 +1,7 @@
 import { isMap, parseDocument } from "yaml";
 import { cellView, readAxes, type AxisValue } from "./axes/axes";
 import { readCells } from "./axes/cells";
-import { runsUnlisted } from "./fields/unlisted-versions";
+import { unlistedNodes } from "./fields/unlisted-versions";
 import { parseMatrix } from "./matrix";
 import { viewAt } from "./problems/document-part";
 import type { CellSpec, MatrixSpec } from "./spec";
@@ -34,8 +34,8 @@ export function matrixAt(
 export interface WrittenAxis {
   /** The values on the axis and in `include`. */
   readonly values: readonly AxisValue[];
-  /** Whether any cell runs a build that the tables do not describe. */
-  readonly besideUnlisted: boolean;
+  /** The nodes that run a build that the tables do not describe, in any cell. */
+  readonly besideUnlisted: readonly string[];
 }
 
 /** Reads one axis of a valid matrix file. */
@@ -47,7 +47,7 @@ export function writtenAxis(text: string, file: string, name: string): WrittenAx
   const index = axes.findIndex((axis) => axis.name === name);
   return {
     values: [...(axes[index]?.values ?? []), ...cells.flatMap((cell) => cell[index] ?? [])],
-    besideUnlisted: cells.some((cell) => runsUnlisted(cellView(cluster, axes, cell))),
+    besideUnlisted: unlistedNodes(cells.map((cell) => cellView(cluster, axes, cell))),
   };
 }
 

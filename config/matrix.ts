@@ -7,7 +7,7 @@ import { buildCluster, checkCluster } from "./cluster";
 import { stemOf } from "./cluster-file";
 import { cellDrill, drillFaults } from "./drills/cell-drills";
 import { buildMounts } from "./fields/mounts";
-import { runsUnlisted } from "./fields/unlisted-versions";
+import { unlistedNodes } from "./fields/unlisted-versions";
 import type { FlagCheckOptions } from "./flags/flag-check";
 import { parseDuration } from "./fields/duration";
 import type { Fault } from "./problems/fault";
@@ -55,7 +55,7 @@ export function parseMatrix(text: string, file: string, options: FlagCheckOption
   const views = isMapping(cluster.value)
     ? cells.map((cell) => ({ cell, view: cellView(cluster, axes, cell) }))
     : [];
-  const besideUnlisted = options.besideUnlisted ?? views.some(({ view }) => runsUnlisted(view));
+  const besideUnlisted = options.besideUnlisted ?? unlistedNodes(views.map(({ view }) => view));
   for (const { cell, view } of views) {
     const { input, faults: wrong, missing } = checkCluster(view, matrixFileSchema, { besideUnlisted });
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));

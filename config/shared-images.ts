@@ -54,7 +54,9 @@ export function imageUses(input: ClusterInput, view: View): ImageUse[] {
 export function unversionedImageFaults(uses: readonly ImageUse[]): Fault[] {
   const places = new Map<string, { use: ImageUse; versions: Set<string> }>();
   for (const use of uses) {
-    const place = formatPath(use.path);
+    // The values of an axis each have a place of their own, but may have been copied from one another.
+    const isOnAxis = use.path[0] === "axes" || use.path[0] === "include";
+    const place = isOnAxis ? `${use.program} ${JSON.stringify(use.source)}` : formatPath(use.path);
     const known = places.get(place) ?? { use, versions: new Set<string>() };
     if (use.version !== undefined) known.versions.add(use.version);
     places.set(place, known);

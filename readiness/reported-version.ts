@@ -1,5 +1,5 @@
 import { printable } from "../config/problems/wording";
-import { allVersions, findVersion, isVersion, kindOf } from "../mesos/versions";
+import { allVersions, compareVersions, findVersion, isVersion, kindOf, releaseOf } from "../mesos/versions";
 import type { NodeObservation } from "./observation";
 
 /** How many characters of a commit hash to show in messages. */
@@ -20,7 +20,8 @@ export function versionMismatch(observation: NodeObservation): string | undefine
 function otherBuild({ node, version, commit, tag }: NodeObservation): string | undefined {
   if (version === undefined || node.reports === undefined) return undefined;
   if (node.commit !== undefined) {
-    if (commit === undefined || sameCommit(node.commit, commit)) return undefined;
+    if (commit === undefined) return isOlderThanNewBase(version, node.version) ? version : undefined;
+    if (sameCommit(node.commit, commit)) return undefined;
     return `${version} of commit ${commit.slice(0, shown)}`;
   }
   const asked = findVersion(node.version ?? "");
@@ -35,6 +36,15 @@ function otherBuild({ node, version, commit, tag }: NodeObservation): string | u
   // A new version may be cut from the last known commit of the master branch.
   if (other === undefined || (asked === undefined && other.kind === "master")) return undefined;
   return `${other.tag} (commit ${other.commit.slice(0, shown)})`;
+}
+
+/**
+ * Whether a build reports an older version than its base allows. A listed base such as `master` may only be there to
+ * choose the rules, so this applies to the others.
+ */
+function isOlderThanNewBase(reported: string, base = ""): boolean {
+  if (findVersion(base) !== undefined || !isVersion(base) || !isVersion(releaseOf(reported))) return false;
+  return compareVersions(releaseOf(reported), releaseOf(base)) < 0;
 }
 
 /**

@@ -117,7 +117,7 @@ function rulesFacts(name: string): Fact[] {
   const tag = rulesOf(versionInName(name))?.tag ?? name;
   return tag === name
     ? []
-    : [{ label: "rules", text: `${name} takes those of ${tag}; its own changes are unknown` }];
+    : [{ label: "rules", text: `the rules of ${tag} apply to ${name}, whose own changes are unknown` }];
 }
 
 function newestOf(line: string): MesosVersion | undefined {

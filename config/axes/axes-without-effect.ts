@@ -70,7 +70,7 @@ export function equivalentValues(axes: readonly Axis[], cells: readonly CellSpec
   });
 }
 
-/** Reports what the cluster or another axis sets in vain, because the values of a version axis replace it. */
+/** Reports settings of the cluster or of another axis that have no effect, because a version axis replaces them. */
 export function replacedFaults(axes: readonly Axis[], document: View): Fault[] {
   const setting = (path: Path): Axis | undefined =>
     axes.find(({ targets }) =>
@@ -95,11 +95,11 @@ export function replacedFaults(axes: readonly Axis[], document: View): Fault[] {
     if (buildKeys(targets).length === 0) return [];
     const axis = `the axis ${printable(name)}`;
     const commit = ["commit", "base"].flatMap((key) =>
-      target[0] === "mesos" && (sets("version") || (key === "commit" && sets("commit")))
+      target[0] === "mesos" && (sets("version") || sets("commit"))
         ? faults(
             key,
-            `${axis} chooses the Mesos of each cell, so this ${key} would not be tested`,
-            `move it to that axis, as one more value: ${move}`,
+            `${axis} chooses the Mesos of each cell, so this ${key} ${key === "base" ? "belongs there" : "would not be tested"}`,
+            `move it to that axis, ${key === "base" ? "next to each commit" : "as one more value"}: ${move}`,
             valueAt(mesos, [key]) !== undefined,
           )
         : [],

@@ -217,9 +217,13 @@ function readValues(
     const value = written.view === undefined ? written : namedApart(written, all);
     // A range may overlap other ranges or individually listed versions, so duplicates are not an error for it.
     if (path !== undefined && single.has(value.text)) {
-      const result = value.view === undefined ? "be the same" : "have the same name";
+      const isBuild = value.view !== undefined;
+      const result = isBuild ? "have the same name" : "be the same";
       const message = `${show(value.text)} appears twice on this axis, and two cells would ${result}`;
-      fault(path, "value", { message, cure: "keep one of the two" });
+      fault(path, "value", {
+        message,
+        cure: `keep one of the two${isBuild ? ", or name one by its commit: and base:" : ""}`,
+      });
     }
     if (path !== undefined) single.add(value.text);
     if (!values.has(value.text)) values.set(value.text, value);

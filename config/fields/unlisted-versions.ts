@@ -36,9 +36,10 @@ export function writtenNodes(cluster: unknown): WrittenNode[] {
   });
 }
 
-/** Whether any node of a raw cluster config runs a build that the tables do not describe. */
-export function runsUnlisted(cluster: View): boolean {
-  return writtenNodes(withoutTagPrefixes(cluster).value).some(({ unlisted }) => unlisted);
+/** Lists the nodes that run a build that the tables do not describe in any of these raw cluster configs: `agents[0]`. */
+export function unlistedNodes(clusters: readonly View[]): string[] {
+  const nodes = clusters.flatMap((cluster) => writtenNodes(withoutTagPrefixes(cluster).value));
+  return [...new Set(nodes.filter(({ unlisted }) => unlisted).map(({ path }) => formatPath(path)))];
 }
 
 /** Reports versions that the table lacks, unless the user brings an image of them. */

@@ -4,7 +4,7 @@ import { flagBuildOption, flagsAt, flagStatus } from "../../mesos/flags/flag-his
 import { acceptsFlag, canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
 import { publishedSources, defaultSource } from "../../mesos/images/availability";
-import type { Fault, Finding, Path } from "../problems/fault";
+import { formatPath, type Fault, type Finding, type Path } from "../problems/fault";
 import { flagNameFault, RESERVED, recipientName, type FlagRecipient } from "./flag-names";
 import { flagText, flagValueFinding } from "./flag-values";
 import { resourceRoleFinding } from "./role-names";
@@ -22,8 +22,8 @@ interface Holder extends WrittenNode {
 }
 
 export interface FlagCheckOptions {
-  /** Whether another cell of the matrix runs an unlisted build, for which a flag that no table has may be meant. */
-  readonly besideUnlisted?: boolean;
+  /** The nodes that run an unlisted build in another cell of the matrix. A flag that no table has may be meant for it. */
+  readonly besideUnlisted?: readonly string[];
 }
 
 /** One `flags` mapping in the config, and the nodes that it applies to. */
@@ -81,6 +81,7 @@ function holdersOf(cluster: Readonly<Record<string, unknown>>): Holder[] {
 function levelFaults({ path, flags, holders }: Level, view: View, options: FlagCheckOptions): Fault[] {
   const takers = flagRecipientsOf(holders);
   const roles = [...new Set(holders.map(({ role }) => role))];
+  const besideUnlisted = holders.some((holder) => options.besideUnlisted?.includes(formatPath(holder.path)));
   const count = Object.keys(flags).length;
   if (count > MAX_FLAGS) {
     const message = `${count} flags are more than any Mesos has`;
@@ -94,7 +95,7 @@ function levelFaults({ path, flags, holders }: Level, view: View, options: FlagC
       const message = `${show(name)} and ${show(partner)} are two names of one flag, with two values`;
       return [{ path: place, at: "value", message, cure: "give both the same value, or keep one of them" }];
     }
-    const finding = flagNameFault(name, takers, roles, options.besideUnlisted);
+    const finding = flagNameFault(name, takers, roles, besideUnlisted);
     if (finding !== undefined) return [{ path: place, at: "key", ...finding }];
     const wrong = flagValueFinding(name, value, view.textAt(place), takers);
     if (wrong !== undefined) return [{ path: place, at: "value", ...wrong }];

@@ -111,7 +111,7 @@ export function flagNotes(spec: ClusterSpec): string[] {
       if (standing.kind === "known" || standing.kind === "renamed") return [];
       if (Object.hasOwn(flags, name)) {
         const near = nearest(name, flagNames(role, version));
-        const hint = near === undefined ? "" : `; the nearest in them is ${near}`;
+        const hint = near === undefined ? "" : `; did you mean ${near}?`;
         return [`--${name} is not in our tables for ${version}, so the image decides${hint}`];
       }
       if (standing.kind === "absent")

@@ -57,6 +57,7 @@ describe("a candidate that is newer than the table, derived from real Mesos 1.11
     assert.equal(stderr.match(/is not in our tables, so the rules of master/g)?.length, 1, stderr);
     const report = readFileSync(path.join(folder, "report.md"), "utf8");
     for (const commit of [releaseCommit, derived.commit]) assert.ok(report.includes(commit), report);
+    assert.match(report, /^### What changed\n\n`mesos=1\.12\.0-rc1`\n\n```text\n.* mesos=1\.11\.0/m);
   });
 
   it("is not started with a misspelt flag, and the message has the name from its --help", async () => {

@@ -26,7 +26,12 @@ export function bisectionText(result: Bisection, columns = 80): string {
   const verdicts =
     reused === 1 ? "1 verdict comes from an earlier run" : `${reused} verdicts come from earlier runs`;
   const old = reused === 0 ? "" : `; ${verdicts} (to test again, add --fresh)`;
-  return [...table, "", ...answerLines(result), `${ran} to search ${versions} releases and candidates${old}`]
+  return [
+    ...table,
+    "",
+    ...answerLines(result),
+    `${ran} to search ${versions} ${versions === 1 ? "version" : "releases and candidates"}${old}`,
+  ]
     .map(printableLines)
     .join("\n");
 }

@@ -14,8 +14,9 @@ import { image, planInputs } from "../fixtures";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, stack, stackFile } from "./problems";
 
 const own = "{ archive: rc.tar }";
+const ownOfCommit = "{ archive: commit.tar }";
 const candidate = `{ version: 1.12.0-rc1, image: ${own} }`;
-const commit = `{ commit: abcdef0123456789, base: 1.4.3, image: ${own} }`;
+const commit = `{ commit: abcdef0123456789, base: 1.4.3, image: ${ownOfCommit} }`;
 
 const specOf = (mesos: string, keys = ""): ClusterSpec => cluster(clusterFile(`mesos: ${mesos}\n${keys}`));
 
@@ -143,6 +144,16 @@ describe("a cluster of a version that the table lacks", () => {
 
     it("must not report another release", () => {
       assert.equal(mismatch("1.12.0-rc1", { version: "1.11.0" }), "1.11.0");
+    });
+
+    it("must not report a version older than the new base of its commit", () => {
+      const spec = specOf(`{ commit: abcdef1, base: 1.12.0-rc1, image: ${own} }`);
+      const node = planCluster(spec, planInputs()).readiness.nodes.find(({ role }) => role === "master")!;
+      const silent = { node, container: undefined, healthy: true, metrics: {}, error: undefined, unmet: [] };
+      assert.deepEqual(
+        ["1.4.3", "1.12.0", "1.13.0"].map((version) => versionMismatch({ ...silent, version })),
+        ["1.4.3", undefined, undefined],
+      );
     });
 
     it("cannot put control characters into the message", () => {
@@ -331,6 +342,27 @@ describe("a value on the mesos axis that brings its own source", () => {
       axisFile("1.11.0, master", withCommit),
       /the axis mesos chooses/,
       /one more value: \{ commit: "abcdef1", base: "master" \}/,
+    ],
+    [
+      "a base under cluster",
+      axisFile("{ commit: abcdef1 }", `mesos: { «base: master, image: ${own} }`),
+      /this base belongs there/,
+      /next to each commit/,
+    ],
+    [
+      "one image for two candidates",
+      axisFile(`{ version: 1.12.0-rc1, image: «${own} }, { version: 1.12.0-rc2, image: ${own} }`),
+      /one image cannot be Mesos 1\.12\.0-rc1, 1\.12\.0-rc2/,
+      /\{version\}/,
+    ],
+    [
+      "a misspelt flag that no new build would get",
+      matrixFile(
+        "mesos: { version: 1.11.0, image: apache }\nmasters: { flags: { «offer_timeuot: 5secs } }",
+        `axes:\n  agents.*.version: [${candidate}]\ntest: { command: [a] }`,
+      ),
+      /offer_timeuot/,
+      /did you mean offer_timeout/,
     ],
     [
       "a misspelt key",

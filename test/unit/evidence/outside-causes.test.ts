@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { likelyCause } from "../../../automation/evidence/causes/table";
 import { keepEvidence } from "../../../automation/evidence/keep";
@@ -34,7 +33,7 @@ describe("a crash in one of the test's own logs", () => {
     assert.match(causeOf(...python).text, /failed with KeyError: 'ZK'\n/);
   });
 
-  it("is searched for only in the logs of this attempt, and is quoted without secrets", async () => {
+  it("is searched for only in logs that the test wrote, and is quoted without secrets", async () => {
     using scratch = new Scratch();
     const { plan, up, test } = evidence();
     // Without hosts, no engine is queried.
@@ -42,8 +41,7 @@ describe("a crash in one of the test's own logs", () => {
     const causeNow = async (): Promise<string> =>
       (await keepEvidence(cell, up, test, ["hunter2"])).cause.text;
     const crash = `Exception in thread "main" java.io.IOException: wrong password hunter2\r\n${frame}\r\n`;
-    mkdirSync(path.join(scratch.path, "attempt-1"));
-    for (const file of ["attempt-1/manager.log", "test.log", "notes.txt"]) scratch.file(file, crash);
+    for (const file of ["test.log", "notes.txt"]) scratch.file(file, crash);
     assert.ok((await causeNow()).includes(`story.txt in ${path.basename(scratch.path)}/`));
     scratch.file("manager.log", crash);
     assert.match(await causeNow(), /IOException: wrong password \[secret\]\n {2}see manager\.log$/);

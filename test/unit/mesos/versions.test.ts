@@ -75,7 +75,7 @@ describe("a version that the table lacks", () => {
   const explained = (word: string): string => topicsOf(word).map(topicText).join("\n");
 
   it("is explained by the version whose rules it takes", () => {
-    assert.match(explained("1.10.1-rc1"), /takes those of 1\.10\.0[^]*reports +1\.10\.1 as its version/);
+    assert.match(explained("1.10.1-rc1"), /the rules of 1\.10\.0 apply[^]*reports +1\.10\.1 as its version/);
   });
 
   it("can end a range in explain", () => {
