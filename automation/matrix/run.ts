@@ -299,7 +299,7 @@ function never(): AbortSignal {
   return new AbortController().signal;
 }
 
-/** What all the cells of a run have in common. */
+/** The id of a run, and the commit of the project that it tests. */
 interface Origin {
   readonly run: string;
   readonly project: CellResult["project"];

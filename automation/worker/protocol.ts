@@ -148,7 +148,7 @@ export interface CellOutcome extends Cleanup {
   readonly warnings: readonly string[];
 }
 
-/** What became of a cell's cluster after the verdict. */
+/** Whether a cell's cluster was kept or removed after the verdict, and any problems in doing so. */
 export interface Cleanup {
   /** Whether the cluster was left running on purpose. */
   readonly kept: boolean;

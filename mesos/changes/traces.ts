@@ -62,20 +62,26 @@ const signs: readonly Sign[] = [
 /** A row of any table, with a test for the versions that have its trace. */
 interface Rule extends Fact {
   readonly holds: (version: string) => boolean;
+  /** The fact to state if the trace was removed. A row that describes a change, and not a trace, needs none. */
+  readonly ifRemoved?: string;
   readonly of?: "agents" | undefined;
   readonly name?: string;
 }
 
 /** Finds the known reason why `trace` occurs with the releases `present`, but not with `absent`. */
 export function changeBehind(trace: Trace, present: Releases, absent: Releases): TracedChange | undefined {
-  for (const { holds, of, ...about } of [...signRules(trace), ...tableRules(trace, present, absent)]) {
+  for (const { holds, of, ifRemoved, ...about } of [
+    ...signRules(trace),
+    ...tableRules(trace, present, absent),
+  ]) {
     const versionsOf = ({ masters, agents }: Releases): readonly string[] =>
       of === "agents" ? agents : [masters];
     const [here, there] = [versionsOf(present), versionsOf(absent)];
     if (![...here, ...there].every(isVersion)) continue;
     const [has, [lacks]] = [here.find(holds), there];
-    if (has !== undefined && lacks !== undefined && !there.some(holds))
-      return { ...about, ...turningPoint(holds, has, lacks) };
+    if (has === undefined || lacks === undefined || there.some(holds)) continue;
+    const turn = turningPoint(holds, has, lacks);
+    return { ...about, ...turn, fact: turn.effect === "removed" ? (ifRemoved ?? about.fact) : about.fact };
   }
   return undefined;
 }
@@ -111,6 +117,7 @@ function tableRules(trace: Trace, present: Releases, absent: Releases): Rule[] {
         .filter(({ api, type }) => api === trace.api && type === trace.type)
         .map(({ api, type, source }) => ({
           fact: `the ${api === "master" ? "operator" : api} API has the call ${type}`,
+          ifRemoved: `the call ${type} no longer exists`,
           source,
           holds: (tag) => knowsCall(api, tag, type),
         }));
@@ -119,6 +126,7 @@ function tableRules(trace: Trace, present: Releases, absent: Releases): Rule[] {
         .filter(({ path, role }) => path === trace.path && role !== "agent")
         .map(({ path, source }) => ({
           fact: `masters serve ${path}`,
+          ifRemoved: `masters no longer serve ${path}`,
           source,
           holds: (tag) => servesEndpoint("master", tag, path),
         }));
@@ -139,6 +147,7 @@ function metricRules(name: string): Rule[] {
     .slice(0, 1)
     .map(({ key, range, source }) => ({
       fact: `the metrics include ${key}`,
+      ifRemoved: `the metrics no longer include ${key}`,
       source,
       holds: (tag) => inRange(tag, range),
     }));
@@ -173,7 +182,8 @@ function fieldRules(
     return [];
   const qualified = rows.length === 1 && kind === "field" ? `${row.of}.${name}` : name;
   const fact = `the v1 API has the ${kind} ${qualified}`;
-  return [{ fact, source: row.source, name: qualified, holds: (tag) => defines(row, tag) }];
+  const ifRemoved = `the v1 API no longer has the ${kind} ${qualified}`;
+  return [{ fact, ifRemoved, source: row.source, name: qualified, holds: (tag) => defines(row, tag) }];
 }
 
 function defines({ ranges }: FieldRow, version: string): boolean {

@@ -27,7 +27,7 @@ export class ContactWatch {
     [this.#plan, this.#start] = [plan, start];
   }
 
-  /** What has been seen from `begin` to the last `catchUp`. */
+  /** The result for the time from `begin` to the last `catchUp`. */
   get reach(): Reach {
     const gap = this.#gap ?? (this.#hosts.length === 0 ? "no capture was started" : undefined);
     return this.#seen || gap === undefined ? { seen: this.#seen } : { seen: false, gap };

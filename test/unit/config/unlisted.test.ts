@@ -263,7 +263,7 @@ describe("the flags in an image's --help", () => {
 describe("a value on the mesos axis that brings its own source", () => {
   const names = (text: string): string[] => matrix(text).cells.map(({ displayName }) => displayName);
 
-  it("stands beside releases from the cluster's source", () => {
+  it("can share the axis with releases from the cluster's source", () => {
     const { cells } = matrix(axisFile(`1.11.0, ${candidate}, ${commit}`));
     assert.deepEqual(
       cells.map(({ displayName, cluster: { masters } }) => [

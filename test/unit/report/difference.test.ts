@@ -139,6 +139,14 @@ describe("the first difference in a run's reports", function () {
       assert.equal(cli("report", "a", "--format", "json").stdout, text("a", "report.json"));
     });
 
+    it("says of a removed endpoint that it is gone", () => {
+      const [[release], [newer]] = [passes(), candidate()];
+      const asked = (version: string, status: number): Exchange =>
+        new Script(version).get("/state.json", status).end();
+      run("a", [release, asked("1.4.3", 200)], [newer, asked("1.11.0-rc1", 404)]);
+      assert.match(text("a", "report.html"), /Since 1\.8\.0: masters no longer serve \/state\.json/);
+    });
+
     it("lists nothing for a release, or against a release that was not tested", () => {
       const [[release, record], [, newer]] = [passes(), candidate()];
       const reports = [
