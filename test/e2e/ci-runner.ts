@@ -23,7 +23,10 @@ export class CiRunner implements Disposable {
 
   constructor() {
     mkdirSync(this.project);
-    writeFileSync(path.join(this.project, "matrix.yaml"), matrixFile({ command: ["env"] }));
+    writeFileSync(
+      path.join(this.project, "matrix.yaml"),
+      matrixFile({ command: ["env"], test: { framework: false } }),
+    );
     // Commit the working tree to a temporary repository, so that uncommitted changes are tested too.
     const author = ["-c", "user.name=t", "-c", "user.email=t@localhost"];
     this.#git("init", "--quiet", "--bare");

@@ -82,7 +82,7 @@ describe("the npm package installed in an empty project", function () {
   it("runs a matrix with the commands from the GitHub Actions example", async () => {
     writeFileSync(
       path.join(project, "matrix.yaml"),
-      matrixFile({ command: ["env"], versions: ["1.4.3", "1.11.0"] }),
+      matrixFile({ command: ["env"], versions: ["1.4.3", "1.11.0"], test: { framework: false } }),
     );
     const summary = path.join(project, "summary.md");
     writeFileSync(summary, "");
