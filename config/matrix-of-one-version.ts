@@ -30,7 +30,7 @@ export function matrixAt(
   return parseMatrix(document.toString(), file, { besideUnlisted });
 }
 
-/** What a pinned matrix keeps of the axis that it replaces. */
+/** The parts of an axis that are still needed once it is pinned to one value. */
 export interface WrittenAxis {
   /** The values on the axis and in `include`. */
   readonly values: readonly AxisValue[];

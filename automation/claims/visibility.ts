@@ -17,7 +17,7 @@ export interface StateAnswer {
   /** The HTTP status, if the node failed the request. */
   readonly status?: number;
   readonly state?: unknown;
-  /** What the node hides from us and how to change that, if it hides anything. */
+  /** If the node hides anything from us, a description and the remedy. */
   readonly hidden?: string;
 }
 

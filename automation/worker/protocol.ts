@@ -119,7 +119,7 @@ export interface VerdictPolicy extends Pick<
   readonly strict: boolean;
 }
 
-/** What was observed in one attempt at a cell, up to the end of its test. `judgeAttempt` turns it into a verdict. */
+/** The facts of one attempt at a cell, up to the end of its test. `judgeAttempt` turns them into a verdict. */
 export interface AttemptFacts {
   readonly up: UpOutcome;
   /** Absent if the test never started. */
@@ -140,7 +140,7 @@ export type Judged = Pick<CellResult, "verdict" | "reason" | "exitCode" | "untes
 export interface CellOutcome extends Cleanup {
   readonly facts: AttemptFacts;
   readonly judged: Judged;
-  /** What the masters and agents reported about themselves. */
+  /** The builds of Mesos that the masters and agents reported. */
   readonly builds: readonly Build[];
   /** The evidence that was collected to diagnose a failure. Undefined if the cell passed. */
   readonly evidence: KeptEvidence | undefined;

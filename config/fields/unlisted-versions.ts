@@ -10,7 +10,7 @@ import { withoutTagPrefixes } from "./version-tags";
 export interface WrittenNode {
   /** `["masters"]` or `["agents", 0]`. */
   readonly path: Path;
-  /** Where their version is set. */
+  /** The path of the key that sets their version. */
   readonly versionPath: Path;
   /** Undefined if the version is missing or malformed. */
   readonly version: string | undefined;

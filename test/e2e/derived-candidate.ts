@@ -10,7 +10,7 @@ import { quietOptions, uniqueName, type Scratch } from "./harness";
 /** The commit of Mesos 1.11.0. */
 export const releaseCommit = "04bc7ee1984d86fbb0bd782ccc69ce44c13ae4b9";
 
-/** What the derived build reports, and the master flag that it has under a name of its own. */
+/** The derived build's version and commit, and the new name of one of its master flags. */
 export const derived = {
   tag: "1.12.0-rc1",
   reports: "1.12.0",

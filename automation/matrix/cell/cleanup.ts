@@ -10,10 +10,10 @@ import {
   type Judged,
   runnerDiedReason,
 } from "../../worker/protocol";
+import type { JobContext } from "../../worker/serve";
 import { isPass } from "../results/verdicts";
-import type { CellContext } from "./test-phase";
 
-interface CleanupContext extends CellContext, Pick<BringUpResult, "up" | "stack"> {
+interface CleanupContext extends JobContext, Pick<BringUpResult, "up" | "stack"> {
   readonly judged: Judged;
   readonly engineStop: EngineStop | undefined;
   readonly recorder: AsyncDisposable;

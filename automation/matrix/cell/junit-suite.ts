@@ -1,4 +1,4 @@
-// What only a whole suite reveals: reruns, tests that never ran, and failures that no test case shows.
+// Handles results that need the whole suite: reruns, tests that never ran, and failures that no test case shows.
 import type { TestCase } from "../../report/run-report";
 import type { XmlElement } from "./junit-xml";
 

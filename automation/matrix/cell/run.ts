@@ -4,19 +4,20 @@ import type { BringUpResult } from "../../cluster/up";
 import { findEngineStop } from "../../evidence/engine-stop";
 import { cellSecrets } from "../../system/secrets";
 import type { AttemptFacts, CellJob, CellOutcome, KeptEvidence } from "../../worker/protocol";
+import type { JobContext } from "../../worker/serve";
 import { isPass } from "../results/verdicts";
 import { saveBlueprint } from "../warm/blueprint";
 import { awaitSignature } from "../warm/signature";
 import { cleanUp } from "./cleanup";
 import { judgeAttempt, outcomeOf } from "./judge";
 import { CellRecorder } from "./recorder";
-import { testCluster, type CellContext, type Tested } from "./test-phase";
+import { testCluster, type Tested } from "./test-phase";
 
 /**
  * Runs one attempt at a cell: creates the cluster, runs the test, judges it, collects evidence of a failure, and
  * destroys the cluster. With `--reuse`, the cluster may exist already, and is left running.
  */
-export async function runCell(job: CellJob, context: CellContext): Promise<CellOutcome> {
+export async function runCell(job: CellJob, context: JobContext): Promise<CellOutcome> {
   const { spec, plan } = job.change.after;
   const { signal } = context;
   mkdirSync(job.out, { recursive: true });
@@ -57,7 +58,7 @@ export async function runCell(job: CellJob, context: CellContext): Promise<CellO
  */
 async function clusterFor(
   { change, warm }: CellJob,
-  { signal, progress }: CellContext,
+  { signal, progress }: JobContext,
   recorder: CellRecorder,
 ): Promise<BringUpResult> {
   if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, stack: undefined };

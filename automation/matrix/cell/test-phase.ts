@@ -3,27 +3,21 @@ import type { TestEvidence } from "../../evidence/evidence";
 import { TestLines } from "../../evidence/test-lines";
 import type { Recording } from "../../exchange/recording";
 import type { Build } from "../../report/run-report";
-import type { AttemptFacts, CellJob, LineBatch, Phase, UpOutcome } from "../../worker/protocol";
+import type { AttemptFacts, CellJob, UpOutcome } from "../../worker/protocol";
+import type { JobContext } from "../../worker/serve";
 import { reportedBuilds } from "./builds";
 import { watchCrashLoops } from "./crash-loop-watch";
 import { runTest } from "./test";
 import { upgradeDuringTest } from "./upgrade";
 
-/** How a cell's steps are stopped, and how they report. */
-export interface CellContext {
-  readonly signal: AbortSignal;
-  readonly progress: (phase: Phase, text: string, output?: LineBatch) => void;
-  readonly warn: (phase: Phase, text: string) => void;
-}
-
-/** What was observed while a cell's test ran. */
+/** The results of a cell's test phase. */
 export interface Tested {
   readonly facts: Omit<AttemptFacts, "interrupted" | "engineStop">;
   readonly builds: readonly Build[];
   readonly evidence?: TestEvidence;
 }
 
-interface TestContext extends CellContext {
+interface TestContext extends JobContext {
   readonly up: UpOutcome & { readonly kind: "ready" };
   readonly secrets: readonly string[];
   readonly recording: Recording | undefined;

@@ -197,7 +197,7 @@ describe("the judge, with generated facts", () => {
     failures: fc.oneof(fc.constant(0), fc.nat(1)),
     isUnread: fc.boolean(),
   });
-  /** What really happened in an attempt, and which parts of it an observer may miss. */
+  /** The true events of an attempt, and which of them an observer may miss. */
   const world = fc.record({
     code: fc.constantFrom(0, 0, 0, 0, 1),
     timedOut: fc.constantFrom(false, false, false, false, true),
