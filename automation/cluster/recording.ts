@@ -3,6 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage } from "../../engine/error-message";
 import { type HostLinks, linkOf, withHosts } from "../../engine/hosts";
 import type { ClusterPlan, HostPlan } from "../../plan/types";
+import { agentTraffic } from "../exchange/capture/agent-traffic";
 import type { CaptureSite } from "../exchange/capture/capture";
 import { ContactWatch } from "../exchange/capture/contact-watch";
 import { Decoder } from "../exchange/capture/decoder";
@@ -19,14 +20,14 @@ export interface RecordingOptions {
   readonly secrets: readonly string[];
   /** The path of the record, if one is to be written. */
   readonly file?: string | undefined;
-  /** Whether to also watch for the test's first request to any node. */
+  /** Whether to also watch for the test's first request to any node, and record its requests to agents. */
   readonly watchesContact?: boolean;
   /** Shortens every wait. */
   readonly signal?: AbortSignal | undefined;
 }
 
 /** The longest that a cell waits for its recording, in seconds. */
-const limits = { begin: 60, catchUp: 30, removal: 15, afterInterruption: 2 };
+const limits = { begin: 60, catchUp: 30, agents: 10, removal: 15, afterInterruption: 2 };
 
 /** The kernel holds packets back for up to a second, so another master's earlier messages may be that late. */
 const reorderMilliseconds = 2000;
@@ -50,6 +51,8 @@ class ClusterRecording implements Recording {
   readonly #ended: Promise<void>[] = [];
   readonly #taps: Tap[] = [];
   #failure: string | undefined;
+  /** Why the capture on some host did not start. */
+  #unwatched: string | undefined;
   #file: RecordFile | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -95,6 +98,9 @@ class ClusterRecording implements Recording {
     if (file !== undefined) this.#write(() => (this.#file = new RecordFile(file, versions)));
     const failure = this.#failure ?? late;
     if (failure !== undefined) this.#decoder.gap("not-started", `the recording did not start: ${failure}`);
+    const unwatched = this.#unwatched ?? lateToWatch;
+    if (failure === undefined && unwatched !== undefined)
+      this.#decoder.gap("not-started", `requests to agents may be missing: ${unwatched}`, true);
     for (const { master, failure: why } of this.#taps)
       if (why !== undefined)
         this.#decoder.gap("not-started", `the recording of ${master} did not start: ${why}`);
@@ -106,10 +112,14 @@ class ClusterRecording implements Recording {
     return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
   }
 
-  async catchUp(): Promise<void> {
+  catchUp(): Promise<void> {
+    return this.#catchUp();
+  }
+
+  async #catchUp(also?: Promise<void>): Promise<void> {
     const late = await this.#inTime(
       limits.catchUp,
-      this.#catchUpTaps().then(() => this.#decoder.drain()),
+      Promise.all([this.#catchUpTaps(), also]).then(() => this.#decoder.drain()),
     );
     if (late === undefined) return;
     this.#decoder.release(Infinity);
@@ -125,7 +135,7 @@ class ClusterRecording implements Recording {
   async stop(): Promise<void> {
     if (this.#closed.signal.aborted) return;
     const at = new Date().toISOString();
-    if (this.#decoder.isOpen) await this.catchUp();
+    if (this.#decoder.isOpen) await this.#catchUp(this.#catchUpAgents());
     this.#decoder.isOpen = false;
     clearInterval(this.#timer);
     this.#closed.abort();
@@ -149,6 +159,7 @@ class ClusterRecording implements Recording {
       const failed = (error: unknown): void => {
         const [why = ""] = errorMessage(error).split("\n", 1);
         this.#contact.miss(why);
+        this.#unwatched = why;
         onFailure?.(why);
         resolve();
       };
@@ -185,7 +196,9 @@ class ClusterRecording implements Recording {
         (node) => new Tap({ ...siteOn(node.host), node }, linkOf(links, node.host), this.#decoder),
       );
       this.#taps.push(...taps);
-      const watches = watchesContact ? used.map(({ key }) => this.#contact.watch(key, siteOn(key))) : [];
+      const watches = (watchesContact ? used : []).map(({ key }) =>
+        this.#contact.watch(key, siteOn(key), agentTraffic(this.#plan, key, this.#decoder)),
+      );
       onAttached();
       await Promise.all([...taps.map(({ ended }) => ended), ...watches]);
     };
@@ -201,6 +214,12 @@ class ClusterRecording implements Recording {
 
   async #catchUpTaps(): Promise<void> {
     await Promise.all(this.#taps.map((tap) => tap.catchUp()));
+  }
+
+  async #catchUpAgents(): Promise<void> {
+    const late = await this.#inTime(limits.agents, this.#contact.catchUp());
+    if (late !== undefined)
+      this.#decoder.gap("cut-short", `requests to agents may be missing: ${late}`, true);
   }
 
   /** Returns why the work did not finish, or undefined if it did. */

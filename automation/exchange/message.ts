@@ -9,19 +9,21 @@ export interface JsonObject {
   readonly [field: string]: Json | undefined;
 }
 
-/** One message between the test and a master. */
+/** One message between the test and a master or an agent. */
 export interface Message {
   /**
-   * `call`: a scheduler call. `event`: a scheduler event. `request`: any other request to a master, including
+   * `call`: a scheduler call. `event`: a scheduler event. `request`: any other request, including
    * operator calls. `response`: the answer to a call or a request, or one record of an operator stream.
    */
   readonly kind: "call" | "event" | "request" | "response";
-  /** Unique and ascending within a record, but not an index, because messages may have been dropped. */
+  /** Unique and ascending within a file, but not an index, because messages may have been dropped. */
   readonly id: number;
-  /** When the message's last byte passed the master's interface, in ISO 8601. */
+  /** When the message's last byte passed the node's interface, in ISO 8601. */
   readonly at: string;
-  /** The master's key in the plan. */
+  /** The master's key in the plan. Empty for a request to an agent, and for its response. */
   readonly master: string;
+  /** The agent's key in the plan. */
+  readonly agent?: string;
   /** Messages with the same number shared a TCP connection. */
   readonly connection: number;
   /** `json` and `protobuf` are the encodings of the v1 APIs. `http` is any other endpoint. */
@@ -63,7 +65,7 @@ export interface Gap {
   readonly text: string;
   /** The id of the last message before the gap, or 0. */
   readonly after: number;
-  /** Set if no framework was subscribed to the master meanwhile, so that no event or accepted call is missing. */
+  /** Set if no event or accepted call is missing: the gap is an agent's, or no framework was subscribed meanwhile. */
   readonly minor?: true;
 }
 
@@ -131,7 +133,21 @@ export function parseExchange(lines: Iterable<string>): Exchange {
     else if (typeof line.at === "string") about.ended = line.at;
   }
   if (!ended) missing("cut-short", "the recording was interrupted");
-  return { messages, gaps, ...about };
+  return { messages: inTimeOrder(messages), gaps, ...about };
+}
+
+/** Agents have a capture of their own, whose messages reach the file a little earlier or later than the masters'. */
+function inTimeOrder(messages: Message[]): Message[] {
+  const ofAgents = messages.filter(({ agent }) => agent !== undefined).reverse();
+  if (ofAgents.length === 0) return messages;
+  const merged: Message[] = [];
+  for (const message of messages) {
+    if (message.agent !== undefined) continue;
+    for (let next; (next = ofAgents.at(-1)) !== undefined && next.at < message.at; ofAgents.pop())
+      merged.push(next);
+    merged.push(message);
+  }
+  return merged.concat(ofAgents.reverse());
 }
 
 const isNumber = (value: unknown): boolean => typeof value === "number";

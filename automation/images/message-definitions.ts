@@ -80,5 +80,5 @@ function cached(key: string): Definitions | undefined {
 }
 
 function fileOf(key: string): string {
-  return path.join(cacheDir(), "messages-1", `${key.replace("sha256:", "")}.json`);
+  return path.join(cacheDir(), "messages-2", `${key.replace("sha256:", "")}.json`);
 }

@@ -7,6 +7,7 @@
 #   S  seconds, microseconds, the request's number, packets dropped so far, connections accepted before the capture
 # An S frame follows every packet that was sent before it was requested. Request 1 is implied, and each line on
 # standard input is another. The number is 0 once the address is gone, because the master may already run elsewhere.
+# A line that is not empty is an expression that replaces the present one. No packet that both match is lost.
 use strict;
 use warnings;
 use IPC::Open3;
@@ -35,22 +36,24 @@ my $to_agent = sprintf "($size > 12 and tcp[$header + 4:4] = %d and tcp[$header 
 my $wanted = $expression // "tcp and ("
   . "(dst host $address and dst port $port) or ($matters and ((src host $address and src port $port) or "
   . "((src host $address or src host 127.0.0.1) and src portrange 1024-65535 and not $to_agent))))";
-my $filter = "ip and ((udp and dst host 127.0.0.1 and dst port $mark_port) or ($wanted))";
-my $errors = gensym;
-my $tcpdump = open3(my $unused, my $packets, $errors, '/opt/mesos-matrix/tcpdump',
-  qw(-i any -y LINUX_SLL -p -n -B 16384 -U -Z root -w -), $filter);
+my ($tcpdump, $packets, $errors) = start_tcpdump($wanted);
 
-my ($input, $log, $output) = ('', '', '');
+my ($commands, $input, $log, $output) = ('', '', '', '');
 my ($requested, $answered, $sent) = (1, 0, '');
 my ($has_header, $accepted, $seen, $gone, %outgoing);
+# The tcpdump that takes over at a mark, and what its predecessors have already sent and dropped.
+my ($successor, $latest, $resume_at, $dropped_before) = (undef, '', '', 0);
 
 until ($gone && $answered == $requested) {
   my $watched = '';
   vec($watched, fileno($_), 1) = 1 for \*STDIN, $packets, $errors;
   select(my $ready = $watched, undef, undef, 0.1);
   if (vec($ready, fileno(STDIN), 1)) {
-    sysread(STDIN, my $lines, 4096) or last;
-    $requested += $lines =~ tr/\n//;
+    sysread(STDIN, $commands, 4096, length $commands) or last;
+    while ($commands =~ s/\A(.*)\n//) {
+      $requested++;
+      start_successor("$1") if length $1;
+    }
   }
   read_packets() if vec($ready, fileno($packets), 1);
   read_log() if vec($ready, fileno($errors), 1);
@@ -58,6 +61,23 @@ until ($gone && $answered == $requested) {
   # Docker gives a restarted container a new namespace, which this container cannot follow.
   ($gone, $requested) = (1, $requested + 1) unless $gone || has_address();
   send_mark() if defined $accepted && $answered < $requested && !$seen;
+}
+
+sub start_tcpdump {
+  my ($matching) = @_;
+  my $messages = gensym;
+  my $pid = open3(my $unused, my $captured, $messages, '/opt/mesos-matrix/tcpdump',
+    qw(-i any -y LINUX_SLL -p -n -B 16384 -U -Z root -w -),
+    "ip and ((udp and dst host 127.0.0.1 and dst port $mark_port) or ($matching))");
+  return ($pid, $captured, $messages);
+}
+
+# Returns once the new tcpdump listens, so that it has every packet after the next mark.
+sub start_successor {
+  my @started = start_tcpdump(@_);
+  my $said = '';
+  sysread($started[2], $said, 4096, length $said) or die $said until $said =~ /listening on.*\n/;
+  $successor = [$requested, @started];
 }
 
 sub read_packets {
@@ -88,7 +108,10 @@ sub is_wanted {
     kill USR1 => $tcpdump;
     return;
   }
-  return 1 if defined $expression;
+  if (defined $expression) {
+    $latest = $time;
+    return $time ge $resume_at;
+  }
   my ($from_port, $to_port, $offset, $flags) = unpack 'a2 a2 x8 C C', substr($packet, $start, 14);
   if ("$from$to$from_port$to_port" !~ $of_master) {
     my $flow = "$from$from_port$to$to_port";
@@ -108,9 +131,15 @@ sub read_log {
   sysread($errors, $log, 4096, length $log) or return fail();
   $accepted //= accepted_connections() if $log =~ /listening on/;
   return unless $seen && $log =~ /(\d+) packets? dropped by kernel/;
+  my $dropped = $dropped_before + $1;
   (my $time, $answered) = unpack 'a8 N', $seen;
-  $output .= pack 'N/a', "S$time" . pack('N3', $gone ? 0 : $answered, $1, $accepted);
+  $output .= pack 'N/a', "S$time" . pack('N3', $gone ? 0 : $answered, $dropped, $accepted);
   ($seen, $log) = (undef, '');
+  return unless $successor && $answered >= $successor->[0];
+  kill KILL => $tcpdump;
+  waitpid($tcpdump, 0);
+  (undef, $tcpdump, $packets, $errors) = @$successor;
+  ($successor, $resume_at, $dropped_before, $input, $has_header) = (undef, $latest, $dropped, '', 0);
 }
 
 # Sends datagrams to this program's own socket. The kernel hands packets over in blocks of 256 KB, and the padding

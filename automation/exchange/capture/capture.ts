@@ -82,9 +82,14 @@ export class Capture {
   }
 
   /** Waits until every packet so far has reached the sink. Resolves to undefined if the container ends first. */
-  async catchUp(): Promise<Mark | undefined> {
+  catchUp(): Promise<Mark | undefined> {
+    return this.refilter("");
+  }
+
+  /** Replaces the expression of a capture that was started with `--filter`, unless it is empty, and catches up. */
+  async refilter(expression: string): Promise<Mark | undefined> {
     if (this.#over) return undefined;
-    this.#program.child.stdin?.write("\n");
+    this.#program.child.stdin?.write(`${expression}\n`);
     return this.#nextMark();
   }
 

@@ -1,4 +1,5 @@
 import { ownUserAgent } from "../../../engine/http-get";
+import type { Message } from "../message";
 import { Body, Records } from "./body";
 import { type Head, HttpReader } from "./http";
 import type { Endpoint, Reader } from "./tcp";
@@ -30,15 +31,15 @@ export interface Part {
 }
 
 export interface Observer {
-  /** The master's key in the plan. */
-  readonly master: string;
+  /** The node whose traffic is observed. */
+  readonly place: Pick<Message, "master" | "agent">;
   /** The addresses of the cluster's masters and agents. */
   readonly nodes: ReadonlySet<Endpoint>;
   onPart(part: Part): void;
   onProblem(problem: "lost" | "tls" | "not-http"): void;
 }
 
-/** Follows one HTTP connection to or from a master, unless it turns out to be ours or that of another node. */
+/** Follows one HTTP connection to or from a node, unless it turns out to be ours or that of another node. */
 export class Connection {
   readonly #observer: Observer;
   /** The other end. */
@@ -80,8 +81,8 @@ export class Connection {
     this.responses = this.#unlessIgnored(responses);
   }
 
-  get master(): string {
-    return this.#observer.master;
+  get place(): Observer["place"] {
+    return this.#observer.place;
   }
 
   #unlessIgnored(reader: Reader): Reader {
@@ -103,6 +104,8 @@ export class Connection {
 
   #isOfTest(head: Head, wire: string | undefined): boolean {
     const agent = head.headers["user-agent"] ?? "";
+    // On ssh hosts, an agent's capture also has what its master and its executors send it.
+    if (this.place.agent !== undefined && (wire !== undefined || isFromMesos(head))) return false;
     if (wire === undefined) return !this.#outgoing && agent !== ownUserAgent && !/^mesos-dns/i.test(agent);
     const pid = pidOf(head, this.#outgoing ? this.peer : undefined);
     return !/^slave\(\d+\)@/.test(pid) && !this.#observer.nodes.has(pid.slice(pid.lastIndexOf("@") + 1));
@@ -176,6 +179,14 @@ export class Connection {
     if (this.#sending?.request === part.request) this.#sending.early.push(part);
     else this.#observer.onPart(part);
   }
+}
+
+function isFromMesos({ url, headers }: Head): boolean {
+  return (
+    "libprocess-from" in headers ||
+    (headers["user-agent"] ?? "").startsWith("libprocess/") ||
+    /\/api\/v1\/(?:executor|resource_provider)\b/.test(url)
+  );
 }
 
 function libmesosName({ method, url }: Head): string | undefined {

@@ -1,18 +1,20 @@
 import { errorMessage } from "../../../engine/error-message";
 import type { ClusterPlan } from "../../../plan/types";
 import type { Reach } from "../recording";
+import type { AgentTraffic } from "./agent-traffic";
 import { Capture, type CaptureSite } from "./capture";
 import { requestFilter, TestRequests } from "./test-requests";
 
 interface WatchedHost {
   readonly key: string;
   readonly requests: TestRequests;
+  readonly agents: AgentTraffic | undefined;
   readonly capture: Promise<Capture | undefined>;
 }
 
 /**
- * Watches for the test's first request to any node, and stores nothing. It captures in each host's network namespace,
- * so one container serves all the nodes there, and outlasts their restarts.
+ * Watches for the test's first request to any node, and passes on its traffic with the agents. It captures in each
+ * host's network namespace, so one container serves all the nodes there, and outlasts their restarts.
  */
 export class ContactWatch {
   readonly #plan: ClusterPlan;
@@ -34,22 +36,24 @@ export class ContactWatch {
   }
 
   /** Starts to capture on a host. Resolves when the container is gone. */
-  async watch(key: string, site: CaptureSite): Promise<void> {
+  async watch(key: string, site: CaptureSite, agents?: AgentTraffic): Promise<void> {
     const requests = new TestRequests(this.#plan);
-    const add = (packet: Buffer): void => {
+    const add = (packet: Buffer, at: number): void => {
+      agents?.add(packet, at);
       if (this.#seen || !requests.add(packet) || !this.#isOpen) return;
       this.#seen = true;
-      // One request is enough, so spend no processor time on the others.
-      this.close();
+      for (const host of this.#hosts) this.#narrow(host);
     };
-    const target = { network: "host", args: ["--filter", requestFilter(this.#plan, key)] };
-    const sink = { add, pause: () => undefined, end: () => undefined };
+    const filter = [requestFilter(this.#plan, key), agents?.filter ?? []].flat();
+    const target = { network: "host", args: ["--filter", `(${filter.join(") or (")})`] };
+    const sink = { add, pause: () => undefined, end: () => agents?.end() };
     const capture = this.#start({ ...site, ...target }, sink).catch((error: unknown) => {
       this.miss(`the capture on ${key} did not start (${errorMessage(error)})`);
       return undefined;
     });
-    this.#hosts.push({ key, requests, capture });
-    if (this.#seen) this.close();
+    const host = { key, requests, agents, capture };
+    this.#hosts.push(host);
+    if (this.#seen) this.#narrow(host);
     await (
       await capture
     )?.ended;
@@ -63,12 +67,12 @@ export class ContactWatch {
 
   /** Waits until every packet so far has been examined. */
   async catchUp(): Promise<void> {
-    if (this.#seen) return;
-    await Promise.all(this.#hosts.map((host) => this.#sync(host, "stopped")));
+    const hosts = this.#hosts.filter(({ agents }) => !this.#seen || agents !== undefined);
+    await Promise.all(hosts.map((host) => this.#sync(host, "stopped")));
     // Nodes on ssh hosts are in the host's namespace, but a network's bridge may be elsewhere. If it is here, the
     // capture has at least seen our own requests.
-    if (this.#plan.network !== undefined && this.#hosts.some(({ requests }) => !requests.sawNodes))
-      this.miss("the capture cannot see the cluster's network");
+    for (const host of this.#plan.network === undefined ? [] : hosts)
+      if (!host.requests.sawNodes) this.#missOn(host, "the capture cannot see the cluster's network");
   }
 
   /** Records why a request may have been missed. */
@@ -80,13 +84,27 @@ export class ContactWatch {
     for (const { capture } of this.#hosts) void capture.then((running) => running?.close());
   }
 
-  async #sync({ key, capture }: WatchedHost, ifEnded: string): Promise<void> {
+  /** One request is enough to show contact, so spend no processor time on the others. */
+  #narrow({ capture, agents }: WatchedHost): void {
+    void capture.then((running) => {
+      if (agents === undefined) running?.close();
+      else void running?.refilter(agents.filter);
+    });
+  }
+
+  #missOn({ agents }: WatchedHost, why: string): void {
+    this.miss(why);
+    agents?.miss(why);
+  }
+
+  async #sync(host: WatchedHost, ifEnded: string): Promise<void> {
+    const { key, capture } = host;
     const running = await capture;
-    if (running === undefined) return;
-    const mark = (await running.started) && (await running.catchUp());
-    if (mark === undefined) {
+    const mark = (await running?.started) && (await running?.catchUp());
+    if (running === undefined) host.agents?.miss(this.#gap ?? "");
+    else if (mark === undefined) {
       const why = (await running.ended)?.split("\n").findLast((line) => line.trim() !== "");
-      this.miss(`the capture on ${key} ${ifEnded}${why === undefined ? "" : ` (${why.trim()})`}`);
-    } else if (mark.dropped > 0) this.miss(`the capture on ${key} lost packets`);
+      this.#missOn(host, `the capture on ${key} ${ifEnded}${why === undefined ? "" : ` (${why.trim()})`}`);
+    } else if (mark.dropped > 0) this.#missOn(host, `the capture on ${key} lost packets`);
   }
 }

@@ -30,7 +30,7 @@ const maxQueued = 256 * 1024 * 1024;
 /** The most gaps that a record lists. Each already says that it is incomplete. */
 const maxGaps = 100;
 
-/** Turns the packets of a cluster's masters into one sequence of messages and gaps. */
+/** Turns the packets of a cluster's masters and agents into one sequence of messages and gaps. */
 export class Decoder {
   readonly #options: DecoderOptions;
   readonly #translator: Translator;
@@ -49,18 +49,18 @@ export class Decoder {
     this.#translator = new Translator(this.#secrets);
   }
 
-  /** @param address where the master listens */
-  packetsOf(master: string, address: Endpoint): PacketSink {
+  /** @param address where the node listens */
+  packetsOf(node: string, address: Endpoint, role: "master" | "agent" = "master"): PacketSink {
     const problems = {
-      lost: ["cut-short", `some packets of ${master} were not captured`],
-      tls: ["undecodable", `a connection to ${master} is encrypted`],
-      "not-http": ["undecodable", `a connection to ${master} does not speak HTTP`],
+      lost: ["cut-short", `some packets of ${node} were not captured`],
+      tls: ["undecodable", `a connection to ${node} is encrypted`],
+      "not-http": ["undecodable", `a connection to ${node} does not speak HTTP`],
     } as const;
     const observer: Observer = {
-      master,
+      place: role === "master" ? { master: node } : { master: "", agent: node },
       nodes: new Set(this.#options.nodes),
       onPart: (part) => this.#enqueue(part),
-      onProblem: (problem) => this.gap(problems[problem][0], problems[problem][1]),
+      onProblem: (problem) => this.gap(problems[problem][0], problems[problem][1], role === "agent"),
     };
     const streams = new TcpStreams((from, to, fromStart) => {
       const peer = to === address ? from : to;

@@ -2,13 +2,14 @@ import { FileDescriptorProto } from "protobufjs/ext/descriptor";
 import { Reader } from "protobufjs/minimal";
 import type { Definitions, Field } from "./protobuf";
 
-/** The files that define what frameworks and masters send each other. Old releases lack some of them. */
+/** The files that define what frameworks and Mesos send each other. Old releases lack some of them. */
 const roots = [
   "messages/messages.proto",
   "mesos/authentication/authentication.proto",
   "mesos/scheduler/scheduler.proto",
   "mesos/v1/scheduler/scheduler.proto",
   "mesos/v1/master/master.proto",
+  "mesos/v1/agent/agent.proto",
 ];
 
 /** The parts of google/protobuf/descriptor.proto that are read here. */

@@ -63,7 +63,7 @@ export class Translator {
       kind,
       id,
       at: this.#time(part.at),
-      master: part.connection.master,
+      ...part.connection.place,
       connection: (part.connection.number ??= ++this.#connections),
       protocol,
       type: this.#secrets.label(type).slice(0, 200),
@@ -110,7 +110,8 @@ export class Translator {
     const { api } = request;
     const protocol = api === undefined ? "http" : isProtobuf(part) ? "protobuf" : "json";
     const name = role === "request" ? "Call" : role === "record" ? "Event" : "Response";
-    const definition = api && `mesos.v1.${api === "operator" ? "master" : api}.${name}`;
+    const node = part.connection.place.agent === undefined ? "master" : "agent";
+    const definition = api && `mesos.v1.${api === "operator" ? node : api}.${name}`;
     const content = this.#decode(part, protocol === "protobuf" ? definition : undefined);
     const named = (content.value as JsonObject | null | undefined)?.type;
     const type = typeof named === "string" ? named : "UNKNOWN";

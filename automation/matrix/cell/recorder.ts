@@ -24,7 +24,7 @@ export class CellRecorder implements AsyncDisposable {
       recorder,
       secrets: cellSecrets(change.after.spec, test),
       file: path.join(out, exchangeFile),
-      watchesContact: test.framework !== false,
+      watchesContact: true,
       signal: this.#signal,
     }));
   }
