@@ -7,6 +7,7 @@ import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import { startProgram } from "../../engine/program";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { HostPlan } from "../../plan/types";
+import { logFault } from "../inventory/fault-log";
 import { workerVariable } from "../system/leftover-processes";
 import { cause } from "./actions";
 import { undoAll } from "./clear";
@@ -27,6 +28,10 @@ export async function withFaults<T>(
   const { cluster, tools, hosts } = site;
   const file = writeEntry({ cluster, tools, hosts, faults });
   const dismissWatchdog = startWatchdog(cluster, file);
+  using _logged = logFault(
+    cluster,
+    faults.map(({ node }) => node.key),
+  );
   try {
     for (const fault of faults) await cause(fault, site).catch(asPrecondition(cluster));
     return await hold();

@@ -1,5 +1,6 @@
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import type { Exchange } from "../exchange/message";
+import type { IntendedFault } from "../inventory/fault-log";
 import type { EngineStop, TestOutcome, UpOutcome } from "../worker/protocol";
 
 /** One line that a container or a test wrote. */
@@ -125,6 +126,8 @@ export interface TestEvidence {
     | undefined;
   /** When a drill's fault began, and when the recovery was checked. */
   readonly drill?: { readonly started: string; readonly ended: string } | undefined;
+  /** The faults that were caused on purpose, also by commands of the test itself. */
+  readonly faults?: readonly IntendedFault[];
   /** The first and last lines of the test's output. */
   readonly lines: readonly LogLine[];
 }
@@ -143,7 +146,7 @@ export interface Evidence {
   /** The last lines of the `*.log` files that the test wrote. */
   readonly testLogs?: readonly { readonly file: string; readonly lines: readonly string[] }[];
   readonly engineStop?: EngineStop | undefined;
-  /** The messages between the test and the masters. Undefined if they were not recorded. */
+  /** The messages between the test and Mesos. Undefined if they were not recorded. */
   readonly exchange?: Exchange | undefined;
   /** The name of the folder in which the evidence is saved. Defaults to the cluster's name. */
   readonly folder?: string;

@@ -1,4 +1,4 @@
-import type { Evidence } from "../evidence";
+import type { EngineEvent, Evidence } from "../evidence";
 import type { Cause } from "./cause";
 import { clusterCauses } from "./cluster";
 import { engineStopped } from "./engine";
@@ -27,12 +27,7 @@ export const causes: readonly Cause[] = [
  * rather than a guess.
  */
 export function likelyCause(gathered: Evidence): LikelyCause {
-  // Ignore Docker events that occurred during a drill, because the drill kills nodes on purpose.
-  const drill = gathered.test?.drill;
-  const engine = gathered.engine.filter(
-    ({ at }) => drill === undefined || at < drill.started || at > drill.ended,
-  );
-  const evidence = { ...gathered, engine };
+  const evidence = { ...gathered, engine: gathered.engine.filter((one) => !wasIntended(one, gathered)) };
   for (const { id, find } of causes) {
     const text = find(evidence);
     if (text !== undefined) return { id, text };
@@ -41,4 +36,12 @@ export function likelyCause(gathered: Evidence): LikelyCause {
     id: unknownCause,
     text: `not known\n  read test.log and story.txt in ${evidence.folder ?? evidence.plan.cluster}/, or run again with --keep on-failure and inspect the cluster`,
   };
+}
+
+/** A fault that the cell's drill or the test itself asked for is not a cause. */
+function wasIntended({ at, node }: EngineEvent, { test }: Evidence): boolean {
+  const faults = (test?.faults ?? []).filter(({ nodes }) => nodes.includes(node));
+  return [...faults, ...(test?.drill === undefined ? [] : [test.drill])].some(
+    ({ started, ended = at }) => at >= started && at <= ended,
+  );
 }

@@ -2,6 +2,7 @@ import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { TestEvidence } from "../../evidence/evidence";
 import { TestLines } from "../../evidence/test-lines";
 import type { Recording } from "../../exchange/recording";
+import { intendedFaults } from "../../inventory/fault-log";
 import type { Build } from "../../report/run-report";
 import type { AttemptFacts, CellJob, UpOutcome } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
@@ -61,6 +62,14 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   return {
     facts: { ...ran, upgrade, drill },
     builds: [...builds, ...upgraded],
-    evidence: { command, started, ended, outcome: ran.test, drill: drill?.result, lines: output.lines() },
+    evidence: {
+      command,
+      started,
+      ended,
+      outcome: ran.test,
+      drill: drill?.result,
+      faults: intendedFaults(plan.cluster),
+      lines: output.lines(),
+    },
   };
 }
