@@ -73,20 +73,12 @@ const contact = z
   .optional()
   .describe("whether a new framework contacted Mesos during the test; absent if that was not observed");
 
-const attempt = z.strictObject({
-  verdict: z.enum(verdicts),
-  reason: z.string(),
-  started: time,
-  seconds,
-  testTail: lines.describe("the last lines of the test's output in this attempt"),
-  contact,
-});
-
 const testCase = z.strictObject({
   suite: z.string(),
   classname: z.string(),
   name: z.string(),
   outcome: z.enum(["passed", "failed", "error", "skipped"]),
+  started: time.optional().describe("an estimate; absent if the JUnit file does not allow one"),
   seconds: z.number().min(0).describe("seconds, as the test's own tool says"),
   message: z.string(),
   detail: z.string().describe("a failure's text, such as a stack trace; cut if it is long"),
@@ -111,6 +103,16 @@ const tests = z.strictObject({
   skipped: z.int().min(0),
   flaky: z.int().min(1).optional().describe("passed cases that failed before their tool reran them"),
   cases: z.array(testCase).describe("those that did not pass first if there are too many to keep"),
+});
+
+const attempt = z.strictObject({
+  verdict: z.enum(verdicts),
+  reason: z.string(),
+  started: time,
+  seconds,
+  testTail: lines.describe("the last lines of the test's output in this attempt"),
+  contact,
+  tests: tests.optional().describe("what the JUnit files of this attempt report"),
 });
 
 const claim = z.strictObject({

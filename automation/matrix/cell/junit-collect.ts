@@ -40,7 +40,9 @@ export function collectTests(
   let tests: CellTests | undefined;
   for (const file of found) {
     try {
-      tests = withFile(tests, readJunit(read(path.join(folder, file)), clean, succeeded));
+      const full = path.join(folder, file);
+      const written = Math.min(statOf(full)?.mtimeMs ?? Infinity, Date.now());
+      tests = withFile(tests, readJunit(read(full), clean, succeeded, written));
     } catch (error) {
       unread.push({ file, reason: errorMessage(error) });
     }

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { TestSpec } from "../../../config/spec";
 import { errorMessage } from "../../../engine/error-message";
@@ -41,7 +41,8 @@ export function trackProjectJunit(
     const unread = changed(folders()).map((file) => ({ file, reason: unreadableFolder }));
     for (const file of changed(files())) {
       try {
-        writeCopy(path.join(out, file), redactedJunit(read(path.join(project, file)), secrets));
+        const original = path.join(project, file);
+        writeCopy(path.join(out, file), redactedJunit(read(original), secrets), statOf(original)?.mtime);
       } catch (error) {
         unread.push({ file, reason: errorMessage(error) });
       }
@@ -50,10 +51,12 @@ export function trackProjectJunit(
   };
 }
 
-function writeCopy(file: string, content: Uint8Array | string): void {
+/** @param written the time of the original, from which the times of its test cases are estimated */
+function writeCopy(file: string, content: Uint8Array | string, written = new Date()): void {
   try {
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, content);
+    utimesSync(file, written, written);
   } catch (error) {
     throw new Error(`was not copied: ${errorMessage(error)}`, { cause: error });
   }

@@ -1,6 +1,7 @@
 import type { TestCase } from "../../report/run-report";
 import { casesOfSuite, failures, flakes, hasFailed, hiddenFailures } from "./junit-suite";
 import { shownText } from "./junit-text";
+import { secondsIn, startsOfCases } from "./junit-times";
 import { parseJunit, type XmlElement } from "./junit-xml";
 
 const longestName = 300;
@@ -22,12 +23,14 @@ const statuses: readonly (readonly [RegExp, Outcome])[] = [
  * inside arbitrarily nested `testsuite` elements. Custom entities are not expanded.
  * @param clean redacts secrets
  * @param mayBeReruns whether test cases with the same name in one suite may be attempts of one test
+ * @param written when the file was written, in milliseconds. Without it, the cases get no start times.
  * @throws Error if it is not well-formed XML, not JUnit, or past a limit
  */
 export function readJunit(
   bytes: Uint8Array,
   clean: (text: string) => string,
   mayBeReruns = true,
+  written?: number,
 ): TestCase[] {
   // Names repeat in every case of a suite, and may be long.
   const names = new Map<string, string>();
@@ -37,7 +40,9 @@ export function readJunit(
     return shown;
   };
   const cases: TestCase[] = [];
-  addCases(cases, parseJunit(bytes), "", mayBeReruns);
+  const root = parseJunit(bytes);
+  const starts = written === undefined ? undefined : startsOfCases(root, written);
+  addCases(cases, root, "", { mayBeReruns, starts });
   return cases.map((one) => ({
     ...one,
     suite: shownName(one.suite),
@@ -48,8 +53,13 @@ export function readJunit(
   }));
 }
 
+interface Reading {
+  readonly mayBeReruns: boolean;
+  readonly starts: ReadonlyMap<XmlElement, number> | undefined;
+}
+
 /** Appends to one list, because returning a list from each level of nesting would copy every case many times. */
-function addCases(cases: TestCase[], element: XmlElement, outerSuite: string, mayBeReruns: boolean): void {
+function addCases(cases: TestCase[], element: XmlElement, outerSuite: string, reading: Reading): void {
   const { name, attributes, children } = element;
   const suite = name === "testsuite" ? (attributes.name ?? "") : outerSuite;
   const outsideCases = (result: Result): TestCase => ({
@@ -60,15 +70,17 @@ function addCases(cases: TestCase[], element: XmlElement, outerSuite: string, ma
     ...result,
   });
   const written = new Map(
-    children.filter((child) => child.name === "testcase").map((child) => [child, caseOf(child, suite)]),
+    children
+      .filter((child) => child.name === "testcase")
+      .map((child) => [child, caseOf(child, suite, reading)]),
   );
-  const own = name === "testsuite" ? casesOfSuite(element, written, mayBeReruns) : written;
+  const own = name === "testsuite" ? casesOfSuite(element, written, reading.mayBeReruns) : written;
   const first = cases.length;
   for (const child of children) {
     const outcome = name === "testcase" ? undefined : failures.get(child.name);
     const one = outcome === undefined ? own.get(child) : outsideCases({ outcome, ...wordsOf(child) });
     if (one !== undefined) cases.push(one);
-    addCases(cases, child, suite, mayBeReruns);
+    addCases(cases, child, suite, reading);
   }
   if ((name !== "testsuite" && name !== "testsuites") || cases.slice(first).some(hasFailed)) return;
   const hidden = hiddenFailures(element);
@@ -76,9 +88,11 @@ function addCases(cases: TestCase[], element: XmlElement, outerSuite: string, ma
   if (hidden > 0) cases.push(outsideCases({ outcome: "error", message, detail: "" }));
 }
 
-function caseOf(element: XmlElement, suite: string): TestCase {
+function caseOf(element: XmlElement, suite: string, { starts }: Reading): TestCase {
   const { classname = "", name = "", time } = element.attributes;
-  return { suite, classname, name, seconds: secondsIn(time), ...resultOf(element) };
+  const start = starts?.get(element) ?? 0;
+  const started = start > 0 ? { started: new Date(start).toISOString() } : {};
+  return { suite, classname, name, ...started, seconds: secondsIn(time), ...resultOf(element) };
 }
 
 function resultOf({ attributes, children }: XmlElement): Result {
@@ -104,10 +118,4 @@ function resultOf({ attributes, children }: XmlElement): Result {
 function wordsOf({ attributes, children, text }: XmlElement): Pick<TestCase, "message" | "detail"> {
   const trace = children.find(({ name }) => name === "stackTrace")?.text ?? text;
   return { message: attributes.message ?? attributes.type ?? "", detail: trace.trim() };
-}
-
-/** Parses `1.5`, or `1,234.5` as some tools write it. Anything else counts as zero. */
-function secondsIn(text = ""): number {
-  const seconds = Number(text.replaceAll(",", ""));
-  return Number.isFinite(seconds) && seconds > 0 ? seconds : 0;
 }

@@ -46,13 +46,14 @@ export function combineAttempts(results: readonly CellResult[], strict: boolean)
     ...last,
     ...(passed ? { verdict: "flaky" as const, exitCode: strict ? 5 : 0 } : {}),
     reason: [reason, ...tries].join("\n"),
-    attempts: earlier.map(({ verdict, reason: why, started, seconds, testTail, contact }) => ({
+    attempts: earlier.map(({ verdict, reason: why, started, seconds, testTail, contact, tests }) => ({
       verdict,
       reason: why,
       started: started ?? "",
       seconds,
       testTail,
       ...(contact === undefined ? {} : { contact }),
+      ...(tests === null ? {} : { tests }),
     })),
     started: results[0]?.started ?? null,
     seconds: Math.round(results.reduce((sum, { seconds }) => sum + seconds, 0) * 1000) / 1000,
