@@ -45,6 +45,13 @@ async function settingsOf(cluster: string | undefined) {
   }));
 }
 
+/** Leaves out the containers that record the exchange, because they belong to the running test and end with it. */
+async function nodeSettingsOf(cluster: string | undefined) {
+  return (await settingsOf(cluster)).filter(
+    ({ Config }) => Config.Labels?.["mesos-matrix.role"] !== "recorder",
+  );
+}
+
 /** Shares one project between the tests of a `describe`, so that a test can use the warm cluster of the last one. */
 function sharedProject(): () => Project {
   let project: Project;
@@ -77,7 +84,7 @@ describe("a warm cluster with Marathon and Docker tasks", function () {
     shared().write({ ...quiet, cluster: fullCluster, ...change });
   beforeEach(() => write());
 
-  it("is replaced if a scheduler left over from an earlier test reconnects to it", async () => {
+  it("is replaced if a scheduler left over from an earlier test reconnects to it @long", async () => {
     const project = shared();
     const cluster = await warmCluster(project);
     const { stdout: env } = await project.cli("env", cluster);
@@ -129,7 +136,7 @@ describe("a warm cluster with Marathon and Docker tasks", function () {
   });
 });
 
-describe("a warm cluster with three masters and three ZooKeeper servers", () => {
+describe("a warm cluster with three masters and three ZooKeeper servers @long", () => {
   it("gets its original container settings back in a reset", async () => {
     await using project = new Project();
     const { agents } = fullCluster;
@@ -140,10 +147,7 @@ describe("a warm cluster with three masters and three ZooKeeper servers", () => 
     const run = project.run();
     await testStarts(project);
     const [cluster] = project.clusters();
-    // The containers that record the exchange belong to the test, and end with it.
-    const created = (await settingsOf(cluster)).filter(
-      ({ Config }) => Config.Labels?.["mesos-matrix.role"] !== "recorder",
-    );
+    const created = await nodeSettingsOf(cluster);
     await docker(["pause", `${cluster}-master-1`]);
     await docker(["rm", "--force", `${cluster}-agent-1`]);
     await docker(["network", "disconnect", `${cluster}-net`, `${cluster}-zookeeper-1`]);
@@ -183,6 +187,25 @@ describe("a small warm cluster", function () {
   });
   beforeEach(() => write());
 
+  // This test comes first, so that it compares the reset containers with those that Pulumi created.
+  it("stays warm after Ctrl-C, and its reset restores the containers' settings and ends a killed drill's fault", async () => {
+    write({ command: wait });
+    const interrupted = project.start("run", "matrix.yaml", "--reuse");
+    await testStarts(project);
+    const [cluster = ""] = project.clusters();
+    const created = await nodeSettingsOf(cluster);
+    const drill = project.start("drill", cluster, "agent-partitioned", "--when", "now", "--for", "5m");
+    await drill.sees(/until the fault is undone/);
+    await killWithWatchdog(drill);
+    assert.deepEqual(await marksOn(cluster), ["agent-1 filtered"]);
+    interrupted.child.kill("SIGINT");
+    assert.equal((await interrupted.ended).code, 130);
+    await project.reaches(cluster, "ready");
+    assert.deepEqual(await settingsOf(cluster), created);
+    assert.deepEqual(await marksOn(cluster), []);
+    assert.doesNotMatch((await project.cli("gc", "--dry-run", cluster)).stdout, /undone/);
+  });
+
   it("is reset again if it was used or its mounted files changed while it was idle", async () => {
     const cluster = await warmCluster(project);
     const script =
@@ -200,23 +223,7 @@ describe("a small warm cluster", function () {
     assert.match(visited.testTail[1] ?? "", /"frameworks":\[\]/);
   });
 
-  it("stays warm after Ctrl-C, and loses the fault of a killed drill in its reset", async () => {
-    write({ command: wait });
-    const interrupted = project.start("run", "matrix.yaml", "--reuse");
-    await testStarts(project);
-    const [cluster = ""] = project.clusters();
-    const drill = project.start("drill", cluster, "agent-partitioned", "--when", "now", "--for", "5m");
-    await drill.sees(/until the fault is undone/);
-    await killWithWatchdog(drill);
-    assert.deepEqual(await marksOn(cluster), ["agent-1 filtered"]);
-    interrupted.child.kill("SIGINT");
-    assert.equal((await interrupted.ended).code, 130);
-    await project.reaches(cluster, "ready");
-    assert.deepEqual(await marksOn(cluster), []);
-    assert.doesNotMatch((await project.cli("gc", "--dry-run", cluster)).stdout, /undone/);
-  });
-
-  it("gets its original Mesos release back after a test has upgraded it", async () => {
+  it("gets its original Mesos release back after a test has upgraded it @long", async () => {
     const upgraded = 'until [ -e "$MESOS_MATRIX_OUT/upgraded" ]; do sleep 0.1; done';
     const test = { ...quiet.test, upgrade: { to: "1.11.0", after: "1s" }, timeout: "3m" };
     write({ command: ["sh", "-c", upgraded], test });
@@ -227,7 +234,7 @@ describe("a small warm cluster", function () {
     assert.match(second.testTail.join(""), /"version":"1\.8\.1"/);
   });
 
-  it('is shared between "run" and "bisect", and can be removed by name', async () => {
+  it('is shared between "run" and "bisect", and can be removed by name @long', async () => {
     const cluster = await warmCluster(project);
     write({ command: ["sh", "-c", '[ "$MESOS_MATRIX_MESOS_VERSION" = 1.8.1 ]'] });
     const range = ["--good", "1.8.1", "--bad", "1.9.0"];
@@ -253,7 +260,7 @@ describe("a small warm cluster", function () {
     assert.deepEqual(project.clusters(), [third.cluster]);
   });
 
-  it("is discarded if the run and its caretaker were both killed", async () => {
+  it("is discarded if the run and its caretaker were both killed @long", async () => {
     write({ command: wait });
     const killed = project.start("run", "matrix.yaml", "--reuse");
     await testStarts(project);
@@ -272,7 +279,7 @@ describe("a small warm cluster", function () {
     await vanishes(project, dirty);
   });
 
-  it("is discarded if the process that was resetting it was killed", async () => {
+  it("is discarded if the process that was resetting it was killed @long", async () => {
     const [first] = await project.run();
     await project.reaches(first.cluster, "resetting");
     process.kill(await project.pid(first.cluster, "holder"), "SIGKILL");
@@ -280,7 +287,7 @@ describe("a small warm cluster", function () {
     await vanishes(project, first.cluster);
   });
 
-  it('is protected from other runs, "down" and "down --warm" during a test', async () => {
+  it('is protected from other runs, "down" and "down --warm" during a test @long', async () => {
     write({ command: wait, test: { ...quiet.test, timeout: "5m" } });
     const busy = project.run("--out", "busy");
     await testStarts(project);
@@ -324,7 +331,8 @@ describe("a small warm cluster", function () {
     assert.deepEqual(await partsOf(cluster), []);
   });
 
-  it("is evicted if target.subnet has no room for another cluster", async () => {
+  it("is evicted if target.subnet has no room for another cluster @long", async () => {
+    await project.cli("down", "--warm");
     write({
       cluster: { target: { kind: "local", subnet: "10.199.32.0/20" } },
       versions: ["1.11.0", "1.8.1"],
@@ -335,7 +343,7 @@ describe("a small warm cluster", function () {
     assert.equal((await project.run("--only", left?.displayName ?? ""))[0].reused, true);
   });
 
-  it("is set aside instead of being reused if its test fails and --keep is given", async () => {
+  it("is set aside instead of being reused if its test fails and --keep is given @long", async () => {
     const cluster = await warmCluster(project);
     write({ command: ["sh", "-c", 'docker kill "$MESOS_MATRIX_CLUSTER-agent-1"; exit 1'] });
     try {
