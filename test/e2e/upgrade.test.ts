@@ -20,6 +20,8 @@ describe("a real Mesos cluster with running tasks", function () {
   inOrder(this);
   const name = uniqueName("upgrade");
   const scratch = new Scratch();
+  // Every fifth task runs in Docker, so each of the two agents gets tasks of both containerizers.
+  const tasks = 10;
   let framework: SteadyFramework | undefined;
 
   const cluster = (version: string, { masters = 3, servers = 1 } = {}): string =>
@@ -126,6 +128,22 @@ describe("a real Mesos cluster with running tasks", function () {
     ]);
   };
 
+  /** Changes the release, and checks that all tasks still run in the containers listed in `before`. */
+  const keepsEverything = async (version: string, before: readonly string[]): Promise<void> => {
+    const steady = framework;
+    assert.ok(steady);
+    const up = await cli(["upgrade", name, "--to", version], { seconds: 600 });
+    assert.equal(up.code, 0, up.stderr);
+    assert.match(up.stderr, new RegExp(`agent-2 becomes Mesos ${version}, its container stays`));
+    assert.deepEqual(await versions(), Array<string>(5).fill(version));
+    assert.deepEqual(await containers(), before);
+    assert.equal(steady.now("TASK_RUNNING").length, tasks, steady.updateLines.join("\n"));
+    assert.deepEqual(
+      steady.updateLines.filter((line) => !/ TASK_(?:STARTING|RUNNING)\b/.test(line)),
+      [],
+    );
+  };
+
   const previewsNoChange = async (version: string): Promise<void> => {
     const { code, stdout, stderr } = await cli(["preview", cluster(version), "--detailed-exitcode"]);
     assert.equal(code, 0, stdout + stderr);
@@ -137,65 +155,68 @@ describe("a real Mesos cluster with running tasks", function () {
     scratch[Symbol.dispose]();
   });
 
-  it("keeps all tasks and containers when it is upgraded from 1.4.3 to 1.11.0 and downgraded again", async () => {
+  it("keeps all tasks and containers when it is upgraded from 1.4.3 to 1.11.0", async () => {
     const first = await cli(["up", cluster("1.4.3")], { seconds: 600 });
     assert.equal(first.code, 0, first.stderr);
     const before = await containers();
     const masters = (await deployedPlan(name)).containers.filter(({ role }) => role === "master");
     await warnsOfMissingCheckpoints(masters.map(serviceAddress));
-    const steady = (framework = new SteadyFramework(masters.map(serviceAddress), 20, 10, true, localBase));
-    await eventually("20 running tasks", 180, () =>
-      Promise.resolve(steady.now("TASK_RUNNING").length === 20 ? true : undefined),
+    const steady = (framework = new SteadyFramework(
+      masters.map(serviceAddress),
+      tasks,
+      tasks / 2,
+      true,
+      localBase,
+    ));
+    await eventually(`${tasks} running tasks`, 180, () =>
+      Promise.resolve(steady.now("TASK_RUNNING").length === tasks ? true : undefined),
     );
-    for (const version of ["1.11.0", "1.4.3"]) {
-      if (version === "1.4.3") await refusesQuota();
-      else await isKilledBetweenSteps(version);
-      const up = await cli(["upgrade", name, "--to", version], { seconds: 600 });
-      assert.equal(up.code, 0, up.stderr);
-      assert.match(up.stderr, new RegExp(`agent-2 becomes Mesos ${version}, its container stays`));
-      assert.deepEqual(await versions(), Array<string>(5).fill(version));
-      assert.deepEqual(await containers(), before);
-      assert.equal(steady.now("TASK_RUNNING").length, 20, steady.updateLines.join("\n"));
-      assert.deepEqual(
-        steady.updateLines.filter((line) => !/ TASK_(?:STARTING|RUNNING)\b/.test(line)),
-        [],
-      );
-      if (version === "1.11.0") await previewsNoChange(version);
-    }
+    await isKilledBetweenSteps("1.11.0");
+    await keepsEverything("1.11.0", before);
+    await previewsNoChange("1.11.0");
+    await refusesQuota();
   });
 
-  it("loses no tasks or data when the number of masters and ZooKeeper servers changes", async () => {
-    const steady = framework;
-    assert.ok(steady);
-    const server = (await deployedPlan(name)).containers.find(({ role }) => role === "zookeeper");
-    assert.ok(server);
-    using writer = new ZookeeperWriter(serviceAddress(server));
-    const weights = async (init?: RequestInit): Promise<string> =>
-      (await fetch(`http://${await leader()}/weights`, init)).text();
-    await weights({ method: "PUT", body: '[{"role":"dev","weight":3.5}]' });
-    const before = await containers();
-    for (const [masters, servers] of [
-      [5, 5],
-      [1, 3],
-    ] as const) {
-      const up = await cli(["up", cluster("1.4.3", { masters, servers })], { seconds: 600 });
-      assert.equal(up.code, 0, up.stderr);
-      assert.equal(steady.now("TASK_RUNNING").length, 20, steady.updateLines.join("\n"));
-      const now = await containers();
-      const gone = before.filter((container) => !now.includes(container));
-      assert.deepEqual(gone.length, Math.max(0, 3 - masters), gone.join());
-      assert.match(await weights(), /3\.5/);
-    }
-    assert.ok(writer.acknowledged.length > 100, String(writer.acknowledged.length));
-    assert.deepEqual(await writer.lost(), []);
-  });
+  describe("after that upgrade @long", function () {
+    inOrder(this);
 
-  it("cannot be resized while a ZooKeeper server needed for the quorum is down", async () => {
-    await docker(["stop", "--time", "1", `${name}-zookeeper-2`]);
-    const up = await cli(["up", cluster("1.4.3", { masters: 1, servers: 1 })], { seconds: 300 });
-    assert.equal(up.code, 3, up.stderr);
-    assert.match(up.stderr, new RegExp(`zookeeper-2 is down.*mesos-matrix start ${name}`, "s"));
-    assert.equal(framework?.now("TASK_RUNNING").length, 20);
+    it("keeps all tasks and containers when it is downgraded again", async () => {
+      await keepsEverything("1.4.3", await containers());
+    });
+
+    it("loses no tasks or data when the number of masters and ZooKeeper servers changes", async () => {
+      const steady = framework;
+      assert.ok(steady);
+      const server = (await deployedPlan(name)).containers.find(({ role }) => role === "zookeeper");
+      assert.ok(server);
+      using writer = new ZookeeperWriter(serviceAddress(server));
+      const weights = async (init?: RequestInit): Promise<string> =>
+        (await fetch(`http://${await leader()}/weights`, init)).text();
+      await weights({ method: "PUT", body: '[{"role":"dev","weight":3.5}]' });
+      const before = await containers();
+      for (const [masters, servers] of [
+        [5, 5],
+        [1, 3],
+      ] as const) {
+        const up = await cli(["up", cluster("1.4.3", { masters, servers })], { seconds: 600 });
+        assert.equal(up.code, 0, up.stderr);
+        assert.equal(steady.now("TASK_RUNNING").length, tasks, steady.updateLines.join("\n"));
+        const now = await containers();
+        const gone = before.filter((container) => !now.includes(container));
+        assert.deepEqual(gone.length, Math.max(0, 3 - masters), gone.join());
+        assert.match(await weights(), /3\.5/);
+      }
+      assert.ok(writer.acknowledged.length > 100, String(writer.acknowledged.length));
+      assert.deepEqual(await writer.lost(), []);
+    });
+
+    it("cannot be resized while a ZooKeeper server needed for the quorum is down", async () => {
+      await docker(["stop", "--time", "1", `${name}-zookeeper-2`]);
+      const up = await cli(["up", cluster("1.4.3", { masters: 1, servers: 1 })], { seconds: 300 });
+      assert.equal(up.code, 3, up.stderr);
+      assert.match(up.stderr, new RegExp(`zookeeper-2 is down.*mesos-matrix start ${name}`, "s"));
+      assert.equal(framework?.now("TASK_RUNNING").length, tasks);
+    });
   });
 });
 
