@@ -3,8 +3,10 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import type { PreviewReport } from "../../automation/preview/report";
 import { docker } from "../../engine/docker";
-import { cli, labelled, neverRegisters, Scratch, uniqueName } from "./harness";
+import { cli, labelled, neverRegisters, Scratch, uniqueName, vendorMesos } from "./harness";
 import { inOrder } from "../in-order";
+import { addressOf, leadingState } from "../integration/mesos";
+import { TestStack } from "../integration/stack";
 
 describe("mesos-matrix preview", function () {
   inOrder(this);
@@ -160,5 +162,51 @@ describe("mesos-matrix preview", function () {
     };
     assert.deepEqual(await dangersOf(file("1.7.3", 1), file("1.4.3", 1)), ["marathon-below-minimum"]);
     assert.deepEqual(await dangersOf(file("1.4.3", 1), file("1.4.3", 2)), []);
+  });
+});
+
+describe("a stack that pulumi up created @long", function () {
+  inOrder(this);
+  const stack = new TestStack();
+  const cluster = async (rack: string): Promise<Record<string, unknown>> => ({
+    mesos: await vendorMesos("1.8.1"),
+    timings: "fast",
+    ttl: "8h",
+    agents: [{ count: 3, resources: "cpus:1;mem:512", attributes: { rack } }],
+  });
+  const master = (): Promise<string> => addressOf(`${stack.name}-master-1`, 5050);
+
+  before(async () => {
+    stack.configure(await cluster("a"));
+    await stack.init();
+    await stack.must("up", "--yes", "--skip-preview");
+  });
+  after(() => stack[Symbol.asyncDispose]());
+
+  it("warns that the preview is incomplete if the stack's state has no stored plan", async () => {
+    using scratch = new Scratch();
+    const state = await stack.must("stack", "export");
+    const old = JSON.parse(state) as { deployment: { resources: { outputs?: { plan?: unknown } }[] } };
+    for (const { outputs } of old.deployment.resources) delete outputs?.plan;
+    try {
+      await stack.must("stack", "import", "--file", scratch.file("old.json", JSON.stringify(old)));
+      const { code, stdout, stderr } = await cli(["preview", "--stack", stack.name, "--detailed-exitcode"]);
+      assert.match(stdout, /^incomplete information: the stack keeps no plan/m, stderr);
+      assert.ok(code === 10 || code === 11, `${code}: ${stdout}`);
+    } finally {
+      await stack.must("stack", "import", "--file", scratch.file("state.json", state));
+    }
+  });
+
+  it("warns that changing an agent's attributes causes its running tasks to be lost", async () => {
+    const before = (await leadingState([await master()]))?.slaves.map((s) => s.id) ?? [];
+    stack.configure(await cluster("b"));
+    const warning =
+      /warning: this change to \S+ is dangerous:\s+! running tasks are lost \(.* explain tasks-lost\)/;
+    assert.match(await stack.must("preview"), warning);
+    assert.match(await stack.must("up", "--yes", "--skip-preview"), warning);
+    const slaves = (await leadingState([await master()]))?.slaves.filter((s) => s.active) ?? [];
+    assert.equal(slaves.length, 3);
+    for (const { id } of slaves) assert.equal(before.includes(id), false, id);
   });
 });

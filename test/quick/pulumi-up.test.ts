@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { typeAndName } from "../../plan/logical-names";
 import { docker } from "../../engine/docker";
-import { cli, labelled, Scratch, vendorMesos } from "../e2e/harness";
+import { cli, labelled, vendorMesos } from "../e2e/harness";
 import { addressOf, leadingState } from "../integration/mesos";
 import { subscribeOnce } from "../integration/scheduler-client";
 import { changes, TestStack } from "../integration/stack";
@@ -85,22 +85,6 @@ describe("pulumi up", function () {
     assert.match(stdout, /^ {2}\+ agent-3$/m);
   });
 
-  it("warns that the preview is incomplete if the stack's state has no stored plan", async () => {
-    stack.configure(await cluster("1.4.3", 2));
-    using scratch = new Scratch();
-    const state = await stack.must("stack", "export");
-    const old = JSON.parse(state) as { deployment: { resources: { outputs?: { plan?: unknown } }[] } };
-    for (const { outputs } of old.deployment.resources) delete outputs?.plan;
-    try {
-      await stack.must("stack", "import", "--file", scratch.file("old.json", JSON.stringify(old)));
-      const { code, stdout, stderr } = await cli(["preview", "--stack", stack.name, "--detailed-exitcode"]);
-      assert.match(stdout, /^incomplete information: the stack keeps no plan/m, stderr);
-      assert.ok(code === 10 || code === 11, `${code}: ${stdout}`);
-    } finally {
-      await stack.must("stack", "import", "--file", scratch.file("state.json", state));
-    }
-  });
-
   it("adds a third agent without touching the other containers", async () => {
     const before = await ids();
     stack.configure(await cluster("1.4.3", 3));
@@ -141,22 +125,6 @@ describe("pulumi up", function () {
     assert.deepEqual(state.slaves.map((s) => s.id).sort(), agentIds);
     assert.equal(await subscribeOnce(await master(), frameworkId), frameworkId);
     assert.equal(await readNode(zookeeper, "/planted"), "by the test");
-  });
-
-  it("warns that changing an agent's attributes causes its running tasks to be lost", async () => {
-    const before = (await leadingState([await master()]))?.slaves.map((s) => s.id) ?? [];
-    const changed = await cluster("1.8.1", 3);
-    stack.configure({
-      ...changed,
-      agents: [{ count: 3, resources: "cpus:1;mem:512", attributes: { rack: "b" } }],
-    });
-    const warning =
-      /warning: this change to \S+ is dangerous:\s+! running tasks are lost \(.* explain tasks-lost\)/;
-    assert.match(await stack.must("preview"), warning);
-    assert.match(await stack.must("up", "--yes", "--skip-preview"), warning);
-    const slaves = (await leadingState([await master()]))?.slaves.filter((s) => s.active) ?? [];
-    assert.equal(slaves.length, 3);
-    for (const { id } of slaves) assert.equal(before.includes(id), false, id);
   });
 
   it("leaves nothing behind after destroy", async () => {
