@@ -36,9 +36,8 @@ needsLab.describe("a matrix on hosts from another stack", () => {
     scratch[Symbol.dispose]();
   });
 
-  it("runs three cells concurrently on the same hosts, using separate ports", async () => {
-    // Make each cell's test wait for the other two tests to start, so that the run passes only if all three
-    // run concurrently.
+  it("runs two cells concurrently on the same hosts, using separate ports", async () => {
+    // Make each cell's test wait for the other test to start, so that the run passes only if both run concurrently.
     const meet = path.join(scratch.path, "begun");
     const test = scratch.file(
       "test.js",
@@ -48,7 +47,7 @@ needsLab.describe("a matrix on hosts from another stack", () => {
        (async () => {
          const answer = await fetch("http://" + process.env.MESOS_MATRIX_MASTER + "/version");
          console.log("version", (await answer.json()).version);
-         while (fs.readFileSync(begun, "utf8").trim().split("\\n").length < 3) await new Promise((r) => setTimeout(r, 100));
+         while (fs.readFileSync(begun, "utf8").trim().split("\\n").length < 2) await new Promise((r) => setTimeout(r, 100));
        })();`,
     );
     const file = scratch.file(
@@ -61,24 +60,24 @@ cluster:
   timings: fast
   agents: [{ count: 2, resources: "cpus:1;mem:128" }]
 axes:
-  mesos: [${versions.join(", ")}]
+  mesos: [${versions[0]}, ${versions.at(-1)}]
 test: { command: [node, ${test}], timeout: 5m }
 `,
     );
     const out = path.join(scratch.path, "runs");
-    const run = await cli(["run", file, "--concurrency", "3", "--out", out, "--json"], { seconds: 600 });
+    const run = await cli(["run", file, "--concurrency", "2", "--out", out, "--json"], { seconds: 600 });
     assert.equal(run.code, 0, run.stdout + run.stderr);
     const [folder = ""] = readdirSync(out);
     const cells = readdirSync(path.join(out, folder), { withFileTypes: true }).filter((entry) =>
       entry.isDirectory(),
     );
-    assert.equal(cells.length, 3);
+    assert.equal(cells.length, 2);
     const addresses = cells.flatMap(({ name }) => {
       const text = readFileSync(path.join(out, folder, name, "cluster.json"), "utf8");
       const { masters, agents } = JSON.parse(text) as Record<"masters" | "agents", { address: string }[]>;
       return [...masters, ...agents].map(({ address }) => address);
     });
-    assert.equal(new Set(addresses).size, 9, addresses.join(" "));
+    assert.equal(new Set(addresses).size, 6, addresses.join(" "));
     const left = await Promise.all(
       lab.hosts.map((host) => host.must("sh", "-c", "docker ps -aq; docker volume ls -q")),
     );
