@@ -67,7 +67,7 @@ describe("a candidate that is newer than the table, derived from real Mesos 1.11
     assert.doesNotMatch(stderr, /: create$/m);
   });
 
-  it("fails the readiness check under another version's name, with both in the message", async () => {
+  it("fails the readiness check under another version's name, with both in the message @long", async () => {
     const { code, stdout, stderr } = await run([{ ...candidate, version: "1.11.1" }]);
     assert.equal(code, 1, stdout + stderr);
     assert.match(stdout, /(?:master|agent)-1 runs Mesos 1\.12\.0, but 1\.11\.1 was requested/);
@@ -117,7 +117,7 @@ describe("a candidate that is newer than the table, derived from real Mesos 1.11
     );
   });
 
-  describe("in a Pulumi stack", function () {
+  describe("in a Pulumi stack @long", function () {
     inOrder(this);
     const stack = new TestStack();
     after(async () => {

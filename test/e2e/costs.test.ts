@@ -195,7 +195,7 @@ describe("mesos-matrix resource usage", () => {
     await costs(["run", file, "--out", folder("runs"), "--concurrency", "1", "--fail-fast"], limits);
   });
 
-  needsLab.it("opens only a few connections for a cluster on an SSH host", async () => {
+  needsLab.it("opens only a few connections for a cluster on an SSH host @long", async () => {
     await using lab = await Lab.start([{ images }]);
     const { address, hostKey } = lab.host(1);
     const name = uniqueName("costs");

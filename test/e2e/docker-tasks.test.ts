@@ -94,7 +94,7 @@ describe("mesos-matrix with the Docker containerizer", () => {
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 
-  it("mounts the local docker client into the agents of matrix cells", async () => {
+  it("mounts the local docker client into the agents of matrix cells @long", async () => {
     using scratch = new Scratch();
     const format = "{{range .Mounts}}{{.Destination}} {{end}}";
     const look = `docker inspect --format "${format}" "$MESOS_MATRIX_CLUSTER-agent-1" | tee /dev/stderr | grep -q /usr/bin/docker`;

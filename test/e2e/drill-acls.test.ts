@@ -11,11 +11,8 @@ const hiding = (user: string): object[] => [{ principals: { type: "NONE" }, user
 const masterAcls = { view_frameworks: hiding("no-framework"), view_tasks: hiding("no-task") };
 const agentAcls = { view_executors: hiding("no-executor") };
 
-for (const [version, tag] of [
-  ["1.11.0", ""],
-  ["1.4.3", " @long"],
-])
-  describe(`a drill on Mesos ${version} with ACLs that hide some users${tag}`, function () {
+for (const version of ["1.11.0", "1.4.3"])
+  describe(`a drill on Mesos ${version} with ACLs that hide some users @long`, function () {
     this.timeout(600_000);
     const name = uniqueName("acls");
     const drill = ["drill", name, "agent-restarts"];

@@ -35,7 +35,7 @@ MESOS_MATRIX_DRILL= node examples/node-framework/main.js 1 600 >/dev/null &
 wait $killer
 echo "kills after the task: $(grep -c "was killed" "$out/kill.log")"`;
 
-describe("a drill in a cell with Marathon", function () {
+describe("a drill in a cell with Marathon @long", function () {
   this.timeout(500_000);
 
   it("judges only the test's framework, which may take back a lost task", async () => {

@@ -84,7 +84,9 @@ describe("the example fixtures, sharing one warm cluster", function () {
   after(() => project[Symbol.asyncDispose]());
 
   for (const name of names) {
-    it(`runs a task on real Mesos, and saves no evidence after a pass (${name})`, async () => {
+    // CI runs all three on a cell's cluster, below.
+    const tag = name === "pytest" ? "" : " @long";
+    it(`runs a task on real Mesos, and saves no evidence after a pass (${name})${tag}`, async () => {
       const { code, output } = await runExample(project, name);
       assert.equal(code, 0, output);
       assert.ok(output.includes(`${cluster} is ready`), output);
@@ -105,7 +107,7 @@ describe("the example fixtures, sharing one warm cluster", function () {
     assert.ok(existsSync(path.join(evidence, `${cluster}-agent-1.log`)));
   });
 
-  it("resets the cluster after kill -9 of the test, although its child keeps the pipe open", async () => {
+  it("resets the cluster after kill -9 of the test, although its child keeps the pipe open @long", async () => {
     const folder = path.join(project.scratch.path, "forking");
     cpSync(path.join(project.scratch.path, "pytest", "conftest.py"), path.join(folder, "conftest.py"));
     const body =

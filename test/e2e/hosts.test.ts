@@ -76,7 +76,7 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     );
   });
 
-  it('changes nothing on a second "up"', async () => {
+  it('changes nothing on a second "up" @long', async () => {
     const before = await ids();
     const up = await cli(["up", cluster(`${three}\n  ${agents("a")}`)], { seconds: 600 });
     assert.equal(up.code, 0, up.stderr);
@@ -167,38 +167,45 @@ needsLab.describe("mesos-matrix on SSH hosts", function () {
     assert.deepEqual(await traces(), []);
   });
 
-  it("starts twenty containers on one host without exceeding sshd's default limits", async () => {
-    const many = cluster('agents: [{ count: 18, resources: "cpus:0.1;mem:32" }]', [2]);
-    const up = await cli(["up", many], { seconds: 600 });
-    assert.equal(up.code, 0, up.stderr);
-    assert.equal((await containers(lab.host(2))).length, 20);
+  describe("with twenty containers on one host @long", function () {
+    inOrder(this);
+
+    it("starts twenty containers on one host without exceeding sshd's default limits", async () => {
+      const many = cluster('agents: [{ count: 18, resources: "cpus:0.1;mem:32" }]', [2]);
+      const up = await cli(["up", many], { seconds: 600 });
+      assert.equal(up.code, 0, up.stderr);
+      assert.equal((await containers(lab.host(2))).length, 20);
+    });
+
+    it("removes an expired cluster from its hosts when gc runs", async () => {
+      const file = path.join(stateDir(), "stacks", name, "cluster.json");
+      const record = JSON.parse(readFileSync(file, "utf8")) as { ownership: object };
+      const ownership = { ...record.ownership, expires: "2026-01-01T00:00:00.000Z" };
+      writeFileSync(file, JSON.stringify({ ...record, ownership }));
+      const { stdout } = await cli(["gc", name], { seconds: 600 });
+      assert.equal(stdout, `${name}: removed: it expired at 2026-01-01T00:00:00.000Z\n`);
+      assert.deepEqual(await traces(), []);
+    });
   });
 
-  it("removes an expired cluster from its hosts when gc runs", async () => {
-    const file = path.join(stateDir(), "stacks", name, "cluster.json");
-    const record = JSON.parse(readFileSync(file, "utf8")) as { ownership: object };
-    const ownership = { ...record.ownership, expires: "2026-01-01T00:00:00.000Z" };
-    writeFileSync(file, JSON.stringify({ ...record, ownership }));
-    const { stdout } = await cli(["gc", name], { seconds: 600 });
-    assert.equal(stdout, `${name}: removed: it expired at 2026-01-01T00:00:00.000Z\n`);
-    assert.deepEqual(await traces(), []);
-  });
-
-  it('skips an unreachable host during "down" only if --forget-host is given @long', async () => {
-    const up = await cli(["up", cluster("agents: [{ count: 2 }]", [3, 4])], { seconds: 600 });
-    assert.equal(up.code, 0, up.stderr);
-    lab.host(4).cable("down");
-    try {
-      const down = await cli(["down", name], { seconds: 600 });
-      assert.equal(down.code, 1, down.stderr);
-      assert.match(down.stderr, /host h4 .*cannot be reached.*--forget-host h4/s);
-      assert.deepEqual(await containers(lab.host(3)), []);
-      const forgotten = await cli(["down", name, "--forget-host", "h4"], { seconds: 600 });
-      assert.equal(forgotten.code, 0, forgotten.stderr);
-    } finally {
-      lab.host(4).cable("up");
-    }
-    assert.notDeepEqual(await containers(lab.host(4)), []);
+  // This suite comes last, because it leaves containers on the forgotten host.
+  describe("with an unreachable host @long", () => {
+    it('skips an unreachable host during "down" only if --forget-host is given', async () => {
+      const up = await cli(["up", cluster("agents: [{ count: 2 }]", [3, 4])], { seconds: 600 });
+      assert.equal(up.code, 0, up.stderr);
+      lab.host(4).cable("down");
+      try {
+        const down = await cli(["down", name], { seconds: 600 });
+        assert.equal(down.code, 1, down.stderr);
+        assert.match(down.stderr, /host h4 .*cannot be reached.*--forget-host h4/s);
+        assert.deepEqual(await containers(lab.host(3)), []);
+        const forgotten = await cli(["down", name, "--forget-host", "h4"], { seconds: 600 });
+        assert.equal(forgotten.code, 0, forgotten.stderr);
+      } finally {
+        lab.host(4).cable("up");
+      }
+      assert.notDeepEqual(await containers(lab.host(4)), []);
+    });
   });
 });
 

@@ -229,7 +229,7 @@ describe("mesos-matrix housekeeping", function () {
     assert.ok(containers.includes(`${live}-master-1`));
   });
 
-  it("stores stacks in the Pulumi backend given by --backend", async () => {
+  it("stores stacks in the Pulumi backend given by --backend @long", async () => {
     const backend = path.join(scratch.path, "backend");
     mkdirSync(backend);
     const flags = ["--backend", `file://${backend}`];

@@ -60,7 +60,7 @@ describe("an interrupted mesos-matrix run", function () {
     assert.deepEqual(await objectsOfRun(reportOf(stdout).run), []);
   });
 
-  it("cleans up and exits with 130 if Ctrl-C also closes its output pipe", async () => {
+  it("cleans up and exits with 130 if Ctrl-C also closes its output pipe @long", async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
     const out = path.join(scratch.path, "out");
@@ -79,7 +79,7 @@ describe("an interrupted mesos-matrix run", function () {
     assert.deepEqual(await objectsOfRun(run), []);
   });
 
-  it("keeps the other cells' results when one cell's process is killed during its test", async () => {
+  it("keeps the other cells' results when one cell's process is killed during its test @long", async () => {
     using scratch = new Scratch();
     const script = 'test "$MESOS_MATRIX_MESOS_VERSION" = 1.8.1 && exec sleep 100; exit 0';
     const versions = ["1.8.1", "1.11.0"];
@@ -104,7 +104,7 @@ describe("an interrupted mesos-matrix run", function () {
   });
 
   needsRoot("mount a small file system").it(
-    "still prints the results if the disk is too full to write the report files",
+    "still prints the results if the disk is too full to write the report files @long",
     async () => {
       using scratch = new Scratch();
       const out = path.join(scratch.path, "small");

@@ -63,7 +63,7 @@ describe("a lent cluster", function () {
     assert.throws(() => readdirSync(out), /ENOENT/);
   });
 
-  it("reports that it did not become ready, saves the evidence, and is not kept warm", async () => {
+  it("reports that it did not become ready, saves the evidence, and is not kept warm @long", async () => {
     await using project = new Project();
     const file = clusterFile(project, { mesos, masters: { env: { MESOS_LOGGING_LEVEL: "LOUD" } } });
     using lend = new Borrower(project, ["mesos-matrix", "lend", file, "--reuse", "--evidence", "why"]);

@@ -174,8 +174,11 @@ describe("a cluster with two Marathon instances and apps", function () {
     assert.doesNotMatch(stderr, /is removed\n.*removed\n/);
     assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
+});
 
+describe("a cluster with Marathon @long", () => {
   it("is not ready while its config includes an unhealthy app", async () => {
+    using scratch = new Scratch();
     const other = uniqueName("ma");
     // The health check keeps the app from counting as healthy if its exit is reported late.
     const healthChecks = [{ protocol: "TCP" }];
@@ -232,7 +235,7 @@ describe('an app whose first deployment with "pulumi up" failed @long', function
   });
 });
 
-describe("a matrix with a Marathon axis", function () {
+describe("a matrix with a Marathon axis @long", function () {
   it("runs only the compatible pairs of Mesos and Marathon versions", async () => {
     using scratch = new Scratch();
     const script =

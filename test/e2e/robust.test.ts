@@ -68,7 +68,7 @@ describe("mesos-matrix under adverse conditions", function () {
     });
   });
 
-  it('lists the resources that an interrupted "up" could not remove, even with --quiet', async () => {
+  it('lists the resources that an interrupted "up" could not remove, even with --quiet @long', async () => {
     const name = uniqueName("held");
     const guest = `${name}-guest`;
     const { reference } = await simulatorImage("1.11.0", quietOptions);
@@ -121,7 +121,7 @@ describe("mesos-matrix under adverse conditions", function () {
     assert.doesNotMatch(stderr, /: create/);
   });
 
-  it("refuses to take down a cluster that an active run is using", async () => {
+  it("refuses to take down a cluster that an active run is using @long", async () => {
     using scratch = new Scratch();
     const wait = `until test -e '${scratch.path}/asked'; do sleep 0.1; done`;
     const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", wait] }));

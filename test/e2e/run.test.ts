@@ -24,7 +24,7 @@ const reportOf = (stdout: string): RunReport => JSON.parse(stdout) as RunReport;
 const framework = ["node", "examples/node-framework/main.js"];
 
 describe("mesos-matrix run", function () {
-  it("fails a cell whose agents cannot launch tasks", async () => {
+  it("fails a cell whose agents cannot launch tasks @long", async () => {
     using scratch = new Scratch();
     // Use the simulator, because a real agent cannot be made to fail this way.
     const agents = [{ count: 1, resources: "cpus:1;mem:512", env: { SIMULATED_FAULT: "task-launch" } }];
@@ -78,7 +78,7 @@ describe("mesos-matrix run", function () {
     }
   });
 
-  it("runs two matrices concurrently without affecting other clusters", async () => {
+  it("runs two matrices concurrently without affecting other clusters @long", async () => {
     using scratch = new Scratch();
     const command = ["sh", "-c", `env && exec ${framework.join(" ")}`];
     const cluster = { masters: { flags: patient } };
@@ -100,7 +100,7 @@ describe("mesos-matrix run", function () {
     }
   });
 
-  it('leaves a cluster that "down" can still remove if the run is killed with SIGKILL', async () => {
+  it('leaves a cluster that "down" can still remove if the run is killed with SIGKILL @long', async () => {
     using scratch = new Scratch();
     const file = scratch.file("m.yaml", matrixFile({ command: ["sleep", "100"] }));
     const running = start(["bin/mesos-matrix", "run", file, "--out", scratch.path]);
@@ -127,17 +127,21 @@ describe("mesos-matrix run", function () {
     assert.equal(after.stdout.includes(left.name), false);
   });
 
-  it("kills a test and all the processes it started when the test times out", async () => {
+  it("gives a test its variables, and kills it and all the processes it started when it times out", async () => {
     using scratch = new Scratch();
     const marker = uniqueName("marker");
     const daemon = `setsid bash -c 'exec -a ${marker} sleep 98' </dev/null >/dev/null 2>&1 &`;
-    const script = `trap "" TERM; ${daemon} (exec -a ${marker} sleep 97) & sleep 96; sleep 95`;
+    const script = `env; trap "" TERM; ${daemon} (exec -a ${marker} sleep 97) & sleep 96; sleep 95`;
     const test = { timeout: "2s" };
-    const file = scratch.file("m.yaml", matrixFile({ command: ["bash", "-c", script], test }));
+    const file = scratch.file(
+      "m.yaml",
+      matrixFile({ command: ["bash", "-c", script], versions: ["1.8.1"], test }),
+    );
     const { code, stdout, stderr } = await cli(["run", file, "--out", scratch.path, "--json"]);
     assert.equal(code, 5, stderr);
     assert.match(reportOf(stdout).cells[0]?.reason ?? "", /timed out after 2 s/);
     assert.equal(await processesNamed(marker), 0);
+    assertEnvironment(reportOf(stdout));
   });
 
   it("cleans up after a worker is killed while it creates containers", async () => {

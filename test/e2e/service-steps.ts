@@ -51,9 +51,12 @@ export function split(address: string): [host: string, port: string] {
 
 /**
  * Declares the service tests that apply to every target. Keep their order, because the last two stop Marathon.
- * @param outage how long to stop all Marathons at the end, in milliseconds; undefined to skip that step
+ * @param outage how long to stop all Marathons at the end, and the tag of that step's title; undefined to skip it
  */
-export function serviceSteps(scene: () => ServicesScene, outage?: number): void {
+export function serviceSteps(
+  scene: () => ServicesScene,
+  outage?: { readonly milliseconds: number; readonly tag: string },
+): void {
   contactSteps(() => scene().endpoints);
   const ask = (): Promise<{ status: number; body: string }> => {
     const [host, port] = split(scene().balancer);
@@ -158,7 +161,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
   });
 
   if (outage === undefined) return;
-  it("keeps serving the last known routes while all Marathon instances are down", async () => {
+  it(`keeps serving the last known routes while all Marathon instances are down${outage.tag}`, async () => {
     await waitForBackends(3);
     const { endpoints, docker } = scene();
     const keys = (endpoints.marathon?.all ?? []).map(({ key }) => key);
@@ -166,7 +169,7 @@ export function serviceSteps(scene: () => ServicesScene, outage?: number): void 
     await eventually("a status page that reports stale routes", 60, async () =>
       (await page("/health")).status === 503 ? true : undefined,
     );
-    const end = performance.now() + outage;
+    const end = performance.now() + outage.milliseconds;
     while (performance.now() < end) {
       await answering();
       await pause(500);

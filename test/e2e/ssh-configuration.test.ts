@@ -8,7 +8,7 @@ import { configureSshd, tracesOn, UserSsh } from "../lab/user-ssh";
 import { needsLab } from "../needs-root";
 import { cli, uniqueName } from "./harness";
 
-needsLab.describe("a cluster on hosts that only the user's ssh configuration reaches", function () {
+needsLab.describe("a cluster on hosts that only the user's ssh configuration reaches @long", function () {
   this.timeout(900_000);
   let lab: Lab;
   let user: UserSsh;

@@ -9,7 +9,7 @@ import { cli, root, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 import { beforeEachPulumi } from "./wrapped-pulumi";
 
-describe("a new cluster whose subnet is taken just before Pulumi creates its network", () => {
+describe("a new cluster whose subnet is taken just before Pulumi creates its network @long", () => {
   let scratch: Scratch;
   let rival: string;
   let env: Record<string, string>;
@@ -50,7 +50,7 @@ fi`;
     assertMoved();
   });
 
-  it("gets another subnet in a cell, which passes at its first attempt @long", async () => {
+  it("gets another subnet in a cell, which passes at its first attempt", async () => {
     const file = scratch.file("matrix.yaml", matrixFile({ command: command() }));
     const { code, stdout, stderr } = await cli(["run", file, "--out", noted("runs"), "--json"], { env });
     assert.equal(code, 0, stderr);

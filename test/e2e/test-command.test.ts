@@ -55,7 +55,7 @@ describe("the test command in a matrix", function () {
     assert.deepEqual(await objectsOfRun(report.run), []);
   });
 
-  it("is killed along with its child processes if it times out in a test container", async () => {
+  it("is killed along with its child processes if it times out in a test container @long", async () => {
     using scratch = new Scratch();
     const marker = uniqueName("marker");
     const script = `trap "" TERM; setsid bash -c 'exec -a ${marker} sleep 94' & (exec -a ${marker} sleep 93)`;
@@ -99,12 +99,12 @@ describe("the test command in a matrix", function () {
     assert.equal(left, "");
   });
 
-  it("is built once for all cells, before any cluster is created", async () => {
+  it("is built once for all cells, before any cluster is created @long", async () => {
     using scratch = new Scratch();
     const program = path.join(scratch.path, "my-test");
     // This build script fails if its output file already exists, so the build fails on the second run.
     const script = `echo compiling; test ! -e ${program} && printf '#!/bin/sh\\n' >${program} && chmod +x ${program}`;
-    const versions = ["1.10.0", "1.11.0"];
+    const versions = ["1.8.1", "1.11.0"];
     const test = { build: ["sh", "-c", script], framework: false };
     const file = scratch.file("m.yaml", matrixFile({ command: [program], versions, test }));
     const first = await cli(["run", file, "--out", path.join(scratch.path, "out"), "--json"]);
@@ -124,7 +124,7 @@ describe("the test command in a matrix", function () {
     assert.doesNotMatch(stderr, /: create/);
   });
 
-  it("can print 200 MB of invalid UTF-8 and escape codes without breaking the reports", async () => {
+  it("can print 200 MB of invalid UTF-8 and escape codes without breaking the reports @long", async () => {
     using scratch = new Scratch();
     const script = `head -c 100000000 /dev/zero | tr '\\0' x
       yes "a line of the test" | head -c 100000000

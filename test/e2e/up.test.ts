@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { cli, labelled, Scratch, uniqueName } from "./harness";
 
 describe("mesos-matrix up", () => {
-  it("explains why a cluster did not become ready", async () => {
+  it("explains why a cluster did not become ready @long", async () => {
     using scratch = new Scratch();
     const other = uniqueName("cl");
     const masters = { flags: { acls: { secret: { env: "BROKEN" } } } };

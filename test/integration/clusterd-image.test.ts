@@ -11,7 +11,7 @@ import { runTasks } from "./run-tasks";
 
 const release = "1.11.0-0.9.0";
 
-describe("the Clusterd package image", function () {
+describe("the Clusterd package image @long", function () {
   this.timeout(900_000);
   const name = uniqueName("clusterd");
   const scratch = new Scratch();
@@ -33,7 +33,7 @@ describe("the Clusterd package image", function () {
     assert.equal(code, 0, stderr);
   });
 
-  it("runs a cluster when built with a signing key stored next to the config file @long", async () => {
+  it("runs a cluster when built with a signing key stored next to the config file", async () => {
     const packages = await repository.publish("noble", {
       deb,
       release,

@@ -88,7 +88,7 @@ describe("an image built from a `make install` tree", function () {
     }
   });
 
-  it("works for non-root users even if it was built with a strict umask", async () => {
+  it("works for non-root users even if it was built with a strict umask @long", async () => {
     const umask = process.umask(0o077);
     using _ = { [Symbol.dispose]: () => void process.umask(umask) };
     using tree = new SmallTree();

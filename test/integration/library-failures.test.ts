@@ -85,7 +85,7 @@ async function succeeds({ ended }: Running): Promise<string> {
 describe("a MesosCluster after an unsuccessful update", function () {
   this.timeout(900_000);
 
-  it("keeps its containers and its plan, and rebuilds a plan that is missing", async () => {
+  it("keeps its containers and its plan, and rebuilds a plan that is missing @long", async () => {
     using project = new Project(uniqueName("lib-fail"));
     const filter = `mesos-matrix.cluster=${project.cluster}`;
     const ids = async (): Promise<string[]> =>

@@ -10,7 +10,7 @@ import { root, Scratch, uniqueName } from "../e2e/harness";
 describe("a stack that an earlier installation created", () => {
   const targets = { Node: process.execPath, package: root };
   for (const moved of ["Node", "package"] as const) {
-    it(`runs its delete commands although that installation's ${moved} is gone`, async () => {
+    it(`runs its delete commands although that installation's ${moved} is gone${moved === "Node" ? " @long" : ""}`, async () => {
       using scratch = new Scratch();
       const link = path.join(scratch.path, "earlier");
       symlinkSync(targets[moved], link);

@@ -164,13 +164,13 @@ describeComparison("preview compared with pulumi preview for a small cluster", s
   "replaces agents when two groups swap places",
 ]);
 describeComparison(
-  "preview compared with pulumi preview for a cluster with three masters",
+  "preview compared with pulumi preview for a cluster with three masters @long",
   large,
   largeScenes,
 );
 
 describeComparison(
-  "preview compared with pulumi preview for a cluster with services",
+  "preview compared with pulumi preview for a cluster with services @long",
   services,
   servicesScenes,
 );

@@ -17,11 +17,11 @@ describe("the test runner", () => {
     assert.match(stdout, /\b0 passing/);
   });
 
-  for (const [signal, title] of [
-    ["SIGINT", "runs the quickstart matrix"],
-    ["SIGTERM", "starts a cluster without a config file"],
+  for (const [signal, title, tag] of [
+    ["SIGINT", "runs the quickstart matrix", " @long"],
+    ["SIGTERM", "starts a cluster without a config file", ""],
   ] as const) {
-    it(`stops its tests and removes only their clusters on ${signal}`, async () => {
+    it(`stops its tests and removes only their clusters on ${signal}${tag}`, async () => {
       using scratch = new Scratch();
       const other = uniqueName("bystander");
       const argv = ["node_modules/.bin/node", "packages/toolchain/test.js", "test", "mesos", "--grep", title];
