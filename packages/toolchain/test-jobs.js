@@ -99,8 +99,12 @@ function inParts(context, places, settings = {}) {
  */
 function fileByFile(context, places, settings = {}) {
   const files = testFiles(context, places, settings);
-  // With --grep, one process finds the few matching tests faster than one process per file.
-  const groups = context.grep === undefined || files.length === 0 ? files.map((file) => [file]) : [files];
+  // One process is faster than one per file if few tests or none will run, as with --grep.
+  const together = files.filter(
+    (file) => context.grep !== undefined || (!settings.long && looksAllLong(file)),
+  );
+  const alone = files.filter((file) => !together.includes(file));
+  const groups = [...alone.map((file) => [file]), ...(together.length > 0 ? [together] : [])];
   return groups.map((group) => ({
     name: (group.length === 1 ? group : places).join(", "),
     cores: withDocker,
@@ -108,6 +112,18 @@ function fileByFile(context, places, settings = {}) {
     needsSetUp: true,
     work: () => mocha(context, group, settings),
   }));
+}
+
+/**
+ * Guesses whether every test of a file is tagged as long. Such files share one process instead of being skipped, so
+ * that a wrong guess loses no test.
+ * @param {string} file
+ */
+function looksAllLong(file) {
+  const source = fs.readFileSync(path.join(root, file), "utf8");
+  const allTagged = (/** @type {RegExp} */ lines) =>
+    source.match(lines)?.every((line) => new RegExp(`${longTag}.,`).test(line)) ?? false;
+  return allTagged(/^(?:\S.*)?describe.*\(.*/gm) || allTagged(/^.*\bit\(.*/gm);
 }
 
 /** @param {string} file @param {string} text */
