@@ -1,19 +1,25 @@
-import { CredentialsError, parseCredentials } from "../mesos/flags/credentials";
+import { createHmac, randomBytes } from "node:crypto";
+import { SecretFilter } from "../plan/hidden/filter";
 
-/** Secrets shorter than this are not redacted, because they would match unrelated text everywhere. */
-const shortestSecret = 4;
+/** What to hide: all that a filter knows, or just some declared secrets, which become a plain `[secret]`. */
+export type Secrets = SecretFilter | readonly string[];
 
-/**
- * The minimum length at which a line of a multi-line secret is redacted on its own. Shorter lines are mostly just
- * brackets.
- */
-const shortestLine = 8;
+/** Returns a key for a run's marks. It must stay in memory, because with it a short value could be guessed. */
+export function newKey(): string {
+  return randomBytes(32).toString("hex");
+}
 
-/**
- * Redacts secrets in a text. The individual lines and credentials within a secret are redacted too, because a log may
- * quote only part of the secret.
- */
-export function redact(text: string, secrets: readonly string[]): string {
+/** Returns a filter whose marks are equal for equal values, in every process that has the key. */
+export function keyedFilter(key: string, show?: readonly string[]): SecretFilter {
+  const digest = (value: string): string => createHmac("sha256", key).update(value).digest("hex").slice(0, 8);
+  return new SecretFilter({ digest, show });
+}
+
+export function filterOf(secrets: Secrets): SecretFilter {
+  return secrets instanceof SecretFilter ? secrets : new SecretFilter().declare(secrets);
+}
+
+export function redact(text: string, secrets: Secrets): string {
   return redaction(secrets)(text);
 }
 
@@ -21,84 +27,59 @@ export function redact(text: string, secrets: readonly string[]): string {
  * Returns a function that redacts these secrets. Apply it before truncating text, because a truncated secret no longer
  * matches.
  */
-export function redaction(secrets: readonly string[]): (text: string) => string {
-  const parts = longestFirst(partsOf(secrets));
-  if (parts.length === 0) return (text) => text;
-  // Searching is several times faster than replacing, and most texts have nothing to redact.
-  const signs = [...parts, " near: "];
-  return (text) =>
-    signs.some((sign) => text.includes(sign))
-      ? replaceAll(text, parts).replaceAll(quoted, "$1[secret]")
-      : text;
+export function redaction(secrets: Secrets): (text: string) => string {
+  if (secrets instanceof SecretFilter) return (text) => secrets.text(text);
+  const filter = filterOf(secrets);
+  return (text) => filter.known(text);
 }
 
-/**
- * Matches Mesos' error for invalid JSON (picojson.h). The error quotes part of the input, so it may reveal a secret.
- */
-const quoted = /(syntax error at line \d+ near: ).+/g;
+/** The longest unfinished word that is held back. A signed URL fits. */
+const longestWord = 8192;
 
 /** Redacts secrets in a byte stream, even across chunk boundaries. */
 export class Redactor {
-  readonly #secrets: readonly string[];
+  readonly #filter: SecretFilter;
   #rest = "";
 
-  constructor(secrets: readonly string[]) {
-    // Match the raw bytes by decoding them as latin1, because a chunk may end in the middle of a character.
-    this.#secrets = longestFirst(
-      partsOf(secrets).map((part) => Buffer.from(part, "utf8").toString("latin1")),
-    );
+  constructor(secrets: Secrets) {
+    this.#filter = filterOf(secrets);
   }
 
   add(chunk: Buffer): Buffer {
-    const text = replaceAll(this.#rest + chunk.toString("latin1"), this.#secrets);
+    // Match the raw bytes by decoding them as latin1, because a chunk may end in the middle of a character.
+    const text = this.#rest + chunk.toString("latin1");
     const cut = this.#unfinishedAt(text);
     this.#rest = text.slice(cut);
-    return Buffer.from(text.slice(0, cut), "latin1");
-  }
-
-  /**
-   * Returns the offset of a possible partial secret at the end of the text. Only that part is held back for the next
-   * chunk, since holding back more would split lines in a shared log.
-   */
-  #unfinishedAt(text: string): number {
-    let at = Math.max(0, text.length - (this.#secrets[0]?.length ?? 0));
-    while (at < text.length && !this.#secrets.some((secret) => secret.startsWith(text.slice(at)))) at++;
-    return at;
+    return Buffer.from(this.#filter.text(text.slice(0, cut)), "latin1");
   }
 
   flush(): Buffer {
-    const rest = Buffer.from(this.#rest, "latin1");
+    const rest = Buffer.from(this.#filter.text(this.#rest), "latin1");
     this.#rest = "";
     return rest;
   }
-}
 
-function partsOf(secrets: readonly string[]): string[] {
-  const parts = new Set([...secrets, ...secrets.flatMap(linesOf), ...secrets.flatMap(credentialsOf)]);
-  return [...parts].filter((part) => part.length >= shortestSecret);
-}
-
-/** Sorts secrets longest first, so that a secret that contains another is still redacted in full. */
-function longestFirst(secrets: readonly string[]): string[] {
-  return [...secrets].sort((a, b) => b.length - a.length);
-}
-
-function linesOf(secret: string): string[] {
-  return secret
-    .split("\n")
-    .map((line) => line.trim())
-    .filter((line) => line.length >= shortestLine);
-}
-
-function credentialsOf(secret: string): string[] {
-  try {
-    return parseCredentials(secret).map((credential) => credential.secret);
-  } catch (error) {
-    if (error instanceof CredentialsError) return [];
-    throw error;
+  /**
+   * Returns the offset of the unfinished word or declared secret at the end of the text. Only that part is held back
+   * for the next chunk, since holding back more would split lines in a shared log.
+   */
+  #unfinishedAt(text: string): number {
+    const wordEnd = Math.max(text.lastIndexOf(" "), text.lastIndexOf("\n")) + 1;
+    let cut = text.length - wordEnd > longestWord ? text.length : wordEnd;
+    const secrets = this.#filter.declared.map((secret) => Buffer.from(secret).toString("latin1"));
+    for (let before = -1; before !== cut;) {
+      before = cut;
+      for (const secret of secrets) cut = startAcross(text, cut, secret);
+    }
+    return cut;
   }
 }
 
-function replaceAll(text: string, secrets: readonly string[]): string {
-  return secrets.reduce((all, secret) => all.replaceAll(secret, "[secret]"), text);
+/** Moves a cut back to the start of a secret that it would split, even if the text ends before the secret does. */
+function startAcross(text: string, cut: number, secret: string): number {
+  const first = secret.charAt(0);
+  let at = text.indexOf(first, Math.max(0, cut - secret.length + 1));
+  for (; at >= 0 && at < cut; at = text.indexOf(first, at + 1))
+    if (secret.startsWith(text.slice(at, at + secret.length))) return at;
+  return cut;
 }

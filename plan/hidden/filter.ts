@@ -1,0 +1,213 @@
+import { bySyntax, type Found, inCommand, maySuggestValue, quotedInput } from "./in-text";
+import { Matcher, type Span } from "./matcher";
+import { declaredPartsOf, formsOf, isDistinctive, partsOf } from "./values";
+
+const marks = /\[secret(?::[\da-f]{8})?\]/g;
+const wholeMark = new RegExp(`^${marks.source}$`);
+
+/** Values up to this length are always remembered. Longer ones share a budget, so that memory stays bounded. */
+const longValue = 256;
+const longestValue = 64 * 1024;
+const budget = 4 * 1024 * 1024;
+
+export interface FilterOptions {
+  /** Returns eight hexadecimal digits for a value. Without it, every value becomes a plain `[secret]`. */
+  readonly digest?: ((value: string) => string) | undefined;
+  /** The names of the variables and labels whose values are not hidden. */
+  readonly show?: readonly string[] | undefined;
+}
+
+/** What a filter has found out, in the form in which another process's filter can take it over. */
+export interface Learned {
+  readonly declared: string[];
+  readonly hidden: string[];
+  /** The hidden values that turned out to be names, or parts of ids. */
+  readonly released: string[];
+}
+
+interface Entry {
+  readonly value: string;
+  state: "declared" | "hidden" | "released";
+}
+
+/** The filter for everything that we write for others. It remembers what it hides, and hides it in later text too. */
+export class SecretFilter {
+  readonly #options: FilterOptions;
+  readonly #matcher = new Matcher<Entry>();
+  readonly #marks = new Map<string, string>();
+  readonly #names = new Set<string>();
+  #published = "";
+  #spent = 0;
+  #learned: Learned = { declared: [], hidden: [], released: [] };
+  /** The declared secrets and their parts. */
+  readonly declared: string[] = [];
+  /** How many values it has been given to search for. */
+  size = 0;
+
+  constructor(options: FilterOptions = {}) {
+    this.#options = options;
+  }
+
+  /** The length of the longest text that it searches for. */
+  get longest(): number {
+    return this.#matcher.longest;
+  }
+
+  shows(name: unknown): boolean {
+    return typeof name === "string" && this.#options.show?.includes(name) === true;
+  }
+
+  /** Adds secrets that the user declared. They are hidden everywhere, however common they are. */
+  declare(secrets: readonly string[]): this {
+    for (const value of secrets.flatMap(declaredPartsOf)) this.#add({ value, state: "declared" });
+    return this;
+  }
+
+  /** Returns the mark for a value, and remembers the value. */
+  hide(value: string): string {
+    let mark = this.#marks.get(value);
+    if (mark !== undefined) return mark;
+    this.learn(value);
+    mark = this.mark(value);
+    if (value.length <= longValue) this.#marks.set(value, mark);
+    return mark;
+  }
+
+  /** Returns the mark for a value, without remembering the value. */
+  mark(value: string): string {
+    if (value === "" || isMark(value)) return value;
+    const { digest } = this.#options;
+    return digest === undefined ? "[secret]" : `[secret:${digest(value)}]`;
+  }
+
+  /** Searches later text for a value and for its parts, as far as they are distinctive. */
+  learn(value: string): void {
+    if (value.length > longestValue || !this.#isNew(value)) return;
+    if (value.length > longValue && (this.#spent += value.length) > budget) return;
+    this.#add({ value, state: "hidden" });
+    if (/^[\w./+-]*$/.test(value)) return;
+    const inner = [...bySyntax(value), ...inCommand(value)].map((found) => valueAt(value, found));
+    for (const part of [...inner, ...partsOf(value)])
+      if (this.#isNew(part)) this.#add({ value: part, state: "hidden" });
+  }
+
+  /** Notes names that we print ourselves. No part of them is searched for. */
+  publish(names: readonly string[]): void {
+    for (const name of names) if (!this.#published.includes(name)) this.#published += `${name}\n`;
+    for (const name of names) this.noteId(name);
+  }
+
+  /** Notes an id, which Mesos prints everywhere. A value that is part of it is no longer searched for. */
+  noteId(id: string): void {
+    this.#names.add(id);
+    for (const { start, end, item } of this.#matcher.find(id))
+      if (item.value === id.slice(start, end)) this.#release(item);
+  }
+
+  /** Notes a name. It may be made from a command, so only a value that equals it is no longer searched for. */
+  noteName(name: string): void {
+    if (this.#matcher.get(name)?.value === name) this.noteId(name);
+    else this.#names.add(name);
+  }
+
+  /** Whether a text has a known value in it. */
+  finds(text: string): boolean {
+    return this.#matcher.find(text).some(({ item }) => item.state !== "released");
+  }
+
+  /** Hides only the known values. */
+  known(text: string): string {
+    return this.#replace(text, []);
+  }
+
+  /** Hides the known values, and those that the text's syntax gives away. Shorten a text only after this. */
+  text(text: string): string {
+    return this.#replace(text, bySyntax(text));
+  }
+
+  /** Like `text`, but also hides what looks like a secret in a command. */
+  command(text: string): string {
+    if (!maySuggestValue.test(text) && !text.includes('"value"')) return this.known(text);
+    return this.#replace(text, [...bySyntax(text), ...inCommand(text)], true);
+  }
+
+  /** Returns what is new since the last call, if anything. */
+  takeLearned(): Learned | undefined {
+    const learned = this.#learned;
+    if (learned.declared.length + learned.hidden.length + learned.released.length === 0) return undefined;
+    this.#learned = { declared: [], hidden: [], released: [] };
+    return learned;
+  }
+
+  adopt({ declared, hidden, released }: Learned): void {
+    for (const value of declared) this.#add({ value, state: "declared" });
+    for (const value of hidden) if (this.#isNew(value)) this.#add({ value, state: "hidden" });
+    for (const value of released) this.noteName(value);
+  }
+
+  #isNew(value: string): boolean {
+    return (
+      value.length >= 8 &&
+      this.#matcher.get(value) === undefined &&
+      !this.#names.has(value) &&
+      !value.includes("[secret") &&
+      isDistinctive(value) &&
+      !this.#published.includes(value)
+    );
+  }
+
+  #add(entry: Entry): void {
+    const { value, state } = entry;
+    const isDeclared = state === "declared";
+    if (isDeclared && this.declared.includes(value)) return;
+    const whole = isDeclared ? [Buffer.from(value).toString("base64").replace(/=+$/, "")] : [];
+    for (const form of [...formsOf(value), ...whole])
+      if (isDeclared || this.declared.length === 0 || this.#matcher.get(form)?.state !== "declared")
+        this.#matcher.set(form, entry);
+    if (isDeclared) this.declared.push(value);
+    this.#learned[state].push(value);
+    this.size++;
+  }
+
+  #release(entry: Entry): void {
+    if (entry.state !== "hidden") return;
+    entry.state = "released";
+    this.#learned.released.push(entry.value);
+  }
+
+  #replace(text: string, found: readonly Found[], hidesQuotes = this.declared.length > 0): string {
+    const spans: (Span & { readonly mark: string })[] = [];
+    for (const one of found)
+      if (!this.shows(one.name)) spans.push({ ...one, mark: this.hide(valueAt(text, one)) });
+    for (const { start, end, item } of this.#matcher.find(text))
+      if (item.state !== "released")
+        spans.push({ start, end, mark: this.#marks.get(item.value) ?? this.mark(item.value) });
+    if (hidesQuotes) for (const span of quotedInput(text)) spans.push({ ...span, mark: "[secret]" });
+    if (spans.length === 0) return text;
+    // A text may pass the filter twice, and a declared secret may be part of a mark.
+    for (const { 0: mark, index } of text.matchAll(marks))
+      spans.push({ start: index, end: index + mark.length, mark });
+    let [clean, at] = ["", 0];
+    for (const { start, end, mark } of spans.sort((a, b) => a.start - b.start || b.end - a.end)) {
+      if (end <= at) continue;
+      clean += text.slice(at, Math.max(at, start)) + mark;
+      at = end;
+    }
+    return clean + text.slice(at);
+  }
+}
+
+export function isMark(text: string): boolean {
+  return text.startsWith("[") && wholeMark.test(text);
+}
+
+/** Decodes a value, so that it gets the same mark as elsewhere. */
+function valueAt(text: string, { start, end, inUrl }: Found): string {
+  const value = text.slice(start, end);
+  try {
+    if (inUrl === true) return decodeURIComponent(value);
+    return value.includes("\\") ? (JSON.parse(`"${value}"`) as string) : value;
+  } catch {
+    return value;
+  }
+}

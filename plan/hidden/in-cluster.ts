@@ -1,0 +1,40 @@
+import type { ClusterSpec, EnvValue } from "../../config/spec";
+import type { ClusterPlan } from "../types";
+import type { SecretFilter } from "./filter";
+import { hideInJson } from "./in-json";
+import { jsonIn } from "./values";
+
+/** Teaches a filter a cluster's names, and the values to hide in its apps and flags. */
+export function learnPlan({ cluster, containers, readiness, apps }: ClusterPlan, filter: SecretFilter): void {
+  filter.publish([
+    cluster,
+    ...containers.flatMap(({ key, name, hostname = key, listen }) => [
+      name,
+      ...[key, hostname].flatMap((host) => [host, ...listen.map((port) => `http://${host}:${port}`)]),
+    ]),
+    ...readiness.nodes.flatMap(({ version }) => version ?? []),
+  ]);
+  for (const { definition } of apps) hideInJson(definition, filter);
+  for (const { argv } of containers) for (const argument of argv) hideInArgument(argument, filter);
+}
+
+/** Teaches a filter the variables that the user gave a cluster's nodes. */
+export function learnVariablesOf({ masters, agents, marathon }: ClusterSpec, filter: SecretFilter): void {
+  for (const node of [masters, ...agents, marathon]) learnVariables(node?.env ?? {}, filter);
+}
+
+export function learnVariables(env: Readonly<Record<string, EnvValue>>, filter: SecretFilter): void {
+  for (const [name, value] of Object.entries(env))
+    if (typeof value === "string" && !filter.shows(name)) filter.learn(value);
+}
+
+/** Hides the values in one of a node's arguments, such as `--executor_environment_variables={...}`. */
+export function hideInArgument(argument: string, filter: SecretFilter): string {
+  const [, name, value = ""] = /^--(\w+)=([^]*)$/.exec(argument) ?? [];
+  return name === undefined ? filter.text(argument) : `--${name}=${hideInFlag(name, value, filter)}`;
+}
+
+/** A flag's value is shown, unless it is JSON with values to hide. */
+export function hideInFlag(name: string, value: string, filter: SecretFilter): string {
+  return jsonIn(value) === undefined ? filter.text(value) : hideInJson(value, filter, name);
+}

@@ -1,0 +1,244 @@
+import assert from "node:assert/strict";
+import * as fc from "fast-check";
+import { keyedFilter, newKey } from "../../../engine/redact";
+import { SecretFilter } from "../../../plan/hidden/filter";
+import { hideInJson, mayHideInJson } from "../../../plan/hidden/in-json";
+import { Matcher } from "../../../plan/hidden/matcher";
+
+const runs = { numRuns: 30 };
+const base64 = (text: string): string => Buffer.from(text).toString("base64");
+const labels = (key: string, value: string): object => ({ labels: [{ key, value }] });
+const variable = (name: string, value: string): object => ({ environment: { variables: [{ name, value }] } });
+const secret = (value: string): object => ({ type: "VALUE", value: { data: base64(value) } });
+const url = encodeURIComponent;
+
+const places: Readonly<Record<string, (name: string, value: string) => object>> = {
+  "a task's variable": (name, value) => ({ command: variable(name, value) }),
+  "a Secret in a variable": (name, value) => ({
+    variables: [{ name, type: "SECRET", secret: secret(value) }],
+  }),
+  "a Secret under another name": (_, value) => ({ docker: { config: secret(value) } }),
+  "a Credential": (name, value) => ({ credential: { principal: name, secret: value } }),
+  "a label": (name, value) => ({ labels: labels(name, value) }),
+  "a label in /state": (name, value) => ({ tasks: [labels(name, value)] }),
+  "a disk's metadata": (name, value) => ({ source: { metadata: labels(name, value) } }),
+  "a volume's context": (name, value) => ({ volume_context: { [name]: value } }),
+  "a Docker parameter": (key, value) => ({ docker: { parameters: [{ key, value }] } }),
+  "a pair in a field that we do not know": (key, value) => ({ novel: [{ key, value }] }),
+  "a task's data": (_, value) => ({ data: base64(value) }),
+  "a URL's user": (_, value) => ({ uris: [{ value: `https://${url(value)}@example.com/a` }] }),
+  "a URL's password": (name, value) => ({ fetch: [{ uri: `ftp://${name}:${url(value)}@example.com/a` }] }),
+  "a URL's query": (name, value) => ({ uris: [`https://example.com/a?x=1&${name}=${url(value)}`] }),
+  "a Marathon app's variable": (name, value) => ({ apps: [{ env: { [name]: value } }] }),
+  "a Marathon pod's variable": (name, value) => ({ containers: [{ environment: { [name]: value } }] }),
+  "a Marathon port's label": (name, value) => ({ portDefinitions: [{ labels: { [name]: value } }] }),
+  "the variables in an agent's flag": (name, value) => ({
+    flags: { executor_environment_variables: JSON.stringify({ [name]: value }) },
+  }),
+  "the variables in GET_FLAGS": (name, value) => ({
+    flags: [{ name: "executor_environment_variables", value: JSON.stringify({ [name]: value }) }],
+  }),
+};
+
+/** Names that suggest no secret, and some that a walk could mistake for part of the structure. */
+const names = fc.oneof(
+  fc.stringMatching(/^[A-Z]{2,8}$/),
+  fc.constantFrom("name", "type", "key", "id", "labels"),
+);
+/** Values with a part that no encoding but base64 changes, so that a leak is easy to find. */
+const core = "q7x9z3k5w1";
+const values = fc
+  .tuple(
+    fc.string({ unit: fc.constantFrom(..."aZ09 /+&=\"'\\<é€@:?%"), maxLength: 6 }),
+    fc.string({ maxLength: 6 }),
+  )
+  .map(([before, after]) => `${before}${core}${after}`);
+
+describe("hiding by position", () => {
+  for (const [place, holding] of Object.entries(places))
+    it(`hides ${place}, and then finds it in a log in any encoding`, () => {
+      const holds = (name: string, value: string): void => {
+        const filter = new SecretFilter();
+        const message = holding(name, value);
+        assert.ok(mayHideInJson(JSON.stringify(message), filter));
+        const hidden = JSON.stringify(hideInJson(message, filter));
+        assert.ok(
+          hidden.includes("[secret]") && !hidden.includes(core) && !hidden.includes(base64(value)),
+          hidden,
+        );
+        for (const form of [value, url(value), JSON.stringify(value).slice(1, -1)])
+          assert.equal(filter.text(`got ${form} here`), "got [secret] here");
+        for (const before of ["", "a", "ab"])
+          assert.match(filter.text(base64(`${before}${value}\n`)), /^.{0,3}\[secret\].{0,6}$/);
+      };
+      fc.assert(fc.property(names, values, holds), runs);
+    });
+
+  it("keeps names, structure, and what is neither a variable nor a label", () => {
+    const kept = {
+      attributes: { env: "prod" },
+      metrics: [{ name: "master/uptime_secs", value: 12 }],
+      flags: [{ name: "port", value: "5050" }],
+      reserved_resources: { data: { cpus: 1 } },
+      secret: { type: "REFERENCE", reference: { name: "db" } },
+      limits: [{ key: "cpus", value: { value: 1 } }],
+    };
+    assert.deepEqual(hideInJson({ ...kept, env: { A: "1", B: 2, C: "", D: true } }, new SecretFilter()), {
+      ...kept,
+      env: { A: "[secret]", B: "[secret]", C: "", D: true },
+    });
+  });
+
+  it("shows the variables and labels that the user names, but not a password in them", () => {
+    const filter = new SecretFilter({ show: ["A", "B"] });
+    const shown = { ...variable("A", "rolling-update"), labels: { B: "db://me:pw@db", C: "1" } };
+    assert.deepEqual(hideInJson(shown, filter), {
+      ...shown,
+      labels: { B: "db://[secret]:[secret]@db", C: "[secret]" },
+    });
+  });
+
+  it("gives equal values equal marks with one key, and other marks with another", () => {
+    const key = newKey();
+    const marks = (filter: SecretFilter): string[] =>
+      Object.values(hideInJson({ env: { A: "true", B: "true", C: "false" } }, filter).env);
+    const [a, b, c] = marks(keyedFilter(key));
+    assert.match(a!, /^\[secret:[\da-f]{8}\]$/);
+    assert.deepEqual([a === b, a === c], [true, false]);
+    assert.deepEqual(marks(keyedFilter(key)), [a, b, c]);
+    assert.notEqual(marks(keyedFilter(newKey()))[0], a);
+  });
+});
+
+describe("hiding a value where it turns up again", () => {
+  const after = (message: object, text: string): string => {
+    const filter = new SecretFilter();
+    hideInJson(message, filter);
+    return filter.text(text);
+  };
+  const agent = "6f1c2b9e-51d4-4c0e-9d57-0a8b3e7c41f2-S0";
+
+  for (const value of [
+    ...["1", "true", "python3", "production", "31000", "1767225600000", "2026-01-01T12:00:00.000Z"],
+    ...["10.0.0.2:5050", "zk://10.0.0.1:2181,10.0.0.3:2181/mesos", "http://localhost:8080/v2/apps"],
+    ...[
+      "/var/lib/mesos",
+      "/usr/local/bin:/usr/bin",
+      `/var/lib/mesos/slaves/${agent}/x`,
+      agent,
+      "TASK_FAILED",
+    ],
+  ])
+    it(`leaves ${value} in a log`, () =>
+      assert.equal(after(variable("A", value), `at ${value}`), `at ${value}`));
+
+  for (const value of [
+    "correct-horse",
+    "two words",
+    "hunter22",
+    "qzjxkvbwplmdtrs",
+    "4111111111111111",
+    "/hooks/3fa9c07be1",
+  ])
+    it(`hides ${value} in a log`, () =>
+      assert.equal(after(variable("A", value), `at ${value}.`), "at [secret]."));
+
+  it("hides the parts of a value that a program may print alone", () => {
+    for (const value of [
+      "postgres://app:Zm9v/hush-hush@db/app",
+      "-Xmx1g -Ddb.password=Zm9v/hush-hush -ea",
+      '{"a": ["Zm9v/hush-hush"]}',
+      "first line\nZm9v/hush-hush\n",
+      "Bearer Zm9v/hush-hush",
+    ])
+      assert.equal(after(variable("A", value), "<Zm9v/hush-hush>"), "<[secret]>", value);
+  });
+
+  it("leaves a value that is part of an id, or is a name, whichever comes first", () => {
+    const launch = { labels: { a: "billing-api", b: "nightly-job" }, task_id: { value: "billing-api.1" } };
+    const filter = new SecretFilter();
+    hideInJson({ name: "nightly-job" }, filter);
+    assert.deepEqual(hideInJson(launch, filter), { ...launch, labels: { a: "[secret]", b: "[secret]" } });
+    assert.equal(filter.text("billing-api.1 of nightly-job"), "billing-api.1 of nightly-job");
+  });
+
+  it("hides a value within a name, and a declared secret even within an id", () => {
+    const filter = new SecretFilter().declare(["open"]);
+    const { name, id } = hideInJson({ name: "run hush-hush", id: "open.1", env: { A: "hush-hush" } }, filter);
+    assert.deepEqual([name, id], ["run [secret]", "[secret].1"]);
+  });
+
+  it("does not blank out a log that the test has read through Mesos", () => {
+    const line = "Elected as the leading master!";
+    assert.equal(after({ data: `${line}\n`, offset: 0 }, line), line);
+  });
+
+  it("passes what it has learned on to another filter", () => {
+    const [worker, runner] = [new SecretFilter().declare(["open"]), new SecretFilter()];
+    hideInJson({ env: { A: "hush-hush", B: "billing-api" } }, worker);
+    runner.adopt(worker.takeLearned()!);
+    hideInJson({ id: "billing-api.1" }, worker);
+    runner.adopt(worker.takeLearned()!);
+    assert.equal(runner.text("open hush-hush billing-api"), "[secret] [secret] billing-api");
+    assert.equal(worker.takeLearned(), undefined);
+  });
+});
+
+describe("hiding in text", () => {
+  const cases: Readonly<Record<string, string>> = {
+    "GET for /master/state?a=1&b=x%2Fy from 10.0.0.1":
+      "GET for /master/state?a=[secret]&b=[secret] from 10.0.0.1",
+    "Fetching 'https://me:a/b@c@example.com/x@y'": "Fetching 'https://[secret]:[secret]@example.com/x@y'",
+    "(see http://example.com/?Zm9vYmFyMTIzNDU2Nw==).": "(see http://example.com/?[secret]).",
+    '--task_environment={"name":"A","type":"VALUE","value":"a\\"b"}':
+      '--task_environment={"name":"A","type":"VALUE","value":"[secret]"}',
+  };
+  for (const [text, clean] of Object.entries(cases))
+    it(`writes ${clean}`, () => assert.equal(new SecretFilter().text(text), clean));
+
+  it("leaves what only resembles a login or a query", () => {
+    const text =
+      "ssh://jane@host http://host:4873/@scope/a docker://a:1.0@sha256:01 master@10.0.0.2:5050 is a/b?";
+    assert.equal(new SecretFilter().text(text), text);
+  });
+
+  it("hides the distinctive variables of a command, whatever their names", () => {
+    assert.equal(
+      new SecretFilter().command("A=hush-hush B='x y z 1 2' C=1 D=$E/some-file run -Dpassword=a&b && go"),
+      "A=[secret] B='[secret]' C=1 D=$E/some-file run -Dpassword=[secret] && go",
+    );
+  });
+
+  it("changes nothing the second time, even if a secret is part of a mark", () => {
+    const filter = keyedFilter(newKey()).declare(["secret"]);
+    const once = filter.command("secret http://a:b@c/d?e=f TOKEN=g");
+    assert.equal(once.match(/\[secret:\w{8}\]/g)?.length, 5);
+    assert.equal(filter.command(once), once);
+  });
+});
+
+describe("the matcher", () => {
+  it("finds the same as a plain search, for few strings and for many", () => {
+    const text = (minLength: number, maxLength: number): fc.Arbitrary<string> =>
+      fc.string({ unit: fc.constantFrom("a", "b", "š"), minLength, maxLength, size: "max" });
+    const agrees = (strings: string[], glue: string): void => {
+      const matcher = new Matcher<string>();
+      for (const one of strings) matcher.set(one, one);
+      const all = strings.join(glue);
+      const expected = strings.flatMap((one) =>
+        Array.from(all, (_, at) => (all.startsWith(one, at) ? [`${at} ${one}`] : [])).flat(),
+      );
+      assert.deepEqual(
+        matcher
+          .find(all)
+          .map(({ start, item }) => `${start} ${item}`)
+          .sort(),
+        expected.sort(),
+      );
+    };
+    fc.assert(
+      fc.property(fc.uniqueArray(text(4, 14), { maxLength: 40, size: "max" }), text(0, 2), agrees),
+      runs,
+    );
+  });
+});
