@@ -77,6 +77,15 @@ const testSchema = field(
         wanted: "false if the exchange between the test and the masters should not be recorded",
         example: "false",
       }).optional(),
+      show: field(
+        z.array(
+          field(z.string().min(1), { wanted: "the name of a variable or a label", example: "LOG_LEVEL" }),
+        ),
+        {
+          wanted: "a list of the variables and labels whose values may appear in records and reports",
+          example: "[LOG_LEVEL]",
+        },
+      ).optional(),
       upgrade: field(
         z.strictObject({
           to: field(withRule(z.string(), upgradeRule), { wanted: "a release of Mesos", example: '"1.11.0"' }),

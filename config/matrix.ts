@@ -112,6 +112,7 @@ function testSpec({
   framework,
   untested,
   record,
+  show,
   mounts,
   upgrade,
 }: TestInput): TestSpec {
@@ -126,6 +127,7 @@ function testSpec({
     ...(framework === false ? { framework } : {}),
     ...(untested === "fail" ? { untested } : {}),
     ...(record === false ? { record } : {}),
+    ...(show === undefined || show.length === 0 ? {} : { show }),
     ...(upgrade === undefined
       ? {}
       : { upgrade: { to: upgrade.to, after: parseDuration(upgrade.after ?? "") ?? UPGRADE_AFTER } }),

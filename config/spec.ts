@@ -306,6 +306,8 @@ export interface TestSpec {
   readonly untested?: "fail";
   /** Set to false if the exchange with the masters is not recorded. */
   readonly record?: false;
+  /** The names of the variables and labels whose values are not hidden. */
+  readonly show?: readonly string[];
   /**
    * If set, the cluster is upgraded while the test runs. `to` is the new Mesos release, and `after` is the delay in
    * seconds from the start of the test.
