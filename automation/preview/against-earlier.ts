@@ -6,6 +6,7 @@ import { type FileChange, FileComparison } from "./file-changes";
 import { UnreadableError } from "./files/file-tree";
 import type { MatrixFileChanges } from "./matrix";
 import { usesOfCluster, usesOfTest } from "./named-files";
+import { withoutHiddenValues } from "./problems";
 import { type LoadedSide, loadSide, shownPath } from "./side";
 
 /** A config and its earlier version, each read from its own files. */
@@ -75,7 +76,9 @@ export async function readVersions(
 function whyUnreadable(error: unknown, name: string): string[] {
   if (error instanceof UnreadableError) return [`the config in ${name} cannot be read: ${error.message}`];
   if (!(error instanceof ConfigError)) throw error;
-  return error.problems.map((problem) => `the config in ${name} has a problem: ${formatProblem(problem)}`);
+  return withoutHiddenValues(error).problems.map(
+    (problem) => `the config in ${name} has a problem: ${formatProblem(problem)}`,
+  );
 }
 
 async function fileChanges(

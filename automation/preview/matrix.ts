@@ -1,8 +1,9 @@
 import { noteLine } from "../../config/compatibility/review";
 import type { CellSpec, MatrixSpec } from "../../config/spec";
-import { isMapping } from "../../config/problems/document-part";
-import { same } from "../../plan/changes/same";
+import { changedValues } from "../../plan/changes/changed-values";
 import { list } from "../../plan/changes/wording";
+import { SecretFilter } from "../../plan/hidden/filter";
+import { hideInJson } from "../../plan/hidden/in-json";
 import { clip } from "../report/text";
 import type { FileChange } from "./file-changes";
 import type { CellChange, MatrixPreview } from "./report";
@@ -17,13 +18,21 @@ export function compareMatrices(
   files?: MatrixFileChanges,
 ): MatrixPreview {
   const olds = new Map(before?.cells.map((cell) => [cell.displayName, cell]));
-  const test = before === undefined ? [] : changedValues(before.test, after.test, "test");
+  // A pull request must not be able to reveal an earlier value by adding its name.
+  const filter = new SecretFilter({
+    show: after.test.show?.filter((name) => before?.test.show?.includes(name)),
+  });
+  for (const { test, cells } of before === undefined ? [] : [before, after]) {
+    filter.publish(cells.map(({ displayName }) => displayName));
+    hideInJson([test, ...cells.map(({ cluster }) => cluster)], filter);
+  }
+  const test = before === undefined ? [] : described([before.test, after.test], filter, "test");
   const names = new Set(after.cells.map(({ displayName }) => displayName));
   const cells = [
     ...after.cells.flatMap((cell): CellChange[] => {
       const old = olds.get(cell.displayName);
       const contents = new Set(files?.get(cell.displayName)?.map(({ what }) => what));
-      return old === undefined ? [added(cell)] : changed(old, cell, test, [...contents]);
+      return old === undefined ? [added(cell)] : changed(old, cell, test, [...contents], filter);
     }),
     ...(before?.cells ?? [])
       .filter(({ displayName }) => !names.has(displayName))
@@ -51,6 +60,7 @@ function changed(
   now: CellSpec,
   test: readonly string[],
   contents: readonly string[],
+  filter: SecretFilter,
 ): CellChange[] {
   const cell = now.displayName;
   const [was, is] = [old.refused.map(noteLine), now.refused.map(noteLine)];
@@ -60,8 +70,14 @@ function changed(
   }
   // Ignore the cluster name: a run generates one for each cell.
   const other = [
-    ...changedValues({ ...old.cluster, name: "" }, { ...now.cluster, name: "" }),
-    ...changedValues(old.drill, now.drill, "drill"),
+    ...described(
+      [
+        { ...old.cluster, name: "" },
+        { ...now.cluster, name: "" },
+      ],
+      filter,
+    ),
+    ...described([old.drill, now.drill], filter, "drill"),
     ...test,
   ];
   const why = [...(other.length === 0 ? [] : [list(other)]), ...contents];
@@ -69,19 +85,13 @@ function changed(
 }
 
 /** Lists changed values with their paths: `masters.count 1 -> 3`. */
-function changedValues(before: unknown, after: unknown, path = ""): string[] {
-  if (same(before, after)) return [];
-  if (isMapping(before) && isMapping(after)) {
-    return changedKeys(before, after).flatMap((key) =>
-      changedValues(before[key], after[key], path === "" ? key : `${path}.${key}`),
-    );
-  }
-  if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
-    return before.flatMap((value: unknown, i) => changedValues(value, after[i], `${path}[${i}]`));
-  const isTime = /(?:timeout|after)$/i.test(path);
-  const shown = (value: unknown): string =>
-    isTime && typeof value === "number" ? formatDuration(value) : short(value);
-  return [`${path} ${shown(before)} -> ${shown(after)}`];
+function described(sides: readonly [unknown, unknown], filter: SecretFilter, field = ""): string[] {
+  return changedValues(sides, filter, field).map(({ path, shown, how }) => {
+    const isTime = /(?:timeout|after)$/i.test(path);
+    const text = (value: unknown): string =>
+      isTime && typeof value === "number" ? formatDuration(value) : short(value);
+    return `${path} ${shown === undefined ? how : shown.map(text).join(" -> ")}`;
+  });
 }
 
 /** Formats seconds in config syntax: `10m`. */
@@ -94,9 +104,4 @@ const longestValue = 40;
 function short(value: unknown): string {
   if (value === undefined) return "none";
   return clip(typeof value === "string" ? value : JSON.stringify(value), longestValue);
-}
-
-function changedKeys<T extends object>(before: T, after: T): (keyof T & string)[] {
-  const keys = Object.keys({ ...before, ...after }) as (keyof T & string)[];
-  return keys.filter((key) => !same(before[key], after[key]));
 }

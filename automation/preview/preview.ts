@@ -11,6 +11,7 @@ import { readVersions, type Versions } from "./against-earlier";
 import { againstSpec } from "./against-spec";
 import { compareMatrices } from "./matrix";
 import { annotate, annotateProblems, type Remark, withFileAnnotations } from "./annotate";
+import { withoutHiddenValues } from "./problems";
 import { type ClusterPreview, previewSchema, type PreviewReport } from "./report";
 
 export interface PreviewRequest {
@@ -52,10 +53,11 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
     return withFileAnnotations({ ...report, annotations });
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
+    const shown = withoutHiddenValues(error);
     return {
       ...emptyReport(file, request.against ?? deployed),
-      problems: error.problems.map(formatProblem),
-      annotations: annotateProblems(error),
+      problems: shown.problems.map(formatProblem),
+      annotations: annotateProblems(shown),
     };
   }
 }

@@ -1,4 +1,7 @@
+import type { SecretFilter } from "../hidden/filter";
+import { hideInJson } from "../hidden/in-json";
 import type { AppPlan, ClusterPlan } from "../types";
+import { changedValues } from "./changed-values";
 import { same } from "./same";
 import type { Change, Consequence, Operation, Reason, ResourceOperation } from "./types";
 import { COMMAND } from "../logical-names";
@@ -22,6 +25,7 @@ export function appChanges(
   before: ClusterPlan,
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
+  filter: SecretFilter,
 ): Change[] {
   const keys = [
     ...after.apps,
@@ -37,7 +41,7 @@ export function appChanges(
     return [
       {
         subject: `app ${app.id}`,
-        reasons: reasonsOf(old, now, place),
+        reasons: reasonsOf(old, now, place, filter),
         touched,
         consequences: consequencesOf(old, now),
         dangers: [],
@@ -46,7 +50,12 @@ export function appChanges(
   });
 }
 
-function reasonsOf(old: AppPlan | undefined, now: AppPlan | undefined, place: string): Reason[] {
+function reasonsOf(
+  old: AppPlan | undefined,
+  now: AppPlan | undefined,
+  place: string,
+  filter: SecretFilter,
+): Reason[] {
   if (old === undefined) return [{ what: `the ${now?.kind ?? "app"} ${now?.id ?? ""}`, key: place }];
   if (now === undefined) return [{ what: `the ${old.kind} ${old.id} is gone`, key: place }];
   const names = new Set([...Object.keys(old.definition), ...Object.keys(now.definition)]);
@@ -55,13 +64,24 @@ function reasonsOf(old: AppPlan | undefined, now: AppPlan | undefined, place: st
     old.timeoutSeconds === now.timeoutSeconds
       ? []
       : [{ what: `deadline ${old.timeoutSeconds} s -> ${now.timeoutSeconds} s`, key: "appsTimeout" }];
-  const reasons = differing.map((name) => ({
-    what: `${name} ${shown(old.definition[name])} -> ${shown(now.definition[name])}`,
-    key: `${place}.${name}`,
-  }));
+  const reasons = differing.flatMap((name) =>
+    fieldChanges(name, [old.definition[name], now.definition[name]], filter).map((what) => ({
+      what,
+      key: `${place}.${name}`,
+    })),
+  );
   const nested = same(old.nested, now.nested) ? [] : [{ what: `other entries below ${now.id}`, key: "apps" }];
   const all = [...reasons, ...deadline, ...nested];
   return all.length > 0 ? all : [{ what: "where its Marathons are", key: "marathon" }];
+}
+
+/** Shows a field as a whole, unless something in it is hidden. Then it names the parts that changed. */
+function fieldChanges(name: string, sides: readonly [unknown, unknown], filter: SecretFilter): string[] {
+  if (sides.every((side) => same(side, hideInJson(side, filter, name))))
+    return [`${name} ${shown(sides[0])} -> ${shown(sides[1])}`];
+  return changedValues(sides, filter, name).map(({ path, shown: values, how }) =>
+    values === undefined ? `${path} ${how}` : `${path} ${shown(values[0])} -> ${shown(values[1])}`,
+  );
 }
 
 function consequencesOf(old: AppPlan | undefined, now: AppPlan | undefined): Consequence[] {

@@ -1,4 +1,6 @@
 import { marathonFailover } from "../../mesos/services/marathon-exit-codes";
+import { SecretFilter } from "../hidden/filter";
+import { learnPlan, learnVariables } from "../hidden/in-cluster";
 import type { ClusterPlan, Role } from "../types";
 import { effectOnAgents } from "./effects/agents";
 import { appChanges } from "./apps";
@@ -18,9 +20,12 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
   const operations = operationsBetween(before, after);
   const owners = ownersOf(before, after, operations);
   const renewed = renewedHosts(before, after);
+  const filter = new SecretFilter();
+  for (const plan of [before, after]) learnPlan(plan, filter);
+  for (const { env } of [...before.containers, ...after.containers]) learnVariables(env, filter);
   const changes = shared(
     owners,
-    owners.flatMap((owner) => changeOf(owner, operations, renewed, onMarathon(owner, owners))),
+    owners.flatMap((owner) => changeOf(owner, operations, renewed, onMarathon(owner, owners), filter)),
   );
   return {
     changes: [
@@ -29,7 +34,7 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
       ...(owners.some(({ keptRunning }) => keptRunning.length > 0)
         ? []
         : readinessChange(before, after, operations)),
-      ...appChanges(before, after, operations),
+      ...appChanges(before, after, operations, filter),
     ],
     steps: stepsOf(
       after,
@@ -67,6 +72,7 @@ function changeOf(
   operations: readonly ResourceOperation[],
   renewed: ReadonlySet<string>,
   sideEffects: readonly Consequence[],
+  filter: SecretFilter,
 ): Change[] {
   const keys = new Set([...owner.after, ...owner.before].map(({ key }) => key));
   const touched = operations.filter(({ kind, key }) => kind === "container" && keys.has(key));
@@ -74,7 +80,7 @@ function changeOf(
   const machines = owner.after.some(({ host }) => renewed.has(host))
     ? [{ what: `other machines in place of ${list([...renewed])}`, key: "target" }]
     : [];
-  const reasons = [...machines, ...reasonsOf(owner)];
+  const reasons = [...machines, ...reasonsOf(owner, filter)];
   const { consequences, dangers } = effects[owner.role](owner);
   return [
     { subject: owner.name, reasons, touched, consequences: [...consequences, ...sideEffects], dangers },

@@ -1,6 +1,9 @@
+import { SecretFilter } from "../hidden/filter";
+import { hideInFlag } from "../hidden/in-cluster";
 import { LABEL } from "../labels";
 import type { ContainerPlan, Role } from "../types";
 import { fastFlags } from "../containers/flags";
+import { howChanged } from "./changed-values";
 import { differences, type Difference } from "./differences";
 import type { Owner } from "./owners";
 import type { Reason } from "./types";
@@ -19,7 +22,7 @@ const product: Readonly<Record<Role, string>> = {
 };
 
 /** Lists the distinct config changes that affect one config section's containers, each with its config key. */
-export function reasonsOf(owner: Owner): Reason[] {
+export function reasonsOf(owner: Owner, filter: SecretFilter = new SecretFilter()): Reason[] {
   const { versions, before, after } = owner;
   const version =
     versions.before === versions.after || before.length === 0 || after.length === 0
@@ -41,10 +44,10 @@ export function reasonsOf(owner: Owner): Reason[] {
             key: owner.role === "docker-proxy" ? "agents" : `${owner.name}.count`,
           },
         ];
-  return unique([...count, ...version, ...changedFields(owner)]);
+  return unique([...count, ...version, ...changedFields(owner, filter)]);
 }
 
-function changedFields(owner: Owner): Reason[] {
+function changedFields(owner: Owner, filter: SecretFilter): Reason[] {
   const olds = new Map(owner.before.map((container) => [container.key, container]));
   const stayed = owner.after.flatMap((now): [ContainerPlan, ContainerPlan][] => {
     const old = olds.get(now.key);
@@ -52,7 +55,16 @@ function changedFields(owner: Owner): Reason[] {
   });
   return stayed.flatMap(([old, now]) => {
     const found = differences(old, now);
-    return found.flatMap((difference) => reasonOf(difference, found, owner));
+    return found.flatMap((difference) => {
+      const { aspect, name, from, to } = difference;
+      const hide = (value: string | undefined): string | undefined =>
+        value && hideInFlag(name, value, filter);
+      return reasonOf(
+        aspect === "flag" ? { aspect, name, from: hide(from), to: hide(to) } : difference,
+        found,
+        owner,
+      );
+    });
   });
 }
 
@@ -80,7 +92,7 @@ function reasonOf(difference: Difference, all: readonly Difference[], owner: Own
     case "variable":
       return name === "SIMULATED_MESOS"
         ? []
-        : [{ what: `${name} ${change(from, to)}`, key: `${owner.name}.env.${name}` }];
+        : [{ what: `${name} ${howChanged(from, to)}`, key: `${owner.name}.env.${name}` }];
     case "file":
       return [fileReason(difference, owner)];
     case "address":
@@ -146,6 +158,8 @@ function imageKey({ name, role }: Owner): string {
 }
 
 function change(from: string | undefined, to: string | undefined): string {
+  // The two differ only in what is hidden.
+  if (from === to) return "changed";
   if (from === undefined) return `set to ${short(to ?? "")}`;
   return to === undefined ? `${short(from)} removed` : `${short(from)} -> ${short(to)}`;
 }

@@ -153,7 +153,7 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "replaces only the agent group that gets a new variable",
     (c) => group(c, 1, { env: { MESOS_QUIET: "true" } }),
-    [/MESOS_QUIET set to true \(agents\[1\]\.env\.MESOS_QUIET\)/],
+    [/MESOS_QUIET added \(agents\[1\]\.env\.MESOS_QUIET\)/],
     ["tasks-lost"],
     { replace: ["agent-2-1"] },
   ),
@@ -231,14 +231,14 @@ export const smallScenes: readonly ChangeScene[] = [
   scene(
     "replaces the master when one of its variables changes",
     (c) => masters(c, { env: { MESOS_QUIET: "true" } }),
-    [/MESOS_QUIET false -> true \(masters\.env\.MESOS_QUIET\)/],
+    [/MESOS_QUIET changed \(masters\.env\.MESOS_QUIET\)/],
     ["quorum-loss"],
     { replace: ["master-1"] },
   ),
   scene(
     "replaces the master when one of its variables is removed",
     (c) => masters(c, { env: {} }),
-    [/MESOS_QUIET false removed \(masters\.env\.MESOS_QUIET\)/],
+    [/MESOS_QUIET removed \(masters\.env\.MESOS_QUIET\)/],
     ["quorum-loss"],
     { replace: ["master-1"] },
   ),
