@@ -39,7 +39,14 @@ function* framework(tasks: number): Generator<Buffer[]> {
   for (let n = 0; n < tasks; n++) {
     const [offer, task_id] = [id(`O${n}`), { value: `task-${n}` }];
     const offers = [{ id: offer, framework_id, agent_id, hostname: "agent-1", resources }];
-    const task = { name: "work", task_id, agent_id, resources, command: { value: `sleep 1 # ${n}` } };
+    // Each task has values of its own, which the filter must then search all later messages for.
+    const variables = [
+      { name: "STAGE", value: "production" },
+      { name: "TOKEN", value: `token-${n}-of-the-job` },
+    ];
+    const command = { value: `sleep 1 # ${n}`, environment: { variables } };
+    const labels = { labels: [{ key: "trace", value: `3164b248-0bc2-461e-${n}` }] };
+    const task = { name: "work", task_id, agent_id, resources, command, labels };
     const operations = [{ type: "LAUNCH", launch: { task_infos: [task] } }];
     const packets = [
       ...stream.reply(eventChunk({ type: "OFFERS", offers: { offers } })),

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage } from "../../engine/error-message";
 import { type HostLinks, linkOf, withHosts } from "../../engine/hosts";
+import type { Secrets } from "../../engine/redact";
 import type { ClusterPlan, HostPlan } from "../../plan/types";
 import { agentTraffic } from "../exchange/capture/agent-traffic";
 import type { CaptureSite } from "../exchange/capture/capture";
@@ -16,8 +17,8 @@ import { located } from "../inventory/host-addresses";
 
 export interface RecordingOptions {
   readonly recorder: Recorder;
-  /** The values to remove from the messages, besides credentials. */
-  readonly secrets: readonly string[];
+  /** The filter that hides values in the messages, and learns them. */
+  readonly secrets: Secrets;
   /** The path of the record, if one is to be written. */
   readonly file?: string | undefined;
   /** Whether to also watch for the test's first request to any node, and record its requests to agents. */

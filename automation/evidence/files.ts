@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from "node:fs";
 import * as path from "node:path";
-import { redact } from "../../engine/redact";
+import { filterOf, type Secrets } from "../../engine/redact";
 
 /** How many bytes are read from the end of a log file to find its last lines. */
 const window = 64 * 1024;
@@ -24,10 +24,11 @@ export function filesOf(folder: string): string[] {
 }
 
 /** The last lines of a file, or none if it is unreadable. Invalid UTF-8 becomes replacement characters. */
-export function tail(file: string, lines: number, secrets: readonly string[]): string[] {
+export function tail(file: string, lines: number, secrets: Secrets): string[] {
   // Read a few extra bytes before the window, so that a secret that spans the boundary is still redacted. The
   // extra bytes are dropped afterwards.
-  const margin = Math.max(0, ...secrets.map((secret) => Buffer.byteLength(secret)));
+  const filter = filterOf(secrets);
+  const margin = filter.longest;
   const text = readable(() => {
     const fd = openSync(file, "r");
     try {
@@ -35,7 +36,7 @@ export function tail(file: string, lines: number, secrets: readonly string[]): s
       const start = Math.max(0, size - window - margin);
       const buffer = Buffer.alloc(size - start);
       const read = readSync(fd, buffer, 0, buffer.length, start);
-      const text = redact(buffer.subarray(0, read).toString("utf8"), secrets);
+      const text = filter.text(buffer.subarray(0, read).toString("utf8"));
       // Drop the first line, which may be incomplete because reading started in the middle of the file.
       return start === 0 ? text : text.slice(margin).replace(/^[^\n]*\n/, "");
     } finally {

@@ -1,4 +1,7 @@
 import type { DockerContainer } from "../../engine/docker-types";
+import type { SecretFilter } from "../../plan/hidden/filter";
+import { hideInArgument } from "../../plan/hidden/in-cluster";
+import type { ContainerPlan } from "../../plan/types";
 import type { ContainerFate } from "./evidence";
 
 export function containerStatusOf({ State: state, RestartCount: restarts }: DockerContainer): ContainerFate {
@@ -22,17 +25,23 @@ function livedSeconds({ StartedAt, FinishedAt }: DockerContainer["State"]): numb
   return seconds >= 0 ? seconds : undefined;
 }
 
-/** Variable names that suggest a secret. */
-const secretName = /secret|passw|token|credential|private|api_?key|access_?key/i;
-
 /**
- * Redacts the values of variables whose names suggest a secret. mesos-matrix never puts secrets in a
- * container's environment, but an image might.
+ * Hides the values of a container's variables, and those in its arguments.
+ * @param planned the variables in its plan. Most are our own settings, so the filter does not learn them here.
  */
-export function withoutSecretValues(container: DockerContainer): DockerContainer {
-  const hidden = (container.Config.Env ?? []).map((variable) => {
-    const name = variable.split("=", 1)[0] ?? "";
-    return secretName.test(name) ? `${name}=[hidden]` : variable;
+export function withoutSecretValues(
+  container: DockerContainer,
+  filter: SecretFilter,
+  planned: ContainerPlan["env"] = {},
+): DockerContainer {
+  const Env = (container.Config.Env ?? []).map((variable) => {
+    const [, name = "", value] = /^([^=]*)=([^]*)$/.exec(variable) ?? [];
+    if (value === undefined || filter.shows(name)) return variable;
+    return `${name}=${planned[name] === value ? filter.mark(value) : filter.hide(value)}`;
   });
-  return { ...container, Config: { ...container.Config, Env: hidden } };
+  // Docker repeats the arguments in several fields.
+  const text = JSON.stringify({ ...container, Config: { ...container.Config, Env } }, (_, value: unknown) =>
+    typeof value === "string" ? hideInArgument(value, filter) : value,
+  );
+  return JSON.parse(text) as DockerContainer;
 }

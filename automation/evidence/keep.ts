@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../engine/error-message";
-import { redact } from "../../engine/redact";
+import { filterOf, type Secrets } from "../../engine/redact";
 import { readableLine } from "../report/text";
 import { unknownCause } from "../report/summary";
 import type { CellEvent } from "../report/run-report";
@@ -10,7 +10,7 @@ import { likelyCause } from "./causes/table";
 import { taskFile, type Evidence, type TestEvidence } from "./evidence";
 import { filesOf, tail } from "./files";
 import { gather, type EvidenceSource, type Gathered } from "./gather";
-import { withoutSecretValues } from "./inspect";
+import { hideInEvidence } from "./hide";
 import { shortened, storyOf } from "./story";
 
 /**
@@ -34,21 +34,21 @@ export async function keepEvidence(
   cell: EvidenceSource,
   up: UpOutcome,
   test: TestEvidence | undefined,
-  secrets: readonly string[],
+  secrets: Secrets,
 ): Promise<KeptEvidence> {
+  const filter = filterOf(secrets);
   const gathered = await gather(cell, up, test);
-  const cause = likelyCause({
-    ...gathered.evidence,
-    testLogs: test === undefined ? [] : testLogs(cell, secrets),
-  });
-  const story = storyOf(gathered.evidence, secrets);
-  const clean = (text: string): string => redact(text, secrets);
+  const shared = hideInEvidence(gathered, filter);
+  const cause = causeOf(gathered.evidence, shared.evidence, test === undefined ? [] : testLogs(cell, filter));
+  const story = storyOf(shared.evidence, filter);
+  const clean = (text: string): string => filter.text(text);
   const warnings = [...gathered.warnings];
-  for (const [file, text] of evidenceFiles(gathered, cause, story)) {
+  for (const [file, text] of evidenceFiles(shared, cause, story)) {
     try {
       const target = path.join(cell.out, file);
       mkdirSync(path.dirname(target), { recursive: true });
-      writeFileSync(target, clean(text));
+      // JSON has been filtered value by value, which keeps it valid.
+      writeFileSync(target, file.endsWith(".json") ? text : clean(text));
     } catch (error) {
       warnings.push(`${file} could not be saved: ${errorMessage(error)}`);
     }
@@ -60,11 +60,16 @@ export async function keepEvidence(
   };
 }
 
+/** Hiding must not change which cause is found. But a cause shortens what it quotes, which could leave half a value. */
+function causeOf(raw: Evidence, filtered: Evidence, logs: NonNullable<Evidence["testLogs"]>): LikelyCause {
+  const cause = likelyCause({ ...raw, testLogs: logs });
+  if (cause.id === unknownCause) return cause;
+  const worded = likelyCause({ ...filtered, testLogs: logs });
+  return worded.id === cause.id ? worded : cause;
+}
+
 /** Reads the ends of the logs that the test wrote into the cell's folder in this attempt. */
-function testLogs(
-  { plan, out }: EvidenceSource,
-  secrets: readonly string[],
-): NonNullable<Evidence["testLogs"]> {
+function testLogs({ plan, out }: EvidenceSource, secrets: Secrets): NonNullable<Evidence["testLogs"]> {
   const isOurs = (file: string): boolean =>
     /^(?:test\.log$|cell\.log$|task-.*-std(?:out|err)\.log$)/.test(file) ||
     plan.containers.some(({ name }) => file === `${name}.log`);
@@ -95,7 +100,7 @@ function evidenceFiles(
         .filter((file) => task[file] !== "")
         .map((file): [string, string] => [taskFile(task, evidence.tasks, file), task[file]]),
     ),
-    ["containers.json", `${JSON.stringify(inspected.map(withoutSecretValues), null, 2)}\n`],
+    ["containers.json", `${JSON.stringify(inspected, null, 2)}\n`],
     ["exit-codes.txt", exitCodes(evidence)],
     ["zookeeper.txt", `${zookeeper.join("\n")}\n`],
     ["story.txt", storyText(evidence, cause, story)],

@@ -1,4 +1,4 @@
-import { redaction } from "../../engine/redact";
+import { redaction, type Secrets } from "../../engine/redact";
 import type { CellEvent } from "../report/run-report";
 import { moment, type Evidence, type LogLine, type NodeEvidence } from "./evidence";
 import { clip } from "../report/text";
@@ -85,11 +85,8 @@ const notableActions: ReadonlySet<string> = new Set([
   "unpause",
 ]);
 
-/**
- * Builds a cell's timeline of elections, registrations, offers, tasks, container exits and test events.
- * @param secrets strings to redact
- */
-export function storyOf(evidence: Evidence, secrets: readonly string[] = []): CellEvent[] {
+/** Builds a cell's timeline of elections, registrations, offers, tasks, container exits and test events. */
+export function storyOf(evidence: Evidence, secrets: Secrets = []): CellEvent[] {
   const clean = redaction(secrets);
   const allEvents = [
     ...evidence.nodes.flatMap((node) => fromLog(node, clean)),

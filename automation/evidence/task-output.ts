@@ -100,5 +100,7 @@ async function endOf(file: string, ask: AgentFetcher): Promise<string | undefine
   };
   const size = (await read(-1))?.offset;
   if (size === undefined) return undefined;
-  return size === 0 ? "" : (await read(Math.max(0, size - maxBytes)))?.data;
+  if (size <= maxBytes) return size === 0 ? "" : (await read(0))?.data;
+  // Drop the first word, which may be the end of a value that the filter would no longer recognise.
+  return (await read(size - maxBytes))?.data?.replace(/^\S{0,4096}/, "");
 }

@@ -1,4 +1,5 @@
 import { errorMessage } from "../../engine/error-message";
+import { keyedFilter, newKey } from "../../engine/redact";
 import { LABEL } from "../../plan/labels";
 import { addAbortListener } from "node:events";
 import * as path from "node:path";
@@ -28,6 +29,7 @@ import { chooseCells, type ChosenCell, type Selection } from "./selection";
 import { defaultIdleTimeout } from "./warm/policy";
 import { WarmClusters } from "./warm/warm-clusters";
 import { projectCommit } from "./project-commit";
+import { sweepRun } from "./sweep";
 import { buildTest } from "./test-build";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import { installPlugins } from "../pulumi/plugins";
@@ -135,13 +137,15 @@ async function runChosen(
     { run, matrix: matrix.name, out, cells: abouts, total, strict, untested: matrix.test.untested, earlier },
     steadyClock,
   );
+  const key = newKey();
+  const filter = keyedFilter(key, matrix.test.show);
   const say = (text: string): void => onEvent({ kind: "images", text });
   let subnets = Infinity;
   let warm: WarmClusters | undefined;
   const prepare = async (): Promise<readonly [Preparation, readonly ReadyCell[], TestSpec]> => {
     for (const text of matrix.notes ?? []) onEvent({ kind: "note", text });
     const how = { say, signal, refresh: options.refreshImages === true };
-    await buildTest(matrix.test, out, how);
+    await buildTest(matrix.test, out, { ...how, filter });
     if (matrix.test.build !== undefined) await options.onBuilt?.();
     const { test, chosen } = afterBuild(matrix, about.cells, origin);
     const here = await reviewCellsForLocalEngine(chosen);
@@ -240,14 +244,16 @@ async function runChosen(
         keep: keepForAttempt(keep, n > retries),
         warm,
       },
-      { signal: AbortSignal.any([signal, testStop.signal]), giveUp, onProgress, workers },
+      { signal: AbortSignal.any([signal, testStop.signal]), giveUp, onProgress, workers, filter, key },
     ).finally(() => onSuperseded?.[Symbol.dispose]());
   };
   const engine = listenToEngine(`${LABEL.run}=${run}`, out);
   let kept = false;
   const finished: string[] = [];
+  const results: CellResult[] = [];
   const onResult = (result: CellResult): void => {
     kept ||= result.kept;
+    results.push(result);
     if (!result.kept) finished.push(result.cluster ?? result.name);
     if (result.started !== null) endSparedProcesses(finished);
     const { judged, untested } = record.add(result);
@@ -265,6 +271,7 @@ async function runChosen(
   } finally {
     engine.stop();
     warm?.close();
+    for (const changed of sweepRun(out, results, filter, test.junit)) record.add(changed);
     await workers.close();
     const note = (text: string): void => onEvent({ kind: "note", text });
     record.leave(await removePools(pools, kept, { say: note, giveUp }));

@@ -1,9 +1,16 @@
 import * as path from "node:path";
 import type { TestSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
+import type { SecretFilter } from "../../plan/hidden/filter";
 import { runChild, shellCode } from "../system/child-process";
 import { Newest } from "../system/newest";
 import { linesForMessage, ownMessage } from "./cell/own-message";
+
+interface BuildOptions {
+  readonly say: (text: string) => void;
+  readonly signal: AbortSignal;
+  readonly filter?: SecretFilter;
+}
 
 /**
  * Builds the test once, before any cell starts. Cells run their tests concurrently in one folder, so separate
@@ -14,7 +21,7 @@ import { linesForMessage, ownMessage } from "./cell/own-message";
 export async function buildTest(
   { build, timeout }: TestSpec,
   out: string,
-  { say, signal }: { readonly say: (text: string) => void; readonly signal: AbortSignal },
+  { say, signal, filter }: BuildOptions,
 ): Promise<void> {
   if (build === undefined) return;
   const words = build.join(" ");
@@ -22,7 +29,7 @@ export async function buildTest(
   const newest = new Newest<string>(linesForMessage);
   const log = path.join(out, "build.log");
   const onLine = (line: string): void => newest.add(line);
-  const end = await runChild({ argv: build, env: {}, timeout, signal, log, onLine });
+  const end = await runChild({ argv: build, env: {}, timeout, signal, log, onLine, secrets: filter ?? [] });
   if (signal.aborted || (end.code === 0 && !end.timedOut)) return;
   const how = end.timedOut ? `timed out after ${timeout} s` : `ended with exit code ${shellCode(end)}`;
   throw new PreconditionError(

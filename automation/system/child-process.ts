@@ -3,7 +3,7 @@ import { StringDecoder } from "node:string_decoder";
 import { PreconditionError } from "../../engine/precondition";
 import { startProgram } from "../../engine/program";
 import { OutputFile } from "./output-file";
-import { Redactor } from "../../engine/redact";
+import { Redactor, type Secrets } from "../../engine/redact";
 
 /**
  * The name of the environment variable that lists the variables that mesos-matrix sets for Pulumi. The list is used
@@ -20,8 +20,8 @@ export interface ChildOptions {
   /** The file for stdout and stderr. If undefined, they are inherited. */
   readonly log: string | undefined;
   readonly onLine?: (line: string) => void;
-  /** Strings to redact from the captured output. */
-  readonly secrets?: readonly string[];
+  /** What to hide in the captured output. */
+  readonly secrets?: Secrets;
 }
 
 export interface ChildEnd {
@@ -69,8 +69,8 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
         }, options.timeout * 1000);
   options.signal.addEventListener("abort", end);
   if (options.signal.aborted) end();
+  const log = options.log === undefined ? undefined : new OutputFile(options.log);
   try {
-    const log = options.log === undefined ? undefined : new OutputFile(options.log);
     const ends: Promise<void>[] = [];
     const lines = new LineCutter(options.onLine ?? (() => undefined));
     for (const stream of [child.stdout, child.stderr]) {
@@ -80,8 +80,7 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
       const decoder = new StringDecoder("utf8");
       const keep = (text: Buffer): void => {
         lines.add(decoder.write(text));
-        // Apply backpressure, so that memory does not fill up if a test prints faster than the disk can write.
-        if (log?.write(text, () => stream.resume()) === false) stream.pause();
+        log?.write(text);
       };
       stream.on("data", (chunk: Buffer) => {
         keep(redactor.add(chunk));
@@ -115,9 +114,10 @@ export async function runChild(options: ChildOptions): Promise<ChildEnd> {
     await Promise.all(ends);
     clearTimeout(drain);
     lines.flush();
-    const incomplete = await log?.close();
+    const incomplete = log?.close();
     return { code: exit.code ?? undefined, signal: exit.signal ?? undefined, timedOut, incomplete };
   } finally {
+    log?.close();
     clearTimeout(timer);
     clearTimeout(killer);
     options.signal.removeEventListener("abort", end);

@@ -1,39 +1,40 @@
-import { createWriteStream, type WriteStream } from "node:fs";
+import { appendFileSync, closeSync, openSync } from "node:fs";
+import { errorMessage } from "../../engine/error-message";
 
 /**
- * An append-only log file. After a write error, such as a full disk, further output is discarded instead of
- * blocking.
+ * An append-only log file. After a write error, such as a full disk, further output is discarded. Writes are
+ * synchronous, so that a command cannot print faster than the disk takes it, and the file can be rewritten at any time.
  */
 export class OutputFile {
-  readonly #stream: WriteStream;
-  readonly #closed: Promise<void>;
+  #descriptor: number | undefined;
   #failure: string | undefined;
 
   constructor(file: string) {
-    this.#stream = createWriteStream(file, { flags: "a" });
-    this.#closed = new Promise((resolve) => this.#stream.once("close", resolve));
-    this.#stream.once("error", (error) => {
-      this.#failure = error.message;
-    });
+    this.#guarded(() => (this.#descriptor = openSync(file, "a")));
   }
 
-  /**
-   * Appends a chunk.
-   * @returns false if the caller should pause until `onRoom` is called
-   */
-  write(chunk: Buffer, onRoom: () => void): boolean {
-    if (this.#failure !== undefined || this.#stream.write(chunk)) return true;
-    this.#stream.once("drain", onRoom).once("close", onRoom);
-    return false;
+  write(chunk: Buffer): void {
+    const descriptor = this.#descriptor;
+    if (descriptor !== undefined && this.#failure === undefined)
+      this.#guarded(() => appendFileSync(descriptor, chunk));
   }
 
   /**
    * Closes the file.
    * @returns the reason why the file is incomplete, or undefined if it is complete
    */
-  async close(): Promise<string | undefined> {
-    if (this.#failure === undefined) this.#stream.end();
-    await this.#closed;
+  close(): string | undefined {
+    const descriptor = this.#descriptor;
+    this.#descriptor = undefined;
+    if (descriptor !== undefined) this.#guarded(() => closeSync(descriptor));
     return this.#failure;
+  }
+
+  #guarded(work: () => unknown): void {
+    try {
+      work();
+    } catch (error) {
+      this.#failure ??= errorMessage(error);
+    }
   }
 }

@@ -1,4 +1,5 @@
 import { closeSync, openSync } from "node:fs";
+import type { Learned } from "../../plan/hidden/filter";
 import type { Job, Progress } from "./protocol";
 import { type Worker, type WorkerEnd, type WorkerOverrides, WorkerProcess } from "./spawn";
 
@@ -13,10 +14,15 @@ export class WorkerPool {
   constructor(private readonly overrides: WorkerOverrides = {}) {}
 
   /** @param log the file for the output of the worker and of Pulumi */
-  start<J extends Job>(job: J, log: string, onProgress: (progress: Progress) => void): Worker<J> {
+  start<J extends Job>(
+    job: J,
+    log: string,
+    onProgress: (progress: Progress) => void,
+    onLearned?: (learned: Learned) => void,
+  ): Worker<J> {
     const used = this.#takeIdle();
     let process = used ?? this.#newWorker(log);
-    let worker = process.run(job, log, onProgress);
+    let worker = process.run(job, log, onProgress, onLearned);
     let stopped = false;
     this.#busy++;
     const finish = async (): Promise<WorkerEnd<J>> => {
@@ -24,7 +30,7 @@ export class WorkerPool {
       // A worker that died while it was idle has not touched this cell, so the cell must not fail.
       if (used?.isOffered === true && !("killed" in end && end.killed)) {
         process = this.#newWorker(log);
-        worker = process.run(job, log, onProgress);
+        worker = process.run(job, log, onProgress, onLearned);
         if (stopped) worker.abort();
         end = await worker.ended;
       }

@@ -1,5 +1,6 @@
 import type { DrillName, DrillSpec } from "../../config/drills/drill-spec";
 import type { ClusterSpec, GcpTargetSpec, TestSpec } from "../../config/spec";
+import type { Learned } from "../../plan/hidden/filter";
 import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
@@ -28,6 +29,10 @@ export interface CellJob {
   readonly recorder?: Recorder | undefined;
   /** The folder for the cell's evidence. */
   readonly out: string;
+  /** The key for the marks of hidden values, which all cells of a run share. It must never be written. */
+  readonly key: string;
+  /** The cell's names in the reports. They are not hidden, even if a variable has the same value. */
+  readonly names: readonly string[];
   readonly policy: VerdictPolicy;
   readonly keep: Keep;
   /** Set only if the run uses `--reuse`. If `leader` is defined, the cluster already exists and is ready. */
@@ -254,7 +259,13 @@ export interface Availability {
   readonly kind: "accepted" | "idle";
 }
 
-export type FromWorker = Progress | Answer | Failure | Availability;
+/** The values that a cell's filter has learned since its last such message. */
+export interface Sharing {
+  readonly kind: "learned";
+  readonly learned: Learned;
+}
+
+export type FromWorker = Progress | Sharing | Answer | Failure | Availability;
 
 export interface Assignment {
   readonly kind: "job";

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
 import { failureMessage } from "../../engine/failure";
 import { directAgent } from "../../engine/http-get";
+import type { Learned } from "../../plan/hidden/filter";
 import { markWorker } from "../system/leftover-processes";
 import { footprint, isWornOut } from "./fitness";
 import {
@@ -23,6 +24,8 @@ export interface JobContext {
   readonly signal: AbortSignal;
   readonly progress: (phase: Phase, text: string, output?: LineBatch) => void;
   readonly warn: (phase: Phase, text: string) => void;
+  /** Passes values to hide on to the parent. */
+  readonly share: (learned: Learned) => void;
 }
 
 type Answer = Answers[keyof Answers];
@@ -49,6 +52,7 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
     send({ kind: "progress", phase, text, ...(output === undefined ? {} : { output }) });
   };
   const warn: JobContext["warn"] = (phase, text) => send({ kind: "progress", phase, text, warning: true });
+  const share: JobContext["share"] = (learned) => send({ kind: "learned", learned });
 
   /** Returns whether the worker can take another job. */
   const serve = async ({ job, parent, log }: Assignment, signal: AbortSignal): Promise<boolean> => {
@@ -61,7 +65,7 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
     }
     // Wait until the message has left, so that the parent never gives a job that has begun to a second worker.
     await new Promise((resolve) => process.send?.({ kind: "accepted" } satisfies FromWorker, resolve));
-    const value = await work(job, { parent, signal, progress, warn });
+    const value = await work(job, { parent, signal, progress, warn, share });
     send({ kind: "answer", value });
     if (log === undefined || signal.aborted || !isRoutine(job, value)) return false;
     // The next cluster may get the same ports.

@@ -1,5 +1,6 @@
 import * as path from "node:path";
 import { startProgram, type StartedProgram } from "../../engine/program";
+import type { Learned } from "../../plan/hidden/filter";
 import { roomForTitle, workerProgram, workerVariable } from "../system/leftover-processes";
 import { ownProcess } from "../system/process-name";
 import { stackOf, type Answers, type FromWorker, type Job, type Progress, type ToWorker } from "./protocol";
@@ -95,7 +96,12 @@ export class WorkerProcess {
   }
 
   /** Runs a job, which ends when the worker is idle again or has exited. */
-  run<J extends Job>(job: J, log: string | undefined, onProgress: (progress: Progress) => void): Worker<J> {
+  run<J extends Job>(
+    job: J,
+    log: string | undefined,
+    onProgress: (progress: Progress) => void,
+    onLearned?: (learned: Learned) => void,
+  ): Worker<J> {
     let [aborted, killed, over] = [false, false, false];
     let end: WorkerEnd<J> | undefined;
     let timer: NodeJS.Timeout | undefined;
@@ -103,6 +109,7 @@ export class WorkerProcess {
     const idle = new Promise<string>((resolve) => (onIdle = () => resolve("no answer")));
     const onMessage = (message: FromWorker): void => {
       if (message.kind === "progress") onProgress(message);
+      else if (message.kind === "learned") onLearned?.(message.learned);
       else if (message.kind === "answer" || message.kind === "failure") {
         end =
           message.kind === "answer"

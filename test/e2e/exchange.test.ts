@@ -85,12 +85,13 @@ describe("the record of a cell's exchange", function () {
 
     it("has each subscription in the shape of the v1 API, with the fields that the master does not know", () => {
       const info = { user: "root", principal: "me" };
+      const mark = /"json (\[secret:\w+\])"/.exec(JSON.stringify(messages))?.[1] ?? "a mark";
       assert.deepEqual(
         messages.filter(({ kind, type }) => kind === "call" && type === "SUBSCRIBE").map(({ body }) => body),
         [
-          { ...info, name: "json [secret]" },
-          { ...info, name: "protobuf [secret]", offer_filters: { "*": {} } },
-          { ...info, name: "libmesos [secret]" },
+          { ...info, name: `json ${mark}` },
+          { ...info, name: `protobuf ${mark}`, offer_filters: { "*": {} } },
+          { ...info, name: `libmesos ${mark}` },
         ].map((framework_info) => ({ type: "SUBSCRIBE", subscribe: { framework_info } })),
       );
       assert.deepEqual(
@@ -111,7 +112,7 @@ describe("the record of a cell's exchange", function () {
         steps.map(({ kind, body }) => [kind, body]),
         ["event", "call"].map((kind) => [kind, { data: "[secret]" }]),
       );
-      assert.equal(messages[0]?.headers?.authorization, "[secret]");
+      assert.match(messages[0]?.headers?.authorization ?? "", /^\[secret:\w+\]$/);
       const text = readFileSync(recorded.file, "utf8");
       for (const secret of Object.values(secrets)) assert.ok(!text.includes(secret), secret);
     });

@@ -25,7 +25,7 @@ describe("a framework's mistake in the record of its cell", function () {
     const args = ["run", file, "--json", "--out", scratch.path];
     const running = start(["bin/mesos-matrix", ...args], { env: { JAR: "private.jar" }, seconds: 480 });
     const loop =
-      /crash loop: \d+ tasks such as worker-\d+ ended as TASK_FAILED: .* status 1; last line: no main class in \[secret\]$/m;
+      /crash loop: \d+ tasks such as worker-\d+ ended as TASK_FAILED: .* status 1; last line: no main class in \[secret:\w+\]$/m;
     await running.sees(/crash loop/).finally(() => scratch.file("stop", ""));
     const { code, stdout, stderr } = await running.ended;
     assert.equal(code, 5, stderr);

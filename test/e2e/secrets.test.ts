@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import * as fc from "fast-check";
 import { stateDir } from "../../automation/system/paths";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
@@ -9,6 +10,7 @@ import { until } from "../integration/until";
 import { run } from "../lab/run";
 import { cli, clustersIn, Scratch, start, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
+import { type Planted, plantedValues } from "./secrets-client";
 
 /** Lists the files under a folder that contain the text. */
 function holders(folder: string, text: string): string[] {
@@ -116,8 +118,9 @@ describe("a secret in the config", function () {
     assert.deepEqual(holders(backend, secret), []);
   });
 
-  it("is redacted from reports even if a failing test prints it", async () => {
+  it("is in no report, nor is any value that a framework sends, even if a failing test prints them", async () => {
     using scratch = new Scratch();
+    const planted = plantedValues(fc.readConfigureGlobal().seed ?? 1);
     const script = [
       'cd "$MESOS_MATRIX_OUT"',
       // Print the secret in two pieces, to check that it is redacted even if it is split across writes.
@@ -127,26 +130,54 @@ describe("a secret in the config", function () {
       'printf "%s\\n" "${TOKEN#????????????????????}"',
       'echo "token $TOKEN refused" | tee own.log',
       "echo \"<testsuite name='s'><testcase name='$TOKEN'><failure message='$TOKEN'>$TOKEN</failure></testcase></testsuite>\" >a.xml",
+      '"$@"',
       "exit 1",
     ].join("\n");
-    const env = { TOKEN: { secret: { env: "PLANTED" } } };
-    const command = ["sh", "-c", script];
-    const file = scratch.file("m.yaml", matrixFile({ command, test: { env, junit: "*.xml" } }));
+    const client = [
+      path.join(__dirname, "secrets-client.js"),
+      scratch.file("planted", JSON.stringify(planted)),
+    ];
+    const variable = ({ name, value }: Planted): Record<string, string> => ({ [name]: value });
+    const env = { TOKEN: { secret: { env: "PLANTED" } }, ...variable(planted.ofTest) };
+    const file = scratch.file(
+      "m.yaml",
+      matrixFile({
+        command: ["sh", "-c", script, "sh", process.execPath, ...client],
+        cluster: { agents: [{ count: 1, resources: "cpus:1;mem:512", env: variable(planted.ofAgent) }] },
+        test: { env, junit: "*.xml", show: ["SHOWN"] },
+      }),
+    );
     const flags = ["--out", path.join(scratch.path, "out"), "--json", "--verbose"];
     const { code, stdout, stderr } = await cli(["run", file, ...flags], { env: { PLANTED: secret } });
     assert.equal(code, 5, stderr);
     const report = JSON.parse(stdout) as RunReport;
     const [cell] = report.cells;
-    assert.equal(cell?.tests?.cases[0]?.message, "[secret]");
-    const log = readFileSync(path.join(report.out, cell.name, "test.log"), "utf8");
-    assert.equal(log, "a line that is longer than the secret\n[secret]\ntoken [secret] refused\n");
-    const own = cell.logs.find((log) => log.file.endsWith("/own.log"));
-    assert.deepEqual(own?.tail, ["token [secret] refused"]);
-    assert.equal((stdout + stderr).includes(secret), false, "output");
-    // The secret may appear only in files that the test command wrote itself, because those files are not
-    // redacted.
-    const written = ["a.xml", "own.log"].map((name) => path.join(report.out, cell.name, name));
-    assert.deepEqual(holders(report.out, secret).sort(), written);
+    const mark = cell?.tests?.cases[0]?.message ?? "";
+    assert.match(mark, /^\[secret:[\da-f]{8}\]$/);
+    const read = (name: string): string => readFileSync(path.join(report.out, cell!.name, name), "utf8");
+    const [log, record] = [read("test.log"), read("exchange.jsonl")];
+    assert.ok(log.startsWith(`a line that is longer than the secret\n${mark}\ntoken ${mark} refused\n`), log);
+    const own = cell?.logs.find((log) => log.file.endsWith("/own.log"));
+    assert.deepEqual(own?.tail, [`token ${mark} refused`]);
+
+    for (const [where, { value }] of Object.entries({ ...planted, declared: { value: secret } }))
+      for (const form of [value, encodeURIComponent(value), btoa(value).slice(0, -4)]) {
+        assert.deepEqual(holders(report.out, form), [], where);
+        assert.equal((stdout + stderr).includes(form), false, `${where} in the output`);
+      }
+
+    // The values did get to all these places.
+    const sent = new RegExp(`"name":"${planted.variable.name}","value":"(.*?)"`).exec(record)?.[1] ?? "none";
+    assert.ok(log.includes(`variable: ${sent}\n`), log);
+    assert.ok(stderr.includes(`variable: ${sent}\n`), stderr);
+    assert.ok(read("task-billing-api.1-stdout.log").includes(`${sent} production true shown-in-reports\n`));
+    assert.match(read("state/master-1.json"), new RegExp(`"${planted.label.name}","value":"\\[secret:`));
+    assert.ok(record.includes(`${planted.reservation.name}\\",\\"value\\":\\"[secret:`));
+    for (const node of ["master-1", "agent-1"])
+      assert.match(read(`${cell!.name}-${node}.log`), /\/state\?\w+=\[secret:/);
+    assert.match(read("task-fetches.1-stderr.log"), /http:\/\/\[secret:\w+\]:\[secret:\w+\]@127/);
+    assert.match(record, /"task_id":\{"value":"billing-api\.1"\}/);
+    assert.equal(cell?.cause?.id, "task-start");
   });
 
   it("is encrypted in the Pulumi state but reaches Mesos in plain text", async () => {

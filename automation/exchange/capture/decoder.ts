@@ -1,15 +1,16 @@
 import { errorMessage } from "../../../engine/error-message";
+import { filterOf, type Secrets } from "../../../engine/redact";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { Gap, Message } from "../message";
 import { Connection, type Observer, type Part } from "./connection";
 import type { Definitions } from "./protobuf";
-import { Secrets } from "./secrets";
 import { type Endpoint, TcpStreams } from "./tcp";
 import { isProtobuf, Translator } from "./translate";
 
 export interface DecoderOptions {
   /** The addresses of the cluster's masters and agents. */
   readonly nodes: readonly Endpoint[];
-  readonly secrets: readonly string[];
+  readonly secrets: Secrets;
   /** Provides Mesos' message definitions. Called when the first protobuf message arrives. */
   readonly definitions: () => Promise<Definitions>;
   readonly onLine: (line: Message | Gap) => void;
@@ -34,7 +35,7 @@ const maxGaps = 100;
 export class Decoder {
   readonly #options: DecoderOptions;
   readonly #translator: Translator;
-  readonly #secrets: Secrets;
+  readonly #secrets: SecretFilter;
   readonly #said = new Set<string>();
   #queue: Part[] = [];
   #queuedBytes = 0;
@@ -45,7 +46,7 @@ export class Decoder {
 
   constructor(options: DecoderOptions) {
     this.#options = options;
-    this.#secrets = new Secrets(options.secrets);
+    this.#secrets = filterOf(options.secrets);
     this.#translator = new Translator(this.#secrets);
   }
 

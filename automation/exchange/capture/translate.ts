@@ -1,11 +1,12 @@
 import { gunzipSync } from "node:zlib";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { Json, JsonObject, Message } from "../message";
 import { maxBody } from "./body";
 import { type Part, pidOf } from "./connection";
 import type { Head } from "./http";
 import { asV1, shortName } from "./libmesos";
 import { decodeProtobuf, type Definitions } from "./protobuf";
-import type { Secrets } from "./secrets";
+import { hideInBody, RepeatedTexts } from "./secrets";
 
 /** The most that is kept of a body other than a call or an event, in characters. Tests often poll /state. */
 const maxOtherBody = 256 * 1024;
@@ -41,7 +42,8 @@ function declaresProtobuf({ headers }: Head): boolean {
 
 /** Turns what was on the wire into the messages of a record. */
 export class Translator {
-  readonly #secrets: Secrets;
+  readonly #secrets: SecretFilter;
+  readonly #repeated: RepeatedTexts;
   /** The framework id of each libmesos scheduler. */
   readonly #frameworks = new Map<string, string>();
   #messages = 0;
@@ -50,8 +52,9 @@ export class Translator {
   /** The definitions, or why there are none. */
   definitions: Definitions | string | undefined;
 
-  constructor(secrets: Secrets) {
+  constructor(secrets: SecretFilter) {
     this.#secrets = secrets;
+    this.#repeated = new RepeatedTexts(secrets);
   }
 
   translate(part: Part): Translated {
@@ -66,7 +69,7 @@ export class Translator {
       ...part.connection.place,
       connection: (part.connection.number ??= ++this.#connections),
       protocol,
-      type: this.#secrets.label(type).slice(0, 200),
+      type: this.#repeated.text(type).slice(0, 200),
       ...rest,
       ...this.#bodyOf(part, content, kind === "call" || kind === "event"),
     };
@@ -98,7 +101,7 @@ export class Translator {
         protocol: "libmesos",
         type,
         wire,
-        pid: this.#secrets.label(pid),
+        pid: this.#repeated.text(pid),
         ...this.#framework(framework),
       },
       content: body === undefined ? content : { value: body },
@@ -128,7 +131,7 @@ export class Translator {
         content,
       };
     }
-    const headers = this.#secrets.headers(head.headers);
+    const headers = this.#repeated.headers(head.headers);
     if (role === "response") {
       // An error is plain text whatever the call's encoding, and a response belongs to its call's protocol.
       const asked = request.head && api && declaresProtobuf(request.head) ? "protobuf" : protocol;
@@ -141,7 +144,7 @@ export class Translator {
       } as const;
       return { fields: { kind: "response", ...fields }, content };
     }
-    const details = { url: this.#secrets.label(head.url), headers };
+    const details = { url: this.#repeated.text(head.url), headers };
     if (api !== "scheduler")
       return {
         fields: {
@@ -159,7 +162,7 @@ export class Translator {
   }
 
   #framework(id: string | undefined): Pick<Message, "framework"> {
-    return id === undefined ? {} : { framework: this.#secrets.label(id) };
+    return id === undefined ? {} : { framework: this.#repeated.text(id) };
   }
 
   /** @param definition the name of the protobuf message. Without it, the body is JSON or text. */
@@ -186,7 +189,7 @@ export class Translator {
     keepAll: boolean,
   ): Pick<Message, "body" | "clipped"> {
     if (value === undefined) return body.size > 0 || cut === true ? { clipped: body.size } : {};
-    const clean = this.#secrets.json(value, source);
+    const clean = hideInBody(value, this.#secrets, source);
     // Check the size on the wire first, which is free. Neither gzip nor protobuf shrinks JSON a hundredfold.
     if (keepAll || body.size * 100 < maxOtherBody) return { body: clean };
     const text = typeof clean === "string" ? clean : JSON.stringify(clean);

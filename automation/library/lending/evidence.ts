@@ -1,10 +1,13 @@
 import { cpSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { failureMessage } from "../../../engine/failure";
+import { keyedFilter, newKey } from "../../../engine/redact";
 import { contentsOf } from "../../../plan/contents";
+import { learnPlan, learnVariablesOf } from "../../../plan/hidden/in-cluster";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { keepEvidence } from "../../evidence/keep";
 import { located } from "../../inventory/host-addresses";
+import { sweepFolder } from "../../matrix/sweep";
 import { unknownCause } from "../../report/summary";
 import { readContents } from "../../system/secrets";
 import type { UpOutcome } from "../../worker/protocol";
@@ -42,9 +45,12 @@ export async function saveEvidence(
     });
     const { secrets } = readContents(contentsOf(spec).filter(({ secret }) => secret));
     const source = { plan: located(plan), out: folder };
-    const { cause, warnings } = await keepEvidence(source, up, test, Object.values(secrets));
+    const filter = keyedFilter(newKey()).declare(Object.values(secrets));
+    learnPlan(plan, filter);
+    learnVariablesOf(spec, filter);
+    const { cause, warnings } = await keepEvidence(source, up, test, filter);
     const likely = cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
-    return [...warnings, ...likely, `evidence: ${folder}`];
+    return [...warnings, ...sweepFolder(folder, filter), ...likely, `evidence: ${folder}`];
   } catch (error) {
     return [`the evidence could not be saved: ${failureMessage(error)}`];
   }

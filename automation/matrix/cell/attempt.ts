@@ -6,8 +6,10 @@ import { noteLine } from "../../../config/compatibility/review";
 import type { CellSpec, ClusterSpec, TestSpec } from "../../../config/spec";
 import { upgradedCluster } from "../../../config/test-upgrade";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
 import { LABEL } from "../../../plan/labels";
+import { hideInResult, sweepFolder } from "../sweep";
 import type { Checkout, WarmClusters } from "../warm/warm-clusters";
 import { clearForAttempt } from "./attempt-folders";
 import { cellImages } from "./images";
@@ -43,6 +45,9 @@ import { withSignalForwarding } from "../../worker/spawn";
 /** The progress callback and abort signals for an attempt, and the run's workers. */
 export interface AttemptOptions {
   readonly workers: WorkerPool;
+  /** The run's filter, which takes over what each cell learns, and the key for its marks. */
+  readonly filter: SecretFilter;
+  readonly key: string;
   readonly onProgress: (progress: Progress) => void;
   readonly signal: AbortSignal;
   readonly giveUp: AbortSignal;
@@ -73,7 +78,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
   const { cell, about, folder } = attempted;
   const record = new CellRecord(steadyClock);
   const restoreEarlier = clearForAttempt(folder, attempted.attempt);
-  const { outcome, checkout, images, secrets } = await startCell(attempted, record, options);
+  const { outcome, checkout, images } = await startCell(attempted, record, options);
   checkout?.end(outcome);
   restoreEarlier();
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
@@ -81,9 +86,9 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
   const { test, upgrade, drill } = outcome.facts;
   const { project, ...basics } = about;
   const times = record.end();
-  const files = keptFiles(folder, verdict, secrets);
+  const files = keptFiles(folder, verdict, options.filter);
   // Keep the schema's field order, so that reading and rewriting a report does not change it.
-  return {
+  const result: CellResult = {
     ...basics,
     images,
     ...(builds.length === 0 ? {} : { builds }),
@@ -119,6 +124,7 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     ...(test === undefined || test.reach.gap !== undefined ? {} : { reached: test.reach.seen }),
     ...marks,
   };
+  return hideInResult(result, options.filter);
 }
 
 /** An attempt's outcome, and what was prepared for it before it ended. */
@@ -126,7 +132,6 @@ interface Started {
   readonly outcome: CellOutcome;
   readonly checkout: Checkout | undefined;
   readonly images: CellResult["images"];
-  readonly secrets: readonly string[];
 }
 
 /** Plans the cell's cluster, or checks out a warm one, and has a worker run the cell. */
@@ -146,10 +151,10 @@ async function startCell(
   let checkout: Checkout | undefined;
   let engine: Listening | undefined;
   let found: CellResult["images"] = [];
-  let secrets: readonly string[] = [];
-  const ended = (outcome: CellOutcome): Started => ({ outcome, checkout, images: found, secrets });
+  const ended = (outcome: CellOutcome): Started => ({ outcome, checkout, images: found });
   try {
-    secrets = cellSecrets(cell.cluster, test);
+    const names = [about.name, about.displayName];
+    options.filter.declare(cellSecrets(cell.cluster, test)).publish(names);
     // Plan the cluster just before the cell starts, so that its subnet and ports are not reserved for the whole run.
     const say = (text: string): void => {
       options.onProgress({ kind: "progress", phase: "create", text });
@@ -177,7 +182,11 @@ async function startCell(
       test.upgrade === undefined ? {} : { upgrade: await upgradeOf(spec, test.upgrade, options) };
     const job = { change, test, testImage, libmesos, recorder, policy, keep, warm, ...upgrade };
     return ended(
-      await workerOutcome({ kind: "cell", ...job, out: folder, drill: cell.drill }, secrets, record, options),
+      await workerOutcome(
+        { kind: "cell", ...job, out: folder, drill: cell.drill, key: options.key, names },
+        record,
+        options,
+      ),
     );
   } catch (error) {
     const message = `the cell could not be started (${errorMessage(error)})`;
@@ -206,29 +215,38 @@ async function upgradeOf(
  */
 async function workerOutcome(
   job: CellJob,
-  secrets: readonly string[],
   record: CellRecord,
   options: AttemptOptions,
 ): Promise<CellOutcome> {
   const { spec, plan } = job.change.after;
   const log = path.join(job.out, "cell.log");
   mkdirSync(job.out, { recursive: true });
-  const worker = options.workers.start(job, log, (progress) => {
+  const { filter } = options;
+  const onProgress = (news: Progress): void => {
+    const { text, output } = news;
+    const progress = {
+      ...news,
+      text: filter.text(text),
+      ...(output && { output: { ...output, lines: output.lines.map((line) => filter.text(line)) } }),
+    };
     record.progress(progress.phase, progress.text);
     options.onProgress(progress);
-  });
+  };
+  const worker = options.workers.start(job, log, onProgress, (learned) => filter.adopt(learned));
   const end = await withSignalForwarding(worker, options);
   if ("answer" in end) return end.answer;
+  // The worker did not get to filter its files.
+  const warnings = sweepFolder(job.out, filter, job.test.junit);
   if (end.killed) endLeftoverProcesses(spec.name);
-  if (end.killed) return outcomeOf({ up: { kind: "ready" }, interrupted: true }, job.policy);
+  if (end.killed) return { ...outcomeOf({ up: { kind: "ready" }, interrupted: true }, job.policy), warnings };
   const message = `the cell's process ended unexpectedly (${end.died})\nsee ${log}`;
   const up = { kind: "error" as const, message };
   const engineStop = await findEngineStop(plan);
   const outcome = outcomeOf({ up, engineStop, interrupted: false }, job.policy);
-  const evidence = await keepEvidence({ plan, out: job.out, engineStop }, up, undefined, secrets);
+  const evidence = await keepEvidence({ plan, out: job.out, engineStop }, up, undefined, filter);
   record.progress("destroy", engineStop === undefined ? message : "");
   const left = await removeCluster(spec.name).catch((error: unknown) => [
     engineStop === undefined ? failureMessage(error) : leftOnStoppedEngine(spec.name),
   ]);
-  return { ...outcome, evidence, left };
+  return { ...outcome, evidence, left, warnings };
 }

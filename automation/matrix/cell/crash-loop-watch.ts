@@ -1,4 +1,4 @@
-import { redact } from "../../../engine/redact";
+import { redact, type Secrets } from "../../../engine/redact";
 import type { ClusterPlan } from "../../../plan/types";
 import { type CrashLoop, CrashLoops, loopRounds, loopText } from "../../evidence/crash-loops";
 import { lastLineOfFailed } from "../../evidence/task-output";
@@ -11,7 +11,7 @@ const maxReports = 5;
 /** Reports a crash loop while the test runs: when it has become one, and again whenever it is ten times as long. */
 export function watchCrashLoops(
   recording: Recording | undefined,
-  { plan, secrets }: { readonly plan: ClusterPlan; readonly secrets: readonly string[] },
+  { plan, secrets }: { readonly plan: ClusterPlan; readonly secrets: Secrets },
   warn: (text: string) => void,
 ): Disposable {
   const loops = new CrashLoops();

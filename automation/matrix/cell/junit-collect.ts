@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
-import { redaction } from "../../../engine/redact";
+import { redaction, type Secrets } from "../../../engine/redact";
 import type { CellTests, TestCase, UnreadFile } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
 import { matchingPaths, unreadableFolders } from "./glob";
@@ -20,14 +20,13 @@ export interface CollectedTests {
 /**
  * Reads the JUnit files in a cell's folder that match a glob. A file that cannot be read is listed as unread, but the
  * remaining files are still read.
- * @param secrets strings to redact from the results
  * @param succeeded whether the test exited with code 0. If not, a failed case stays failed even if a later case with
  * the same name passed, because that may be a different test rather than a rerun.
  */
 export function collectTests(
   folder: string,
   glob: string,
-  secrets: readonly string[],
+  secrets: Secrets,
   succeeded = true,
 ): CollectedTests {
   const clean = redaction(secrets);

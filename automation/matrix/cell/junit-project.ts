@@ -2,7 +2,7 @@ import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { TestSpec } from "../../../config/spec";
 import { errorMessage } from "../../../engine/error-message";
-import { redaction } from "../../../engine/redact";
+import { redaction, type Secrets } from "../../../engine/redact";
 import type { UnreadFile } from "../../report/run-report";
 import { matchingPaths, unreadableFolders } from "./glob";
 import { limitedReader, reportedFiles, statOf, unreadableFolder } from "./junit-files";
@@ -12,12 +12,11 @@ import { redactedJunit } from "./junit-redact";
  * Supports tools that write their JUnit files into the project, such as Maven and sbt. Call this before the test,
  * and the returned function after it: that copies the files that the test wrote to the cell's folder, and returns
  * those that it could not copy. Does nothing if tests run in parallel, because any of them could have written a file.
- * @param secrets strings to redact from the copies
  */
 export function trackProjectJunit(
   { junit, parallel }: Pick<TestSpec, "junit" | "parallel">,
   { project, out }: { readonly project: string; readonly out: string },
-  secrets: readonly string[],
+  secrets: Secrets,
 ): () => UnreadFile[] {
   if (junit === undefined || parallel !== false) return () => [];
   const results = path.dirname(out) + path.sep;

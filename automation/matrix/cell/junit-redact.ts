@@ -1,4 +1,5 @@
-import { redaction } from "../../../engine/redact";
+import { redaction, type Secrets } from "../../../engine/redact";
+import { xmlEscaped } from "../../../plan/hidden/values";
 import { declaredEncoding, decoded } from "./junit-text";
 import { parseJunit, type XmlElement } from "./junit-xml";
 
@@ -8,9 +9,9 @@ import { parseJunit, type XmlElement } from "./junit-xml";
  * @returns the original bytes if they contain no secret, and otherwise text to be written as UTF-8
  * @throws Error if the encoding is not supported
  */
-export function redactedJunit(bytes: Uint8Array, secrets: readonly string[]): Uint8Array | string {
-  if (secrets.length === 0) return bytes;
-  const clean = redaction([...secrets, ...secrets.map(escaped)]);
+export function redactedJunit(bytes: Uint8Array, secrets: Secrets): Uint8Array | string {
+  if (Array.isArray(secrets) && secrets.length === 0) return bytes;
+  const clean = redaction(secrets);
   const text = decoded(bytes);
   const cleaned = clean(text);
   let root: XmlElement;
@@ -31,20 +32,12 @@ export function redactedJunit(bytes: Uint8Array, secrets: readonly string[]): Ui
 
 function xmlOf(element: XmlElement, clean: (text: string) => string): string {
   const attributes = Object.entries(element.attributes).map(
-    ([name, value = ""]) => ` ${name}="${escaped(clean(value)).replaceAll("\n", "&#10;")}"`,
+    ([name, value = ""]) => ` ${name}="${xmlEscaped(clean(value)).replaceAll("\n", "&#10;")}"`,
   );
   const inside = [
-    escaped(clean(element.text.trim())),
+    xmlEscaped(clean(element.text.trim())),
     ...element.children.map((child) => `\n${xmlOf(child, clean)}`),
     ...element.comments.map((comment) => `\n<!--${clean(comment)}-->`),
   ];
   return `<${element.name}${attributes.join("")}>${inside.join("")}</${element.name}>`;
-}
-
-function escaped(text: string): string {
-  return text
-    .replaceAll("&", "&amp;")
-    .replaceAll("<", "&lt;")
-    .replaceAll(">", "&gt;")
-    .replaceAll('"', "&quot;");
 }

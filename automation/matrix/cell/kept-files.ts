@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import type { Secrets } from "../../../engine/redact";
 import { filesOf, tail } from "../../evidence/files";
 import type { CellResult } from "../../report/run-report";
 
@@ -8,12 +9,12 @@ const linesOfLog = 30;
 
 /**
  * Summarises a finished cell's folder for its report.
- * @param secrets strings to redact from quoted lines, because a test may write its own logs
+ * @param secrets what to hide in quoted lines, because a test may write its own logs
  */
 export function keptFiles(
   folder: string,
   verdict: CellResult["verdict"],
-  secrets: readonly string[],
+  secrets: Secrets,
 ): Pick<CellResult, "testTail" | "logs" | "evidence"> {
   const cell = path.basename(folder);
   const evidence = filesOf(folder).map((file) => `${cell}/${file}`);

@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import { recordExchange } from "../../cluster/recording";
 import { exchangeFile, type Gap } from "../../exchange/message";
 import type { Recording } from "../../exchange/recording";
@@ -9,9 +10,11 @@ import type { CellJob } from "../../worker/protocol";
 export class CellRecorder implements AsyncDisposable {
   readonly #job: CellJob;
   readonly #signal: AbortSignal;
+  readonly #filter: SecretFilter;
   #recording: Recording | undefined;
 
-  constructor(job: CellJob, signal: AbortSignal) {
+  constructor(job: CellJob, filter: SecretFilter, signal: AbortSignal) {
+    this.#filter = filter;
     this.#job = job;
     this.#signal = signal;
   }
@@ -22,7 +25,7 @@ export class CellRecorder implements AsyncDisposable {
     if (recorder === undefined) return undefined;
     return (this.#recording ??= recordExchange(change.after.plan, {
       recorder,
-      secrets: cellSecrets(change.after.spec, test),
+      secrets: this.#filter.declare(cellSecrets(change.after.spec, test)),
       file: path.join(out, exchangeFile),
       watchesContact: true,
       signal: this.#signal,

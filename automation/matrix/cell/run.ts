@@ -1,13 +1,15 @@
 import { mkdirSync } from "node:fs";
-import { redact } from "../../../engine/redact";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { BringUpResult } from "../../cluster/up";
 import { findEngineStop } from "../../evidence/engine-stop";
 import { cellSecrets } from "../../system/secrets";
 import type { AttemptFacts, CellJob, CellOutcome, KeptEvidence } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { isPass } from "../results/verdicts";
+import { sweepFolder } from "../sweep";
 import { saveBlueprint } from "../warm/blueprint";
 import { awaitSignature } from "../warm/signature";
+import { CellFilter } from "./cell-filter";
 import { cleanUp } from "./cleanup";
 import { judgeAttempt, outcomeOf } from "./judge";
 import { CellRecorder } from "./recorder";
@@ -17,16 +19,18 @@ import { testCluster, type Tested } from "./test-phase";
  * Runs one attempt at a cell: creates the cluster, runs the test, judges it, collects evidence of a failure, and
  * destroys the cluster. With `--reuse`, the cluster may exist already, and is left running.
  */
-export async function runCell(job: CellJob, context: JobContext): Promise<CellOutcome> {
+export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutcome> {
   const { spec, plan } = job.change.after;
+  using hiding = new CellFilter(job, outer);
+  const { filter: secrets, context } = hiding;
   const { signal } = context;
   mkdirSync(job.out, { recursive: true });
-  await using recorder = new CellRecorder(job, signal);
+  await using recorder = new CellRecorder(job, secrets, signal);
   const { up, stack, instead } = await clusterFor(job, context, recorder);
   if (instead !== undefined) return await runCell({ ...job, change: instead }, context);
   // Another process is working on this stack, so leave it alone.
   if (up.kind === "locked") return outcomeOf({ up, interrupted: false }, job.policy);
-  const secrets = cellSecrets(spec, job.test);
+  secrets.declare(cellSecrets(spec, job.test));
 
   const tested: Tested =
     up.kind === "ready" && !signal.aborted
@@ -44,11 +48,12 @@ export async function runCell(job: CellJob, context: JobContext): Promise<CellOu
     isPass(judged) || up.kind === "precondition"
       ? undefined
       : await collectEvidence(job, tested, facts, secrets);
+  const unfiltered = sweepFolder(job.out, secrets, job.test.junit);
   // An engine that was merely too busy to answer must not cost a passed cell its cluster.
   const engineStop = isPass(judged) ? undefined : foundStop;
   const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder });
   // If the engine stopped, that explains the gaps already.
-  const warnings = engineStop === undefined ? gaps : [];
+  const warnings = [...(engineStop === undefined ? gaps : []), ...unfiltered];
   return { facts, judged, builds: tested.builds, evidence, warnings, ...cleanup };
 }
 
@@ -79,16 +84,16 @@ async function clusterFor(
   return created;
 }
 
-function redacted(facts: AttemptFacts, secrets: readonly string[]): AttemptFacts {
+function redacted(facts: AttemptFacts, secrets: SecretFilter): AttemptFacts {
   const { up } = facts;
-  return up.kind === "ready" ? facts : { ...facts, up: { ...up, message: redact(up.message, secrets) } };
+  return up.kind === "ready" ? facts : { ...facts, up: { ...up, message: secrets.text(up.message) } };
 }
 
 async function collectEvidence(
   { change, out }: CellJob,
   { evidence }: Tested,
   { up, engineStop }: AttemptFacts,
-  secrets: readonly string[],
+  secrets: SecretFilter,
 ): Promise<KeptEvidence> {
   const { keepEvidence } = await import("../../evidence/keep.js");
   return keepEvidence({ plan: change.after.plan, out, engineStop }, up, evidence, secrets);

@@ -1,4 +1,5 @@
 import { expectedFailure, failureMessage } from "../../../engine/failure";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { TestEvidence } from "../../evidence/evidence";
 import { TestLines } from "../../evidence/test-lines";
 import type { Recording } from "../../exchange/recording";
@@ -20,7 +21,7 @@ export interface Tested {
 
 interface TestContext extends JobContext {
   readonly up: UpOutcome & { readonly kind: "ready" };
-  readonly secrets: readonly string[];
+  readonly secrets: SecretFilter;
   readonly recording: Recording | undefined;
 }
 

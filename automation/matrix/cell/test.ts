@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { impliedEnvironment } from "../../../engine/container-environment";
 import { apiVariable } from "../../../engine/docker";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import { packageRoot } from "../../system/paths";
 import { runChild } from "../../system/child-process";
 import { testEnvironment } from "../../cluster/endpoints";
@@ -15,6 +16,7 @@ import { Newest } from "../../system/newest";
 import { plainValue } from "../../system/secrets";
 import type { CellJob, TestOutcome, LineBatch } from "../../worker/protocol";
 import { noFramework } from "../../report/summary";
+import { learnWhatWasSent } from "./cell-filter";
 import { collectTests } from "./junit-collect";
 import { trackProjectJunit } from "./junit-project";
 import { ignoredFailures } from "./judge";
@@ -32,9 +34,14 @@ import {
 const pause = 200;
 
 /**
+ * How many milliseconds the recorder may need to see a value that the test has sent. A line on the terminal cannot be
+ * taken back, so it waits that long. The messages of several masters wait to be put in order.
+ */
+const recorderLag = { oneMaster: 1500, several: 3000 };
+
+/**
  * Runs a cell's test command against its cluster, on this machine or in a container. Its output goes to
  * `test.log` in the cell's folder. Any processes that it started are killed when it exits.
- * @param secrets strings to redact from the saved output
  */
 export async function runTest(job: CellJob, options: TestOptions): Promise<TestOutcome> {
   using _earlier = await recordEarlier(job.change.after.plan, { isFresh: true, signal: options.signal });
@@ -52,7 +59,7 @@ interface TestOptions {
   readonly signal: AbortSignal;
   /** Called just before the command starts. */
   readonly onStart?: (() => void) | undefined;
-  readonly secrets: readonly string[];
+  readonly secrets: SecretFilter;
   /** Undefined if `test.record` is false. */
   readonly recording: Recording | undefined;
   /** Receives every line as it arrives. */
@@ -88,7 +95,8 @@ async function testAt(
     testImage === undefined ? process.env : await impliedEnvironment(testImage),
   );
   const newest = new Newest<string>(linesForMessage);
-  const paced = new PacedLines(pause, options.onLines);
+  const lag = spec.masters.count > 1 ? recorderLag.several : recorderLag.oneMaster;
+  const paced = new PacedLines(pause, options.recording === undefined ? 0 : lag, options.onLines);
   const common = {
     timeout: test.timeout,
     signal: options.signal,
@@ -118,7 +126,11 @@ async function testAt(
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })
       : runChild({ ...common, argv: ["docker", "start", "--attach", container.name], env: apiVariable() }));
     const contact = options.signal.aborted ? undefined : await contactSoFar?.();
-    const reach = (await options.recording?.reach()) ?? { seen: false, gap: "test.record is false" };
+    const [reach = { seen: false, gap: "test.record is false" }] = await Promise.all([
+      options.recording?.reach(),
+      learnWhatWasSent(plan, options.recording, options.secrets, options.signal),
+    ]);
+    const lastLines = newest.items().map((line) => options.secrets.text(line));
     const fileWarnings = (await container?.collectFiles()) ?? [];
     const uncopied = copyJunit();
     const { tests, unread, warnings } =
@@ -129,8 +141,8 @@ async function testAt(
       code: end.code,
       signal: end.signal,
       timedOut: end.timedOut,
-      message: ownMessage(newest.items()),
-      complaint: ownMessage(newest.items(), false),
+      message: ownMessage(lastLines),
+      complaint: ownMessage(lastLines, false),
       tests,
       unread: [...uncopied, ...unread],
       contact,

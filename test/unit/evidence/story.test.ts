@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { readEngineEvents } from "../../../automation/evidence/engine-events";
 import { withoutSecretValues } from "../../../automation/evidence/inspect";
 import { shortened, storyOf } from "../../../automation/evidence/story";
+import { SecretFilter } from "../../../plan/hidden/filter";
 import { TestLines } from "../../../automation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
 
@@ -103,7 +104,7 @@ describe("evidence collection", () => {
     assert.deepEqual([lines[0], lines[49], lines[50], lines.at(-1)], ["0", "49", "4800", "4999"]);
   });
 
-  it("hides only the values of variables that look like secrets", () => {
+  it("hides the values of a container's variables, except those to show", () => {
     const container = {
       Name: "/a",
       Id: "0",
@@ -117,12 +118,12 @@ describe("evidence collection", () => {
       },
       NetworkSettings: { Ports: {} },
     };
-    assert.deepEqual(withoutSecretValues(container).Config.Env, [
+    assert.deepEqual(withoutSecretValues(container, new SecretFilter({ show: ["PATH"] })).Config.Env, [
       "PATH=/bin",
-      "DB_PASSWORD=[hidden]",
-      "AWS_SECRET_ACCESS_KEY=[hidden]",
-      "API_KEY=[hidden]",
-      "MESOS_IP=::",
+      "DB_PASSWORD=[secret]",
+      "AWS_SECRET_ACCESS_KEY=[secret]",
+      "API_KEY=[secret]",
+      "MESOS_IP=[secret]",
     ]);
   });
 

@@ -364,6 +364,18 @@ describe("decoding a master's packets", () => {
     const value = { type: "VALUE", value: { data: base64(secret) } };
     const requests: Record<string, Buffer> = {
       "an Authorization header": http("GET /state", "", { Authorization: `Basic ${base64(secret)}` }),
+      "a header that we do not know": http("GET /state", "", { "X-Tenant": secret }),
+      "a label in a form": http(
+        "POST /reserve",
+        new URLSearchParams({
+          resources: JSON.stringify([{ labels: [{ value: secret, key: "a" }] }]),
+        }).toString(),
+      ),
+      "a label in a form that is not encoded": http(
+        "POST /reserve",
+        `a=1&b=[{"labels": {"a": "&${secret}"}}]`,
+      ),
+      "a variable in invalid JSON": http(scheduler, `{"env": {"A": "${secret}"`),
       "a Credential": http(scheduler, { credential: { principal: "me", secret } }),
       "a Secret in a variable": http(scheduler, {
         variables: [{ name: "A", type: "SECRET", secret: value }],
@@ -424,7 +436,6 @@ describe("decoding a master's packets", () => {
       const body = {
         credential: { principal: "me" },
         secret: { type: "REFERENCE", reference: { name: "db" } },
-        data: base64("plain"),
         command: { value: "PWD=/a bypass=1 run --token --verbose", arguments: ["--token", "--port", "80"] },
         message: "Task has an invalid secret: it is empty",
       };

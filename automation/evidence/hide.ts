@@ -1,0 +1,50 @@
+import type { SecretFilter } from "../../plan/hidden/filter";
+import { hideInJson } from "../../plan/hidden/in-json";
+import { isDistinctive, jsonIn } from "../../plan/hidden/values";
+import type { LogLine } from "./evidence";
+import type { Gathered } from "./gather";
+import { withoutSecretValues } from "./inspect";
+
+/** The znodes of ZooKeeper itself and of Mesos' masters, which hold only their addresses. */
+const ofCluster = /^\/zookeeper\/|\/(?:(?:json\.)?info_|log_replicas\/)\d+$/;
+
+/** Filters what was gathered. The state comes first, because it shows which values and which ids the logs may have. */
+export function hideInEvidence(gathered: Gathered, filter: SecretFilter): Gathered {
+  const { evidence } = gathered;
+  const { plan, nodes, tasks, test } = evidence;
+  const answers = new Map([...gathered.answers].map(([file, body]) => [file, inAnswer(body, filter)]));
+  const inspected = gathered.inspected.map((one) =>
+    withoutSecretValues(one, filter, plan.containers.find(({ name }) => `/${name}` === one.Name)?.env),
+  );
+  const inLines = (lines: readonly LogLine[]): LogLine[] =>
+    lines.map(({ at, text }) => ({ at, text: filter.text(text) }));
+  return {
+    ...gathered,
+    answers,
+    inspected,
+    zookeeper: gathered.zookeeper.map((line) => inZnode(line, filter)),
+    evidence: {
+      ...evidence,
+      nodes: nodes.map((node) => ({ ...node, log: inLines(node.log) })),
+      tasks: tasks.map((task) => ({
+        ...task,
+        stdout: filter.text(task.stdout),
+        stderr: filter.text(task.stderr),
+      })),
+      test: test && { ...test, lines: inLines(test.lines) },
+    },
+  };
+}
+
+function inAnswer(body: string, filter: SecretFilter): string {
+  const value = jsonIn(body);
+  return value === undefined ? filter.text(body) : JSON.stringify(hideInJson(value, filter));
+}
+
+/** What a framework stores is opaque. Marathon's znodes, for one, hold its apps with their variables. */
+function inZnode(line: string, filter: SecretFilter): string {
+  const [, znode, data = ""] = /^(\/.*?) {2}(.*)$/.exec(line) ?? [];
+  return znode === undefined || ofCluster.test(znode) || !isDistinctive(data)
+    ? line
+    : `${znode}  ${filter.mark(data)}`;
+}

@@ -1,0 +1,101 @@
+import * as path from "node:path";
+import { withHosts } from "../../../engine/hosts";
+import { keyedFilter } from "../../../engine/redact";
+import type { SecretFilter } from "../../../plan/hidden/filter";
+import { learnPlan, learnVariables, learnVariablesOf } from "../../../plan/hidden/in-cluster";
+import { hideInJson } from "../../../plan/hidden/in-json";
+import type { ClusterPlan } from "../../../plan/types";
+import { queryNode } from "../../../readiness/ask";
+import { observe } from "../../../readiness/observe";
+import type { Recording } from "../../exchange/recording";
+import { located } from "../../inventory/host-addresses";
+import type { CellJob } from "../../worker/protocol";
+import type { JobContext } from "../../worker/serve";
+import { sweepLog } from "../sweep";
+
+/** Filtering `test.log` again may take one part in this many of a test's time. */
+const sweepShare = 20;
+
+/**
+ * A cell's filter, in its worker. What it learns reaches the runner and `test.log` within about a second, because
+ * either process may be killed before the cell ends.
+ */
+export class CellFilter implements Disposable {
+  readonly filter: SecretFilter;
+  /** The job's context, changed so that the runner knows every value before it gets a line that may contain it. */
+  readonly context: JobContext;
+  readonly #share: JobContext["share"];
+  readonly #log: string;
+  readonly #timer: NodeJS.Timeout;
+  #swept: { readonly size: number; readonly next: number };
+
+  constructor({ change, test, key, out, names }: CellJob, context: JobContext) {
+    this.filter = keyedFilter(key, test.show);
+    this.filter.publish(names);
+    learnPlan(change.after.plan, this.filter);
+    learnVariablesOf(change.after.spec, this.filter);
+    learnVariables(test.env, this.filter);
+    this.#share = context.share;
+    this.#log = path.join(out, "test.log");
+    this.#swept = { size: this.filter.size, next: 0 };
+    this.#timer = setInterval(() => this.#tick(), 1000);
+    this.context = {
+      ...context,
+      progress: (...args) => {
+        this.#tell();
+        context.progress(...args);
+      },
+      warn: (...args) => {
+        this.#tell();
+        context.warn(...args);
+      },
+    };
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+    this.#tell();
+  }
+
+  #tell(): void {
+    const learned = this.filter.takeLearned();
+    if (learned !== undefined) this.#share(learned);
+  }
+
+  #tick(): void {
+    this.#tell();
+    const start = performance.now();
+    if (this.filter.size === this.#swept.size || start < this.#swept.next) return;
+    try {
+      sweepLog(this.#log, this.filter);
+    } catch {
+      // The log may not exist yet. Any other problem is reported when the cell's folder is filtered.
+    }
+    this.#swept = { size: this.filter.size, next: start + (performance.now() - start) * sweepShare };
+  }
+}
+
+/** Learns all that a test has sent so far: from the record, or from the nodes' state if that is incomplete. */
+export async function learnWhatWasSent(
+  plan: ClusterPlan,
+  recording: Recording | undefined,
+  filter: SecretFilter,
+  signal: AbortSignal,
+): Promise<void> {
+  await recording?.catchUp();
+  if (signal.aborted || recording?.gaps.every(({ minor }) => minor === true) === true) return;
+  const { readiness } = located(plan);
+  // A master knows the labels of all tasks, and the variables of their executors.
+  const nodes = readiness.nodes.filter(({ role }) => role === "master");
+  const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
+  await withHosts(
+    hosts,
+    async (links) => {
+      const seen = await observe({ ...readiness, hosts, nodes }, links, signal, ["master"]);
+      await Promise.allSettled(
+        seen.map(async (one) => hideInJson(await queryNode(one, "/state", links), filter)),
+      );
+    },
+    signal,
+  ).catch(() => undefined);
+}
