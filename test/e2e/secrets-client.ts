@@ -32,6 +32,7 @@ export function plantedValues(seed: number): AllPlanted {
 interface Connection extends EventEmitter {
   run(): Promise<void>;
   call(type: string, contents: object): Promise<void>;
+  teardown(): Promise<void>;
 }
 
 interface Offer {
@@ -40,6 +41,7 @@ interface Offer {
   readonly url: { readonly address: { readonly ip: string; readonly port: number } };
 }
 
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const scalar = (name: string, value: number): object => ({ name, type: "SCALAR", scalar: { value } });
 const label = ({ name, value }: Planted): object => ({ key: name, value });
 const query = ({ name, value }: Planted): string => `${name}=${encodeURIComponent(value)}`;
@@ -91,7 +93,7 @@ async function main(planted: AllPlanted): Promise<void> {
   void connection.run();
   const [{ offers }] = (await once(connection, "OFFERS")) as [{ offers: [Offer] }];
   const [{ id, agent_id, url }] = offers;
-  for (const [place, { value }] of Object.entries(planted)) console.log(`${place}: ${value}`);
+  for (const [place, { value }] of Object.entries(planted)) print(`${place}: ${value}`);
 
   const updates = on(connection, "UPDATE") as AsyncIterable<[{ status: Record<string, unknown> }]>;
   const resources = [scalar("cpus", 0.1), scalar("mem", 32)];
@@ -121,7 +123,7 @@ async function main(planted: AllPlanted): Promise<void> {
   const ended = new Set<string>();
   for await (const [{ status }] of updates) {
     const { task_id, uuid, state } = status;
-    console.log(JSON.stringify(status));
+    print(JSON.stringify(status));
     if (uuid !== undefined) await connection.call("ACKNOWLEDGE", { agent_id, task_id, uuid });
     if (
       !/STARTING|RUNNING/.test(String(state)) &&
@@ -129,7 +131,7 @@ async function main(planted: AllPlanted): Promise<void> {
     )
       break;
   }
-  process.exit(0);
+  await connection.teardown();
 }
 
 if (require.main === module) void main(JSON.parse(readFileSync(process.argv[2] ?? "", "utf8")) as AllPlanted);

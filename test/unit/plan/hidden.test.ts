@@ -49,7 +49,7 @@ const names = fc.oneof(
 const core = "q7x9z3k5w1";
 const values = fc
   .tuple(
-    fc.string({ unit: fc.constantFrom(..."aZ09 /+&=\"'\\<é€@:?%"), maxLength: 6 }),
+    fc.string({ unit: fc.constantFrom(..."aZ09 /+&=\"'\\<é€@:?%".split("")), maxLength: 6 }),
     fc.string({ maxLength: 6 }),
   )
   .map(([before, after]) => `${before}${core}${after}`);
