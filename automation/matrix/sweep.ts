@@ -12,8 +12,8 @@ import { rewriteFile } from "../system/rewrite-file";
 import { matchingPaths } from "./cell/glob";
 import { redactedJunit } from "./cell/junit-redact";
 
-const textFile = /\.log$|^(?:story|zookeeper|exit-codes)\.txt$/;
-const jsonFile = /^(?:containers|(?:state|metrics)\/[^/]+)\.json$/;
+const textFile = /\.log$|^(?:story|zookeeper|exit-codes)\.txt$|^engine-events\.jsonl$/;
+const jsonFile = /^(?:cluster|containers|(?:state|metrics)\/[^/]+)\.json$/;
 
 /**
  * Filters a run's files and results for the values that other cells and later attempts have revealed.

@@ -28,6 +28,7 @@ export interface Learned {
 interface Entry {
   readonly value: string;
   state: "declared" | "hidden" | "released";
+  mark?: string;
 }
 
 /** The filter for everything that we write for others. It remembers what it hides, and hides it in later text too. */
@@ -180,18 +181,18 @@ export class SecretFilter {
     for (const one of found)
       if (!this.shows(one.name)) spans.push({ ...one, mark: this.hide(valueAt(text, one)) });
     for (const { start, end, item } of this.#matcher.find(text))
-      if (item.state !== "released")
-        spans.push({ start, end, mark: this.#marks.get(item.value) ?? this.mark(item.value) });
+      if (item.state !== "released") spans.push({ start, end, mark: (item.mark ??= this.mark(item.value)) });
     if (hidesQuotes) for (const span of quotedInput(text)) spans.push({ ...span, mark: "[secret]" });
     if (spans.length === 0) return text;
     // A text may pass the filter twice, and a declared secret may be part of a mark.
     for (const { 0: mark, index } of text.matchAll(marks))
       spans.push({ start: index, end: index + mark.length, mark });
-    let [clean, at] = ["", 0];
+    let [clean, at, last] = ["", 0, ""];
     for (const { start, end, mark } of spans.sort((a, b) => a.start - b.start || b.end - a.end)) {
       if (end <= at) continue;
-      clean += text.slice(at, Math.max(at, start)) + mark;
-      at = end;
+      // A value such as `abababab` overlaps itself, and then needs only one mark.
+      if (start >= at || mark !== last) clean += text.slice(at, Math.max(at, start)) + mark;
+      [at, last] = [end, mark];
     }
     return clean + text.slice(at);
   }

@@ -23,7 +23,7 @@ const ofMesos =
  */
 export function isDistinctive(value: string): boolean {
   if (value.length < shortest || word.test(value) || time.test(value) || ofMesos.test(value)) return false;
-  if (/^[\d\s.,:+-]+$/.test(value) && value.replace(/\D/g, "").length <= 13) return false;
+  if (!/\p{L}/u.test(value) && value.replace(/\D/g, "").length <= 13) return false;
   const path = value.replace(address, "");
   return !/^(?:\/|$)/.test(path) || !path.split(/[/._:-]/).every((part) => pathPart.test(part));
 }

@@ -126,10 +126,8 @@ async function testAt(
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })
       : runChild({ ...common, argv: ["docker", "start", "--attach", container.name], env: apiVariable() }));
     const contact = options.signal.aborted ? undefined : await contactSoFar?.();
-    const [reach = { seen: false, gap: "test.record is false" }] = await Promise.all([
-      options.recording?.reach(),
-      learnWhatWasSent(plan, options.recording, options.secrets, options.signal),
-    ]);
+    const reach = (await options.recording?.reach()) ?? { seen: false, gap: "test.record is false" };
+    await learnWhatWasSent(plan, options.recording, options.secrets, options.signal);
     const lastLines = newest.items().map((line) => options.secrets.text(line));
     const fileWarnings = (await container?.collectFiles()) ?? [];
     const uncopied = copyJunit();

@@ -119,7 +119,16 @@ describe("hiding a value where it turns up again", () => {
   const agent = "6f1c2b9e-51d4-4c0e-9d57-0a8b3e7c41f2-S0";
 
   for (const value of [
-    ...["1", "true", "python3", "production", "31000", "1767225600000", "2026-01-01T12:00:00.000Z"],
+    ...[
+      "1",
+      "true",
+      "python3",
+      "==========",
+      "production",
+      "31000",
+      "1767225600000",
+      "2026-01-01T12:00:00.000Z",
+    ],
     ...["10.0.0.2:5050", "zk://10.0.0.1:2181,10.0.0.3:2181/mesos", "http://localhost:8080/v2/apps"],
     ...[
       "/var/lib/mesos",
@@ -142,6 +151,10 @@ describe("hiding a value where it turns up again", () => {
   ])
     it(`hides ${value} in a log`, () =>
       assert.equal(after(variable("A", value), `at ${value}.`), "at [secret]."));
+
+  it("writes one mark for a value that overlaps itself", () => {
+    assert.equal(after(variable("A", "a1a1a1a1"), "a1".repeat(100)), "[secret]");
+  });
 
   it("hides the parts of a value that a program may print alone", () => {
     for (const value of [
