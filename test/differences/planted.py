@@ -93,5 +93,6 @@ def main(name):
         framework.call("TEARDOWN")
 
 
-# The message gives no hint, so that the summary has to find the difference in the record.
-sys.exit(0 if main(sys.argv[1].replace("-", "_")) else "the check failed")
+if __name__ == "__main__":
+    # The message gives no hint, so that the summary has to find the difference in the record.
+    sys.exit(0 if main(sys.argv[1].replace("-", "_")) else "the check failed")
