@@ -156,6 +156,11 @@ const release = {
     ["node", "test/differences/main.js"],
     forTests,
   ),
+  explanations: scriptSuite(
+    "a version is blamed only for the failures that it caused",
+    ["node", "test/explanations/main.js"],
+    forTests,
+  ),
   "framework-drills": scriptSuite(
     "three example frameworks in every drill",
     ["node", "test/releases/framework-drills.js"],
@@ -249,6 +254,7 @@ const minutes = {
   frameworks: 28,
   "frameworks-twice": 11,
   differences: 5,
+  explanations: 8,
   "framework-drills": 19,
   drills: 40,
   warm: 33,
