@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { alignExchanges } from "../automation/exchange/difference/align";
-import { compareExchanges } from "../automation/exchange/difference/compare";
+import { alignExchanges } from "../automation/report/formats/html-rows";
+import { explainFailure } from "../automation/exchange/difference/compare";
 import { readExchange, type Exchange } from "../automation/exchange/message";
 
 /**
@@ -83,7 +83,9 @@ function measure(folder: string, tasks: number, roles: "one" | "each"): string[]
   writeFileSync(good, record(tasks, "1.4.3", roles, "FINISHED"));
   const read = (file: string): Exchange => readExchange(file) ?? { messages: [], gaps: [] };
   const [[failed, passed], reading] = cpuSeconds(() => [read(bad), read(good)] as const);
-  const [{ findings }, comparing] = cpuSeconds(() => compareExchanges(failed, passed));
+  const [{ findings }, comparing] = cpuSeconds(() =>
+    explainFailure({ exchange: failed }, { exchange: passed }),
+  );
   if (findings[0]?.text.includes("TASK_FAILED") !== true)
     throw new Error("the comparison missed the failed task");
   const [, aligning] = cpuSeconds(() => alignExchanges(failed, passed));
@@ -98,8 +100,8 @@ function main(): void {
     process.stdout.write(`${cells.map((cell) => cell.padStart(10)).join(" ")}\n`);
   };
   try {
-    process.stdout.write("CPU seconds, with one role for all tasks or one for each:\n");
-    print(["tasks", "roles", "record MB", "read", "compare", "align", "peak MB"]);
+    process.stdout.write("CPU seconds, with one name for all tasks or one for each:\n");
+    print(["tasks", "names", "record MB", "read", "compare", "align", "peak MB"]);
     for (const tasks of sizes)
       for (const roles of ["one", "each"] as const) print(measure(folder, tasks, roles));
   } finally {

@@ -304,7 +304,7 @@ export interface TestSpec {
   readonly framework?: false;
   /** Set if an untested cell fails a plain run, as it does with `--strict`. `framework: false` overrides it. */
   readonly untested?: "fail";
-  /** Set to false if the exchange with the masters is not recorded. */
+  /** Set to false if the exchange with Mesos is not recorded. */
   readonly record?: false;
   /** The names of the variables and labels whose values are not hidden. */
   readonly show?: readonly string[];

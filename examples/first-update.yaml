@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/matrix.json
-# Shows a first difference: the test fails without saying why, and the comparison with the passing cell explains it.
-#   bin/mesos-matrix run examples/first-update.yaml
+# Shows a cause: the test fails without saying why, and the comparison with the passing cell explains it.
+#   bin/mesos-matrix run examples/first-update.yaml --retry 1
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: first-update

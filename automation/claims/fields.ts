@@ -1,22 +1,5 @@
-import type { Json, JsonObject, Message } from "../exchange/message";
-
-/** Follows a path into a message's body, which may have any shape, because the framework wrote it. */
-export function fieldAt(value: Json | undefined, ...path: readonly string[]): Json | undefined {
-  return path.reduce<Json | undefined>(
-    (found, name) => (typeof found === "object" && found !== null ? (found as JsonObject)[name] : undefined),
-    value,
-  );
-}
-
-export function textAt(value: Json | undefined, ...path: readonly string[]): string {
-  const found = fieldAt(value, ...path);
-  return typeof found === "string" ? found : "";
-}
-
-export function listAt(value: Json | undefined, ...path: readonly string[]): readonly Json[] {
-  const found = fieldAt(value, ...path);
-  return Array.isArray(found) ? (found as readonly Json[]) : [];
-}
+import { listAt, textAt, valueAt } from "../exchange/json";
+import type { Message } from "../exchange/message";
 
 export interface TaskStatus {
   readonly task: string;
@@ -30,7 +13,7 @@ export interface TaskStatus {
 /** Returns the status in an UPDATE event, and undefined for any other message. */
 export function statusIn({ kind, type, body }: Message): TaskStatus | undefined {
   if (kind !== "event" || type !== "UPDATE") return undefined;
-  const status = fieldAt(body, "update", "status");
+  const status = valueAt(body, "update", "status");
   return {
     task: textAt(status, "task_id", "value"),
     agent: textAt(status, "agent_id", "value"),

@@ -1,5 +1,6 @@
 import type { Message } from "../exchange/message";
-import { statusIn, type TaskStatus, textAt } from "./fields";
+import { textAt } from "../exchange/json";
+import { statusIn, type TaskStatus } from "./fields";
 
 /** A status update that a framework got on its latest subscription, and has not acknowledged. */
 export interface OpenUpdate extends TaskStatus {

@@ -3,6 +3,7 @@ import * as path from "node:path";
 import { errorMessage } from "../../engine/error-message";
 import { filterOf, type Secrets } from "../../engine/redact";
 import { readableLine } from "../report/text";
+import { causeLabel } from "../report/explanation";
 import { unknownCause } from "../report/summary";
 import type { CellEvent } from "../report/run-report";
 import type { UpOutcome, LikelyCause, KeptEvidence } from "../worker/protocol";
@@ -125,7 +126,7 @@ function storyText({ plan }: Evidence, cause: LikelyCause, story: readonly CellE
   const lines = story.map(({ at, source, text }) => `${at}  ${source.padEnd(width)}  ${text}`);
   return [
     plan.cluster,
-    `likely cause: ${cause.id === unknownCause ? "not known (report.html has the first difference, if another cell passed)" : cause.text}`,
+    `${causeLabel({ cause })}: ${cause.id === unknownCause ? "not known (report.html compares this cell with one that passed, if there is one)" : cause.text}`,
     "",
     ...lines,
     "",

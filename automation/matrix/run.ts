@@ -39,6 +39,8 @@ import { WorkerPool } from "../worker/pool";
 import type { Keep, Progress } from "../worker/protocol";
 
 export interface RunOptions {
+  /** The command that repeats the run with a retry. Reports show it beside a lead. */
+  readonly confirm?: string | undefined;
   /** Which cells to run. Defaults to all. */
   readonly select?: Selection;
   /**
@@ -134,7 +136,17 @@ async function runChosen(
   const abouts = about.cells.map(({ cell, index }) => basicsOf(cell, index, matrix, origin));
   const { earlier = options.select?.failedIn?.cells ?? [] } = options;
   const record = new RunRecord(
-    { run, matrix: matrix.name, out, cells: abouts, total, strict, untested: matrix.test.untested, earlier },
+    {
+      run,
+      matrix: matrix.name,
+      out,
+      cells: abouts,
+      total,
+      strict,
+      untested: matrix.test.untested,
+      earlier,
+      confirm: options.confirm,
+    },
     steadyClock,
   );
   const key = newKey();

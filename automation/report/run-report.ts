@@ -157,6 +157,15 @@ const finding = z.strictObject({
     .optional()
     .describe("the known change between the two releases that accounts for it"),
   reaction: messageId.describe("id of the call with which the framework reacted"),
+  tie: z
+    .enum(["stopped", "named"])
+    .optional()
+    .describe("present if the test stopped at it, or if its failure names it"),
+  case: z.string().optional().describe("the failed test case that it is tied to"),
+  confirmed: z
+    .literal(true)
+    .optional()
+    .describe("present if an earlier attempt failed at it too, which makes it a cause rather than a lead"),
 });
 
 const difference = z.strictObject({
@@ -164,10 +173,17 @@ const difference = z.strictObject({
   outcome: z
     .enum(["found", "minor", "none", "unknown"])
     .describe(
-      "found: the first finding had an effect; minor: no finding visibly had one; none: Mesos did the same in both cells; unknown: a record is incomplete",
+      "found: the first finding had an effect; minor: no finding visibly had one; none: both records are complete, and nothing differs; unknown: a record is incomplete",
     ),
   findings: z.array(finding).describe("the most relevant first"),
+  omitted: z.int().min(1).optional().describe("how many further findings were left out"),
   notes: z.array(z.string()).describe("what the records lack, and how the framework's own calls differed"),
+});
+
+const refusal = z.strictObject({
+  text: z.string().describe("what was refused, with Mesos' status and words"),
+  message: z.int().min(0).describe("id of the last such message in this cell's exchange.jsonl"),
+  count: z.int().min(1),
 });
 
 const cell = z.strictObject({
@@ -227,6 +243,12 @@ const cell = z.strictObject({
     .literal(true)
     .optional()
     .describe("present if the test exited with 0, but some of the evidence for a pass could not be gathered"),
+  refusals: z
+    .array(refusal)
+    .optional()
+    .describe(
+      "for a failed cell: the 4xx and 5xx responses and ERROR events, the latest first; at most 30 kinds",
+    ),
   difference: difference
     .optional()
     .describe("for a failed cell: how its exchange with Mesos differs from that of the nearest passing cell"),
@@ -235,6 +257,10 @@ const cell = z.strictObject({
     .describe(
       "for a passing cell that is not a release: what its framework saw differently than on a release",
     ),
+  confirm: z
+    .string()
+    .optional()
+    .describe("for a cell that failed once: the command that would confirm a lead"),
 });
 
 /** The schema of `report.json`. */

@@ -1,7 +1,7 @@
 import { ALLOWED } from "../../config/compatibility/rule";
 import { count } from "../../plan/changes/wording";
 import { waivers } from "./claims";
-import type { CellDifference, CellResult, RunReport, TestCase, Verdict } from "./run-report";
+import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
 
 /** How a cell is labelled in a report: by its verdict, unless it passed without the evidence that a pass needs. */
 export type Standing = Verdict | Doubt;
@@ -115,48 +115,6 @@ export function sameCommits(cells: readonly CellResult[]): string[] {
       pairs.map(({ version, as }) => `Mesos ${version}, the same commit as ${as}, uses the image of ${as}`),
     ),
   ];
-}
-
-/** Why a cell did not pass: the reason for its verdict, the likely cause, and what differs from a passing cell. */
-export function explanation(cell: CellResult): string {
-  const { reason, cause } = cell;
-  const likely = cause === null || cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
-  return [reason, ...likely, ...differenceLines(cell)].join("\n");
-}
-
-/** Formats a failed cell's comparison with a passing one: a heading, followed by indented lines. */
-export function differenceLines({ difference }: Pick<CellResult, "difference">): string[] {
-  if (difference === undefined) return [];
-  return comparisonLines(difference, `${difference.against.displayName}, which passed`);
-}
-
-/** @param other what the heading calls the cell that was compared with */
-export function comparisonLines(
-  { outcome, findings, notes }: Omit<CellDifference, "against">,
-  other: string,
-): string[] {
-  const heading = {
-    found: `first difference from ${other}:`,
-    minor: `differences from ${other} (likeliest cause first):`,
-    none: `Mesos did the same as in ${other}:`,
-    unknown: `incomplete comparison with ${other}:`,
-  }[outcome];
-  const texts = findings.map(({ text }, i) => (outcome === "found" && i > 0 ? `also: ${text}` : text));
-  return [heading, ...[...texts, ...notes].map((line) => `  ${line}`)];
-}
-
-/** Formats what a framework saw differently in two cells that both passed: a heading, followed by indented lines. */
-export function changeLines(
-  { outcome, findings, notes }: Omit<CellDifference, "against">,
-  other: string,
-): string[] {
-  const heading =
-    findings.length > 0
-      ? `for information, what the framework saw differently than in ${other}:`
-      : outcome === "none"
-        ? `no difference from ${other} was found in what the framework saw`
-        : `incomplete comparison with ${other}:`;
-  return [heading, ...[...findings.map(({ text }) => text), ...notes].map((line) => `  ${line}`)];
 }
 
 /** The cause id for a cell whose evidence matches no known cause. */

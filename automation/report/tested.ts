@@ -1,3 +1,4 @@
+import { groupBy } from "../system/group-by";
 import type { Build, CellResult } from "./run-report";
 import { oneLine } from "./text";
 
@@ -8,7 +9,7 @@ const longestText = 100;
  * the commit of the user's project. The lines are safe for a terminal.
  */
 export function testedLines({ builds = [], project, simulated }: CellResult): string[] {
-  const same = groupBy(builds, (build) => JSON.stringify({ ...build, role: "" }));
+  const same = [...groupBy(builds, (build) => JSON.stringify({ ...build, role: "" })).values()];
   const changes = project?.changed === true ? ", with changes" : "";
   return [
     ...same.flatMap((group) => buildLines(group, simulated)),
@@ -21,7 +22,7 @@ export function testedGroups(
   cells: readonly CellResult[],
 ): { readonly cells: readonly CellResult[]; readonly lines: readonly string[] }[] {
   const started = cells.filter((cell) => cell.started !== null && testedLines(cell).length > 0);
-  return groupBy(started, (cell) => testedLines(cell).join("\n")).map((group) => ({
+  return [...groupBy(started, (cell) => testedLines(cell).join("\n")).values()].map((group) => ({
     cells: group,
     lines: testedLines(group[0]),
   }));
@@ -37,15 +38,4 @@ function buildLines(group: readonly [Build, ...Build[]], simulated: boolean): st
     `  commit ${commit === undefined ? "not reported" : text(commit)}`,
     `  image ${text(image)}`,
   ];
-}
-
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
 }

@@ -25,7 +25,7 @@ export interface CellJob {
   readonly testImage: string | undefined;
   /** The libmesos that the test uses. Undefined if the cluster config does not set `libmesos`. */
   readonly libmesos?: TestLibmesos | undefined;
-  /** The recorder of the test's exchange with the masters. Undefined if `test.record` is false. */
+  /** The recorder of the test's exchange with Mesos. Undefined if `test.record` is false. */
   readonly recorder?: Recorder | undefined;
   /** The folder for the cell's evidence. */
   readonly out: string;

@@ -15,7 +15,7 @@ export interface Releases {
 /** Something that a client can observe. */
 export type Trace =
   | { readonly kind: "call"; readonly api: CallApi; readonly type: string }
-  | { readonly kind: "endpoint"; readonly path: string }
+  | { readonly kind: "endpoint"; readonly role: "master" | "agent"; readonly path: string }
   /** A key of a JSON object. The object's other keys identify its message type. */
   | { readonly kind: "field"; readonly name: string; readonly siblings: readonly string[] }
   /** An enum value, such as a task state or an event type. */
@@ -116,6 +116,7 @@ function tableRules(trace: Trace, present: Releases, absent: Releases): Rule[] {
       return everyCall()
         .filter(({ api, type }) => api === trace.api && type === trace.type)
         .map(({ api, type, source }) => ({
+          of: api === "agent" ? ("agents" as const) : undefined,
           fact: `the ${api === "master" ? "operator" : api} API has the call ${type}`,
           ifRemoved: `the call ${type} no longer exists`,
           source,
@@ -123,12 +124,15 @@ function tableRules(trace: Trace, present: Releases, absent: Releases): Rule[] {
         }));
     case "endpoint":
       return everyEndpoint()
-        .filter(({ path, role }) => path === trace.path && role !== "agent")
+        .filter(
+          ({ path, role }) => path === trace.path && role !== (trace.role === "agent" ? "master" : "agent"),
+        )
         .map(({ path, source }) => ({
-          fact: `masters serve ${path}`,
-          ifRemoved: `masters no longer serve ${path}`,
+          of: trace.role === "agent" ? ("agents" as const) : undefined,
+          fact: `${trace.role}s serve ${path}`,
+          ifRemoved: `${trace.role}s no longer serve ${path}`,
           source,
-          holds: (tag) => servesEndpoint("master", tag, path),
+          holds: (tag) => servesEndpoint(trace.role, tag, path),
         }));
     case "field":
       return [...metricRules(trace.name), ...fieldRules(trace, present, absent)];

@@ -21,7 +21,7 @@ async function main(): Promise<void> {
 
 /** Runs the example matrix and returns the path of its HTML report. */
 function runExample(out: string): string {
-  const args = ["run", "examples/first-update.yaml", "--json", "--out", out];
+  const args = ["run", "examples/first-update.yaml", "--retry", "1", "--json", "--out", out];
   const { status, stdout } = spawnSync(path.join(packageRoot, "bin", "mesos-matrix"), args, {
     cwd: packageRoot,
     encoding: "utf8",

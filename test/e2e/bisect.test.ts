@@ -45,7 +45,7 @@ describe("mesos-matrix bisect @long", function () {
     assert.equal(again.code, 0, again.stderr);
     assert.match(
       again.stdout,
-      /^ {2}first difference from mesos=1\.7\.3, which passed:\n {4}Mesos answered GET \/state\.json with 404 instead of 200 \(removed in 1\.8\.0\)$/m,
+      /^ {2}lead: Mesos answered GET \/state\.json with 404 instead of 200 \(removed in 1\.8\.0\)\n.* compared with mesos=1\.7\.3, which passed$/m,
     );
     assert.match(
       again.stdout,

@@ -15,6 +15,7 @@ import type { Recorder } from "../../automation/exchange/recording";
 import { apacheImage } from "../../automation/images/sources/apache/apache";
 import { prepareRecorder } from "../../automation/images/sources/recorder";
 import { readDeployed } from "../../automation/inventory/deployed";
+import { intendedFaults } from "../../automation/inventory/fault-log";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { listContainers } from "../../engine/docker-queries";
@@ -134,6 +135,44 @@ describe("the record of a cell's exchange", function () {
       assert.deepEqual(recorded.cell.warnings, []);
     });
 
+    it("notes the fault that the test asked for", () => {
+      assert.deepEqual(
+        intendedFaults(plan.cluster).map(({ nodes, started, ended = "" }) => [nodes, started < ended]),
+        [[["master-1"], true]],
+      );
+    });
+
+    it("has each request to an agent once, also while the capture narrows its filter", async () => {
+      const { address, port } = plan.readiness.nodes.find(({ role }) => role === "agent")!;
+      const file = path.join(scratch.path, "agents.jsonl");
+      await using recording = recordExchange(plan, { recorder, secrets: [], file, watchesContact: true });
+      await recording.begin();
+      const paths: string[] = [];
+      const ask = async (): Promise<void> => {
+        paths.push(`/health/${paths.length}`);
+        await (await fetch(`http://${address}:${port}${paths.at(-1)}`)).text();
+      };
+      await ask();
+      // The first call notices the contact, and the second returns after the filter has been replaced.
+      let isNarrow = false as boolean;
+      void recording.reach().then(async () => (isNarrow = (await recording.reach()).seen));
+      while (!isNarrow && paths.length < 20_000) await ask();
+      await ask();
+      const headers = { "content-type": "application/x-protobuf", accept: "application/x-protobuf" };
+      const getVersion = Buffer.from([8, 3]);
+      await (
+        await fetch(`http://${address}:${port}/api/v1`, { method: "POST", headers, body: getVersion })
+      ).text();
+      await recording.stop();
+      const { messages: all, gaps } = readExchange(file)!;
+      const answers = all.filter(({ kind, agent }) => kind === "response" && agent === "agent-1");
+      assert.deepEqual(
+        [gaps, answers.map(({ type }) => type)],
+        [[], [...paths.map((one) => `GET ${one}`), "POST /api/v1 GET_VERSION"]],
+      );
+      assert.match(JSON.stringify(answers.at(-1)?.body), /"version":"1\.4\.3"/);
+    });
+
     it("joins a subscription that is already open, and reports a capture that is killed", async () => {
       const { address, port } = plan.readiness.nodes.find(({ role }) => role === "master")!;
       await using framework = new SteadyFramework([`${address}:${port}`], 1, 1);
@@ -211,7 +250,9 @@ describe("the record of a cell's exchange", function () {
     await using lab = await Lab.start([{ images: await clusterImages() }]);
     const { address, hostKey } = lab.host(1);
     const script = `(async () => { for (const master of process.env.MESOS_MATRIX_MASTERS.split(","))
-      await (await fetch("http://" + master + "/version")).text(); })()`;
+      await (await fetch("http://" + master + "/version")).text();
+      const { slaves } = await (await fetch("http://" + process.env.MESOS_MATRIX_MASTER + "/slaves")).json();
+      await (await fetch("http://" + slaves[0].pid.split("@")[1] + "/flags")).text(); })()`;
     const matrix = matrixFile({
       command: ["sh", "-c", '"$0" -e "$1" && "$0" examples/node-framework/main.js', process.execPath, script],
       cluster: {
@@ -224,6 +265,13 @@ describe("the record of a cell's exchange", function () {
     const answers = messages.filter(({ kind, type }) => kind === "response" && type === "GET /version");
     assert.deepEqual(answers.map(({ master }) => master).sort(), ["master-1", "master-2", "master-3"]);
     assert.deepEqual([gaps, messages.filter(({ protocol }) => protocol === "libmesos")], [[], []]);
+    assert.deepEqual(
+      messages.flatMap(({ agent, type, status }) => (agent === undefined ? [] : [[type, status]])),
+      [
+        ["GET /flags", undefined],
+        ["GET /flags", 200],
+      ],
+    );
     assert.ok(messages.some(({ type, status }) => type === "TEARDOWN" && status === 202));
     assert.equal((await lab.host(1).must("docker", "ps", "-aq")).trim(), "");
   });

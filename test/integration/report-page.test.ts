@@ -39,7 +39,7 @@ describe("report.html with 10,000 messages a cell, in Chromium @long", function 
   });
 
   for (const width of [1280, 800]) {
-    it(`leads to the first difference and opens it by keyboard, at ${width} pixels`, async () => {
+    it(`links to the lead and opens it by keyboard, at ${width} pixels`, async () => {
       await browser.open(file, width);
       await focus(".difference a");
       await press("Enter");

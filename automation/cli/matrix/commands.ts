@@ -110,7 +110,9 @@ export function addMatrixCommands(root: Command, act: Act): void {
     );
   root
     .command("compare")
-    .description("show the first difference between what two cells exchanged with Mesos, also across runs")
+    .description(
+      "show how two cells' exchanges with Mesos differ, and whether that explains a failure; also across runs",
+    )
     .argument(
       "<cell>",
       "a cell such as mesos=1.11.0 from its newest run, RUN/mesos=1.11.0, or a cell's folder",

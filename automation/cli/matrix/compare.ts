@@ -2,15 +2,24 @@ import { existsSync, statSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError } from "../../../config/problems/problem";
 import { oneOf, printable, printableLines } from "../../../config/problems/wording";
-import { compareExchanges, listChanges } from "../../exchange/difference/compare";
+import { explainFailure, listChanges } from "../../exchange/difference/compare";
+import type { Attempt } from "../../exchange/difference/cases";
+import type { Comparison } from "../../exchange/difference/result";
 import { exchangeFile, readExchange } from "../../exchange/message";
-import { recordOf } from "../../matrix/results/differences";
+import { confirmingAttempts, lastAttempt, recordOf } from "../../matrix/results/differences";
 import { runFolders } from "../../matrix/results/previous-runs";
 import { dataFile, readReport } from "../../matrix/results/run-folder";
 import { isPass } from "../../matrix/results/verdicts";
+import {
+  changeLines,
+  comparisonLines,
+  omittedLines,
+  tiedFindings,
+  untiedHeading,
+} from "../../report/explanation";
 import { escapedJson } from "../../report/formats/json";
 import type { CellResult } from "../../report/run-report";
-import { changeLines, comparisonLines, standingOf } from "../../report/summary";
+import { standingOf } from "../../report/summary";
 import { print } from "../messages";
 
 export interface CompareCommandOptions {
@@ -35,11 +44,11 @@ export function compareCommand(one: string, other: string, options: CompareComma
       ? record
       : `${cell.displayName}${failed.run === passed.run ? "" : ` in run ${run ?? ""}`}`;
   const names = { failed: nameOf(failed), passed: nameOf(passed) };
-  const [here, there] = [readExchange(failed.record), readExchange(passed.record)];
+  const [here, there] = [attemptOf(failed, names.failed), attemptOf(passed, names.passed)];
   const bothPassed = [first, second].every(({ cell }) => cell !== undefined && isPass(cell));
-  const comparison = bothPassed
-    ? listChanges(here, there, [names.failed, names.passed])
-    : compareExchanges(here, there, { failure: failed.cell?.reason ?? "", names });
+  const earlier =
+    failed.cell && confirmingAttempts({ cell: failed.cell, out: runFolderOf(failed) }, passed.cell);
+  const comparison = bothPassed ? listChanges(here, there) : explainFailure(here, there, earlier);
   if (options.json === true) {
     const about = ({ record, cell, run }: Located): object => ({
       record: path.resolve(record),
@@ -57,12 +66,36 @@ export function compareCommand(one: string, other: string, options: CompareComma
   const against = ofOther === "passed" ? `${names.passed}, which passed` : names.passed;
   const lines = [
     `${names.failed}: ${own ?? "verdict not known"}`,
-    ...(bothPassed ? changeLines(comparison, names.passed) : comparisonLines(comparison, against)).map(
-      (line) => `  ${line}`,
-    ),
+    ...(bothPassed
+      ? changeLines(comparison, names.passed)
+      : failureLines(comparison, against, failed.cell)
+    ).map((line) => `  ${line}`),
   ];
   print(`${lines.map(printableLines).join("\n")}\n`);
   return 0;
+}
+
+function attemptOf(located: Located, name: string): Attempt {
+  const { record, cell } = located;
+  const isOwn = cell !== undefined && path.basename(record) === exchangeFile;
+  return {
+    ...(isOwn ? lastAttempt({ cell, out: runFolderOf(located) }) : { exchange: readExchange(record) }),
+    name,
+  };
+}
+
+function runFolderOf({ record }: Located): string {
+  return path.resolve(record, "..", "..");
+}
+
+/** There is no page to fold the other differences into, so this lists them. */
+function failureLines(comparison: Comparison, against: string, cell: CellResult | undefined): string[] {
+  const others = comparison.findings.slice(tiedFindings(comparison).length).map(({ text }) => text);
+  const listed = [...others, ...omittedLines(comparison)].map((line) => `  ${line}`);
+  return [
+    ...comparisonLines(comparison, against, cell),
+    ...(others.length === 0 ? [] : [`${untiedHeading(comparison)}:`, ...listed]),
+  ];
 }
 
 /** Resolves a record file, a cell's folder, or a cell's name with an optional run in front. */

@@ -28,6 +28,19 @@ export function nextSteps(
   ];
 }
 
+/** Returns this run's command with a retry, and without the options that could leave out the passing cell. */
+export function confirmCommand(given = process.argv.slice(2)): string {
+  const withValue = /^--(?:retry|shard|rerun|previous)$/;
+  const isDropped = (word: string, i: number): boolean =>
+    [word.split("=")[0] ?? "", given[i - 1] ?? ""].some((one) => withValue.test(one)) ||
+    /^--(?:watch|fail-fast)$/.test(word);
+  return currentCommandLine(
+    "run",
+    ["--retry", "1"],
+    given.filter((word, i) => !isDropped(word, i)),
+  );
+}
+
 /** Suggests running `bisect` if the cells differ only in their Mesos version and have different verdicts. */
 export function bisectStep(
   file: string,
@@ -55,7 +68,7 @@ export function bisectStep(
   ];
 }
 
-/** Suggests `compare` after `--rerun`, whose report has no first difference because it lacks the cells that passed. */
+/** Suggests `compare` after `--rerun`, whose report has no comparison because it lacks the cells that passed. */
 export function compareStep(
   cells: readonly CellResult[],
   earlier: readonly CellResult[],

@@ -11,7 +11,7 @@ import type { Shard } from "../../matrix/shard";
 import type { ViewOptions } from "../progress/choose";
 import type { Interruption } from "../interruption";
 import { answer, say, warn } from "../messages";
-import { bisectStep, compareStep, nextSteps, warmNote } from "./next-steps";
+import { bisectStep, compareStep, confirmCommand, nextSteps, warmNote } from "./next-steps";
 import { printReport } from "./report";
 import { runWithProgress } from "./run-with-progress";
 
@@ -54,6 +54,7 @@ export async function runCommand(
     ...(options.timings === undefined ? {} : { timings: timingsOf(readResults(options.timings)) }),
     concurrency: options.concurrency,
     retries: options.retry,
+    confirm: confirmCommand(),
     keep: options.keep,
     reuse: options.reuse === true,
     idleTimeout: options.idleTimeout,

@@ -1,4 +1,5 @@
-import { launchedIn, listAt, statusIn, textAt } from "../../claims/fields";
+import { listAt, textAt } from "../../exchange/json";
+import { launchedIn, statusIn } from "../../claims/fields";
 import type { Message } from "../../exchange/message";
 import { oneLine } from "../../report/text";
 import type { AgentState, Evidence, FrameworkState } from "../evidence";

@@ -2,7 +2,7 @@ import { nearest } from "../../../config/problems/nearest";
 import { everyCall, knowsCall } from "../../../mesos/api/calls";
 import { everyEndpoint, servesEndpoint } from "../../../mesos/api/endpoints";
 import { atLeast } from "../../../mesos/versions";
-import { textAt } from "../../claims/fields";
+import { textAt } from "../../exchange/json";
 import type { Message } from "../../exchange/message";
 import { oneLine } from "../../report/text";
 import type { Evidence } from "../evidence";
@@ -36,10 +36,11 @@ export const missingEndpoint: Cause = {
   title: "an HTTP endpoint that this release does not serve",
   source: "apache/mesos docs/upgrades.md, src/master/master.cpp, src/slave/slave.cpp",
   find: (evidence) => {
-    const [found] = refusals(evidence, 404).flatMap(({ type, master }) => {
-      const path = type.split(" ")[1]?.replace(/^\/master(?=\/)/, "");
-      const version = versionOf(evidence, master);
-      return path === undefined || version === undefined ? [] : (notServed(path, "master", version) ?? []);
+    const [found] = refusals(evidence, 404).flatMap(({ type, master, agent }) => {
+      const path = type.split(" ")[1]?.replace(/^\/(?:master|slave\(\d+\))(?=\/)/, "");
+      const version = versionOf(evidence, agent ?? master);
+      if (path === undefined || version === undefined) return [];
+      return notServed(path, agent === undefined ? "master" : "agent", version) ?? [];
     });
     return found ?? printedEndpoint(evidence);
   },
@@ -57,7 +58,7 @@ export const unnamedPath: Cause = {
     const [recorded] = refusals(evidence, 404);
     return recorded === undefined
       ? "the test got a 404 but did not print the path\n  make it print the URL, then see which versions serve it: mesos-matrix explain /PATH"
-      : `${recorded.master} answered ${oneLine(recorded.type, 120)} with 404`;
+      : `${recorded.agent ?? recorded.master} answered ${oneLine(recorded.type, 120)} with 404`;
   },
 };
 
@@ -83,7 +84,7 @@ function refusals(evidence: Evidence, status: number): Message[] {
     .slice(0, 100);
 }
 
-/** Requests to agents are not recorded, so this looks for a known endpoint that the test printed next to a 404. */
+/** The request may be missing from the record, so this looks for a known endpoint that the test printed next to a 404. */
 function printedEndpoint(evidence: Evidence): string | undefined {
   const version = nodesWithRole(evidence, "agent")[0]?.version;
   const requests = printedRequests(evidence);
@@ -118,6 +119,8 @@ function notServed(path: string, role: "master" | "agent", version: string): str
   }
   if (role === "master" && servesEndpoint("agent", version, path))
     return `the test asks a master for ${path}, which only agents serve`;
+  if (role === "agent" && servesEndpoint("master", version, path))
+    return `the test asks an agent for ${path}, which only masters serve`;
   const [first, last] = row.range;
   const since = atLeast(version, first) ? `${last} was the last release with it` : `it was added in ${first}`;
   const next = path.replace(/\.json$/, "");
@@ -131,6 +134,6 @@ function mentionsPath(text: string, path: string): boolean {
   return text.includes(path) && !/^[\w./-]*\w/.test(text.slice(end));
 }
 
-function versionOf({ nodes }: Evidence, master: string): string | undefined {
-  return nodes.find(({ plan }) => plan.key === master)?.version;
+function versionOf({ nodes }: Evidence, key: string): string | undefined {
+  return nodes.find(({ plan }) => plan.key === key)?.version;
 }

@@ -1,252 +1,212 @@
-import type { Trace, TracedChange } from "../../../mesos/changes/traces";
-import { textAt } from "./json";
-import type { Marks, Seen } from "./marks";
-import { excerpt } from "./mask";
-import { opposite, remark, type Candidate, type MarkedRole, type Scene, type SideName } from "./scene";
-import { unsharedIn } from "./sent-fields";
-import { last, type Reply, type Thread } from "./thread";
-import { quotation, replyText } from "./wording";
+import type { TracedChange } from "../../../mesos/changes/traces";
+import { final, isCleanup, type Action, type Reply } from "./action";
+import { excerpt } from "../mask";
+import { opposite, type Match, type Matched, type Side, type Sides } from "./match";
+import { remark, type Releases } from "./releases";
+import type { Difference } from "./result";
+import { quotation, replyText, type Mentions } from "./wording";
 
-interface Part {
-  readonly scene: Scene;
-  readonly role: MarkedRole;
-  /** All marks of the passing record. */
-  readonly anywhere: ReadonlySet<string>;
-  /** When each test last launched a task or an operation. */
-  readonly busyUntil: Readonly<Record<SideName, number>>;
+/** A match, with what is needed to judge its replies. */
+export interface Context {
+  readonly records: Matched;
+  readonly releases: Releases;
+  readonly mentions: Mentions;
+  readonly match: Match;
+  readonly replies: Sides<ReadonlyMap<string, readonly Reply[]>>;
 }
+
+/** How much longer than twice the usual time a test must have waited, in milliseconds. */
+const patience = 3000;
 
 /**
  * Finds the replies that only one side got. That a reply is absent proves nothing, since the test may have ended
  * first. So the other side must have got another reply in its place, gone past it, or waited in vain.
  */
-export function outcomeCandidates(scene: Scene): Candidate[] {
-  const anywhere = new Set(scene.passed.threads.flatMap(({ replies }) => replies.map(({ mark }) => mark)));
-  const busy = (side: SideName): number =>
-    scene[side].threads.findLast(({ kind }) => kind === "task" || kind === "operation")?.opening.time ?? 0;
-  const busyUntil = { failed: busy("failed"), passed: busy("passed") };
-  return scene.roles.flatMap((role) => {
-    const { marks } = role;
-    const part = { scene, role, anywhere, busyUntil };
-    return [
-      ...[...marks.failed].flatMap(([mark, seen]) => {
-        const other = marks.passed.get(mark);
-        return (other === undefined ? extra(seen, part) : moreOften(seen, other, part)) ?? [];
-      }),
-      ...[...marks.passed.values()].flatMap((seen) => missing(seen, part) ?? []),
-    ];
-  });
-}
-
-/** Judges a reply that only the failed cell got. */
-function extra(seen: Seen, part: Part): Candidate | undefined {
-  const { scene, role } = part;
-  const { marks } = role;
-  const { reply, thread } = seen;
-  if (isChance(seen) && (part.anywhere.has(reply.mark) || !scene.passed.complete)) return undefined;
-  const base = { position: reply.index, message: reply, thread };
-  const said = `Mesos ${replyText(thread, reply)}`;
-  const ends = [...marks.passed.values()].filter((one) => one.reply.stage === last && !isChance(one));
-  const instead = ends.find((one) => !marks.failed.has(one.reply.mark))?.reply;
-  if (reply.stage === last && instead !== undefined) {
-    const text = `${said} instead of ${excerpt(instead.mark)}`;
-    return explained({ ...base, text, counterpart: instead }, part, { failed: reply, passed: instead });
-  }
-  const isAnswered = marks.passed.size > 0 || (thread.kind !== "call" && thread.kind !== "request");
-  if (reply.bad === true && isAnswered && (scene.passed.complete || ends.length > 0))
-    return explained({ ...base, text: said, counterpart: ends[0]?.reply }, part, { failed: reply });
-  const next = nextStage(reply, marks.passed);
-  const change = scene.changeOf(valueOf(reply), "failed");
-  if (next !== undefined && (scene.passed.complete || change !== undefined)) {
-    const text = `${said} before ${excerpt(next.reply.mark)}${remark(change)}`;
-    const stalled = isStalled(seen, next, part);
-    return {
-      ...base,
-      kind: "state",
-      identity: reply.mark,
-      names: [reply.mark],
-      text,
-      counterpart: next.reply,
-      change,
-      stalled,
-    };
-  }
-  if (waiting(seen, "passed", part) !== undefined) {
-    const text = `${said}, for which the other cell waited in vain`;
-    return explained({ ...base, text, counterpart: role.passed[0]?.opening }, part, { failed: reply });
-  }
-  return change && { ...base, kind: "detail", identity: reply.mark, text: said + remark(change), change };
-}
-
-/** Judges a reply that the passing cell got, and the failed one perhaps did not. */
-function missing(seen: Seen, part: Part): Candidate | undefined {
-  const { scene, role } = part;
-  const { marks } = role;
-  const { reply } = seen;
-  const isAbsent = !marks.failed.has(reply.mark);
-  if (isChance(seen) || (!isAbsent && seen.threads < role.passed.length)) return undefined;
-  const next = isAbsent ? nextStage(reply, marks.failed) : undefined;
-  if (next !== undefined) {
-    const change = scene.changeOf(valueOf(reply), "passed");
-    if (!scene.failed.complete && change === undefined) return undefined;
-    return {
-      kind: "state",
-      identity: reply.mark,
-      names: [reply.mark],
-      text: `Mesos ${replyText(next.thread, next.reply)} without ${excerpt(reply.mark)} before it${remark(change)}`,
-      position: next.reply.index,
-      message: next.reply,
-      counterpart: reply,
-      thread: next.thread,
-      change,
-    };
-  }
-  const thread = waiting(seen, "failed", part);
-  if (thread === undefined) return undefined;
-  const seconds = Math.round(((thread.until?.time ?? scene.failed.end) - thread.opening.time) / 1000);
-  const what =
-    reply.message.kind === "response" && reply.stage === last
-      ? `answered ${thread.label}`
-      : replyText(thread, reply);
-  const text = `Mesos never ${what} in the ${seconds} s that the test waited`;
-  const position =
-    Math.max(indexAt(scene, thread.opening.time + seen.delay), thread.replies.at(-1)?.index ?? 0) + 0.5;
-  return explained({ text, position, counterpart: reply, thread }, part, { passed: reply });
-}
-
-/** Notices a failure that both cells saw, if it was the exception in one and the rule in the other. */
-function moreOften(here: Seen, there: Seen, { role }: Part): Candidate | undefined {
-  const { reply, thread } = here;
-  const [share, usual] = [here.threads / role.failed.length, there.threads / role.passed.length];
-  if (reply.bad !== true || isChance(here) || here.threads < there.threads + 2 || share < 1.5 * usual)
-    return undefined;
-  const counts = `${here.threads} of ${role.failed.length} times, instead of ${there.threads} of ${role.passed.length}`;
-  const message = here.replies[there.replies.length] ?? reply;
-  return {
-    kind: "detail",
-    identity: `often ${reply.mark}`,
-    text: `Mesos ${replyText(thread, reply)} ${counts}`,
-    position: message.index,
-    message,
-    counterpart: there.reply,
-    thread,
-  };
-}
-
-function isChance({ reply, thread }: Seen): boolean {
-  return reply.byChance === true && thread.kind === "task";
-}
-
-/** Finds the successful reply with which the other side went past the stage of `reply`. */
-function nextStage({ stage = last }: Reply, other: Marks): Seen | undefined {
-  return [...other.values()]
-    .filter(({ reply }) => (reply.stage ?? 0) > stage && reply.bad !== true)
-    .sort((a, b) => (a.reply.stage ?? 0) - (b.reply.stage ?? 0))[0];
-}
-
-/** Whether an unexpected state is the last one that the framework dealt with, for all tasks of the role. */
-function isStalled({ reply, thread }: Seen, next: Seen, part: Part): boolean {
-  const wasHandled = (one: Reply, { until }: Thread): boolean =>
-    next.reply.acknowledgement === undefined ||
-    one.needsAcknowledgement !== true ||
-    (one.acknowledgement?.index ?? Infinity) < (until?.index ?? Infinity);
-  const wentOn = part.role.failed.some((other) =>
-    other.replies.some(
-      (one) => (one.stage ?? 0) > (reply.stage ?? 0) && (one.bad === true || wasHandled(one, other)),
+export function replyDifferences(context: Context): Difference[] {
+  const { here, there } = context.replies;
+  const absent = [...there.values()].flatMap((replies) => absentHere(replies, context) ?? []);
+  return [
+    ...[...here].flatMap(
+      ([label, replies]) => (there.has(label) ? worseHere : onlyHere)(replies, context) ?? [],
     ),
-  );
-  // If it acknowledged the state and then waited, the delay is Mesos'.
-  const waited = reply.acknowledgement !== undefined && waiting(next, "failed", part) === thread;
-  return !wentOn && !waited && part.scene.failed.complete;
+    // Once an action lacks one reply, it lacks the later ones too.
+    ...absent.filter((one, i) => one.kind !== "missing" || absent[i - 1]?.identity !== one.identity),
+  ];
 }
 
-/** Finds a thread that waited for a reply much longer than the other side had to. */
-function waiting(seen: Seen, side: SideName, { scene, role, busyUntil }: Part): Thread | undefined {
-  const { reply, delay, delayAfter } = seen;
-  // A gap may hide the reply, even if it began earlier: a master whose capture failed stays unrecorded.
-  if (!scene[side].complete) return undefined;
-  // The reply may answer something that only the other test did.
-  if ((scene[opposite[side]].own[0]?.opening.index ?? Infinity) < reply.index) return undefined;
-  const isPast = ({ mark, stage = 0 }: Reply): boolean =>
-    mark === reply.mark || stage > (reply.stage ?? last);
-  return role[side].find(({ kind, opening, replies, settled, until }) => {
-    if (settled || replies.some(isPast)) return false;
+/** Describes the failure of an action that only this test tried. */
+export function ownFailure(action: Action): Difference[] {
+  const reply = action.replies.find(({ failed, byChance }) => failed === true && byChance !== true);
+  if (reply === undefined) return [];
+  const text = `Mesos ${replyText(reply)}, which only this test tried${quotation(reply)}`;
+  const kind = isCleanup(action) || reply.label === "307" ? "transient" : "outcome";
+  return [{ ...about(reply), kind, text }];
+}
+
+function onlyHere(replies: readonly Reply[], context: Context): Difference | undefined {
+  const { records, releases, match } = context;
+  const [first, reply] = [replies[0], replies.at(-1)];
+  if (first === undefined || reply === undefined) return undefined;
+  const said = `Mesos ${replyText(reply)}`;
+  if (isTransient(reply, context))
+    return { ...about(reply), kind: "transient", text: said + quotation(reply), racy: true };
+  const ends = endsOf(context, "there").sort((a, b) => Number(a.failed) - Number(b.failed));
+  const instead = ends.find(({ label }) => !context.replies.here.has(label)) ?? ends[0];
+  if (reply.stage === final && instead !== undefined) return outcome(reply, instead, context);
+  const hasAnswers = context.replies.there.size > 0 || reply.message.kind === "event";
+  if (reply.failed === true && hasAnswers && records.there.complete)
+    return outcome(reply, undefined, context);
+  const [next, change] = [nextStage(first, context, "there"), releases.changeOf(traceOf(first), "here")];
+  if (next !== undefined && (records.there.complete || change !== undefined)) {
+    const text = `Mesos ${replyText(first)} before ${excerpt(next.label)}${remark(change)}`;
+    return { ...about(first), kind: "state", identity: first.label, text, counterpart: next, change };
+  }
+  if (waiting(replies, "there", context) === undefined)
+    return change && { ...about(reply), kind: "detail", text: said + remark(change), change };
+  const text = `${said}, for which the other cell waited in vain`;
+  const counterpart = match.there[0]?.opening;
+  return explained({ ...about(reply), kind: "outcome", text, counterpart }, context, reply);
+}
+
+/** Notices a failure that both sides saw, if only the other side overcame it, or if it was the exception there. */
+function worseHere(replies: readonly Reply[], context: Context): Difference | undefined {
+  const reply = replies.at(-1);
+  if (reply?.failed !== true || reply.stage !== final || reply.byChance === true) return undefined;
+  const instead = endsOf(context, "there").find(
+    ({ label, failed }) => !failed && !context.replies.here.has(label),
+  );
+  if (instead !== undefined && !isTransient(reply, context)) return outcome(reply, instead, context);
+  const usual = context.replies.there.get(reply.label) ?? [];
+  const [here, there] = [context.match.here.length, context.match.there.length];
+  const isRule = replies.length >= usual.length + 2 && replies.length / here >= (1.5 * usual.length) / there;
+  if (!isRule || reply.action.kind !== "launch") return undefined;
+  const text = `Mesos ${replyText(reply)} ${replies.length} of ${here} times, instead of ${usual.length} of ${there}`;
+  return { ...about(reply), kind: "outcome", text, counterpart: usual[0] };
+}
+
+function absentHere(replies: readonly Reply[], context: Context): Difference | undefined {
+  const { records, releases, match } = context;
+  const [expected] = replies;
+  if (expected === undefined || expected.byChance === true) return undefined;
+  const { label } = expected;
+  const isAbsent = !context.replies.here.has(label);
+  if (!isAbsent && new Set(replies.map(({ action }) => action)).size < match.there.length) return undefined;
+  const next = isAbsent ? nextStage(expected, context, "here") : undefined;
+  if (next !== undefined) {
+    const change = releases.changeOf(traceOf(expected), "there");
+    if (!records.here.complete && change === undefined) return undefined;
+    const text = `Mesos ${replyText(next)} without ${excerpt(label)} before it${remark(change)}`;
+    // A test that needs the state waits for it.
+    const lingered = (next.action.until?.time ?? records.here.end) - next.time;
+    const usual = (expected.action.until?.time ?? records.there.end) - expected.time;
+    const kind = lingered > 2 * usual + patience ? "state" : "detail";
+    return { ...about(next), kind, identity: label, names: [label], text, counterpart: expected, change };
+  }
+  const action = waiting(replies, "here", context);
+  // An agent holds back a task's next update until the last one is acknowledged.
+  if (action === undefined || action.replies.at(-1)?.acknowledgement === null) return undefined;
+  const gaveUp = action.until?.time ?? records.here.end;
+  const what =
+    expected.message.status === undefined ? replyText({ action, label }) : `answered ${action.name}`;
+  const text = `Mesos never ${what} in the ${Math.round((gaveUp - action.opening.time) / 1000)} s that the test waited`;
+  const position = records.here.entries.findLastIndex(({ time }) => time <= gaveUp - patience) + 0.5;
+  const found = { identity: `missing ${nameOf(action)}`, names: [label], text, position, action };
+  return explained({ ...found, kind: "missing", counterpart: expected }, context, undefined, expected);
+}
+
+function isTransient({ label, action, index, failed, byChance }: Reply, context: Context): boolean {
+  const { there } = context.records;
+  const hasLabel = ({ replies }: Action): boolean => replies.some((one) => one.label === label);
+  if (byChance === true) return action.kind === "call" || !there.complete || there.actions.some(hasLabel);
+  if (failed !== true) return false;
+  const success = endsOf(context, "here").find((one) => one.failed !== true && one.index > index);
+  if (success === undefined) return false;
+  // The same request succeeded later. Other actions are alike but not the same, so as many must succeed as there.
+  const count = (side: Side): number => context.replies[side].get(success.label)?.length ?? 0;
+  const isRetried = action.kind === "request" || (action.kind === "call" && label !== "400");
+  return isRetried || (count("there") > 0 && count("here") >= count("there"));
+}
+
+/** Returns the last reply of each label that ends an action. */
+function endsOf({ replies }: Context, side: Side): Reply[] {
+  const last = [...replies[side].values()].flatMap((same) => same.slice(-1));
+  return last.filter(({ stage, byChance }) => stage === final && byChance !== true);
+}
+
+/** Finds the successful reply with which a side went past the stage of `reply`. */
+function nextStage({ stage = final }: Reply, { replies }: Context, side: Side): Reply | undefined {
+  return [...replies[side].values()]
+    .flatMap((same) => same.slice(0, 1))
+    .filter((one) => (one.stage ?? 0) > stage && one.failed !== true)
+    .sort((a, b) => (a.stage ?? 0) - (b.stage ?? 0))[0];
+}
+
+/** Finds an action that waited for a reply much longer than the other side had to. */
+function waiting(got: readonly Reply[], side: Side, { records, match }: Context): Action | undefined {
+  const [{ label, stage = final, index } = { label: "", index: 0 }] = got;
+  // A gap may hide the reply, even if it began earlier. And the reply may answer what only the other test did.
+  if (!records[side].complete || (records.unmatched[opposite[side]][0]?.opening.index ?? Infinity) < index)
+    return undefined;
+  const open = match[side].filter(
+    ({ settled, replies }) =>
+      !settled && !replies.some((one) => one.label === label || (one.stage ?? 0) > stage),
+  );
+  if (open.length === 0) return undefined;
+  const usual = got.reduce((longest, one) => Math.max(longest, one.time - since(one.action, one.index)), 0);
+  const busy = records[side].actions.findLast(({ kind }) => kind === "launch" || kind === "operation");
+  return open.find((action) => {
+    const from = Math.max(since(action), action.kind === "subscription" ? (busy?.opening.time ?? 0) : 0);
     // A framework may kill a task at any time, and not only because it has run out of patience.
-    const slack = until?.message.type === "KILL" ? 8000 : 3000;
-    const isOverdue = (from: number, usual = Infinity): boolean =>
-      (until?.time ?? scene[side].end) - from > 2 * usual + slack;
-    if (kind === "framework") return isOverdue(Math.max(opening.time, busyUntil[side]), delay);
-    const latest = replies.at(-1);
-    return (
-      isOverdue(opening.time, delay) ||
-      (latest !== undefined && isOverdue(latest.time, delayAfter.get(latest.mark)))
-    );
+    const slack = action.until?.message.type === "KILL" ? 8000 : patience;
+    return (action.until?.time ?? records[side].end) - from > 2 * usual + slack;
   });
 }
 
-/** Returns the index of the failed record's last message up to a time. */
-function indexAt({ failed: { moments } }: Scene, time: number): number {
-  let [low, high] = [0, moments.length];
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if ((moments[middle]?.time ?? 0) <= time) low = middle;
-    else high = middle;
-  }
-  return low;
+/** Returns when an action began to wait for the reply at an index. A subscription's events are independent. */
+function since({ kind, opening, replies }: Action, index = Infinity): number {
+  const previous = kind === "subscription" ? undefined : replies.findLast((one) => one.index < index);
+  return (previous ?? opening).time;
 }
 
-/** Completes an outcome with what we know about the releases. */
-function explained(
-  found: Omit<Candidate, "kind" | "identity">,
-  { scene }: Part,
-  replies: Partial<Record<SideName, Reply>>,
-): Candidate {
-  const { thread, text } = found;
-  const identity = `${thread.kind} ${thread.keys[1] ?? thread.label} ${replies.failed?.mark ?? ""} ${replies.passed?.mark ?? ""}`;
-  const quote = replies.failed === undefined ? "" : quotation(replies.failed);
-  const common = { ...found, kind: "outcome" as const, identity };
-  const ofTarget = targetChange(thread, scene);
-  const [field] = ofTarget === undefined ? unsharedIn(thread, scene) : [];
+function outcome(reply: Reply, instead: Reply | undefined, context: Context): Difference {
+  const text = `Mesos ${replyText(reply)}${instead === undefined ? "" : ` instead of ${excerpt(instead.label)}`}`;
+  // A task may finish by itself just before the kill arrives.
+  const racy = reply.action.kind === "kill" && [reply.label, instead?.label].includes("TASK_FINISHED");
+  const found = { ...about(reply), text, counterpart: instead, racy };
+  return explained({ ...found, kind: "outcome" }, context, reply, instead);
+}
+
+function about(entry: Reply): Omit<Difference, "kind" | "text"> {
+  const { action, label, index, failed } = entry;
+  const isTask = action.name.startsWith('"');
+  const names = `${label} ${isTask ? "" : action.name}`.match(/\/\S+|\b(?!GET\b|POST\b)[A-Z\d_]{3,}/g) ?? [];
+  const words = isTask && failed === true ? [action.name.slice(1, -1)] : undefined;
+  return { identity: `${label} ${nameOf(action)}`, position: index, action, entry, names, words };
+}
+
+function nameOf({ kind, keys }: Action): string {
+  return `${kind} ${keys[1] ?? keys[0] ?? ""}`;
+}
+
+/** Adds what we know about the releases, and Mesos' own words. */
+function explained(found: Difference, { releases }: Context, here?: Reply, there?: Reply): Difference {
+  const quote = here === undefined ? "" : quotation(here);
+  const ofTarget = releases.changeOfTarget(found.action);
+  const [field] = ofTarget === undefined ? releases.unknownFields(found.action) : [];
   if (field !== undefined) {
-    const message = found.message ?? thread.opening;
-    return {
-      ...common,
-      message,
-      change: field.change,
-      text: `the framework sent ${field.text}, and ${text}${quote}`,
-    };
+    const text = `the framework sent ${field.text}, and ${found.text}${quote}`;
+    const entry = found.entry ?? found.action.opening;
+    return { ...found, entry, change: field.change, text, names: [...found.names, field.name] };
   }
-  const ofReply = (side: SideName): TracedChange | undefined => {
-    const reply = replies[side];
-    return (
-      reply &&
-      (scene.changeOf(valueOf(reply), side) ??
-        scene.changeOf({ kind: "text", text: excerpt(reply.text ?? "", 300) }, side))
-    );
-  };
-  const change = ofTarget ?? ofReply("failed") ?? ofReply("passed");
-  return { ...common, change, text: text + remark(change) + quote };
+  const ofReply = (reply: Reply | undefined, side: Side): TracedChange | undefined =>
+    reply &&
+    (releases.changeOf(traceOf(reply), side) ??
+      releases.changeOf({ kind: "text", text: excerpt(reply.text ?? "", 300) }, side));
+  const change = ofTarget ?? ofReply(here, "here") ?? ofReply(there, "there");
+  return { ...found, change, text: found.text + remark(change) + quote };
 }
 
-/** Checks whether only one of the releases has the call or the endpoint. */
-function targetChange({ kind, opening: { message } }: Thread, scene: Scene): TracedChange | undefined {
-  const path = (message.url ?? "").replace(/\?.*/s, "").replace(/^\/master(?=\/)/, "");
-  const type = textAt(message.body, "type");
-  const traces: Trace[] =
-    kind === "call"
-      ? [{ kind: "call", api: "scheduler", type }]
-      : kind === "request"
-        ? [
-            { kind: "endpoint", path },
-            { kind: "call", api: "master", type },
-          ]
-        : [];
-  return traces
-    .map((trace) => scene.changeOf(trace, "passed") ?? scene.changeOf(trace, "failed"))
-    .find((change) => change !== undefined);
-}
-
-/** The most specific enum value in a reply's mark: its reason, or else its state or type. */
-function valueOf({ mark }: Reply): Trace {
-  return { kind: "value", name: /\((REASON_\w+)\)/.exec(mark)?.[1] ?? mark };
+/** The most specific enum value in a reply's label: its reason, or else its state or type. */
+function traceOf({ label }: Reply): { kind: "value"; name: string } {
+  return { kind: "value", name: /\((REASON_\w+)\)/.exec(label)?.[1] ?? label };
 }

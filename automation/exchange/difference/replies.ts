@@ -1,7 +1,7 @@
 import type { Json } from "../message";
-import { listAt, textAt, valueAt } from "./json";
-import { excerpt, withoutIds } from "./mask";
-import { last, type Moment, type Reply } from "./thread";
+import { final, type Action, type Entry, type Reply } from "./action";
+import { listAt, textAt, valueAt } from "../json";
+import { excerpt, withoutIds } from "../mask";
 
 const stages = new Map([
   ["TASK_STAGING", 0],
@@ -14,58 +14,66 @@ const stages = new Map([
 const displaced = /^TASK_(?:LOST|UNREACHABLE|DROPPED|GONE|GONE_BY_OPERATOR|UNKNOWN)$/;
 
 /** Describes a task's status update. */
-export function updateReply(moment: Moment, status: Json | undefined): Reply {
-  const state = textAt(status, "state") || "an unknown state";
-  const reason = textAt(status, "reason");
-  const needsAcknowledgement = textAt(status, "uuid") !== "";
-  const common = { ...moment, needsAcknowledgement, body: status, text: textAt(status, "message") };
-  if (displaced.test(state)) return { ...common, mark: state, stage: last, bad: true, byChance: true };
-  const stage = stages.get(state);
-  if (stage === undefined) {
-    const mark = reason === "" || reason === "REASON_RECONCILIATION" ? state : `${state} (${reason})`;
-    return { ...common, mark, stage: last, bad: state !== "TASK_FINISHED" };
+export function updateReply(action: Action, { message, index, time }: Entry, body: Json | undefined): Reply {
+  const [state, reason] = [textAt(body, "state") || "an unknown state", textAt(body, "reason")];
+  const [text, acknowledgement] = [textAt(body, "message"), textAt(body, "uuid") === "" ? undefined : null];
+  const reply = (label: string, stage?: number, failed = false, byChance = false): Reply => {
+    return { message, index, time, action, body, text, acknowledgement, label, stage, failed, byChance };
+  };
+  if (displaced.test(state))
+    return reply(state, final, true, action.kind === "launch" || action.kind === "kill");
+  if (!stages.has(state)) {
+    const label = reason === "" || reason === "REASON_RECONCILIATION" ? state : `${state} (${reason})`;
+    return reply(
+      label,
+      final,
+      state !== "TASK_FINISHED" && (state !== "TASK_KILLED" || action.kind !== "kill"),
+    );
   }
-  const healthy = valueAt(status, "healthy");
+  const healthy = valueAt(body, "healthy");
   if (typeof healthy === "boolean")
-    return { ...common, mark: `${state} (${healthy ? "healthy" : "unhealthy"})`, bad: !healthy };
+    return reply(`${state} (${healthy ? "" : "un"}healthy)`, undefined, !healthy);
   return reason === "REASON_TASK_CHECK_STATUS_UPDATED"
-    ? { ...common, mark: `${state} (${reason})` }
-    : { ...common, mark: state, stage };
+    ? reply(`${state} (${reason})`)
+    : reply(state, stages.get(state));
 }
 
 /** Describes the status update of an offer operation. */
-export function operationReply(moment: Moment, status: Json | undefined): Reply {
-  const mark = textAt(status, "state");
-  const common = { ...moment, mark, body: status, text: textAt(status, "message") };
-  return mark === "OPERATION_PENDING"
+export function operationReply(action: Action, entry: Entry, body: Json | undefined): Reply {
+  const label = textAt(body, "state");
+  const common = { ...entry, action, label, body, text: textAt(body, "message") };
+  return label === "OPERATION_PENDING"
     ? common
-    : { ...common, stage: last, bad: mark !== "OPERATION_FINISHED" };
+    : { ...common, stage: final, failed: label !== "OPERATION_FINISHED" };
 }
 
 /** Describes the response to a call or a request, or a further record of its stream. */
-export function responseReply(moment: Moment, isFirst: boolean): Reply {
-  const { status, body, clipped } = moment.message;
-  const whole = clipped === undefined ? { body } : {};
-  if (!isFirst || status === undefined) return { ...moment, ...whole, mark: textAt(body, "type") || "more" };
-  const text = typeof body === "string" ? body : "";
-  return { ...moment, ...whole, mark: String(status), stage: last, bad: status >= 400, text };
+export function responseReply(action: Action, { message, index, time }: Entry): Reply {
+  const { status, clipped } = message;
+  const body = clipped === undefined ? message.body : undefined;
+  if (status === undefined)
+    return { message, index, time, action, body, label: textAt(body, "type") || "more" };
+  const [label, failed, text] = [String(status), status >= 300, textAt(body)];
+  // A framework sends these all the time, so a change of the leader hits some of them.
+  const byChance = failed && status !== 400 && /^(?:ACKNOWLEDGE|DECLINE)$/.test(action.name);
+  return { message, index, time, action, body, label, stage: final, failed, byChance, text };
 }
 
 /** Describes an event that concerns the framework as a whole. It leaves out those that depend on timing. */
-export function eventReplies(moment: Moment): Reply[] {
-  const { type, body } = moment.message;
+export function eventReplies(action: Action, { message, index, time }: Entry): Reply[] {
+  const { type } = message;
+  const reply = (label: string, body?: Json): Reply => ({ message, index, time, action, label, body });
   if (type === "HEARTBEAT" || type.startsWith("RESCIND")) return [];
-  const content = valueAt(body, type.toLowerCase());
-  if (type === "ERROR") return [{ ...moment, mark: type, bad: true, text: textAt(content, "message") }];
+  const content = valueAt(message.body, type.toLowerCase());
+  if (type === "ERROR") return [{ ...reply(type), failed: true, text: textAt(content, "message") }];
   if (type === "FAILURE") {
-    if (valueAt(content, "status") === 0) return [];
     const of = valueAt(content, "executor_id") === undefined ? "an agent" : "an executor";
-    return [{ ...moment, mark: `FAILURE of ${of}` }];
+    return valueAt(content, "status") === 0 ? [] : [reply(`FAILURE of ${of}`)];
   }
-  if (type !== "OFFERS") return [{ ...moment, mark: type, body: content }];
+  if (type !== "OFFERS") return [reply(type, content)];
   return listAt(content, "offers").flatMap((offer) => [
-    { ...moment, mark: type, body: offer },
-    ...contentsOf(offer).map((what) => ({ ...moment, mark: `an offer with ${what}` })),
+    reply(type, offer),
+    ...contentsOf(offer).map((what) => reply(`an offer with ${what}`)),
   ]);
 }
 
@@ -80,5 +88,5 @@ function contentsOf(offer: Json): string[] {
   const attributes = listAt(offer, "attributes").map(
     (attribute) => `the attribute ${textAt(attribute, "name")}`,
   );
-  return [...resources, ...attributes].map((what) => excerpt(withoutIds(what)));
+  return [...resources, ...attributes].map((what) => excerpt(/\d/.test(what) ? withoutIds(what) : what));
 }

@@ -1,75 +1,123 @@
-import type { Json } from "../message";
-import { deepest, isObject } from "./json";
-import { withoutIds } from "./mask";
+import { deepest, isObject } from "../json";
+import { excerpt, withoutIds } from "../mask";
+import type { Json, JsonObject } from "../message";
 
 /** The structure that a number of JSON values have at one path. The items of a list count as values of its path. */
-export interface Shape {
+interface Shape {
   /** How many of the parent's objects have this field. */
   occurrences: number;
   emptyLists: number;
   objects: number;
+  /** The JSON type, or null if it varies. */
+  type?: string | null;
   fields?: Map<string, Shape>;
   /** The strings that look like enum values. */
   constants?: Set<string>;
+  /** The last list whose items have names. */
+  named?: readonly JsonObject[];
 }
 
-/** A field that one side always has and the other never, or an enum value that only one side has. */
-export interface Surplus {
-  readonly kind: "field" | "value";
-  readonly name: string;
+/** One way in which two sets of bodies differ. */
+export interface Mismatch {
+  /** `replaced` is another type or enum value, and `value` a further enum value. */
+  readonly kind: "lacked" | "also had" | "replaced" | "value" | "order";
   readonly path: string;
+  /** What was there instead, such as `a string instead of a number`. Absent if a whole field differs. */
+  readonly text?: string;
+  /** The field or the enum values, or the fields that a reader of the first item now misses. */
+  readonly names: readonly string[];
+  /** The names of two items that changed places. */
+  readonly words?: readonly string[];
   readonly siblings: readonly string[];
-  readonly isEmptyList: boolean;
+  readonly isEmptyList?: boolean;
 }
 
-export function shapeOf(values: readonly (Json | undefined)[]): Shape {
-  const shape = empty();
-  for (const value of values) add(shape, value, 0);
-  return shape;
+/** Compares bodies by their shape. A field that comes and goes is left out, because timing decides that. */
+export function mismatches(
+  here: readonly (Json | undefined)[],
+  there: readonly (Json | undefined)[],
+): Mismatch[] {
+  return compare(add(empty(), here as Json, 0), add(empty(), there as Json, 0), "");
 }
 
-/** Lists what `shape` has and `other` lacks. A field that comes and goes is left out, because timing decides that. */
-export function surplusOf(shape: Shape, other: Shape, prefix = ""): Surplus[] {
-  if (shape.fields === undefined || other.objects === 0) return [];
-  const siblings = [...shape.fields.keys()];
-  return [...shape.fields].flatMap(([name, field]): Surplus[] => {
-    const [path, counterpart] = [prefix + name, other.fields?.get(name)];
-    if (counterpart === undefined) {
-      const isEmptyList = field.emptyLists === field.occurrences;
-      return field.occurrences < shape.objects ? [] : [{ kind: "field", name, path, siblings, isEmptyList }];
+function compare(here: Shape, there: Shape, prefix: string): Mismatch[] {
+  if (here.fields === undefined || there.fields === undefined) return [];
+  const [ownKeys, otherKeys] = [[...here.fields.keys()], [...there.fields.keys()]];
+  return [...new Set([...otherKeys, ...ownKeys])].flatMap((name): Mismatch[] => {
+    const [own, other, path] = [here.fields?.get(name), there.fields?.get(name), prefix + name];
+    const place = { path, names: [name], siblings: own ? ownKeys : otherKeys };
+    if (own && other) {
+      const found = valueMismatch(own, other);
+      return [...(found ? [{ ...place, ...found }] : []), ...compare(own, other, `${path}.`)];
     }
-    const values = [...(field.constants ?? [])].filter((value) => counterpart.constants?.has(value) !== true);
-    return [
-      ...values.map((value) => ({ kind: "value" as const, name: value, path, siblings, isEmptyList: false })),
-      ...surplusOf(field, counterpart, `${path}.`),
-    ];
+    const { occurrences = 0, emptyLists } = own ?? other ?? {};
+    const kind = own ? "also had" : "lacked";
+    return occurrences < (own ? here : there).objects
+      ? []
+      : [{ ...place, kind, isEmptyList: emptyLists === occurrences }];
   });
+}
+
+function valueMismatch(own: Shape, other: Shape): (Pick<Mismatch, "kind"> & Partial<Mismatch>) | undefined {
+  const list = (items: readonly string[]): string => excerpt(items.slice(0, 5).join(", "));
+  if (own.type && other.type && own.type !== other.type)
+    return { kind: "replaced", text: `${own.type} instead of ${other.type}` };
+
+  const added = [...(own.constants ?? [])].filter((value) => other.constants?.has(value) === false);
+  const lost = [...(other.constants ?? [])].filter((value) => own.constants?.has(value) === false);
+  if (added.length > 0 && lost.length === 0) return { kind: "value", text: list(added), names: added };
+  if (added.length > 0)
+    return { kind: "replaced", text: `${list(added)} instead of ${list(lost)}`, names: added };
+
+  const [here, there] = [orderOf(own, other), orderOf(other, own)];
+  const at = here.findIndex((name, i) => name !== there[i]);
+  if (at < 0) return undefined;
+  const names = Object.keys(other.named?.[0] ?? {}).filter((key) => own.named?.[0]?.[key] === undefined);
+  const words = [here[at] ?? "", there[at] ?? ""];
+  return { kind: "order", text: `the order ${list(here)} instead of ${list(there)}`, names, words };
+}
+
+/** Returns the names of a list's items, as far as the other list has them too. */
+function orderOf({ named = [] }: Shape, { named: others = [] }: Shape): string[] {
+  const shared = new Set(others.map(nameOf));
+  return [...new Set(named.map(nameOf))].filter((name) => name !== "" && shared.has(name));
+}
+
+function nameOf(item: Json | undefined): string {
+  const name = isObject(item) ? (item.name ?? item.key) : undefined;
+  return typeof name === "string" ? name : "";
 }
 
 function empty(): Shape {
   return { occurrences: 0, emptyLists: 0, objects: 0 };
 }
 
-function fieldNamed(name: string, fields: Map<string, Shape>): Shape {
-  const field = fields.get(name) ?? empty();
-  fields.set(name, field);
-  return field;
-}
-
-function add(shape: Shape, value: Json | undefined, depth: number): void {
-  if (depth > deepest) return;
+function add(shape: Shape, value: Json | undefined, depth: number): Shape {
+  if (depth > deepest) return shape;
   if (typeof value === "string") {
     if (/^[A-Z][A-Z_]{2,60}$/.test(value)) (shape.constants ??= new Set()).add(value);
   } else if (isObject(value)) {
     shape.objects++;
     shape.fields ??= new Map();
     for (const key in value) {
-      const field = shape.fields.get(key) ?? fieldNamed(/\d/.test(key) ? withoutIds(key) : key, shape.fields);
-      field.occurrences++;
+      const name = shape.fields.has(key) || !/\d/.test(key) ? key : withoutIds(key);
+      let field = shape.fields.get(name);
+      if (field === undefined) shape.fields.set(name, (field = empty()));
+      const type = typeOf(value[key]);
+      field.type = field.occurrences++ === 0 || field.type === type ? type : null;
       add(field, value[key], depth + 1);
     }
   } else if (Array.isArray(value)) {
     if (value.length === 0) shape.emptyLists++;
+    else if (value.length > 1 && nameOf(value[0] as Json) !== "") shape.named = value as JsonObject[];
     for (const item of value as Json[]) add(shape, item, depth + 1);
   }
+  return shape;
+}
+
+/** A hidden value may have had any type. */
+function typeOf(value: Json | undefined): string | null {
+  if (typeof value === "string") return value.startsWith("[secret") ? null : "a string";
+  if (typeof value !== "object") return typeof value === "number" ? "a number" : "a boolean";
+  return value === null ? "null" : Array.isArray(value) ? "a list" : "an object";
 }

@@ -1,44 +1,51 @@
-import { excerpt } from "./mask";
-import type { Reply, Thread } from "./thread";
+import type { Action, Reply } from "./action";
+import { excerpt } from "../mask";
+import type { Difference } from "./result";
 
 /** Describes a reply, as in `sent TASK_FAILED for "web"` or `answered GET /state with 404`. */
-export function replyText(thread: Thread, { mark }: Reply): string {
-  const what = excerpt(mark);
-  switch (thread.kind) {
-    case "call":
-    case "request":
-      return /^\d+$/.test(mark)
-        ? `answered ${thread.label} with ${what}`
-        : `sent ${what} for ${thread.label}`;
-    case "framework":
-      return `sent ${what}`;
-    case "displaced":
-      return `sent ${what} for the unreachable task ${thread.label}`;
-    case "task":
-    case "query":
-    case "kill":
-    case "operation":
-      return `sent ${what} for ${thread.label}`;
-  }
+export function replyText({ action: { kind, name }, label }: Pick<Reply, "action" | "label">): string {
+  if (/^\d+$/.test(label)) return `answered ${name} with ${label}`;
+  if (kind === "subscription") return `sent ${excerpt(label)}`;
+  return `sent ${excerpt(label)} for ${kind === "unreachable" ? "the unreachable task " : ""}${name}`;
 }
 
 /** Names a reply, as in `TASK_FAILED for "web"` or `the answer to GET /state`. */
-export function replyName(thread: Thread, reply: Reply): string {
-  if (reply.message.kind === "response" && reply.stage !== undefined) return `the answer to ${thread.label}`;
-  return replyText(thread, reply).replace(/^sent /, "");
+export function replyName(reply: Reply): string {
+  if (reply.message.status !== undefined) return `the answer to ${reply.action.name}`;
+  return replyText(reply).replace(/^sent /, "");
 }
 
-/** Describes what the test did to open a thread. */
-export function actionText({ kind, label }: Thread): string {
-  const verbs = { framework: "subscribed as", task: "launched", kill: "killed", operation: "asked for" };
-  if (kind === "request") return `requested ${label}`;
-  return kind === "call" || kind === "query" || kind === "displaced"
-    ? `called ${label}`
-    : `${verbs[kind]} ${label}`;
+export function actionText({ kind, name }: Action): string {
+  const verbs = { subscription: "subscribed as", launch: "launched", kill: "killed", operation: "asked for" };
+  if (kind === "request") return `requested ${name}`;
+  return `${kind === "call" || kind === "earlier" || kind === "unreachable" ? "called" : verbs[kind]} ${name}`;
 }
 
 /** Quotes Mesos' explanation of a failure, if there is one. */
-export function quotation({ mark, bad, text = "" }: Reply): string {
-  if (text.startsWith(mark)) return "";
-  return bad === true && text.trim() !== "" ? `, saying "${excerpt(text, 160)}"` : "";
+export function quotation({ label, failed, text = "" }: Reply): string {
+  return failed === true && text.trim() !== "" && !text.startsWith(label)
+    ? `, saying "${excerpt(text, 160)}"`
+    : "";
+}
+
+/** Checks whether a failure message has one of the names, or all of the words. */
+export type Mentions = (what: Pick<Difference, "names" | "words">) => boolean;
+
+/** What ordinary prose does not have: quoted words, identifiers, paths and HTTP statuses. */
+const technical =
+  /(?<=["'`.])\w+(?=["'`(])|\w*[_/][\w./-]*\w|\b\w+[A-Z]\w*|(?<![\w.:])[345]\d\d\b(?![.:]\d| ?m?s\b)/g;
+
+export function mentionsIn(failure: string): Mentions {
+  const text = failure.slice(0, 4000);
+  // Clients spell a field in their own way, such as getAllocationInfo, and may drop the prefix of a state.
+  const plain = (name: string): string =>
+    name.replace(/^(?:TASK_|(?:[gG]et|[hH]as)(?=[A-Z]))|_/g, "").toLowerCase();
+  const terms = (text.match(technical) ?? []).flatMap((term) => [
+    term,
+    ...term.split("."),
+    term.replace(/^\w+\//, "/"),
+  ]);
+  const [known, prose] = [new Set(terms.map(plain)), new Set(text.match(/[\w-]+/g))];
+  return ({ names, words }) =>
+    names.some((name) => known.has(plain(name))) || words?.every((word) => prose.has(word)) === true;
 }

@@ -1,5 +1,6 @@
 import { printableLines } from "../../../config/problems/wording";
-import { differenceLines, marks, standingOf } from "../../report/summary";
+import { comparisonLines } from "../../report/explanation";
+import { marks, standingOf } from "../../report/summary";
 import { rowWithReason } from "../../report/formats/table";
 import type { Bisection } from "./bisect";
 import { isConclusive, type Tested } from "./earlier-results";
@@ -54,7 +55,7 @@ function answerLines({ answer, alike, good, bad, tested, withoutImage, differenc
   const lines = (versions: readonly string[], line: (list: string) => string): string[] =>
     versions.length === 0 ? [] : [line(versions.join(", "))];
   return [
-    ...[before, first].flatMap((version) => failure(of(version), differenceLines({ difference }))),
+    ...[before, first].flatMap((version) => failure(of(version), difference)),
     `the test ${result(before)} on ${before} and ${result(first)} on ${first}${same}`,
     ...(flaky.length + untested.length === 0 ? [`so the change came with ${first}`] : []),
     ...lines(untested, (list) => `the change may also be in ${list}, which could not be tested`),
@@ -71,13 +72,17 @@ function answerLines({ answer, alike, good, bad, tested, withoutImage, differenc
 }
 
 /** The full explanation of why a version did not pass. */
-function failure(tested: Tested | undefined, difference: readonly string[] = []): string[] {
+function failure(tested: Tested | undefined, difference?: Bisection["difference"]): string[] {
   if (tested === undefined || tested.verdict === "passed") return [];
   const { version, verdict, reason, cause, logs } = tested;
   const details = [
     ...reason.split("\n"),
-    ...(cause === null ? [] : `likely cause: ${cause}`.split("\n")),
-    ...difference,
+    ...(cause === null
+      ? []
+      : `${difference?.outcome === "found" ? "hint" : "likely cause"}: ${cause}`.split("\n")),
+    ...(difference === undefined
+      ? []
+      : comparisonLines(difference, `${difference.against.displayName}, which passed`)),
     ...(logs === null ? [] : [`logs: ${logs}`]),
   ];
   return [`${version}: ${verdict}`, ...details.map((line) => `  ${line}`), ""];

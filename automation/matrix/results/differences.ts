@@ -3,9 +3,13 @@ import * as path from "node:path";
 import { amongKnownVersions } from "../../../config/axes/version-order";
 import { errorMessage } from "../../../engine/error-message";
 import { findVersion } from "../../../mesos/versions";
-import { compareExchanges, listChanges } from "../../exchange/difference/compare";
+import { explainFailure, listChanges } from "../../exchange/difference/compare";
+import type { Attempt } from "../../exchange/difference/cases";
 import { exchangeFile, readExchange } from "../../exchange/message";
+import { refusalsIn } from "../../exchange/refusals";
+import { blamesVersion, casesOf, hasLead, testStart, tiedFindings } from "../../report/explanation";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
+import { unknownCause } from "../../report/summary";
 import { isMoot, isPass } from "./verdicts";
 
 /** A cell, and the folder of its run. */
@@ -17,23 +21,42 @@ export interface StoredCell {
 /**
  * Compares each failed cell of a run with the nearest passing one, and each passing candidate with the nearest
  * passing release. Cells without a record stay as they are.
+ * @param confirm the command that repeats the run with a retry
  */
-export function withDifferences(report: RunReport): RunReport {
+export function withDifferences(report: RunReport, confirm?: string): RunReport {
   const { out } = report;
   const recorded = report.cells.filter((cell) => existsSync(recordOf({ cell, out })));
   const untested = new Set(report.cells.flatMap((cell) => (cell.untested === true ? cell.name : [])));
-  const cells = report.cells.map((cell) => {
-    const key = isPass(cell) ? "changes" : "difference";
-    const nearest = recorded.includes(cell)
+  const explained = (cell: CellResult): CellResult => {
+    const isRecorded = recorded.includes(cell);
+    const nearest = isRecorded
       ? (nearestPassing(cell, recorded) ?? nearestRelease(cell, recorded))
       : undefined;
-    const compared = nearest && differenceOf({ cell, out }, { cell: nearest, out });
-    if (compared !== undefined) return { ...cell, [key]: compared };
+    const own =
+      isRecorded && (nearest !== undefined || cell.verdict === "failed")
+        ? lastAttempt({ cell, out })
+        : undefined;
+    const compared = nearest && differenceOf({ cell, out }, { cell: nearest, out }, own);
+    if (isPass(cell) && compared !== undefined) return { ...cell, changes: compared };
+    const refusals = own?.exchange === undefined ? [] : refusalsIn(own.exchange);
+    const { difference, changes, ...rest } = { ...cell, ...(refusals.length === 0 ? {} : { refusals }) };
+    if (compared !== undefined) return { ...rest, difference: compared, cause: causeBeside(compared, cell) };
     // A merge may reveal that one of the two cells which a shard compared was not tested.
-    const { difference, changes, ...rest } = cell;
-    return cell.untested === true || untested.has((difference ?? changes)?.against.name ?? "") ? rest : cell;
-  });
+    const isStale = cell.untested === true || untested.has((difference ?? changes)?.against.name ?? "");
+    return isStale ? rest : { ...cell, ...rest };
+  };
+  const cells = report.cells
+    .map(explained)
+    .map((cell) => (confirm !== undefined && hasLead(cell) ? { ...cell, confirm } : cell));
   return { ...report, cells };
+}
+
+/** Drops a known cause that blames the version, unless the comparison, which has more evidence, agrees with it. */
+function causeBeside(difference: CellDifference, { cause }: CellResult): CellResult["cause"] {
+  if (cause === null || !blamesVersion(cause) || difference.outcome === "unknown") return cause;
+  const [subject = ""] = /\/[\w./-]*\w|\w+_\w+|\b[A-Z]{4,}\b/.exec(cause.text) ?? [];
+  const agrees = tiedFindings(difference).some(({ text }) => text.includes(subject));
+  return agrees ? cause : { id: unknownCause, text: "not known" };
 }
 
 /**
@@ -75,25 +98,51 @@ function byDistance(
       cell,
       unlike:
         axes.filter((axis) => cell.coordinates[axis] !== from.coordinates[axis]).length +
-        (cell.simulated === from.simulated ? 0 : 0.5),
+        (cell.simulated === from.simulated ? 0 : 0.5) +
+        (cell.verdict === "flaky" && !isPass(from) ? 0.25 : 0),
       away: placeOf(cell) - placeOf(from),
     }))
     .sort((a, b) => a.unlike - b.unlike || Math.abs(a.away) - Math.abs(b.away) || a.away - b.away);
 }
 
 /** Compares two cells' records. Returns undefined if neither has one, as with `test.record: false`. */
-export function differenceOf(failed: StoredCell, passed: StoredCell): CellDifference | undefined {
-  const [here, there] = [failed, passed].map((one) => readExchange(recordOf(one)));
-  if (here === undefined && there === undefined) return undefined;
-  const against = { name: passed.cell.name, displayName: passed.cell.displayName };
-  const names = { failed: failed.cell.displayName, passed: passed.cell.displayName };
+export function differenceOf(
+  one: StoredCell,
+  other: StoredCell,
+  here: Attempt = lastAttempt(one),
+): CellDifference | undefined {
+  const there = lastAttempt(other);
+  if (here.exchange === undefined && there.exchange === undefined) return undefined;
+  const against = { name: other.cell.name, displayName: other.cell.displayName };
   try {
-    if (isPass(failed.cell)) return { against, ...listChanges(here, there, [names.failed, names.passed]) };
-    return { against, ...compareExchanges(here, there, { failure: failed.cell.reason, names }) };
+    if (isPass(one.cell)) return { against, ...listChanges(here, there) };
+    return { against, ...explainFailure(here, there, confirmingAttempts(one, other.cell)) };
   } catch (error) {
     // The verdicts and the reports matter more than this comparison.
     const notes = [`the comparison failed, which is a bug in mesos-matrix: ${errorMessage(error)}`];
     return { against, outcome: "unknown", findings: [], notes };
+  }
+}
+
+export function lastAttempt(stored: StoredCell): Attempt {
+  const { displayName: name, reason, tests } = stored.cell;
+  return {
+    exchange: readExchange(recordOf(stored)),
+    name,
+    failure: reason.split(/\nattempt \d+: /, 1)[0] ?? "",
+    cases: casesOf(tests, testStart(stored.cell)),
+  };
+}
+
+/** Reads the earlier failed attempts one by one. They confirm nothing if the test also failed in the other cell. */
+export function* confirmingAttempts(
+  { cell, out }: StoredCell,
+  other: CellResult | undefined,
+): Generator<Attempt> {
+  for (const [i, { verdict, reason, tests, started }] of cell.attempts.entries()) {
+    if (verdict !== "failed" || other?.attempts.some((one) => one.verdict === "failed") === true) continue;
+    const exchange = readExchange(path.join(out, cell.name, `attempt-${i + 1}`, exchangeFile));
+    yield { exchange, failure: reason, cases: casesOf(tests, started) };
   }
 }
 

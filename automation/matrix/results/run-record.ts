@@ -29,6 +29,8 @@ export class RunRecord {
       readonly total: number;
       readonly strict?: boolean;
       readonly untested?: "fail" | undefined;
+      /** The command that repeats this run with a retry. */
+      readonly confirm?: string | undefined;
       /** Earlier results of the same test, which show whether it normally has a framework. */
       readonly earlier?: readonly CellResult[];
     },
@@ -82,7 +84,7 @@ export class RunRecord {
 
   /** Writes all reports. A write failure becomes a warning, so that the verdicts are not lost. */
   end(): RunReport {
-    const report = withDifferences(this.#report());
+    const report = withDifferences(this.#report(), this.about.confirm);
     this.#guarded(() => {
       writeReports(report, this.out);
     });

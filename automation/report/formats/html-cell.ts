@@ -5,6 +5,7 @@ import { anchor, verdictWord } from "./html-matrix";
 import { phaseSummary } from "./html-timeline";
 import { markup, type Markup } from "./markup";
 import type { CellResult, RunReport, TestCase } from "../run-report";
+import { causeLabel, confirmLine, findingLabel, tiedFindings } from "../explanation";
 import {
   badCases,
   marks,
@@ -15,7 +16,7 @@ import {
   troubleHeading,
   unknownCause,
 } from "../summary";
-import { clip, duration, oneLine, readable, readableLine } from "../text";
+import { capitalized, clip, duration, oneLine, readable, readableLine } from "../text";
 
 const longestName = 200;
 const longestLine = 1000;
@@ -49,11 +50,11 @@ function card(cell: CellResult, report: RunReport, exchange: Markup, open: boole
     cell.reason === ""
       ? markup``
       : markup`\n<span class="short">${oneLine(joinRemedy(cell.reason), longestName)}</span>`;
-  const [first] = cell.difference?.outcome === "found" ? cell.difference.findings : [];
+  const [first] = cell.difference === undefined ? [] : tiedFindings(cell.difference);
   const differs =
     first === undefined
       ? ""
-      : markup`\n<span class="short">First difference: ${oneLine(first.text, longestName)}</span>`;
+      : markup`\n<span class="short">${oneLine(capitalized(`${findingLabel(first)}: ${first.text}`), longestName)}</span>`;
   // Put the anchor inside the details element, so that the browser expands the element when the user follows a link
   // to it.
   return markup`<details class="cell v-${standingOf(cell)}"${open ? markup` open` : markup``}>
@@ -85,8 +86,11 @@ function failureDetails(cell: CellResult): Markup {
 /** Renders the likely cause of a failure. If the cause is unknown, renders links to the most useful files. */
 function cause(cell: CellResult): Markup {
   if (cell.cause === null) return markup``;
-  if (cell.cause.id !== unknownCause)
-    return markup`<p class="cause"><strong>Likely cause</strong> ${oneLine(joinRemedy(cell.cause.text), longestReason)}</p>\n`;
+  if (cell.cause.id !== unknownCause) {
+    const label = causeLabel(cell);
+    const text = label === "lead" ? `${cell.cause.text}\n  ${confirmLine(cell)}` : cell.cause.text;
+    return markup`<p class="cause"><strong>${capitalized(label)}</strong> ${oneLine(joinRemedy(text), longestReason)}</p>\n`;
+  }
   const links = Object.entries(usefulFiles)
     .filter(([name]) => cell.evidence.includes(`${cell.name}/${name}`))
     .map(

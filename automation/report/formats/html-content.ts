@@ -1,6 +1,6 @@
 import { printable } from "../../../config/problems/wording";
-import { deepest } from "../../exchange/difference/json";
-import { withoutIds } from "../../exchange/difference/mask";
+import { deepest } from "../../exchange/json";
+import { withoutIds } from "../../exchange/mask";
 import type { Json, JsonObject, Message } from "../../exchange/message";
 import { elementText, markup, type Markup } from "./markup";
 
@@ -16,8 +16,21 @@ interface Line {
  * @param other if given, the lines that its body lacks are highlighted, except for differences in ids and times
  */
 export function messageContent(message: Message, other?: Message): Markup {
-  const { id, at, protocol, wire, master, connection, url, status, headers, clipped, body } = message;
-  const about = [`message ${id}`, wire ?? protocol, `${master}, connection ${connection}`, at].join(" · ");
+  const {
+    id,
+    at,
+    protocol,
+    wire,
+    master,
+    agent = master,
+    connection,
+    url,
+    status,
+    headers,
+    clipped,
+    body,
+  } = message;
+  const about = [`message ${id}`, wire ?? protocol, `${agent}, connection ${connection}`, at].join(" · ");
   const head = [
     ...(url === undefined ? [] : [`URL ${url}`]),
     ...(status === undefined ? [] : [`HTTP ${status}`]),

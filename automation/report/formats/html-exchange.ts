@@ -1,11 +1,14 @@
-import { alignExchanges } from "../../exchange/difference/align";
+import { activityOf } from "../../exchange/difference/actions";
+import { alignExchanges } from "./html-rows";
+import { timedCases, type TimedCase } from "../../exchange/difference/cases";
 import type { Exchange } from "../../exchange/message";
-import type { CellDifference, CellResult } from "../run-report";
-import { differenceLines } from "../summary";
-import { oneLine } from "../text";
+import { casesOf, findingLabel, testStart, tiedFindings } from "../explanation";
+import type { CellResult } from "../run-report";
+import { capitalized, oneLine } from "../text";
+import { differenceBox } from "./html-difference";
 import { anchor } from "./html-matrix";
 import { type Column, count, hasPackedSteps, type Room, type Sequence, sequence } from "./html-sequence";
-import { type Mark, type Step, stepsOf } from "./html-steps";
+import { type Mark, stepsOf } from "./html-steps";
 import { markup, type Markup } from "./markup";
 
 /** Returns the record of the cell with this name, if it has one. */
@@ -24,13 +27,14 @@ export function exchangeSections(records: Records): (cell: CellResult) => Markup
   return (cell) => {
     const columns = columnsOf(cell, records);
     const [own, other] = columns;
-    if (own === undefined) return difference(cell, []);
+    if (own === undefined) return differenceBox(cell, () => undefined);
     const rows =
       other === undefined
         ? own.record.messages.map((failed) => ({ failed }))
         : alignExchanges(own.record, other.record);
     const sides = Object.fromEntries(columns.map(({ side, record }) => [side, record]));
-    const steps = stepsOf(rows, sides, cell.difference?.findings ?? []);
+    const tied = cell.difference === undefined ? [] : tiedFindings(cell.difference);
+    const steps = stepsOf(rows, sides, tied, casesIn(cell, own.record));
     const body = sequence({ columns, steps, caption: (mark) => caption(cell, mark) }, room);
     const search = hasPackedSteps(body) ? searchBox : "";
     const diagram =
@@ -40,7 +44,12 @@ export function exchangeSections(records: Records): (cell: CellResult) => Markup
 <div class="ends">${columns.map((column) => heading(column, other !== undefined))}</div>
 <div class="steps">${body}</div></div>\n`;
     const empty = rows.length === 0 ? markup`<p class="about">No messages were recorded.</p>\n` : "";
-    return markup`${difference(cell, steps)}<h4>Exchange with the masters${rows.length === 0 ? "" : markup` <small>each line opens to the full message</small>`}</h4>\n${columns.map(gapRemarks)}${empty}${diagram}`;
+    const marks = steps.flatMap(({ mark }) => (mark?.isReaction === false ? mark : []));
+    const box = differenceBox(cell, (i) => {
+      const mark = marks.find(({ finding }) => finding === i);
+      return mark && caption(cell, mark).id;
+    });
+    return markup`${box}<h4>Exchange with Mesos${rows.length === 0 ? "" : markup` <small>each line opens to the full message</small>`}</h4>\n${columns.map(gapRemarks)}${empty}${diagram}`;
   };
 }
 
@@ -68,35 +77,16 @@ function gapRemarks({ name, record }: Column): Markup {
   return markup`<p class="remark incomplete">The record of ${name} is incomplete: ${texts.slice(0, maxGaps).join("; ")}${more}</p>\n`;
 }
 
-/** Renders the result of the comparison, with a link to each finding's step. */
-function difference(cell: CellResult, steps: readonly Step[]): Markup {
-  if (cell.difference === undefined) return markup``;
-  const { outcome, findings, notes } = cell.difference;
-  const title = oneLine((differenceLines(cell)[0] ?? "").replace(/:$/, ""), longestLine);
-  const marks = steps.flatMap(({ mark }) => mark ?? []);
-  const items = findings.map((finding, i) => {
-    const mark = marks.find((one) => one.finding === i && !one.isReaction);
-    const link =
-      mark === undefined ? "" : markup` <a href="#${caption(cell, mark).id}">Go to the message</a>`;
-    const also = outcome === "found" && i > 0;
-    return markup`<p${also ? markup` class="also"` : ""}>${also ? "Also: " : ""}${oneLine(finding.text, longestLine)}${knownChange(finding)}${link}</p>\n`;
-  });
-  const rest = notes.map((note) => markup`<p class="also">${oneLine(note, longestLine)}</p>\n`);
-  return markup`<div class="difference ${outcome}"><h4>${title}</h4>\n${items}${rest}</div>\n`;
-}
-
-/** Renders the change between two releases that accounts for a finding. */
-export function knownChange({ change }: CellDifference["findings"][number]): Markup {
-  if (change === undefined) return markup``;
-  const text = `Since ${change.since}: ${change.fact} (${change.source})`;
-  return markup`<span class="seen">${oneLine(text, longestLine)}</span>`;
+function casesIn(cell: CellResult, record: Exchange): TimedCase[] {
+  const cases = casesOf(cell.tests, testStart(cell));
+  return cases.length < 2 ? [] : timedCases(cases, activityOf(record));
 }
 
 function caption(cell: CellResult, { finding, isReaction }: Mark): ReturnType<Sequence["caption"]> {
-  const isFirst = finding === 0 && cell.difference?.outcome === "found";
+  const label = findingLabel(cell.difference?.findings[finding] ?? { text: "" });
   return {
     id: `${isReaction ? "reaction" : "difference"}-${finding + 1}-${anchor(cell)}`,
-    text: isReaction ? "The framework's reaction" : isFirst ? "First difference" : "Difference",
-    isMain: isFirst && !isReaction,
+    text: isReaction ? "The framework's reaction" : oneLine(capitalized(label), longestName),
+    isMain: !isReaction,
   };
 }

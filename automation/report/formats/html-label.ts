@@ -1,4 +1,4 @@
-import { listAt, textAt, valueAt } from "../../exchange/difference/json";
+import { listAt, textAt, valueAt } from "../../exchange/json";
 import type { Json, Message } from "../../exchange/message";
 
 /** The label of a message's arrow. */

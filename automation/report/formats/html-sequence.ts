@@ -130,12 +130,16 @@ function drawerOf(column: Column): Drawer {
       const seconds = (Date.parse(at) - start) / 1000;
       return Number.isNaN(seconds) ? "" : `${seconds.toFixed(seconds < 100 ? 2 : seconds < 1000 ? 1 : 0)} s`;
     },
-    hasSeveralMasters: messages.some(({ master }) => master !== messages[0]?.master),
+    hasSeveralMasters: messages.some(({ master }) => master !== "" && master !== messages[0]?.master),
   };
 }
 
 function line(step: Step, drawers: readonly Drawer[], { caption }: Sequence): Markup {
-  const { gap, mark } = step;
+  const { gap, mark, testCase } = step;
+  if (testCase !== undefined) {
+    const failed = testCase.failure === undefined ? "" : markup` <span class="bad">failed</span>`;
+    return markup`<p class="case">Test case <b>${oneLine(testCase.name, longestLabel)}</b> begins about here${failed}</p>\n`;
+  }
   if (gap !== undefined) {
     const whose = drawers.find(({ side }) => side === gap.side)?.name ?? "";
     return markup`<p class="gap">Gap in the record of ${whose}: ${oneLine(gap.text, 500)}</p>\n`;
@@ -159,7 +163,9 @@ function arrow(step: Step, { side, name, label, time, hasSeveralMasters }: Drawe
   const { title, detail, tone } = label(message);
   const isSent = message.kind === "call" || message.kind === "request";
   const notes = [
-    ...(hasSeveralMasters ? [oneLine(message.master, 40)] : []),
+    ...(hasSeveralMasters || message.agent !== undefined
+      ? [oneLine(message.agent ?? message.master, 40)]
+      : []),
     ...(step.accepted?.[side] === undefined ? [] : ["202"]),
   ];
   const note = notes.length === 0 ? "" : markup` <small>${notes.join(" · ")}</small>`;
@@ -173,6 +179,8 @@ function overview({ from, to }: Stretch, steps: readonly Step[], drawers: readon
   const [first] = drawers;
   for (const step of steps.slice(from, to)) {
     if (step.gap !== undefined) troubles.set("gap", (troubles.get("gap") ?? 0) + 1);
+    if (step.testCase?.failure !== undefined)
+      troubles.set("failed case", (troubles.get("failed case") ?? 0) + 1);
     const message = sidesOf(step).find(([side]) => side === first?.side)?.[1];
     if (first === undefined || message === undefined) continue;
     times[Math.min(times.length, 1)] = first.time(message);

@@ -1,14 +1,16 @@
-import type { Row } from "../../exchange/difference/align";
+import type { Row } from "./html-rows";
+import type { TimedCase } from "../../exchange/difference/cases";
 import type { Comparison } from "../../exchange/difference/result";
 import type { Exchange, Gap, Message } from "../../exchange/message";
 
 export type Side = keyof Row;
 
-/** One line of the sequence: a message of one cell or both, or a gap in a record. */
+/** One line of the sequence: a message of one cell or both, a gap in a record, or the start of a test case. */
 export interface Step extends Row {
   /** The empty `202 Accepted` responses to these calls, which get no line of their own. */
   readonly accepted?: Row;
   readonly gap?: { readonly side: Side; readonly text: string };
+  readonly testCase?: TimedCase;
   readonly mark?: Mark;
 }
 
@@ -35,7 +37,9 @@ export function stepsOf(
   rows: readonly Row[],
   records: Partial<Record<Side, Exchange>>,
   findings: Comparison["findings"],
+  cases: readonly TimedCase[] = [],
 ): Step[] {
+  const toBegin = cases.toReversed();
   const marks = marksOf(findings);
   const steps: Step[] = [];
   const places = {
@@ -57,6 +61,11 @@ export function stepsOf(
   for (const row of rows) {
     const present = sidesOf(row);
     for (const [side, { id }] of present) addGaps(side, id);
+    // Of the cases that began since the last message, only the last one has any messages.
+    let testCase: TimedCase | undefined;
+    while (row.failed !== undefined && (toBegin.at(-1)?.from ?? Infinity) <= Date.parse(row.failed.at))
+      testCase = toBegin.pop();
+    if (testCase !== undefined) steps.push({ testCase });
     const mark = present.map(([side, { id }]) => marks.get(`${side} ${id}`)).find((one) => one !== undefined);
     const calls = present.map(([side, message]) =>
       isAccepted(message) ? places[side].get(message.inReplyTo) : undefined,

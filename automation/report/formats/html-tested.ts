@@ -1,8 +1,8 @@
 import type { CellResult } from "../run-report";
-import { changeLines } from "../summary";
+import { changeLines, omittedLines } from "../explanation";
 import { testedGroups } from "../tested";
 import { oneLine } from "../text";
-import { knownChange } from "./html-exchange";
+import { knownChange } from "./html-difference";
 import { anchor } from "./html-matrix";
 import { markup, type Markup } from "./markup";
 
@@ -25,7 +25,8 @@ export function testedSection(cells: readonly CellResult[]): Markup {
 export function changesSection(cells: readonly CellResult[]): Markup {
   const parts = cells.flatMap((cell) => {
     if (cell.changes === undefined) return [];
-    const { against, findings, notes } = cell.changes;
+    const { against, findings } = cell.changes;
+    const notes = [...omittedLines(cell.changes), ...cell.changes.notes];
     const [heading = ""] = changeLines(cell.changes, against.displayName);
     const items = findings.map(
       (finding) => markup`<li>${oneLine(finding.text, longestLine)}${knownChange(finding)}</li>\n`,

@@ -2,7 +2,8 @@ import { claimCases } from "../claims";
 import { joinRemedy } from "../../../config/problems/wording";
 import { markup, type Markup } from "./markup";
 import type { CellResult, CellTests, RunReport, TestCase } from "../run-report";
-import { explanation, headline, remarks, sameCommits, standingOf, type Standing } from "../summary";
+import { explanation } from "../explanation";
+import { headline, remarks, sameCommits, standingOf, type Standing } from "../summary";
 import { testedLines } from "../tested";
 import { oneLine, readable } from "../text";
 

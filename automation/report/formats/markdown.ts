@@ -3,11 +3,9 @@ import { joinRemedy } from "../../../config/problems/wording";
 import { axesOf, gridOf, type Grid } from "./grid";
 import { code, codeBlock, tableRow } from "./markdown-text";
 import type { CellResult, DrillResult, RunReport } from "../run-report";
+import { causeLines, changeLines, evidenceLines } from "../explanation";
 import {
   badTests,
-  changeLines,
-  differenceLines,
-  explanation,
   headline,
   marks,
   needsReason,
@@ -141,8 +139,8 @@ function markedLabel(cell: CellResult): string {
 }
 
 function detail(cell: CellResult): string {
-  const reason = readable(explanation({ ...cell, difference: undefined }), longestReason).split("\n");
-  const difference = differenceLines(cell).map((line) => readableLine(line, longestReason));
+  const reason = readable([cell.reason, ...causeLines(cell)].join("\n"), longestReason).split("\n");
+  const difference = evidenceLines(cell).map((line) => readableLine(line, longestReason));
   const tail = cell.testTail.slice(-linesOfTail).map((line) => readableLine(line, longestLine));
   const cut = reason.length - linesOfReason;
   return [

@@ -1,9 +1,9 @@
 import { claimCounts, claimMarks } from "../claims";
 import { printableLines } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../run-report";
+import { explanation } from "../explanation";
 import {
   doubtOf,
-  explanation,
   headline,
   keptClusterLines,
   marks,

@@ -7,7 +7,12 @@ import { completion } from "../../../automation/cli/info/completion";
 import { addInfoCommands } from "../../../automation/cli/info/commands";
 import { addMatrixCommands } from "../../../automation/cli/matrix/commands";
 import type { CellResult } from "../../../automation/report/run-report";
-import { bisectStep, compareStep, nextSteps } from "../../../automation/cli/matrix/next-steps";
+import {
+  bisectStep,
+  compareStep,
+  confirmCommand,
+  nextSteps,
+} from "../../../automation/cli/matrix/next-steps";
 import { withInvokedName, currentCommandLine } from "../../../automation/cli/typed";
 import { widthOf, wrapped } from "../../../automation/cli/wrap";
 
@@ -28,6 +33,21 @@ describe("a message that suggests a command", () => {
       currentCommandLine("up", ["--keep"], ["--quiet", "up", "my cluster.yaml", "--", "sh", "-c", "a && up"]),
       "mesos-matrix up --quiet 'my cluster.yaml' --keep -- sh -c 'a && up'",
     );
+  });
+
+  it("confirms a lead with a run that also has the passing cell", () => {
+    const given = [
+      "run",
+      "m.yaml",
+      "--shard",
+      "1/2",
+      "--retry=0",
+      "--only",
+      "a=1 b=2",
+      "--rerun=failed",
+      "--watch",
+    ];
+    assert.equal(confirmCommand(given), "mesos-matrix run m.yaml --only 'a=1 b=2' --retry 1");
   });
 
   it("suggests how to rerun the failed cells and how to keep their clusters", () => {

@@ -65,7 +65,7 @@ describe("a version that the table lacks", () => {
   it("has the known changes of the versions before it", () => {
     const releases = (tag: string) => ({ masters: tag, agents: [tag] });
     const change = changeBehind(
-      { kind: "endpoint", path: "/state.json" },
+      { kind: "endpoint", role: "master", path: "/state.json" },
       releases("1.4.3"),
       releases("1.12.0-rc1"),
     );

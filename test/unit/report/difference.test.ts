@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import * as os from "node:os";
 import * as path from "node:path";
 import { exchangeFile, type Exchange } from "../../../automation/exchange/message";
-import { nearestPassing } from "../../../automation/matrix/results/differences";
+import { nearestPassing, withDifferences } from "../../../automation/matrix/results/differences";
 import { readReport } from "../../../automation/matrix/results/run-folder";
 import { RunRecord } from "../../../automation/matrix/results/run-record";
 import { verdictTable } from "../../../automation/report/formats/table";
@@ -56,7 +56,7 @@ describe("the cell that a failed one is compared with", () => {
   });
 });
 
-describe("the first difference in a run's reports", function () {
+describe("the explanation of a failure in a run's reports", function () {
   this.timeout(60_000);
   let out: string;
   beforeEach(() => (out = mkdtempSync(path.join(os.tmpdir(), "mm difference "))));
@@ -71,8 +71,8 @@ describe("the first difference in a run's reports", function () {
     cell("1.11.0", 1, "failed"),
     new Script().subscribe().offer().launch(name).update(name, "STARTING").teardown(),
   ];
-  const sentence =
-    'Mesos sent TASK_STARTING for "web" before TASK_RUNNING (new in 1.5.0), and the framework then called TEARDOWN';
+  const sentence = 'Mesos sent TASK_STARTING for "web" before TASK_RUNNING (new in 1.5.0)';
+  const confirm = "mesos-matrix run m.yaml --retry 1";
 
   function run(id: string, ...cells: Recorded[]): RunReport {
     const about = {
@@ -81,6 +81,7 @@ describe("the first difference in a run's reports", function () {
       out: path.join(out, id),
       cells: cells.map(([one]) => one),
       total: 2,
+      confirm,
     };
     const record = new RunRecord(about, () => 0);
     for (const [result, exchange] of cells) {
@@ -101,7 +102,7 @@ describe("the first difference in a run's reports", function () {
 
   it("appears in the table, in Markdown, in JUnit and in report.json", () => {
     const report = run("a", passes(), fails());
-    const lines = `first difference from mesos=1.4.3, which passed:\n  ${sentence}`;
+    const lines = `lead: ${sentence}\n  the test stopped there; compared with mesos=1.4.3, which passed\n  seen only once; to confirm it: ${confirm}`;
     assert.ok(verdictTable(report).includes(lines.replaceAll(/^/gm, "  ")), verdictTable(report));
     assert.ok(text("a", "report.md").includes(lines));
     assert.ok(text("a", "junit.xml").replaceAll("&quot;", '"').includes(lines));
@@ -117,7 +118,7 @@ describe("the first difference in a run's reports", function () {
       new Script("1.11.0-rc1").subscribe().start("web").teardown(),
     ];
     const change = /Mesos sent TASK_STARTING for \S+ before TASK_RUNNING \(new in 1\.5\.0\)/;
-    const blame = /first difference|likeliest|likely cause/i;
+    const blame = /\b(?:lead|cause)(?::|<\/h4)|explains/i;
 
     it("is replaced by a list of what changed, without blame", () => {
       const report = run("a", passes(), candidate());
@@ -174,11 +175,11 @@ describe("the first difference in a run's reports", function () {
     assert.doesNotMatch(text("a", "junit.xml"), /<b>/);
   });
 
-  it("says that Mesos did the same only if both records are complete, and nothing if there are none", () => {
+  it("says that no difference explains it only if both records are complete, and nothing if there are none", () => {
     const [same, failed] = [passes()[1], fails()[0]];
     assert.match(
       verdictTable(run("a", passes(), [failed, same])),
-      /Mesos did the same as in mesos=1.4.3, which passed:\n +look at the test itself/,
+      /no difference explains this failure \(compared with mesos=1.4.3, which passed\)/,
     );
     const cut = new Script("1.4.3").subscribe().gap("the disk is full").end();
     assert.match(
@@ -186,6 +187,88 @@ describe("the first difference in a run's reports", function () {
       /incomplete comparison with mesos=1.4.3.*\n +the record of mesos=1.11.0 is incomplete: the disk is full/,
     );
     assert.equal(run("c", [passes()[0], undefined], [failed, undefined]).cells[1]?.difference, undefined);
+  });
+
+  it("counts the differences that the framework got past, and folds them away in the page", () => {
+    const table = verdictTable(
+      run("a", passes(), [fails()[0], new Script().subscribe().start("web").teardown()]),
+    );
+    assert.match(table, /no difference explains this failure[^]*1 difference had no visible effect/);
+    assert.doesNotMatch(table, /TASK_STARTING|likel|--retry/);
+    assert.match(
+      text("a", "report.html"),
+      /<details><summary>1 difference had no visible effect<\/summary><ul><li>Mesos sent TASK_STARTING/,
+    );
+  });
+
+  it("is a cause after two failed attempts, unless the test also failed once in the passing cell", () => {
+    const attempts = [
+      {
+        verdict: "failed" as const,
+        reason: "",
+        started: "2026-01-31T12:00:00.000Z",
+        seconds: 1,
+        testTail: [],
+      },
+    ];
+    const [[failed, record], [passed, usual]] = [fails(), passes()];
+    const tableWith = (id: string, other: CellResult): string => {
+      const report = run(id, [other, usual], [{ ...failed, attempts }, record]);
+      mkdirSync(path.join(report.out, failed.name, "attempt-1"));
+      writeFileSync(path.join(report.out, failed.name, "attempt-1", exchangeFile), recordText(record!));
+      return verdictTable(withDifferences(report, confirm));
+    };
+    assert.match(
+      tableWith("a", passed),
+      /^ {2}cause: Mesos sent TASK_STARTING.*\n.*, as in an earlier attempt;.*\n {2}logs/m,
+    );
+    assert.match(
+      tableWith("b", { ...passed, verdict: "flaky", attempts }),
+      /^ {2}lead: Mesos sent TASK_STARTING/m,
+    );
+  });
+
+  it("names a refusal although no cell passed", () => {
+    const table = verdictTable(
+      run("a", [fails()[0], new Script().call("SUBSCRIBE", {}, 403, "<b>no</b>").end()]),
+    );
+    assert.match(table, /Mesos refused:\n +SUBSCRIBE: 403 Forbidden, saying "<b>no<\/b>"/);
+    assert.match(text("a", "report.html"), /<li>SUBSCRIBE: 403 Forbidden, saying \S+&lt;b/);
+  });
+
+  it("holds a known cause that blames the version to the same evidence", () => {
+    const cause = { id: "missing-endpoint", text: "the test asks for /state.json, which is gone" };
+    const asks = (version: string, status: number): Script => new Script(version).get("/state.json", status);
+    const [failed, passed] = [{ ...fails()[0], cause }, passes()[0]];
+    const tables = [
+      run("a", [failed, asks("1.11.0", 404).end()]),
+      run("b", [passed, asks("1.4.3", 200).end()], [failed, asks("1.11.0", 404).end()]),
+      run("c", [passed, asks("1.4.3", 200).end()], [failed, asks("1.11.0", 404).get("/state").end()]),
+    ].map((report) => /(\w+): the test asks/.exec(verdictTable(report))?.[1]);
+    assert.deepEqual(tables, ["lead", "hint", undefined]);
+  });
+
+  it("shows in the page where each test case begins", () => {
+    const script = new Script();
+    const cases = ["first", "<second>"].map((name) => {
+      const { started, seconds } = script.testCase(name, () => script.get(`/of-${name.length}`).wait(100));
+      return {
+        suite: "",
+        classname: "",
+        name,
+        started,
+        seconds,
+        outcome: "passed" as const,
+        message: "",
+        detail: "",
+      };
+    });
+    const tests = { files: 1, total: 2, failures: 0, errors: 0, skipped: 0, cases };
+    run("a", [{ ...passes()[0], tests, phases: [] }, script.end()]);
+    assert.match(
+      text("a", "report.html"),
+      /Test case <b>first<[^]*\/of-5[^]*Test case <b>&lt;second&gt;<[^]*\/of-8/,
+    );
   });
 
   it("is found by merge if the two cells ran in different shards", () => {
@@ -211,7 +294,7 @@ describe("the first difference in a run's reports", function () {
   it("is printed by compare, for cells of different runs in either order", () => {
     run("a", passes());
     run("b", fails());
-    const expected = `mesos=1.11.0 in run b: failed\n  first difference from mesos=1.4.3 in run a, which passed:\n    ${sentence}\n`;
+    const expected = `mesos=1.11.0 in run b: failed\n  lead: ${sentence}\n    the test stopped there; compared with mesos=1.4.3 in run a, which passed\n    seen only once; to confirm it, run again with --retry 1\n`;
     assert.equal(cli("compare", "mesos=1.4.3", "mesos=1.11.0", "--out", ".").stdout, expected);
     const { stdout } = cli("compare", "b/mesos=1.11.0", "a/cell-0", "--json");
     const { outcome, against } = JSON.parse(stdout) as { outcome: string; against: { run: string } };

@@ -68,7 +68,7 @@ export function exchangeOf(seed: string, tasks: readonly string[], failing?: str
   return { messages, gaps: [] };
 }
 
-/** Builds a run of a passed cell, `old`, and a cell `new` whose first difference is that a task failed. */
+/** Builds a run of a passed cell, `old`, and a cell `new` whose lead is that a task failed. */
 export function comparedRun(
   tasks: readonly string[],
   failing: string,

@@ -141,6 +141,8 @@ describe("report file reading and writing", () => {
     const { items } = schema.properties.cells;
     const optional = [
       "drill",
+      "refusals",
+      "confirm",
       "cluster",
       "reused",
       "contact",

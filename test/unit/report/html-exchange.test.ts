@@ -33,22 +33,19 @@ function idsIn(page: string): number[] {
 const failedCard = (page: string): string => page.slice(0, page.indexOf('id="timeline"'));
 
 describe("the exchange in the HTML report", () => {
-  it("shows two cells side by side, and links to the marked first difference", () => {
+  it("shows two cells side by side, and links to the marked lead", () => {
     const { report, records } = comparedRun(["web", "db"], "db");
     const page = htmlReport(report, records);
     const [, target = ""] = /instead of TASK_FINISHED <a href="#([^"]*)">/.exec(page) ?? [];
     const [, summary = "", contents = ""] =
       new RegExp(`<summary id="${target}">(.*?)</summary>(.*?)</details>`, "s").exec(page) ?? [];
-    assert.match(
-      summary,
-      /First difference.*1\.11\.0 received.*TASK_FAILED.*1\.4\.3 received.*TASK_FINISHED/,
-    );
+    assert.match(summary, /Lead.*1\.11\.0 received.*TASK_FAILED.*1\.4\.3 received.*TASK_FINISHED/);
     assert.match(page, /framework&#39;s reaction<\/span>.*<b>TEARDOWN/);
     const highlighted = [...contents.matchAll(/<mark> *&quot;(\w+)/g)].map(([, field]) => field);
     assert.deepEqual(highlighted, ["message", "state", "state"], "ids, pids and uuids are not highlighted");
   });
 
-  it("puts the update that the passing cell got instead beside the first difference", () => {
+  it("puts the update that the passing cell got instead beside the lead", () => {
     const event = (id: number, type: string): Message => ({
       ...{ id, type, kind: "event", at: "", master: "master-1", connection: 1, protocol: "json" },
     });
@@ -74,7 +71,7 @@ describe("the exchange in the HTML report", () => {
   it("shows a cell's own record if its partner has none, and only the finding if it has none itself", () => {
     const { report, failed } = comparedRun(["web"], "web");
     const alone = htmlReport(report, (cell) => (cell === "new" ? failed : undefined));
-    assert.match(alone, /class="exchange alone".*First difference/s);
+    assert.match(alone, /class="exchange alone".*Lead/s);
     assert.equal(idsIn(alone).length, failed.messages.length);
     assert.match(htmlReport(report), /instead of TASK_FINISHED<\/p>/);
   });
@@ -129,22 +126,22 @@ describe("the exchange in the HTML report", () => {
     assert.match(page, /content="default-src &#39;none&#39;;/);
   });
 
-  it("shows the first difference among 10,000 messages without a script, in a small file", () => {
+  it("shows the lead among 10,000 messages without a script, in a small file", () => {
     const { report, records, failed } = comparedRun(taskNames(1111), "task-700");
     assert.ok(failed.messages.length > 10_000);
     const page = htmlReport(report, records);
-    assert.match(page, /First difference<\/span>.*TASK_FAILED<\/b> task-700/);
+    assert.match(page, /Lead<\/span>.*TASK_FAILED<\/b> task-700/);
     assert.ok(page.length < 2_500_000, `${page.length} bytes`);
     assert.doesNotMatch(page, /<p class="gap omitted">/);
   });
 
-  it("packs what surrounds the first difference if the messages are large", () => {
+  it("packs what surrounds the lead if the messages are large", () => {
     const { report, failed } = comparedRun(["web", "db"], "db");
     const body = "x".repeat(1_000_000);
     const messages = failed.messages.map((one) => (one.type === "OFFERS" ? { ...one, body } : one));
     const page = htmlReport(report, () => ({ messages, gaps: [] }));
     assert.ok(page.length < 2_500_000, `${page.length} bytes`);
-    assert.match(page, /First difference<\/span>.*TASK_FAILED<\/b> db/);
+    assert.match(page, /Lead<\/span>.*TASK_FAILED<\/b> db/);
     assert.equal(idsIn(unpacked(failedCard(page))).length, 2 * messages.length);
   });
 

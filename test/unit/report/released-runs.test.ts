@@ -44,7 +44,9 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95"]) {
 
     it("opens in compare", () => {
       const expected =
-        release === "e4756e95" ? /Mesos did the same as in mesos=1\.11\.0/ : /has no exchange\.jsonl/;
+        release === "e4756e95"
+          ? /no difference explains this failure \(compared with mesos=1\.11\.0/
+          : /has no exchange\.jsonl/;
       assert.match(cli("compare", `old/${failed.displayName}`, `old/${passed.displayName}`), expected);
     });
 

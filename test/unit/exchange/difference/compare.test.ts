@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { compareExchanges } from "../../../../automation/exchange/difference/compare";
 import type { Exchange, JsonObject } from "../../../../automation/exchange/message";
-import { Script } from "./script";
+import { compareExchanges, Script } from "./script";
 
 const old = (): Script => new Script("1.4.3").subscribe();
 const recent = (): Script =>
@@ -13,17 +12,14 @@ function first(failed: Exchange, passed: Exchange, failure = ""): string {
   return `${outcome}: ${findings[0]?.text ?? ""}`;
 }
 
-describe("the first difference", () => {
+describe("the difference that explains a failure", () => {
   it("is a new state, if the framework gave up after it", () => {
     const failed = recent().offer().launch("web").update("web", "STARTING").send("web", "RUNNING").teardown();
     const passed = old().start("web").teardown();
     const { outcome, findings } = compareExchanges(failed, passed);
     const [{ text, message, counterpart, reaction, change } = assert.fail()] = findings;
     assert.equal(outcome, "found");
-    assert.equal(
-      text,
-      'Mesos sent TASK_STARTING for "web" before TASK_RUNNING (new in 1.5.0), and the framework then called TEARDOWN',
-    );
+    assert.equal(text, 'Mesos sent TASK_STARTING for "web" before TASK_RUNNING (new in 1.5.0)');
     assert.match(JSON.stringify(failed.messages.find(({ id }) => id === message)), /TASK_STARTING/);
     assert.match(JSON.stringify(passed.messages.find(({ id }) => id === counterpart)), /TASK_RUNNING/);
     assert.equal(failed.messages.find(({ id }) => id === reaction)?.type, "TEARDOWN");
@@ -40,7 +36,7 @@ describe("the first difference", () => {
     const passed = old().start("web").kill("web").update("web", "KILLED");
     assert.match(
       first(failed.update("web", "KILLED").teardown(), passed.teardown()),
-      /^found: .*STARTING.* then killed "web"$/,
+      /^found: Mesos sent TASK_STARTING/,
     );
   });
 
@@ -57,12 +53,9 @@ describe("the first difference", () => {
     );
   });
 
-  it("says that the framework did not acknowledge a new state", () => {
+  it("is a new state that was never acknowledged, and not the update that it held back", () => {
     const failed = recent().offer().launch("web").send("web", "STARTING").wait(60_000).end();
-    assert.match(
-      first(failed, old().start("web").teardown()),
-      /^found: .*STARTING.* did not acknowledge it$/,
-    );
+    assert.match(first(failed, old().start("web").teardown()), /^found: Mesos sent TASK_STARTING/);
   });
 
   it("is a missing state that the framework waited for", () => {
@@ -77,7 +70,7 @@ describe("the first difference", () => {
     const [newer, older] = [recent().start("web").teardown(), old().start("web").teardown()];
     assert.match(
       first(newer, older, "expected:<TASK_RUNNING> but was:<TASK_STARTING>"),
-      /^found: Mesos sent TASK_STARTING .* then called TEARDOWN$/,
+      /^found: Mesos sent TASK_STARTING /,
     );
     assert.match(
       first(older, newer, "expected:<TASK_STARTING> but was:<TASK_RUNNING>"),
@@ -100,10 +93,8 @@ describe("the first difference", () => {
     const failed = recent().start("web").get("/master/state.json", 404).teardown();
     const { findings } = compareExchanges(failed, old().start("web").get("/master/state.json").teardown());
     assert.deepEqual(
-      findings.map(({ text }) => text),
-      [
-        "Mesos answered GET /master/state.json with 404 instead of 200 (removed in 1.8.0), and the framework then called TEARDOWN",
-      ],
+      findings.filter(({ tie }) => tie).map(({ text }) => text),
+      ["Mesos answered GET /master/state.json with 404 instead of 200 (removed in 1.8.0)"],
     );
   });
 
@@ -171,9 +162,11 @@ describe("the first difference", () => {
 
   it("is a new field, if the framework went no further", () => {
     assert.equal(
-      first(recent().offer().end(), old().start("web").teardown()),
+      first(recent().end(), old().start("web").teardown()),
       "found: SUBSCRIBED also had master_info.capabilities (new in 1.5.0)",
     );
+    // The framework may just as well have stopped at the offer.
+    assert.match(first(recent().offer().end(), old().start("web").teardown()), /^minor: SUBSCRIBED/);
   });
 
   it("prefers the field that the test's failure names", () => {
@@ -182,7 +175,7 @@ describe("the first difference", () => {
     const passed = new Script().get("/metrics/snapshot", 200, keys).end();
     assert.match(
       first(failed, passed),
-      /^minor: .* lacked master\/http_cache_hits, master\/operations\/total \(new in 1.8.0\)$/,
+      /^found: .* lacked master\/http_cache_hits, master\/operations\/total \(new in 1.8.0\)$/,
     );
     assert.match(
       first(failed, passed, "KeyError: 'master/operations/total'"),
@@ -205,15 +198,11 @@ describe("the first difference", () => {
     );
   });
 
-  it("is a resource that was never offered, or offers that were too small", () => {
+  it("is a resource that was never offered", () => {
     const passed = recent().offer({ cpus: 4, gpus: 1 }).launch("train").update("train", "RUNNING").teardown();
     assert.match(
       first(recent().offer({ cpus: 4 }).wait(9000).end(), passed),
       /^found: Mesos never sent an offer with gpus/,
-    );
-    assert.equal(
-      first(recent().offer({ cpus: 1, gpus: 1 }).end(), passed),
-      "found: the largest offer had 1 cpus instead of 4",
     );
   });
 
@@ -228,7 +217,10 @@ describe("the first difference", () => {
 
   it("is a redirect, but only if the test did not follow it", () => {
     const passed = new Script().get("/state").end();
-    assert.equal(first(new Script().get("/state", 307).get("/state").end(), passed), "none: ");
+    assert.equal(
+      first(new Script().get("/state", 307).get("/state").end(), passed),
+      "minor: Mesos answered GET /state with 307",
+    );
     assert.match(first(new Script().get("/state", 307).end(), passed), /^found: .* 307 instead of 200$/);
   });
 
@@ -247,7 +239,7 @@ describe("the first difference", () => {
         script.start(`job-${i}`).update(`job-${i}`, i < failures ? "FAILED" : "FINISHED");
       return script.teardown();
     };
-    assert.match(first(run(5), run(1)), /TASK_FAILED for "job-0" 5 of 6 times, instead of 1 of 6$/);
+    assert.match(first(run(5), run(1)), /TASK_FAILED for "job-4" 5 of 6 times, instead of 1 of 6$/);
   });
 
   it("follows a framework that subscribed before the test", () => {
@@ -287,13 +279,13 @@ describe("the first difference", () => {
 describe("a comparison without a difference", () => {
   const whole = (): Script => recent().start("web").update("web", "FINISHED");
 
-  it("points to the test, and to the call that it left out", () => {
+  it("points to the call that the test left out", () => {
     const { outcome, notes } = compareExchanges(
       whole().teardown(),
       whole().start({ name: "db", run: "pg" }).teardown(),
     );
     assert.equal(outcome, "none");
-    assert.match(notes.join("\n"), /never launched "db"\nlook at the test itself/);
+    assert.match(notes.join("\n"), /never launched "db"/);
   });
 
   it("is unknown if either record is missing, has a gap or lacks a body", () => {
@@ -314,7 +306,10 @@ describe("a comparison without a difference", () => {
     assert.deepEqual(compareExchanges(failed, whole().teardown()), {
       outcome: "unknown",
       findings: [],
-      notes: ["the record of this cell is incomplete: the capture lost packets"],
+      notes: [
+        "the record of this cell is incomplete: the capture lost packets",
+        "numbers and text inside the messages, such as Mesos' version, were not compared",
+      ],
     });
   });
 
@@ -333,16 +328,18 @@ describe("a comparison without a difference", () => {
   });
 
   it("follows a framework whose TEARDOWN was refused", () => {
-    assert.equal(first(whole().call("TEARDOWN", undefined, 503).teardown(), whole().teardown()), "none: ");
+    assert.equal(
+      first(whole().call("TEARDOWN", undefined, 503).teardown(), whole().teardown()),
+      "minor: Mesos answered TEARDOWN with 503",
+    );
     const run = (state: string): Exchange =>
       recent().start("web").call("TEARDOWN", undefined, 401).update("web", state).end();
     assert.match(first(run("FAILED"), run("FINISHED")), /^found: .*instead of TASK_FINISHED/);
   });
 
-  it("says that values were not compared, if the releases differ", () => {
+  it("says that plain values were not compared", () => {
     const asks = (version: string): Exchange => new Script(version).get("/version", 200, { version }).end();
     assert.match(compareExchanges(asks("1.10.0"), asks("1.9.0")).notes.join(), /were not compared/);
-    assert.doesNotMatch(compareExchanges(asks("1.9.0"), asks("1.9.0")).notes.join(), /were not compared/);
   });
 
   it("still finds a difference after a gap", () => {

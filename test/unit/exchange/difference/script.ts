@@ -1,3 +1,6 @@
+import type { Case } from "../../../../automation/exchange/difference/cases";
+import { explainFailure } from "../../../../automation/exchange/difference/compare";
+import type { Comparison } from "../../../../automation/exchange/difference/result";
 import type { Exchange, Gap, Json, JsonObject, Message } from "../../../../automation/exchange/message";
 
 /** Writes a record by hand. The suite `differences` checks the comparison on records of real clusters. */
@@ -111,6 +114,26 @@ export class Script {
     return this;
   }
 
+  post(url: string, body: Json, status = 200, answer: Json = ""): this {
+    const type = `POST ${url}`;
+    const inReplyTo = this.#add({ kind: "request", protocol: "http", type, url, body });
+    this.#add({ kind: "response", protocol: "http", type, inReplyTo, status, body: answer });
+    return this;
+  }
+
+  getFromAgent(url: string, status = 200, body: Json = {}): this {
+    this.get(url, status, body);
+    for (const message of this.messages.slice(-2)) Object.assign(message, { master: "", agent: "agent-1" });
+    return this;
+  }
+
+  /** Plays a test case, and describes it as a JUnit file would. */
+  testCase(name: string, steps: (script: this) => unknown, failure?: string): Case {
+    const start = this.#now;
+    steps(this);
+    return { name, started: new Date(start).toISOString(), seconds: (this.#now - start) / 1000, failure };
+  }
+
   teardown(): Exchange {
     return this.call("TEARDOWN").end();
   }
@@ -135,4 +158,8 @@ export class Script {
 export function recordText({ messages, gaps, versions, ended }: Exchange): string {
   const lines = [{ kind: "header", format: 1, versions }, ...messages, ...gaps, { kind: "end", at: ended }];
   return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+}
+
+export function compareExchanges(failed?: Exchange, passed?: Exchange, { failure = "" } = {}): Comparison {
+  return explainFailure({ exchange: failed, failure }, { exchange: passed });
 }

@@ -4,12 +4,13 @@ const address = /\b\d{1,3}(?:\.\d{1,3}){3}\b/g;
 const temporary = /\/tmp\/\S+/g;
 
 /**
- * Replaces what differs between any two runs with `#`: ids, addresses, ports, times and temporary folders. Short
+ * Replaces what differs between any two runs with `#`: ids, addresses, ports, times, temporary folders and hidden values. Short
  * numbers remain, because `exit 0` is not `exit 1`.
  */
 export function withoutIds(text: string): string {
   return text
     .slice(0, longest)
+    .replace(/\[secret[^\]]*\]/g, "#")
     .replace(uuid, "#")
     .replace(address, "#")
     .replace(temporary, "#")

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../message";
+import type { Json, JsonObject } from "./message";
 
 // A body is whatever a client sent, so every access must tolerate any shape.
 

@@ -1,7 +1,7 @@
-import type { Exchange, Message } from "../message";
-import { castRoles, type Role } from "./roles";
-import { last } from "./thread";
-import { threadsOf, type Threads } from "./threads";
+import type { Exchange, Message } from "../../exchange/message";
+import { final } from "../../exchange/difference/action";
+import { activityOf } from "../../exchange/difference/actions";
+import { matchActions, type Matched, type Side } from "../../exchange/difference/match";
 
 /** A message next to its counterpart in the other record. At least one of them is present. */
 export interface Row {
@@ -14,13 +14,12 @@ export interface Row {
  * message of the passing one that has no counterpart follows its predecessor.
  */
 export function alignExchanges(failed: Exchange, passed: Exchange): Row[] {
-  const [here, there] = [threadsOf(failed), threadsOf(passed)];
-  const { roles } = castRoles(here.threads, there.threads);
-  const places = new Map(keysOf(here, roles, "failed").map((key, index) => [key, index]));
+  const records = matchActions(activityOf(failed), activityOf(passed));
+  const places = new Map(keysOf(records, "here").map((key, index) => [key, index]));
   const partners = new Map<number, Message>();
   const followers = new Map<number, Row[]>();
   let previous = -1;
-  for (const [index, key] of keysOf(there, roles, "passed").entries()) {
+  for (const [index, key] of keysOf(records, "there").entries()) {
     const [message, place] = [passed.messages[index], places.get(key)];
     if (message === undefined) continue;
     if (place !== undefined) {
@@ -37,23 +36,28 @@ export function alignExchanges(failed: Exchange, passed: Exchange): Row[] {
 }
 
 /** Gives each message a unique key, which is the same for its counterpart. */
-function keysOf({ moments, acknowledges }: Threads, roles: readonly Role[], side: keyof Role): string[] {
+function keysOf(records: Matched, side: Side): string[] {
   const wanted = new Map<number, string>();
-  for (const [part, role] of roles.entries()) {
-    if (role[side][0]?.kind === "call") continue;
-    for (const [nth, { kind, opening, replies }] of role[side].entries()) {
-      const opens = opening.message.kind !== "event" && kind !== "framework";
+  /** The index of the update that each ACKNOWLEDGE refers to. */
+  const acknowledged = new Map<number | undefined, number>();
+  for (const { replies } of records[side].actions)
+    for (const { acknowledgement, index } of replies)
+      if (acknowledgement) acknowledged.set(acknowledgement.index, index);
+  for (const [part, match] of records.matches.entries()) {
+    if (match[side][0]?.kind === "call") continue;
+    for (const [nth, { kind, opening, replies }] of match[side].entries()) {
+      const opens = opening.message.kind !== "event" && kind !== "subscription";
       if (opens && !wanted.has(opening.index)) wanted.set(opening.index, `${part}.${nth}`);
-      for (const { index, mark, stage } of replies)
-        if (!wanted.has(index)) wanted.set(index, `${part}.${nth} ${stage === last ? "end" : mark}`);
+      for (const { index, label, stage } of replies)
+        if (!wanted.has(index)) wanted.set(index, `${part}.${nth} ${stage === final ? "end" : label}`);
     }
   }
   const keys: string[] = [];
   const byId = new Map<number | undefined, string>();
   const counts = new Map<string, number>();
-  for (const { index, message } of moments) {
+  for (const { index, message } of records[side].entries) {
     const { id, kind, type, inReplyTo } = message;
-    const parent = kind === "response" ? byId.get(inReplyTo) : keys[acknowledges.get(index)?.index ?? -1];
+    const parent = kind === "response" ? byId.get(inReplyTo) : keys[acknowledged.get(index) ?? -1];
     const key = parent === undefined ? (wanted.get(index) ?? `${kind} ${type}`) : `${parent} ${kind}`;
     const count = counts.get(key) ?? 0;
     counts.set(key, count + 1);

@@ -1,0 +1,88 @@
+import { final, isCleanup, isRead, isRoutine } from "./action";
+import type { Failure } from "./cases";
+import type { Matched } from "./match";
+import type { Difference } from "./result";
+import { mentionsIn } from "./wording";
+
+/** A difference, and what ties it to a failure. */
+export interface Suspect {
+  readonly failure: Failure;
+  readonly difference: Difference;
+  readonly tie: "stopped" | "named";
+}
+
+/** How far a test got: the index of its last step of each sort. */
+interface Progress {
+  /** Any step, also a request that only this test made, such as a fallback. */
+  any: number;
+  /** A step that both tests took, or an update that the framework dealt with. */
+  shared: number;
+  /** A step that asked Mesos to do something. */
+  change: number;
+  /** Such a step, while no task was about to end. Tasks that run side by side are often checked together. */
+  idleChange: number;
+}
+
+/** If several differences are tied to a failure, one of an earlier kind probably led to the others. */
+const kinds = ["outcome", "missing", "field", "state", "content", "detail", "transient"];
+
+export function byKind(a: Difference, b: Difference): number {
+  return kinds.indexOf(a.kind) - kinds.indexOf(b.kind);
+}
+
+/**
+ * The last stage: starts from the failure and looks backwards. Two releases always differ in something, so a
+ * difference counts only if the test got no further, or if the failure names it.
+ */
+export function blame(differences: readonly Difference[], failure: Failure): Suspect | undefined {
+  const [progress, mentions] = [progressOf(failure.records), mentionsIn(failure.message)];
+  const last = failure.endsThere ? differences.filter((one) => isLast(one, progress)) : [];
+  const stoppedAt = (one: Difference): boolean => {
+    // Mesos dropped a field without a word, and the test then looked for it.
+    if (one.kind === "field")
+      return last.some(({ action, names }) => isRead(action) && names.includes(one.names[0] ?? ""));
+    return last.includes(one) && (mentions(one) || (one.kind !== "detail" && one.kind !== "transient"));
+  };
+  const evidence = new Map(differences.map((one) => [one, Number(stoppedAt(one)) + Number(mentions(one))]));
+  const [difference] = differences
+    .filter((one) => evidence.get(one) !== 0)
+    .sort(
+      (a, b) =>
+        (evidence.get(b) ?? 0) - (evidence.get(a) ?? 0) ||
+        byKind(a, b) ||
+        Number(isCleanup(a.action)) - Number(isCleanup(b.action)) ||
+        b.position - a.position,
+    );
+  return difference && { failure, difference, tie: stoppedAt(difference) ? "stopped" : "named" };
+}
+
+/** Whether the test took no step after a difference that shows that it got past it. */
+function isLast({ kind, action, position }: Difference, progress: Progress): boolean {
+  if (kind !== "outcome" && kind !== "missing") return position >= progress.shared;
+  if (isRead(action)) return position >= Math.max(progress.any, progress.shared);
+  return position >= (action.kind === "launch" ? progress.idleChange : progress.change);
+}
+
+function progressOf({ here, matches, unmatched }: Matched): Progress {
+  // Doing something more often than the other test did is retrying or polling, and not a step.
+  const shared = new Set(matches.flatMap((match) => match.here.slice(0, match.there.length)));
+  const steps = new Set([...shared, ...unmatched.here]);
+  const progress = { any: -1, shared: -1, change: -1, idleChange: -1 };
+  let busyUntil = -1;
+  for (const action of here.actions) {
+    const { kind, opening, replies, until } = action;
+    if (steps.has(action) && !isRoutine(action) && !isCleanup(action)) {
+      progress.any = opening.index;
+      if (shared.has(action) || !isRead(action)) progress.shared = Math.max(progress.shared, opening.index);
+      if (!isRead(action)) progress.change = opening.index;
+      if (!isRead(action) && busyUntil < opening.index) progress.idleChange = opening.index;
+    }
+    for (const { index, stage, acknowledgement } of kind === "launch" ? replies : []) {
+      const isHandled =
+        acknowledgement !== null && (acknowledgement?.index ?? 0) < (until?.index ?? Infinity);
+      if (isHandled && shared.has(action)) progress.shared = Math.max(progress.shared, index);
+      if (stage === final) busyUntil = Math.max(busyUntil, index);
+    }
+  }
+  return progress;
+}

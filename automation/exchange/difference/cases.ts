@@ -1,0 +1,91 @@
+import type { Exchange } from "../message";
+import { activityOf, type Activity } from "./actions";
+import { matchActions, type Matched } from "./match";
+
+/** A test case of a suite. Its name is the same in every cell. */
+export interface Case {
+  readonly name: string;
+  /** An estimate, in ISO 8601. */
+  readonly started?: string | undefined;
+  readonly seconds: number;
+  /** The message with which it failed. Absent if it did not. */
+  readonly failure?: string | undefined;
+}
+
+/** A case and its time in the record, in milliseconds. */
+export type TimedCase = Case & { readonly from: number; readonly to: number };
+
+/** One run of a test. */
+export interface Attempt {
+  /** Undefined if the cell has no record. */
+  readonly exchange: Exchange | undefined;
+  /** What the notes call its cell. */
+  readonly name?: string;
+  /** The message with which it failed. */
+  readonly failure?: string;
+  readonly cases?: readonly Case[];
+}
+
+/** The failure of a test or of one case, and the parts of the two records in which to look for its cause. */
+export interface Failure {
+  readonly case?: string;
+  readonly message: string;
+  readonly records: Matched;
+  /** False if the records may go on with other cases, so that their last step means nothing. */
+  readonly endsThere: boolean;
+}
+
+const mostCases = 20;
+
+/** In milliseconds: tools round durations, take time to format a failure, and may give timestamps in whole seconds. */
+const slack = { rounding: 50, formatting: 250, timestamps: 1500 };
+
+/** Splits a failed attempt into its failed cases. */
+export function failuresOf(here: Attempt, there: Attempt, records: Matched): Failure[] {
+  const { cases = [] } = here;
+  const failed = cases.filter(({ failure }) => failure !== undefined).slice(0, mostCases);
+  if (failed.length === 0) return [{ message: here.failure ?? "", records, endsThere: true }];
+  const timed = [timedCases(cases, records.here), timedCases(there.cases ?? [], records.there)];
+  return failed.map(({ name, failure: message = "" }) => {
+    const [own, usual] = timed.map((list) => list.find((one) => one.name === name));
+    if (own === undefined) return { case: name, message, records, endsThere: name === cases.at(-1)?.name };
+    // A very short case may have run before its estimate. What is found there may also be its predecessor's.
+    const endsThere = during(records.here, own, 0).actions.length > 0;
+    const margin = endsThere ? 0 : slack.formatting;
+    const other = usual === undefined ? records.there : during(records.there, usual, margin);
+    return {
+      case: name,
+      message,
+      records: matchActions(during(records.here, own, margin), other),
+      endsThere,
+    };
+  });
+}
+
+/** Places test cases in a record, in their order. Returns none if their times are unknown, or if they overlap. */
+export function timedCases(cases: readonly Case[], { actions }: Activity): TimedCase[] {
+  const estimates = cases
+    .map((one) => ({ ...one, from: Date.parse(one.started ?? "") }))
+    .flatMap((one) => (one.from > 0 ? { ...one, to: one.from + one.seconds * 1000 } : []))
+    .sort((a, b) => a.from - b.from);
+  if (estimates.some(({ from }, i) => from < (estimates[i - 1]?.to ?? 0) - slack.timestamps)) return [];
+  const frameworks = actions.flatMap(({ kind, opening, until, replies }) =>
+    kind === "subscription" ? { from: opening.time, to: (until ?? replies.at(-1) ?? opening).time + 1 } : [],
+  );
+  /** A boundary that cuts through a framework is a little off, if that framework fits into one of the two cases. */
+  const corrected = (time: number, before?: Case, after?: Case): number => {
+    const { from = time, to = time } = frameworks.findLast((one) => one.from < time && time < one.to) ?? {};
+    const fits = (one?: Case): boolean => to - from <= (one?.seconds ?? -1) * 1000 + slack.rounding;
+    return fits(after) && (!fits(before) || time - from < to - time) ? from : fits(before) ? to : time;
+  };
+  return estimates.map((one, i) => ({
+    ...one,
+    from: i === 0 ? 0 : corrected(one.from, estimates[i - 1], one),
+    to: corrected(one.to, one, estimates[i + 1]),
+  }));
+}
+
+function during({ exchange, entries }: Activity, { from, to }: TimedCase, margin: number): Activity {
+  const messages = entries.filter(({ time }) => time >= from - margin && time < to).map((one) => one.message);
+  return activityOf({ ...exchange, messages, ended: new Date(to).toISOString() });
+}

@@ -1,0 +1,158 @@
+// The lines that say why a cell did not pass. A difference is a cause only if two attempts failed at it.
+import { count } from "../../plan/changes/wording";
+import type { Case } from "../exchange/difference/cases";
+import { groupBy } from "../system/group-by";
+import type { CellDifference, CellResult } from "./run-report";
+import { unknownCause } from "./summary";
+
+type Finding = CellDifference["findings"][number];
+type Compared = Omit<CellDifference, "against">;
+type Explained = Partial<Pick<CellResult, "cause" | "attempts" | "difference" | "refusals" | "confirm">>;
+
+const mostRefusals = 3;
+
+/** Why a cell did not pass: the reason for its verdict, and what the evidence says about it. */
+export function explanation(cell: CellResult): string {
+  return [cell.reason, ...causeLines(cell), ...evidenceLines(cell)].join("\n");
+}
+
+/** Formats the known cause that a cell's evidence matches. */
+export function causeLines(cell: Explained): string[] {
+  const { cause } = cell;
+  if (!cause || cause.id === unknownCause) return [];
+  const label = causeLabel(cell);
+  return [`${label}: ${cause.text}`, ...(label === "lead" ? [`  ${confirmLine(cell)}`] : [])];
+}
+
+/** A known cause that blames the version needs the same evidence as a difference does. */
+export function causeLabel({
+  cause,
+  attempts = [],
+  difference,
+}: Explained): "likely cause" | "lead" | "hint" {
+  if (!cause || !blamesVersion(cause)) return "likely cause";
+  if (difference?.outcome === "found") return "hint";
+  return attempts.some(({ verdict }) => verdict === "failed") ? "likely cause" : "lead";
+}
+
+export function blamesVersion({ id }: { readonly id: string }): boolean {
+  return id === "unknown-call" || id === "missing-endpoint" || id === "unknown-field";
+}
+
+/** Whether a retry could turn something that was seen once into a cause. */
+export function hasLead(cell: CellResult): boolean {
+  return cell.attempts.length === 0 && (cell.difference?.outcome === "found" || causeLabel(cell) === "lead");
+}
+
+/** Formats what a failed cell's record shows: its comparison with a passing cell, and what Mesos refused. */
+export function evidenceLines(cell: Explained): string[] {
+  const { difference } = cell;
+  const other = `${difference?.against.displayName ?? ""}, which passed`;
+  const rest = difference === undefined ? 0 : untiedCount(difference);
+  return [
+    ...(difference === undefined ? [] : comparisonLines(difference, other, cell)),
+    ...(difference === undefined || rest === 0 ? [] : [`  ${untiedHeading(difference)}; see report.html`]),
+    ...refusalLines(cell),
+  ];
+}
+
+/** Formats a comparison, without the differences that are not tied to the failure. */
+export function comparisonLines(compared: Compared, other: string, cell: Explained = {}): string[] {
+  const tied = tiedFindings(compared);
+  const findings = tied.flatMap((one) => [`${findingLabel(one)}: ${one.text}`, `  ${tieText(one, other)}`]);
+  const confirm = tied.some(({ confirmed }) => confirmed !== true) ? [confirmLine(cell)] : [];
+  const lines = [...confirm, ...compared.notes].map((line) => `  ${line}`);
+  return [...(tied.length === 0 ? [unexplainedHeading(compared, other)] : findings), ...lines];
+}
+
+export function unexplainedHeading({ outcome }: Compared, other: string): string {
+  return outcome === "unknown"
+    ? `incomplete comparison with ${other}`
+    : `no difference explains this failure (compared with ${other})`;
+}
+
+/** Reports of earlier releases do not say what ties their first finding to the failure. */
+export function tiedFindings({ outcome, findings }: Compared): Finding[] {
+  return outcome === "found" ? findings.filter(({ tie }, i) => tie !== undefined || i === 0) : [];
+}
+
+export function findingLabel({ confirmed, case: name }: Finding): string {
+  return `${confirmed === true ? "cause" : "lead"}${name === undefined ? "" : ` for ${name}`}`;
+}
+
+export function tieText({ tie, confirmed }: Finding, other: string): string {
+  const why = tie === "named" ? "the failure names it" : "the test stopped there";
+  return `${why}${confirmed === true ? ", as in an earlier attempt" : ""}; compared with ${other}`;
+}
+
+export function confirmLine({ attempts = [], confirm }: Explained): string {
+  if (attempts.length > 0) return "a lead is not confirmed: it did not explain an earlier attempt too";
+  return `seen only once; to confirm it${confirm === undefined ? ", run again with --retry 1" : `: ${confirm}`}`;
+}
+
+export function untiedCount(compared: Compared): number {
+  return compared.findings.length - tiedFindings(compared).length + (compared.omitted ?? 0);
+}
+
+export function untiedHeading(compared: Compared): string {
+  const what = compared.outcome === "found" ? "other difference" : "difference";
+  return `${count(untiedCount(compared), what)} had no visible effect`;
+}
+
+/** Formats the refusals that no finding has named already. */
+export function refusalLines({ refusals = [], difference }: Explained, most = mostRefusals): string[] {
+  const named = new Set(
+    (difference === undefined ? [] : tiedFindings(difference)).map(({ message }) => message),
+  );
+  const rest = refusals.filter(({ message }) => !named.has(message));
+  if (rest.length === 0) return [];
+  const lines = rest.map(({ text, count: times }) => `  ${text}${times === 1 ? "" : ` (${times} times)`}`);
+  const shown =
+    lines.length > most + 1
+      ? [...lines.slice(0, most), `  and ${lines.length - most} more; see report.html`]
+      : lines;
+  return [
+    `Mesos ${rest.length < refusals.length ? "also " : ""}refused${rest.length > 1 ? " (latest first)" : ""}:`,
+    ...shown,
+  ];
+}
+
+/** Formats what a framework saw differently in two cells that both passed: a heading, followed by indented lines. */
+export function changeLines({ outcome, findings, omitted, notes }: Compared, other: string): string[] {
+  const heading =
+    findings.length > 0
+      ? `for information, what the framework saw differently than in ${other}:`
+      : outcome === "none"
+        ? `no difference from ${other} was found in what the framework saw`
+        : `incomplete comparison with ${other}:`;
+  return [
+    heading,
+    ...[...findings.map(({ text }) => text), ...omittedLines({ omitted }), ...notes].map(
+      (line) => `  ${line}`,
+    ),
+  ];
+}
+
+export function omittedLines({ omitted }: Pick<Compared, "omitted">): string[] {
+  return omitted === undefined ? [] : [`and ${omitted} more`];
+}
+
+export function testStart({ phases }: CellResult): string | undefined {
+  return phases.findLast(({ phase }) => phase === "test")?.started;
+}
+
+/**
+ * Returns the test cases that ran, for a comparison.
+ * @param testStarted when the test began. A case that seems to be older shows that all estimates are wrong.
+ */
+export function casesOf(tests: CellResult["tests"] | undefined, testStarted = ""): Case[] {
+  const ran = (tests?.cases ?? []).filter(({ outcome }) => outcome !== "skipped");
+  const isPlausible = !ran.some(({ started = "" }) => Date.parse(started) < Date.parse(testStarted) - 1000);
+  const sameName = groupBy(ran, ({ name }) => name);
+  return ran.map(({ suite, classname, name, started, seconds, outcome, message, detail }) => ({
+    name: sameName.get(name)?.length === 1 ? name : `${classname || suite}.${name}`,
+    started: isPlausible ? started : undefined,
+    seconds,
+    failure: outcome === "passed" ? undefined : message || (detail.split("\n", 1)[0] ?? ""),
+  }));
+}

@@ -1,0 +1,66 @@
+import {
+  confirmLine,
+  findingLabel,
+  omittedLines,
+  refusalLines,
+  tiedFindings,
+  tieText,
+  unexplainedHeading,
+  untiedHeading,
+} from "../explanation";
+import type { CellDifference, CellResult } from "../run-report";
+import { capitalized, oneLine } from "../text";
+import { markup, type Markup } from "./markup";
+
+const longestLine = 1000;
+
+/**
+ * Renders what a failed cell's record shows. Differences without a tie to the failure are folded away.
+ * @param anchorOf returns the id of the step that shows the finding with this index, if the page has one
+ */
+export function differenceBox(cell: CellResult, anchorOf: (finding: number) => string | undefined): Markup {
+  if (cell.difference === undefined) return refusalBox(cell);
+  const { difference } = cell;
+  const other = `${difference.against.displayName}, which passed`;
+  const tied = tiedFindings(difference);
+  const items = tied.map((finding, i) => {
+    const id = anchorOf(i);
+    const link = id === undefined ? "" : markup` <a href="#${id}">Go to the message</a>`;
+    return markup`<h4>${line(findingLabel(finding))}</h4>
+<p>${line(finding.text)}${knownChange(finding)}${link}</p>\n${remark(tieText(finding, other))}`;
+  });
+  const heading = tied.length > 0 ? "" : markup`<h4>${line(unexplainedHeading(difference, other))}</h4>\n`;
+  const confirm = tied.some(({ confirmed }) => confirmed !== true) ? [confirmLine(cell)] : [];
+  const others = [
+    ...difference.findings
+      .slice(tied.length)
+      .map((one) => markup`<li>${line(one.text)}${knownChange(one)}</li>\n`),
+    ...omittedLines(difference).map((text) => markup`<li>${text}</li>\n`),
+  ];
+  const folded =
+    others.length === 0
+      ? ""
+      : markup`<details><summary>${untiedHeading(difference)}</summary><ul>${others}</ul></details>\n`;
+  return markup`<div class="difference ${difference.outcome}">${heading}${items}${[...confirm, ...difference.notes].map(remark)}${folded}</div>\n${refusalBox(cell)}`;
+}
+
+/** Renders the change between two releases that accounts for a finding. */
+export function knownChange({ change }: CellDifference["findings"][number]): Markup {
+  if (change === undefined) return markup``;
+  return markup`<span class="seen">${line(`Since ${change.since}: ${change.fact} (${change.source})`)}</span>`;
+}
+
+function refusalBox(cell: CellResult): Markup {
+  const [heading, ...lines] = refusalLines(cell, Infinity);
+  if (heading === undefined) return markup``;
+  const items = lines.map((text) => markup`<li>${line(text.trim())}</li>\n`);
+  return markup`<div class="difference"><h4>${heading.replace(/:$/, "")}</h4><ul>${items}</ul></div>\n`;
+}
+
+function remark(text: string): Markup {
+  return markup`<p class="also">${line(capitalized(text))}</p>\n`;
+}
+
+function line(text: string): string {
+  return oneLine(text, longestLine);
+}

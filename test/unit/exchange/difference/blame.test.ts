@@ -1,0 +1,235 @@
+import assert from "node:assert/strict";
+import type { Attempt } from "../../../../automation/exchange/difference/cases";
+import { explainFailure, listChanges } from "../../../../automation/exchange/difference/compare";
+import type { Comparison } from "../../../../automation/exchange/difference/result";
+import type { Json } from "../../../../automation/exchange/message";
+import { refusalsIn } from "../../../../automation/exchange/refusals";
+import { Script } from "./script";
+
+const old = (): Script => new Script("1.4.3").subscribe();
+const recent = (): Script => new Script("1.11.0").subscribe();
+
+function ties({ findings }: Comparison): string[] {
+  return findings.flatMap(({ tie, text, case: name, confirmed }) =>
+    tie === undefined ? [] : [name, confirmed && "confirmed", tie, text].filter(Boolean).join(": "),
+  );
+}
+
+function blamed(failed: Script, passed: Script, failure = ""): string {
+  const [here, there] = [failed.teardown(), passed.teardown()];
+  return ties(explainFailure({ exchange: here, failure }, { exchange: there })).join("\n") || "nothing";
+}
+
+describe("looking backwards from a failure", () => {
+  const refused = (script: Script, status: number): Script => script.call("UPDATE_FRAMEWORK", {}, status);
+
+  it("blames nothing if the framework got past every difference, and still lists them", () => {
+    const [failed, passed] = [
+      refused(old(), 400).start("web"),
+      refused(recent(), 200).start("web").start("db"),
+    ];
+    const { outcome, findings } = explainFailure({ exchange: failed.end() }, { exchange: passed.end() });
+    assert.equal(outcome, "minor");
+    assert.match(findings.map(({ text }) => text).join("\n"), /UPDATE_FRAMEWORK with 400[^]*TASK_STARTING/);
+  });
+
+  it("prefers what the test did last to an earlier refusal that it handled", () => {
+    const failed = refused(old(), 400).start("job").get("/custom", 200, {});
+    const passed = refused(recent(), 200).start("job").get("/custom", 200, { tasks: [] });
+    assert.match(blamed(failed, passed), /^stopped: the answer to GET \/custom lacked tasks/);
+  });
+
+  it("blames a refused change that the test only discovered by reading", () => {
+    const run = (status: number, infos: Json): Script =>
+      recent().post("/quota", { role: "a" }, status).get("/quota", 200, { infos });
+    assert.match(blamed(run(400, []), run(200, [{ role: "a" }])), /^stopped: .*POST \/quota with 400/);
+  });
+
+  it("does not blame a refused request after which the test used another", () => {
+    const failed = recent().get("/state.json", 404).get("/state");
+    assert.equal(blamed(failed, old().get("/state.json")), "nothing");
+  });
+
+  it("tells two requests to one endpoint apart, and blames the earlier one if the failure names it", () => {
+    const run = (status: number): Script =>
+      recent().post("/quota", { role: "batch" }, status, "no room").post("/quota", { role: "web" });
+    assert.match(
+      blamed(run(409), run(200), "batch: 409, web: 200"),
+      /^named: .* 409 instead of 200, saying "no room"/,
+    );
+    assert.equal(blamed(run(409), run(200), "timed out after 409 s in quota.py:409"), "nothing");
+  });
+
+  it("blames a task that failed beside others, but not one that a later step or a relaunch left behind", () => {
+    const db = { name: "db", run: "pg" };
+    const side = (state: string): Script =>
+      recent()
+        .start("a")
+        .start(db)
+        .update("a", state)
+        .start("b")
+        .update("b", "FINISHED")
+        .update("db", "FINISHED");
+    assert.match(blamed(side("FAILED"), side("FINISHED")), /^stopped: .*TASK_FAILED for "a"/);
+    const inTurn = (state: string): Script => recent().start("a").update("a", state).start(db);
+    assert.equal(blamed(inTurn("FAILED"), inTurn("FINISHED")), "nothing");
+    const once = (id: string, state: string, script = recent()): Script =>
+      script.start({ name: "a", id }).update(id, state);
+    assert.equal(blamed(once("2", "FINISHED", once("1", "FAILED")), once("1", "FINISHED")), "nothing");
+  });
+
+  it("blames how a killed task ended, unless the kill was only cleaning up after another difference", () => {
+    const run = (state: string, status = 200): Script =>
+      recent().start("web").get("/health", status).kill("web").update("web", state);
+    assert.match(blamed(run("FINISHED"), run("KILLED")), /TASK_FINISHED for "web" instead of TASK_KILLED/);
+    assert.match(blamed(run("FINISHED", 500), run("KILLED")), /GET \/health with 500/);
+    const { findings, notes } = listChanges(
+      { exchange: run("FINISHED").end() },
+      { exchange: run("KILLED").end() },
+    );
+    assert.deepEqual([findings, notes[0]], [[], "differences that timing alone can cause are left out"]);
+  });
+
+  it("does not single out one of many fields, unless the failure names it in any client's spelling", () => {
+    const full = { one: 1, two: 2, three: 3, four: 4, drain_info: 5 };
+    const [failed, passed] = [() => old().get("/custom", 200, {}), () => recent().get("/custom", 200, full)];
+    assert.equal(blamed(failed(), passed(), "one or two checks failed"), "nothing");
+    for (const failure of ["KeyError: 'drain_info'", "hasDrainInfo() is false", "s.DrainInfo is nil"])
+      assert.match(blamed(failed(), passed(), failure), /lacked drain_info, and differed in 4 more/);
+  });
+
+  it("blames a dropped field only if the test then looked for it", () => {
+    const task = { name: "web", limits: { cpus: { value: 2 } } };
+    assert.equal(blamed(old().start(task), recent().start(task)), "nothing");
+    const [failed, passed] = [
+      old().start(task).get("/task", 200, {}),
+      recent().start(task).get("/task", 200, { limits: {} }),
+    ];
+    assert.match(blamed(failed, passed), /launched "web" with TaskInfo.limits, which 1.4.3 does not know/);
+  });
+});
+
+describe("what frameworks trip over", () => {
+  const asking = (before: Json, now: Json): string =>
+    blamed(recent().get("/custom", 200, now), old().get("/custom", 200, before));
+
+  it("includes a request to an agent", () => {
+    const run = (script: Script, status: number): Script =>
+      script.getFromAgent("/monitor/statistics.json", status);
+    assert.match(
+      blamed(run(recent(), 404), run(old(), 200)),
+      /statistics.json on an agent with 404 .*removed in 1.8.0/,
+    );
+  });
+
+  it("includes another type or enum value, but not a hidden value", () => {
+    assert.match(
+      asking({ a: { port: 1 } }, { a: { port: "1" } }),
+      /had a string instead of a number in a.port$/,
+    );
+    assert.match(
+      asking({ mode: "ONE_WAY" }, { mode: "OTHER_WAY" }),
+      /had OTHER_WAY instead of ONE_WAY in mode$/,
+    );
+    assert.equal(asking({ pin: 1234 }, { pin: "[secret:0a1b2c3d]" }), "nothing");
+  });
+
+  it("includes the order of named items in an offer, if the failure points to it", () => {
+    const offered = (script: Script, ...names: string[]): Script => {
+      const resources = names.map((name) => ({ name, [name === "ports" ? "ranges" : "scalar"]: {} }));
+      return script.event("OFFERS", { offers: [{ resources }] });
+    };
+    const run = (failure: string): string =>
+      blamed(offered(recent(), "ports", "cpus"), offered(old(), "cpus", "ports"), failure);
+    for (const failure of ["KeyError: 'scalar'", "expected cpus, got ports"])
+      assert.match(run(failure), /OFFERS had the order ports, cpus instead of cpus, ports in resources$/);
+    assert.equal(run("not enough cpus"), "nothing");
+  });
+});
+
+describe("a suite", () => {
+  /** @param late by how many milliseconds the estimates of the cases' times are off */
+  function suite(version: string, late = 0): Attempt {
+    const script = new Script(version);
+    const [gone, failure] = version === "1.11.0" ? [404, "no"] : [200, undefined];
+    const one = (name: string, steps: (script: Script) => unknown, fails?: string) => {
+      const played = script.testCase(
+        name,
+        () => [steps(script.subscribe({ name }).wait(100)), script.call("TEARDOWN")],
+        fails,
+      );
+      return { ...played, started: new Date(Date.parse(played.started!) + late).toISOString() };
+    };
+    const cases = [
+      one("tolerant", (s) => s.get("/state.json", gone)),
+      one("own fault", (s) => s.start("web"), failure),
+      one("roles", (s) => s.get("/roles.json", gone), failure),
+      one("tasks", (s) => s.get("/tasks.json", gone), failure),
+      one("last", (s) => s.start({ name: "db", run: "pg" })),
+    ];
+    return { exchange: script.end(), cases };
+  }
+
+  for (const late of [0, 30])
+    it(`gives each failed case its own lead, or none, if the times are ${late} ms late`, () => {
+      const comparison = explainFailure(suite("1.11.0", late), suite("1.4.3", late));
+      assert.deepEqual(
+        ties(comparison).map((text) => text.replace(/ with 404.*/, "")),
+        ["roles: stopped: Mesos answered GET /roles.json", "tasks: stopped: Mesos answered GET /tasks.json"],
+      );
+      assert.deepEqual(comparison.notes, ["no difference explains the failure of own fault"]);
+    });
+
+  it("goes only by the failures' words if the cases have no times, or ran in parallel", () => {
+    const failed = suite("1.11.0");
+    for (const times of [{ started: undefined }, { started: failed.cases![0]!.started, seconds: 5 }]) {
+      const cases = failed.cases!.map((one) => ({
+        ...one,
+        ...times,
+        ...(one.name === "roles" && { failure: "http://h:5050/roles.json" }),
+      }));
+      assert.match(
+        ties(explainFailure({ ...failed, cases }, suite("1.4.3"))).join("\n"),
+        /^roles: named: [^\n]*roles.json[^\n]*$/,
+      );
+    }
+  });
+});
+
+describe("a lead", () => {
+  const attempt = (first: number, second: number): Attempt => {
+    const script = recent().get("/a", first);
+    return { exchange: (first === 200 ? script.get("/b", second) : script).teardown() };
+  };
+  const after = (...earlier: Attempt[]): string =>
+    ties(explainFailure(attempt(200, 404), attempt(200, 200), earlier)).join();
+
+  it("becomes a cause only if an earlier attempt failed at the same difference", () => {
+    assert.match(after(), /^stopped: /);
+    assert.match(after(attempt(404, 200), { exchange: undefined }, attempt(200, 200)), /^stopped: /);
+    assert.match(after(attempt(404, 200), attempt(200, 404)), /^confirmed: stopped: .*GET \/b/);
+  });
+});
+
+describe("the refusals in a record", () => {
+  it("are every 4xx, 5xx and ERROR with Mesos' words, the latest first, and repeats count as one", () => {
+    const record = new Script()
+      .call("SUBSCRIBE", {}, 401)
+      .get("/state", 307)
+      .post("/reserve", {}, 409, "no room on 10.0.0.1")
+      .post("/reserve", {}, 409, "no room on 10.0.0.2")
+      .getFromAgent("/x", 404, "404 Not Found.")
+      .get("/state", 503, "not ready")
+      .event("ERROR", { message: "Framework has been removed" });
+    assert.deepEqual(
+      refusalsIn(record.end()).map(({ text, count }) => `${count} ${text}`),
+      [
+        '1 the framework: ERROR, saying "Framework has been removed"',
+        '1 GET /state: 503 Service Unavailable, saying "not ready"',
+        "1 GET /x on an agent: 404 Not Found",
+        '2 POST /reserve: 409 Conflict, saying "no room on 10.0.0.2"',
+        "1 SUBSCRIBE: 401 Unauthorized",
+      ],
+    );
+  });
+});
