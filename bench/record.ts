@@ -45,7 +45,7 @@ function* framework(tasks: number): Generator<Buffer[]> {
       { name: "TOKEN", value: `token-${n}-of-the-job` },
     ];
     const command = { value: `sleep 1 # ${n}`, environment: { variables } };
-    const labels = { labels: [{ key: "trace", value: `3164b248-0bc2-461e-${n}` }] };
+    const labels = { labels: [{ key: "trace", value: `9a41c7d0-77e1-4b0c-${n}` }] };
     const task = { name: "work", task_id, agent_id, resources, command, labels };
     const operations = [{ type: "LAUNCH", launch: { task_infos: [task] } }];
     const packets = [

@@ -72,20 +72,27 @@ describe("a secret in the config", function () {
   /** The secret, wrapped in a valid ACL because a master does not start with an invalid ACL. */
   const acls = JSON.stringify({ run_tasks: [{ principals: { values: [secret] }, users: { type: "ANY" } }] });
   const backend = path.join(stateDir(), "pulumi");
+  const planted = plantedValues(fc.readConfigureGlobal().seed ?? 1);
+  const planter = (scratch: Scratch): string[] => [
+    process.execPath,
+    path.join(__dirname, "secrets-client.js"),
+    scratch.file("planted", JSON.stringify(planted)),
+  ];
 
-  it("is passed to the test and to Mesos without being leaked", async () => {
+  it("is passed to the test and to Mesos without being leaked, as are a task's values without a record", async () => {
     using scratch = new Scratch();
     const script = [
       'test "$TOKEN" = "$(cat "$0")" && test -n "$TOKEN" || exit 1',
+      '"$@" || exit 1',
       'touch "$0.started"; until [ -e "$0.inspected" ]; do sleep 0.1; done',
     ].join("\n");
     const tokenFile = scratch.file("token", secret);
     const file = scratch.file(
       "m.yaml",
       matrixFile({
-        command: ["sh", "-c", script, tokenFile],
+        command: ["sh", "-c", script, tokenFile, ...planter(scratch)],
         cluster: { masters: { count: 1, env: { MESOS_ACLS: { secret: { env: "PLANTED" } } } } },
-        test: { env: { TOKEN: { secret: { file: tokenFile } } } },
+        test: { env: { TOKEN: { secret: { file: tokenFile } } }, record: false },
       }),
     );
     const out = path.join(scratch.path, "out");
@@ -116,11 +123,14 @@ describe("a secret in the config", function () {
     assert.equal((stdout + stderr).includes(secret), false, "output");
     assert.deepEqual(holders(out, secret), []);
     assert.deepEqual(holders(backend, secret), []);
+    const { variable, secretVariable, label, frameworkLabel, parameter, password, query } = planted;
+    for (const { value } of [variable, secretVariable, label, frameworkLabel, parameter, password, query])
+      assert.deepEqual(holders(out, value), []);
+    assert.match(stdout, /"variable: \[secret:\w+\]"/);
   });
 
   it("is in no report, nor is any value that a framework sends, even if a failing test prints them", async () => {
     using scratch = new Scratch();
-    const planted = plantedValues(fc.readConfigureGlobal().seed ?? 1);
     const script = [
       'cd "$MESOS_MATRIX_OUT"',
       // Print the secret in two pieces, to check that it is redacted even if it is split across writes.
@@ -133,22 +143,21 @@ describe("a secret in the config", function () {
       '"$@"',
       "exit 1",
     ].join("\n");
-    const client = [
-      path.join(__dirname, "secrets-client.js"),
-      scratch.file("planted", JSON.stringify(planted)),
-    ];
     const variable = ({ name, value }: Planted): Record<string, string> => ({ [name]: value });
     const env = { TOKEN: { secret: { env: "PLANTED" } }, ...variable(planted.ofTest) };
     const file = scratch.file(
       "m.yaml",
       matrixFile({
-        command: ["sh", "-c", script, "sh", process.execPath, ...client],
+        command: ["sh", "-c", script, "sh", ...planter(scratch)],
         cluster: { agents: [{ count: 1, resources: "cpus:1;mem:512", env: variable(planted.ofAgent) }] },
         test: { env, junit: "*.xml", show: ["SHOWN"] },
       }),
     );
     const flags = ["--out", path.join(scratch.path, "out"), "--json", "--verbose"];
-    const { code, stdout, stderr } = await cli(["run", file, ...flags], { env: { PLANTED: secret } });
+    const argv = scratch.file("argv.log", "");
+    const { code, stdout, stderr } = await cli(["run", file, ...flags], {
+      env: { PLANTED: secret, ...loggingArgv(scratch, argv) },
+    });
     assert.equal(code, 5, stderr);
     const report = JSON.parse(stdout) as RunReport;
     const [cell] = report.cells;
@@ -165,6 +174,7 @@ describe("a secret in the config", function () {
         assert.deepEqual(holders(report.out, form), [], where);
         assert.equal((stdout + stderr).includes(form), false, `${where} in the output`);
       }
+    assert.equal(readFileSync(argv, "utf8").includes(secret), false, "arguments");
 
     // The values did get to all these places.
     const sent = new RegExp(`"name":"${planted.variable.name}","value":"(.*?)"`).exec(record)?.[1] ?? "none";

@@ -6,6 +6,7 @@ import { contentsOf } from "../../../plan/contents";
 import { learnPlan, learnVariablesOf } from "../../../plan/hidden/in-cluster";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { keepEvidence } from "../../evidence/keep";
+import { learnFromNodes } from "../../evidence/values-on-nodes";
 import { located } from "../../inventory/host-addresses";
 import { sweepFolder } from "../../matrix/sweep";
 import { unknownCause } from "../../report/summary";
@@ -48,6 +49,7 @@ export async function saveEvidence(
     const filter = keyedFilter(newKey()).declare(Object.values(secrets));
     learnPlan(plan, filter);
     learnVariablesOf(spec, filter);
+    if (test !== undefined) await learnFromNodes(source.plan, filter);
     const { cause, warnings } = await keepEvidence(source, up, test, filter);
     const likely = cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
     return [...warnings, ...sweepFolder(folder, filter), ...likely, `evidence: ${folder}`];

@@ -1,12 +1,9 @@
 import * as path from "node:path";
-import { withHosts } from "../../../engine/hosts";
 import { keyedFilter } from "../../../engine/redact";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import { learnPlan, learnVariables, learnVariablesOf } from "../../../plan/hidden/in-cluster";
-import { hideInJson } from "../../../plan/hidden/in-json";
 import type { ClusterPlan } from "../../../plan/types";
-import { queryNode } from "../../../readiness/ask";
-import { observe } from "../../../readiness/observe";
+import { learnFromNodes } from "../../evidence/values-on-nodes";
 import type { Recording } from "../../exchange/recording";
 import { located } from "../../inventory/host-addresses";
 import type { CellJob } from "../../worker/protocol";
@@ -84,18 +81,5 @@ export async function learnWhatWasSent(
 ): Promise<void> {
   await recording?.catchUp();
   if (signal.aborted || recording?.gaps.every(({ minor }) => minor === true) === true) return;
-  const { readiness } = located(plan);
-  // A master knows the labels of all tasks, and the variables of their executors.
-  const nodes = readiness.nodes.filter(({ role }) => role === "master");
-  const hosts = readiness.hosts.filter(({ key }) => nodes.some(({ host }) => host === key));
-  await withHosts(
-    hosts,
-    async (links) => {
-      const seen = await observe({ ...readiness, hosts, nodes }, links, signal, ["master"]);
-      await Promise.allSettled(
-        seen.map(async (one) => hideInJson(await queryNode(one, "/state", links), filter)),
-      );
-    },
-    signal,
-  ).catch(() => undefined);
+  await learnFromNodes(located(plan), filter, signal);
 }
