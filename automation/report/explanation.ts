@@ -96,7 +96,7 @@ export function untiedCount(compared: Compared): number {
 
 export function untiedHeading(compared: Compared): string {
   const what = compared.outcome === "found" ? "other difference" : "difference";
-  return `${count(untiedCount(compared), what)} had no visible effect`;
+  return `${count(untiedCount(compared), what)} without a link to the failure`;
 }
 
 /** Formats the refusals that no finding has named already. */

@@ -49,7 +49,7 @@ for (const { coordinates, verdict, difference } of cells) {
     console.log(`✗ ${name}: ${verdict} on ${coordinates.mesos}, so the difference is not the planted one`);
     wrong++;
   } else if (verdict === "failed") {
-    const isNamed = expected?.test(text) === true;
+    const isNamed = difference?.outcome === "found" && expected?.test(text) === true;
     console.log(`${isNamed ? "✓" : "✗"} ${name}, ${difference?.outcome ?? "not compared"}: ${text}`);
     if (isNamed) named++;
     else wrong++;

@@ -106,7 +106,7 @@ function main() {
       for (const { cluster } of cells) if (cluster !== undefined) clusters.add(cluster);
       const [result, why] = grade(scenario, cells);
       console.log(`${result.padEnd(7)} ${name}: ${why}`);
-      if (result === "RIGHT") right++;
+      if (result === "RIGHT" || (result === "MISSED" && scenario.mayBeMissed !== undefined)) right++;
     }
   } finally {
     // `down --warm` would also remove the warm clusters of other projects.

@@ -9,6 +9,7 @@
  * @property {RegExp} [names] matches a sentence that names the cause, if the version is to blame
  * @property {Record<string, RegExp>} [cases] the same for each failed case, if the test is a JUnit suite
  * @property {boolean} [flaky] whether only the first attempt fails
+ * @property {string} [mayBeMissed] why the record cannot tie the cause to the failure. A wrong answer still fails.
  */
 
 /** @type {Record<string, Scenario>} */
@@ -23,11 +24,13 @@ const scenarios = {
     failsOn: "1.4.3",
     // The untimely offer counts as the cause too, but what an offer contains does not.
     names: /suppress|^(?!.*(order|\[0\]|ports|allocation_info|\bno offer)).*\boffers?\b/i,
+    mayBeMissed: "Both cells get offers, only at different times, and the framework goes on to use them.",
   },
   "json-tenant-budget": {
     cause: "1.4.3 refuses UPDATE_QUOTA during the set-up, so the role is later offered more than its limit.",
     failsOn: "1.4.3",
     names: /quota/i,
+    mayBeMissed: "The test goes on after the refusal, just as one does that has no need of the call.",
   },
   "json-log-viewer": {
     cause: "An agent of 1.4.3 answers /files/read with 404, because it lacks the short path of a sandbox.",

@@ -9,6 +9,8 @@ export interface Suspect {
   readonly failure: Failure;
   readonly difference: Difference;
   readonly tie: "stopped" | "named";
+  /** A later reply of the same action that differed too, if nothing says which of them troubled the test. */
+  readonly rival: Difference | undefined;
 }
 
 /** How far a test got: the index of its last step of each sort. */
@@ -24,7 +26,7 @@ interface Progress {
 }
 
 /** If several differences are tied to a failure, one of an earlier kind probably led to the others. */
-const kinds = ["outcome", "missing", "field", "state", "content", "detail", "transient"];
+const kinds = ["outcome", "missing", "field", "state", "content", "detail", "transient", "own"];
 
 export function byKind(a: Difference, b: Difference): number {
   return kinds.indexOf(a.kind) - kinds.indexOf(b.kind);
@@ -45,7 +47,7 @@ export function blame(differences: readonly Difference[], failure: Failure): Sus
   };
   const evidence = new Map(differences.map((one) => [one, Number(stoppedAt(one)) + Number(mentions(one))]));
   const [difference] = differences
-    .filter((one) => evidence.get(one) !== 0)
+    .filter((one) => evidence.get(one) !== 0 && one.kind !== "own")
     .sort(
       (a, b) =>
         (evidence.get(b) ?? 0) - (evidence.get(a) ?? 0) ||
@@ -53,7 +55,11 @@ export function blame(differences: readonly Difference[], failure: Failure): Sus
         Number(isCleanup(a.action)) - Number(isCleanup(b.action)) ||
         b.position - a.position,
     );
-  return difference && { failure, difference, tie: stoppedAt(difference) ? "stopped" : "named" };
+  if (difference === undefined) return undefined;
+  const { kind, action, position } = difference;
+  const rivals = kind === "content" && !mentions(difference) ? last : [];
+  const rival = rivals.find((one) => one.action === action && one.position > position);
+  return { failure, difference, tie: stoppedAt(difference) ? "stopped" : "named", rival };
 }
 
 /** Whether the test took no step after a difference that shows that it got past it. */

@@ -51,7 +51,15 @@ export function explainFailure(
     .filter((one) => !suspects.some(({ failure }) => failure === one))
     .map((one) => one.case);
   const ofOpen = open.length === 0 ? [] : [`no difference explains the failure of ${open.join(", ")}`];
-  return listed(tied, others.sort(byKind), lacks, tied.length === 0 ? limits(records) : ofOpen);
+  const rivals = suspects.flatMap(({ rival }) =>
+    rival ? `the test may also have stopped at this: ${rival.text}` : [],
+  );
+  return listed(
+    tied,
+    others.sort(byKind),
+    lacks,
+    tied.length === 0 ? limits(records) : [...rivals, ...ofOpen],
+  );
 }
 
 /** Lists what the framework saw differently in two cells that both passed. */

@@ -1,6 +1,6 @@
 import type { TracedChange } from "../../../mesos/changes/traces";
 import { excerpt, withoutIds } from "../mask";
-import { final, type Reply } from "./action";
+import { final, isCleanup, type Action, type Reply } from "./action";
 import type { Context } from "./outcomes";
 import { remark, type Releases } from "./releases";
 import type { Difference } from "./result";
@@ -59,7 +59,7 @@ function bodyOf({ body }: Reply): Reply["body"] {
 function fields(
   reply: Reply,
   found: readonly Mismatch[],
-  { releases, mentions }: Context,
+  { records, releases, mentions }: Context,
 ): Content | undefined {
   const rank = (one: Mismatch): number => (mentions(one) ? -kinds.length : 0) + kinds.indexOf(one.kind);
   const all = found
@@ -84,10 +84,9 @@ function fields(
   // On one release, timing decides what a response or a final update contains, and the order of any list.
   const isSnapshot = reply.stage === final || reply.message.kind === "response";
   const racy = releases.areSame && (isSnapshot || all.every((one) => one.text !== undefined));
-  const isOnlyAnswer = reply.action.kind !== "launch" && reply.action.replies.length === 1;
+  const isAnswer = reply.message.status !== undefined || isLastWord(reply, records.here.actions);
   const reasons = new Set(all.map(({ change, names }) => change?.fact ?? names.join())).size;
-  const kind =
-    !racy && (first.kind === "replaced" || (isOnlyAnswer && reasons <= few)) ? "content" : "detail";
+  const kind = !racy && (first.kind === "replaced" || (isAnswer && reasons <= few)) ? "content" : "detail";
   return {
     kind,
     text,
@@ -96,6 +95,11 @@ function fields(
     words: first.words,
     racy,
   };
+}
+
+/** SUBSCRIBED is an answer too. Any later call, even a routine one, shows that the framework could read it. */
+function isLastWord({ label, index }: Reply, actions: readonly Action[]): boolean {
+  return label === "SUBSCRIBED" && actions.every((one) => one.opening.index < index || isCleanup(one));
 }
 
 function changeOf(

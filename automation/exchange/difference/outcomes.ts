@@ -1,6 +1,6 @@
 import type { TracedChange } from "../../../mesos/changes/traces";
-import { final, isCleanup, type Action, type Reply } from "./action";
-import { excerpt } from "../mask";
+import { final, type Action, type Reply } from "./action";
+import { excerpt, withoutNumbers } from "../mask";
 import { opposite, type Match, type Matched, type Side, type Sides } from "./match";
 import { remark, type Releases } from "./releases";
 import type { Difference } from "./result";
@@ -39,8 +39,7 @@ export function ownFailure(action: Action): Difference[] {
   const reply = action.replies.find(({ failed, byChance }) => failed === true && byChance !== true);
   if (reply === undefined) return [];
   const text = `Mesos ${replyText(reply)}, which only this test tried${quotation(reply)}`;
-  const kind = isCleanup(action) || reply.label === "307" ? "transient" : "outcome";
-  return [{ ...about(reply), kind, text }];
+  return [{ ...about(reply), kind: "own", text }];
 }
 
 function onlyHere(replies: readonly Reply[], context: Context): Difference | undefined {
@@ -50,6 +49,13 @@ function onlyHere(replies: readonly Reply[], context: Context): Difference | und
   const said = `Mesos ${replyText(reply)}`;
   if (isTransient(reply, context))
     return { ...about(reply), kind: "transient", text: said + quotation(reply), racy: true };
+  const work = ({ keys }: Action): string => withoutNumbers(keys[2] ?? "");
+  if (reply.label.startsWith("TASK_FAILED") && !match.there.map(work).includes(work(reply.action)))
+    return {
+      ...about(reply),
+      kind: "own",
+      text: `${said}, which ran another command than in the other cell`,
+    };
   const ends = endsOf(context, "there").sort((a, b) => Number(a.failed) - Number(b.failed));
   const instead = ends.find(({ label }) => !context.replies.here.has(label)) ?? ends[0];
   if (reply.stage === final && instead !== undefined) return outcome(reply, instead, context);

@@ -11,8 +11,9 @@ export interface Difference {
    * - `detail`: a reply differed as nearly all replies of two releases do.
    * - `field`: the test sent a field that one release does not know.
    * - `transient`: an action failed, but a retry succeeded, or chance decided which task was hit.
+   * - `own`: an action failed that the other test did not ask for, so Mesos may have done the same there.
    */
-  readonly kind: "outcome" | "missing" | "state" | "content" | "detail" | "field" | "transient";
+  readonly kind: "outcome" | "missing" | "state" | "content" | "detail" | "field" | "transient" | "own";
   /** The same for every occurrence of this difference, also in another attempt. */
   readonly identity: string;
   readonly text: string;

@@ -193,11 +193,11 @@ describe("the explanation of a failure in a run's reports", function () {
     const table = verdictTable(
       run("a", passes(), [fails()[0], new Script().subscribe().start("web").teardown()]),
     );
-    assert.match(table, /no difference explains this failure[^]*1 difference had no visible effect/);
+    assert.match(table, /no difference explains this failure[^]*1 difference without a link to the failure/);
     assert.doesNotMatch(table, /TASK_STARTING|likel|--retry/);
     assert.match(
       text("a", "report.html"),
-      /<details><summary>1 difference had no visible effect<\/summary><ul><li>Mesos sent TASK_STARTING/,
+      /<details><summary>1 difference without a link to the failure<\/summary><ul><li>Mesos sent TASK_STARTING/,
     );
   });
 

@@ -78,6 +78,14 @@ describe("looking backwards from a failure", () => {
     assert.equal(blamed(once("2", "FINISHED", once("1", "FAILED")), once("1", "FINISHED")), "nothing");
   });
 
+  it("does not blame Mesos for a task that ran another command, or for a request that only one test made", () => {
+    const job = (run: string, state: string): Script =>
+      recent().start({ name: "job", run }).update("job", state);
+    assert.equal(blamed(job("mkdri a", "FAILED"), job("mkdir a", "FINISHED"), "job: TASK_FAILED"), "nothing");
+    assert.match(blamed(job("mkdir a1", "FAILED"), job("mkdir a2", "FINISHED")), /^stopped: /);
+    assert.equal(blamed(recent().get("/typo", 404), recent(), "404"), "nothing");
+  });
+
   it("blames how a killed task ended, unless the kill was only cleaning up after another difference", () => {
     const run = (state: string, status = 200): Script =>
       recent().start("web").get("/health", status).kill("web").update("web", state);

@@ -165,8 +165,16 @@ describe("the difference that explains a failure", () => {
       first(recent().end(), old().start("web").teardown()),
       "found: SUBSCRIBED also had master_info.capabilities (new in 1.5.0)",
     );
-    // The framework may just as well have stopped at the offer.
-    assert.match(first(recent().offer().end(), old().start("web").teardown()), /^minor: SUBSCRIBED/);
+    const declines = recent().offer().call("DECLINE").end();
+    assert.match(first(declines, old().start("web").teardown()), /^minor: /);
+  });
+
+  it("comes with a warning if an offer that followed it differed too", () => {
+    const failed = recent().offer({ mem: 512, cpus: 1 }).teardown();
+    assert.match(
+      compareExchanges(failed, old().start("web").teardown()).notes.join(),
+      /^the test may also have stopped at this: OFFERS/,
+    );
   });
 
   it("prefers the field that the test's failure names", () => {
@@ -262,8 +270,8 @@ describe("the difference that explains a failure", () => {
         .update(name, state)
         .teardown();
     assert.match(
-      first(run("brave-otter", "FAILED"), run("calm-heron", "FINISHED")),
-      /^found: .*"brave-otter" instead of TASK_FINISHED/,
+      first(run("brave-otter", "ERROR"), run("calm-heron", "FINISHED")),
+      /^found: .* for "brave-otter" instead of TASK_FINISHED/,
     );
   });
 
