@@ -35,8 +35,8 @@ compiling=$!
 # Dependencies of the library, the executors and tasks. An interrupted build is discarded anyway, so dpkg need not sync
 # to disk.
 "${apt[@]}" install -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io -o Dpkg::Use-Pty=0 \
-  libapr1 libcurl3-gnutls libevent-2.1-7 libevent-pthreads-2.1-7 libsasl2-2 libsasl2-modules libsvn1 \
-  ca-certificates curl python3 libarchive-tools unzip bzip2 xz-utils iproute2 net-tools libbinutils
+  libapr1 libcurl3-gnutls libevent-2.1-7 libevent-openssl-2.1-7 libevent-pthreads-2.1-7 libsasl2-2 libsasl2-modules \
+  libsvn1 ca-certificates curl python3 libarchive-tools unzip bzip2 xz-utils iproute2 net-tools libbinutils
 
 # Extract only the Docker client, for --containerizers=docker,mesos. It comes first in its package, so stop there.
 tar -x -C / --occurrence ./usr/bin/docker < <(dpkg-deb --threads-max=1 --fsys-tarfile "$packages"/docker.io_*.deb 2>/dev/null)

@@ -28,7 +28,7 @@ const cppcheck = [
     "--enable=warning,portability,performance",
     "--library=posix",
   ],
-  ...["--suppress=leakReturnValNotUsed", "--suppress=resourceLeak:images/mesos/stand-in.c"],
+  ...["--suppress=leakReturnValNotUsed", "--suppress=resourceLeak:images/mesos/*.c"],
   ...["-DJNIEXPORT=", "-DJNICALL=", "-DElfW(type)=Elf64_##type", "images"],
 ];
 

@@ -54,7 +54,7 @@ async function extract(image: string, folder: string, { signal }: ImageOptions):
     await copy("/opt/mesos-matrix/libmesos", ".");
     await copy("/usr/lib/mesos/original", "mesos");
     // Make the files readable by the test image's user, regardless of our umask.
-    for (const name of [".", "mesos", "mesos/sasl2"]) await chmod(path.join(draft, name), 0o755);
+    for (const name of [".", "mesos", "mesos/sasl2", "mesos/tls"]) await chmod(path.join(draft, name), 0o755);
     await rename(draft, folder).catch((error: unknown) => {
       if (!existsSync(folder)) throw error;
     });

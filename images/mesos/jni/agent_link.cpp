@@ -40,6 +40,13 @@ sockaddr_in localAddress(int socket) {
 // Child processes must not inherit the socket, or the agent would not notice when the executor exits.
 int newSocket() { return socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0); }
 
+// Closing the stream leaves the socket open.
+FILE* decryptedStream(Tls& tls) {
+  cookie_io_functions_t functions{};
+  functions.read = [](void* from, char* buffer, size_t size) { return static_cast<Tls*>(from)->read(buffer, size); };
+  return fopencookie(&tls, "r", functions);
+}
+
 }  // namespace
 
 void AgentLink::connect(const std::string& agent) {
@@ -50,6 +57,7 @@ void AgentLink::connect(const std::string& agent) {
 
   std::lock_guard lock(mutex);
   if (connection >= 0) shutdown(connection, SHUT_RDWR);
+  encryption = nullptr;
   agentName = agent.substr(0, at);
   connection = newSocket();
   int enable = 1;
@@ -59,6 +67,10 @@ void AgentLink::connect(const std::string& agent) {
   setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
   // If this fails, watch() reports the agent as lost.
   bool connected = ::connect(connection, reinterpret_cast<sockaddr*>(&target), sizeof target) == 0;
+  if (connected && Tls::isEnabled()) {
+    encryption = Tls::connect(connection, ipOf(target));
+    connected = encryption != nullptr;
+  }
   if (!connected) shutdown(connection, SHUT_RDWR);
   inBackground([link = shared_from_this(), socket = connection] { link->watch(socket); });
   if (connected && address.empty()) listen(ipOf(localAddress(connection)));
@@ -90,19 +102,24 @@ void AgentLink::listen(std::string ip) {
 }
 
 void AgentLink::receive(int socket) {
-  std::unique_ptr<FILE, int (*)(FILE*)> stream(fdopen(socket, "r"), fclose);
-  if (!stream) {
+  using Stream = std::unique_ptr<FILE, int (*)(FILE*)>;
+  Stream plain(fdopen(socket, "r"), fclose);
+  if (!plain) {
     close(socket);
     return;
   }
-  while (std::optional<HttpRequest> request = HttpRequest::read(stream.get())) {
+  std::shared_ptr<Tls> tls = Tls::isEnabled() ? Tls::accept(socket) : nullptr;
+  Stream decrypted(tls ? decryptedStream(*tls) : nullptr, fclose);
+  FILE* stream = Tls::isEnabled() ? decrypted.get() : plain.get();
+  if (!stream) return;
+  while (std::optional<HttpRequest> request = HttpRequest::read(stream)) {
     size_t name = request->path.find(PACKAGE);
     if (name != std::string::npos)
       events.message(request->path.substr(name + PACKAGE.size()), request->sender, request->body);
   }
 }
 
-// A closed connection is the only sign that the agent is gone.
+// A closed connection is the only sign that the agent is gone. This bypasses TLS, which only the sender may use.
 void AgentLink::watch(int socket) {
   char ignored[256];
   while (TEMP_FAILURE_RETRY(read(socket, ignored, sizeof ignored)) > 0) continue;
@@ -110,6 +127,7 @@ void AgentLink::watch(int socket) {
   close(socket);
   if (connection != socket) return;
   connection = -1;
+  encryption = nullptr;
   events.lost();
 }
 
@@ -118,7 +136,10 @@ void AgentLink::send(const std::string& name, const std::string& body) {
   std::string path = "/" + agentName + "/" + std::string(PACKAGE) + name;
   std::string request = HttpRequest{path, address, body}.text();
   for (size_t done = 0; done < request.size();) {
-    ssize_t sent = TEMP_FAILURE_RETRY(::send(connection, request.data() + done, request.size() - done, MSG_NOSIGNAL));
+    const char* rest = request.data() + done;
+    size_t size = request.size() - done;
+    ssize_t sent =
+        encryption ? encryption->write(rest, size) : TEMP_FAILURE_RETRY(::send(connection, rest, size, MSG_NOSIGNAL));
     if (sent < 0) {
       // Disconnect, because a partly sent request would corrupt the next one. Status updates are resent
       // when the agent reconnects.

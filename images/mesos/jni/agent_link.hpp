@@ -7,6 +7,8 @@
 #include <mutex>
 #include <string>
 
+#include "tls.hpp"
+
 class AgentLink : public std::enable_shared_from_this<AgentLink> {
  public:
   // Both callbacks run on the link's threads, which last until the process exits.
@@ -32,5 +34,6 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   Events events;
   std::mutex mutex;
   int connection = -1;
+  std::shared_ptr<Tls> encryption;
   std::string agentName, address;
 };

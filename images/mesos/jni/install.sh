@@ -13,11 +13,13 @@ done
 
 # Build the portable copy. Once a release's files are added to mesos/, it needs only the system's glibc and libstdc++.
 system=/usr/lib/x86_64-linux-gnu
-mkdir -p "$portable/mesos/sasl2"
+mkdir -p "$portable"/mesos/{sasl2,tls}
 cd "$portable/mesos"
 find /usr/lib/mesos -maxdepth 1 -type f -name '*.so.*' -exec cp -t . {} +
 cp -L "$system"/{libz.so.1,libsasl2.so.2,libevent{,_core,_pthreads}-2.1.so.7} .
 cp -L "$system/sasl2/libcrammd5.so" sasl2/
+# This is kept apart, because it needs the system's OpenSSL 3 and must be loaded only for TLS.
+cp -L "$system/libevent_openssl-2.1.so.7" tls/
 for old in 2.0.so.5 2.1.so.6; do
   for name in libevent libevent_pthreads; do ln -s "$name-2.1.so.7" "$name-$old"; done
 done

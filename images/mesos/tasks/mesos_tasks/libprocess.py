@@ -13,8 +13,10 @@ from collections.abc import Callable, Mapping
 from http.server import BaseHTTPRequestHandler
 from ipaddress import IPv4Address, IPv6Address, ip_address
 from socketserver import ThreadingTCPServer
+from typing import Any
 
 from .settings import abort
+from .tls import server_context
 
 # A function that receives a message's sender, name and body. It is called on a background thread.
 Receiver = Callable[[str, str, bytes], None]
@@ -24,6 +26,7 @@ def listen(environment: Mapping[str, str], receive: Receiver) -> tuple[str, int]
     """Starts listening, and returns the address to advertise. Ends the program if the settings are unusable."""
     ip, port = environment.get("LIBPROCESS_IP", "0.0.0.0"), environment.get("LIBPROCESS_PORT", "0")
     _check_settings(environment)
+    context = server_context()
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
@@ -52,6 +55,11 @@ def listen(environment: Mapping[str, str], receive: Receiver) -> tuple[str, int]
     class Server(ThreadingTCPServer):
         allow_reuse_address = True
         daemon_threads = True
+
+        def finish_request(self, request: Any, client_address: Any) -> None:
+            # This runs on the connection's own thread, so a slow handshake delays no other connection.
+            with context.wrap_socket(request, server_side=True) if context else request as connection:
+                super().finish_request(connection, client_address)
 
     try:
         server = Server((ip, int(port)), Handler)
