@@ -130,10 +130,13 @@ function imageName({ image, labels }: ContainerPlan): string {
  * Returns a service's URL. The URL uses the host's address if the container is on the host network, and a port
  * published on loopback otherwise.
  */
-export function serviceUrl(plan: ContainerPlan, container: docker.Container): pulumi.Output<string> {
-  return plan.network === "host"
-    ? pulumi.output(`http://${serviceAddress(plan)}`)
-    : publishedUrl(plan, container);
+export function serviceUrl(
+  plan: ContainerPlan,
+  container: docker.Container,
+  scheme: "http" | "https",
+): pulumi.Output<string> {
+  const address = plan.network === "host" ? serviceAddress(plan) : publishedAddress(plan, container);
+  return pulumi.interpolate`${scheme}://${address}`;
 }
 
 function networkOf(
@@ -162,15 +165,15 @@ function portsOf({ publish }: ContainerPlan): pulumi.Unwrap<docker.types.input.C
 }
 
 /**
- * A container has no published ports between two restarts. If the provider saw it then, the URL comes from the plan,
+ * A container has no published ports between two restarts. If the provider saw it then, the address comes from the plan,
  * and the readiness check decides whether the node is broken.
  */
-function publishedUrl(plan: ContainerPlan, container: docker.Container): pulumi.Output<string> {
+function publishedAddress(plan: ContainerPlan, container: docker.Container): pulumi.Output<string> {
   return container.ports.apply((ports) => {
     const external = [...(ports ?? []), ...portsOf(plan)].find(
       ({ internal, protocol }) => internal === plan.listen[0] && protocol !== "udp",
     )?.external;
-    return external === undefined ? `http://${serviceAddress(plan)}` : `http://127.0.0.1:${external}`;
+    return external === undefined ? serviceAddress(plan) : `127.0.0.1:${external}`;
   });
 }
 

@@ -1,11 +1,13 @@
 import { LABEL } from "../plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { schemeOf } from "../plan/scheme";
 import { retirementPlan, taskRemoval as taskRemovalPlan } from "../plan/removals";
 import type { ClusterPlan, ContainerPlan, HostPlan } from "../plan/types";
 import { ChildNames } from "./child-names";
 import { labelList, DockerHost, type Delivery } from "./hosts/docker-host";
 import type { HostConnection } from "./hosts/connection";
+import { GeneratedValues } from "./generated-values";
 import { SshHost } from "./hosts/ssh-host";
 import { retirement } from "./retirement";
 import { taskRemoval } from "./task-removal";
@@ -15,6 +17,8 @@ export interface ClusterInfrastructureArgs {
   readonly plan: ClusterPlan;
   /** The values of the secrets, keyed by the names that the plan uses for them. */
   readonly secrets: Readonly<Record<string, pulumi.Input<string>>>;
+  /** The keys, certificates and passwords that were generated for the cluster, if any. The state keeps them. */
+  readonly generated?: Readonly<Record<string, string>> | undefined;
   /** The contents of the user's files, keyed by the names that the plan uses for them. */
   readonly files: Readonly<Record<string, pulumi.Input<string>>>;
   /** The connection to each host's Docker engine, by host key. */
@@ -71,6 +75,8 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     this.#plan = plan;
     this.#secrets = args.secrets;
     this.#files = args.files;
+    if (args.generated !== undefined)
+      new GeneratedValues(names.name("generated"), args.generated, { parent: this });
     // Each host needs its own provider, because a provider process talks to only one engine.
     this.#hosts = new Map(
       plan.hosts.map((host) => [
@@ -104,6 +110,11 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     const host = this.#hosts.get(key);
     if (host === undefined) throw new Error(`the plan has no host ${key}`);
     return host;
+  }
+
+  /** Returns the scheme of a node's URL. */
+  scheme(node: string): "http" | "https" {
+    return schemeOf(this.#plan.readiness.nodes.find(({ key }) => key === node));
   }
 
   /** Returns the resource that stops any containers on this host that are no longer in the plan. */

@@ -44,7 +44,7 @@ export class MesosNode extends pulumi.ComponentResource {
     const infrastructure = infrastructureOf(args);
     this.proxy = proxy === undefined ? undefined : planContainer(proxy, infrastructure, this);
     this.container = planContainer(plan, infrastructure, this, this.proxy);
-    this.url = serviceUrl(plan, this.proxy ?? this.container);
+    this.url = serviceUrl(plan, this.proxy ?? this.container, infrastructure.scheme(plan.key));
     this.registerOutputs({ url: this.url });
   }
 }

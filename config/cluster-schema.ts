@@ -165,6 +165,14 @@ export const clusterSchema = field(
         editor: { minItems: 1, maxItems: MAX_GROUPS },
       },
     ).optional(),
+    tls: field(z.boolean(), {
+      wanted: "true for TLS on masters and agents, with a certificate authority of the cluster's own",
+      example: "true",
+    }).optional(),
+    authentication: field(z.boolean(), {
+      wanted: "true if frameworks, agents and HTTP clients must authenticate, with generated credentials",
+      example: "true",
+    }).optional(),
     libmesos: libmesosSchema.optional(),
     marathon: marathonSchema.optional(),
     mesosDns: mesosDnsSchema.optional(),

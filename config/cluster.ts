@@ -155,6 +155,8 @@ export function buildCluster(
     },
     masters,
     agents,
+    ...(input.tls === true ? { tls: true } : {}),
+    ...(input.authentication === true ? { authentication: true } : {}),
     ...(libmesos === false ? {} : { libmesos: libmesos === true ? libraryFor(masters) : libmesos }),
     ...buildServices(input, secretAt),
     flags: buildFlags(input.flags, (key) => secretAt(["flags", key])),

@@ -260,6 +260,12 @@ export interface ClusterSpec {
   readonly zookeeper: ZookeeperSpec;
   readonly masters: MastersSpec;
   readonly agents: readonly AgentGroupSpec[];
+  /** Set if masters and agents speak TLS, with certificates from an authority that is created for the cluster. */
+  readonly tls?: true;
+  /** Set if frameworks, agents and HTTP clients must authenticate, with generated credentials. */
+  readonly authentication?: true;
+  /** The generated passwords, by principal. `planChange` adds them, and they must never be printed. */
+  readonly passwords?: Readonly<Record<string, string>>;
   /** The version of the libmesos library that is provided to tests. Absent if tests get no library. */
   readonly libmesos?: string;
   readonly marathon: MarathonSpec | undefined;

@@ -1,39 +1,63 @@
+// Every request to a master or an agent goes through this file, which knows its scheme, certificate and credentials.
+import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { parseCredentials } from "../mesos/flags/credentials";
 import type { ReadinessNode } from "../plan/types";
 import { flagFilePath } from "../plan/containers/user-flags";
 import { docker } from "./docker";
 import type { HostLink } from "./hosts";
-import { httpGet, type HttpAnswer, type Route } from "./http-get";
+import { httpGet, type HttpAnswer, type Route, type TlsAgents } from "./http-get";
 import { httpPost } from "./http-post";
 
 /** The master or agent that a request goes to. */
 export interface Asked {
   readonly route: Route;
-  readonly node: Pick<ReadinessNode, "role" | "container">;
+  readonly node: Pick<ReadinessNode, "role" | "container" | "tls">;
   readonly engine: HostLink["engine"];
 }
 
-/** A login for a master's or agent's HTTP endpoints, taken from the first entry of the user's credentials file. */
+/** A login for a master's or agent's HTTP endpoints, taken from the first entry of its credentials file. */
 export interface Login {
   readonly principal: string;
   /** The value of the Authorization header. */
   readonly authorization: string;
 }
 
+type Headers = Readonly<Record<string, string>>;
+
 const postMilliseconds = 10_000;
 
-/** Sends a GET to a master or agent, and retries with the user's credentials on 401. */
-export function getAsUser(to: Asked, path: string): Promise<HttpAnswer> {
-  return asUser(to, (headers) => httpGet(to.route, path, headers));
+// Reading a file from a container is slow, and nodes are polled. These entries last only as long as the node's plan.
+const logins = new WeakMap<Asked["node"], Login>();
+const agents = new WeakMap<Asked["node"], Promise<TlsAgents>>();
+
+/** Sends a GET to a master or agent. It carries credentials only if they are among the headers. */
+export function getFromNode(to: Asked, path: string, headers: Headers = {}): Promise<HttpAnswer> {
+  return withRoute(to, (route) => httpGet(route, path, headers));
 }
 
-/** Sends an operator API call to a master or agent, and retries with the user's credentials on 401. */
+/** Sends a POST to a master or agent, and resolves as soon as the response's headers arrive. */
+export function postToNode(
+  to: Asked,
+  path: string,
+  body: object,
+  headers: Headers,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  return withRoute(to, (route) => httpPost(route, path, body, headers, signal));
+}
+
+/** Sends a GET to a master or agent, and retries with credentials on 401. */
+export function getAsUser(to: Asked, path: string): Promise<HttpAnswer> {
+  return asUser(to, (headers) => getFromNode(to, path, headers));
+}
+
+/** Sends an operator API call to a master or agent, and retries with credentials on 401. */
 export function postAsUser(to: Asked, path: string, call: object, signal?: AbortSignal): Promise<HttpAnswer> {
   return asUser(to, async (headers) => {
     const timeout = AbortSignal.timeout(postMilliseconds);
-    const answer = await httpPost(
-      to.route,
+    const answer = await postToNode(
+      to,
       path,
       call,
       headers,
@@ -60,11 +84,30 @@ export async function loginOf({ node, engine }: Asked): Promise<Login | undefine
   }
 }
 
-async function asUser(
-  to: Asked,
-  send: (headers: Readonly<Record<string, string>>) => Promise<HttpAnswer>,
-): Promise<HttpAnswer> {
+async function asUser(to: Asked, send: (headers: Headers) => Promise<HttpAnswer>): Promise<HttpAnswer> {
   const answer = await send({});
-  const login = answer.status === 401 ? await loginOf(to) : undefined;
-  return login === undefined ? answer : send({ authorization: login.authorization });
+  const login = answer.status === 401 ? (logins.get(to.node) ?? (await loginOf(to))) : undefined;
+  if (login === undefined) return answer;
+  const second = await send({ authorization: login.authorization });
+  if (second.status === 401) logins.delete(to.node);
+  else logins.set(to.node, login);
+  return second;
+}
+
+async function withRoute<T>({ route, node, engine }: Asked, send: (route: Route) => Promise<T>): Promise<T> {
+  const { container, tls } = node;
+  if (tls === undefined) return send(route);
+  const known =
+    agents.get(node) ?? import("./node-tls.js").then(({ tlsAgents }) => tlsAgents(container, tls, engine));
+  agents.set(node, known);
+  try {
+    return await send({ ...route, tls: await known });
+  } catch (error) {
+    const { code = "", message } = error as NodeJS.ErrnoException;
+    // Read the certificate again next time, unless the node was merely not listening or too slow.
+    if (!["ECONNREFUSED", "ECONNRESET", "EPIPE", "ABORT_ERR"].includes(code)) agents.delete(node);
+    if (!/wrong version number|packet length too long/.test(message)) throw error;
+    // oxlint-disable-next-line preserve-caught-error -- callers would print the cause instead of this message
+    throw new Error("it answers in plain HTTP, so its Mesos was built without --enable-ssl");
+  }
 }

@@ -1,7 +1,12 @@
-import { Agent, get } from "node:http";
+import { Agent, get, type RequestOptions } from "node:http";
 
 /** A loopback port or a Unix socket on this machine. */
-export type Route = { readonly port: number } | { readonly socketPath: string };
+export type Route = ({ readonly port: number } | { readonly socketPath: string }) & {
+  readonly tls?: TlsAgents;
+};
+
+/** The HTTPS agents for one server: one that keeps its connections open, and one that does not. */
+export type TlsAgents = Readonly<Record<"pooled" | "single", Agent>>;
 
 export interface HttpAnswer {
   readonly status: number;
@@ -13,11 +18,21 @@ const httpTimeout = 3000;
 /** Marks our own requests, which the record of a cell's exchange leaves out. */
 export const ownUserAgent = "mesos-matrix";
 
+/** Marks our own TLS connections. Their headers are encrypted, but the server name in the handshake is not. */
+export const ownServerName = "mesos-matrix.invalid";
+
 /**
  * An HTTP agent that never uses a proxy, even if NODE_USE_ENV_PROXY is set. Its other settings match those of Node's
  * global agent.
  */
 export const directAgent = new Agent({ keepAlive: true, timeout: 5000 });
+
+export function placeOf(route: Route): RequestOptions {
+  const protocol = route.tls === undefined ? "http:" : "https:";
+  return "port" in route
+    ? { protocol, host: "127.0.0.1", port: route.port }
+    : { protocol, socketPath: route.socketPath };
+}
 
 /** Sends a GET without following redirects. Rejects on timeout. */
 export function httpGet(
@@ -26,10 +41,10 @@ export function httpGet(
   headers: Readonly<Record<string, string>> = {},
   signal = AbortSignal.timeout(httpTimeout),
 ): Promise<HttpAnswer> {
-  const place = "port" in route ? { host: "127.0.0.1", ...route } : route;
+  const agent = route.tls?.pooled ?? directAgent;
   return new Promise((resolve, reject) => {
     const all = { "User-Agent": ownUserAgent, ...headers };
-    const request = get({ ...place, path, headers: all, signal, agent: directAgent }, (response) => {
+    const request = get({ ...placeOf(route), path, headers: all, signal, agent }, (response) => {
       let body = "";
       response.setEncoding("utf8");
       response.on("data", (chunk: string) => (body += chunk));

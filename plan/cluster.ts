@@ -16,6 +16,7 @@ import { imageOf, type Ownership, type PlanInputs, type ResolvedImage } from "./
 import { planLoadBalancer } from "./containers/load-balancer";
 import { planMesosDns } from "./containers/mesos-dns";
 import { planMarathons } from "./containers/marathon";
+import { secured } from "./containers/security";
 import { machineDescription } from "./hosts/gcp";
 import { localHost } from "./host-choice";
 import { hostSetups } from "./host-setups";
@@ -134,7 +135,7 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
     const key = nodeKey.master(n);
     const place = places.master(n);
     const volume = volumePlan(`${key}-work`, `${spec.name}-${key}-work`, "master", place);
-    return {
+    const master: Planned = {
       volume,
       version: spec.masters.version,
       commit: spec.masters.commit,
@@ -149,6 +150,7 @@ function masters(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: 
         uploads: [...uploads, ...flags.uploads],
       },
     };
+    return secured(master, spec, spec.masters, inputs.subnet);
   });
 }
 
@@ -202,7 +204,7 @@ function agents(spec: ClusterSpec, places: Places, inputs: PlanInputs, labels: L
           uploads: [...uploads, ...flags.uploads, ...(docker?.uploads ?? [])],
         },
       };
-      return proxy === undefined ? [agent] : [proxy, agent];
+      return [...(proxy === undefined ? [] : [proxy]), secured(agent, spec, group, inputs.subnet)];
     });
   });
 }

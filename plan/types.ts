@@ -188,7 +188,15 @@ export interface HostMountPlan {
 export type UploadPlan =
   | { readonly path: string; readonly content: string; readonly executable?: true; readonly base64?: true }
   | { readonly path: string; readonly secret: string }
+  | { readonly path: string; readonly secret: string; readonly generated: Recipe }
   | { readonly path: string; readonly file: string };
+
+/** How to generate a file for TLS or authentication. A template has placeholders for passwords. */
+export type Recipe =
+  | { readonly kind: "authority" }
+  | { readonly kind: "key" }
+  | { readonly kind: "certificate"; readonly names: readonly string[] }
+  | { readonly kind: "text"; readonly template: string };
 
 /**
  * Lists the cluster's containers that should run on a host. The cluster's other containers on that host are stopped
@@ -261,6 +269,15 @@ export interface ReadinessNode {
   readonly member?: string;
   /** The Mesos release and flags to run. Present only if they can be changed without replacing the container. */
   readonly program?: ProgramPlan;
+  /** Set for a master or agent that speaks only TLS. */
+  readonly tls?: NodeTls;
+}
+
+/** The paths of a node's TLS files in its container. */
+export interface NodeTls {
+  readonly certificate: string;
+  /** Set if the node requires a certificate from its clients. We then present the node's own. */
+  readonly key?: string;
 }
 
 /** The Mesos release and flags to run in a container that supports in-place changes. */

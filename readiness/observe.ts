@@ -1,10 +1,9 @@
 import { STATUS_CODES } from "node:http";
 import type { ReadinessNode, ReadinessPlan, Role } from "../plan/types";
-import { getAsUser } from "../engine/authorized-get";
+import { getAsUser, getFromNode, type Asked } from "../engine/authorized-get";
 import { containerStates, type ContainerState } from "../engine/container-state";
 import { unmetConditions } from "./services";
 import { type HostLink, type HostLinks, linkOf } from "../engine/hosts";
-import { httpGet, type Route } from "../engine/http-get";
 import { queryMarathon } from "./marathon";
 import type { NodeObservation } from "./observation";
 
@@ -57,16 +56,14 @@ export async function observeNode(
     if (route === undefined) return { ...silent, error: `port ${node.port} is not published` };
     if (node.role === "marathon") return { ...silent, ...(await queryMarathon(route)) };
     // Query /health first, so that a node that is not listening yet costs only one connection.
-    const health = await httpGet(route, "/health");
+    const to = { route, node, engine: link.engine };
+    const health = await getFromNode(to, "/health");
     const error = health.status === 200 ? undefined : `/health answers ${describe(health.status)}`;
     // Do not query the metrics until /health exists. At startup, Mesos exposes the metrics endpoint just before
     // authentication is ready, and crashes if a request arrives in between (process::initialize in
     // 3rdparty/libprocess/src/process.cpp).
     if (health.status === 404) return { ...silent, error };
-    const [metrics, build] = await Promise.all([
-      getAsUser({ route, node, engine: link.engine }, METRICS),
-      reportedBuild(route),
-    ]);
+    const [metrics, build] = await Promise.all([getAsUser(to, METRICS), reportedBuild(to)]);
     return {
       node,
       container,
@@ -93,12 +90,12 @@ function isAccessDenied(status: number): boolean {
  * `/state.json`, which was removed in 1.8.
  */
 export async function reportedBuild(
-  route: Route,
+  to: Asked,
 ): Promise<Pick<NodeObservation, "version" | "commit" | "tag" | "built">> {
   const text = (value: unknown): string | undefined =>
     typeof value === "string" && value !== "" ? value : undefined;
   for (const path of ["/version", "/state.json"]) {
-    const body = (await getJson(route, path)) as Readonly<Record<string, unknown>> | undefined;
+    const body = (await getJson(to, path)) as Readonly<Record<string, unknown>> | undefined;
     const { version, git_sha: commit, git_tag: tag, build_date: built } = body ?? {};
     if (typeof version === "string")
       return { version, commit: text(commit), tag: text(tag), built: text(built) };
@@ -106,8 +103,8 @@ export async function reportedBuild(
   return { version: undefined };
 }
 
-async function getJson(route: Route, path: string): Promise<unknown> {
-  const { status, body } = await httpGet(route, path);
+async function getJson(to: Asked, path: string): Promise<unknown> {
+  const { status, body } = await getFromNode(to, path);
   return status === 200 ? (JSON.parse(body) as unknown) : undefined;
 }
 

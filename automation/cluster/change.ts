@@ -1,6 +1,7 @@
 import type { Review } from "../../config/compatibility/review";
 import type { ClusterSpec } from "../../config/spec";
 import type { WorkOptions } from "../../engine/docker-stream";
+import { tlsMode } from "../../mesos/flags/ssl";
 import { changesBetween, emptyPlan } from "../../plan/changes/changes";
 import { dangersOf } from "../../plan/changes/dangers";
 import { same } from "../../plan/changes/same";
@@ -8,8 +9,11 @@ import type { ClusterChange, Deployed } from "../../plan/cluster-change";
 import { contentsOf } from "../../plan/contents";
 import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
+import type { ClusterPlan } from "../../plan/types";
 import { isFullyRunning } from "../inventory/engine-labels";
+import { checkCertificates } from "../system/certificates";
 import { throwIfRefused, reviewForLocalEngine } from "./engine-review";
+import { withClusterPasswords } from "./passwords";
 import { findImages, prepareCluster } from "./prepare";
 import { tasksAtRisk } from "./tasks-at-risk";
 
@@ -44,19 +48,21 @@ export async function planChange(spec: ClusterSpec, options: ChangeOptions): Pro
   const review = await reviewForLocalEngine(spec);
   options.onReview?.(review);
   if (options.reportOnly !== true) throwIfRefused(spec.name, review);
+  if (options.reportOnly !== true) checkCertificates([spec]);
 
   // If none of the cluster's resources exist any more, treat it as new: it has no images to keep and no data
   // to lose.
   const running = before?.ownership === undefined ? undefined : before;
-  const kept = running?.plan?.images;
+  const kept = keptImages(spec, running?.plan);
   const images = options.images ?? (await findImages(spec, { say, signal, refresh, kept }));
-  const after = await prepareCluster(spec, ownership, images, {
+  const prepared = await prepareCluster(spec, ownership, images, {
     say,
     signal,
     refresh,
     fixedPorts,
     before: before?.plan,
   });
+  const after = await withClusterPasswords(prepared, running !== undefined);
 
   const diff = changesBetween(before?.applied ?? emptyPlan(after.plan), after.plan);
   const dangers = running?.applied === undefined ? [] : dangersOf(diff.changes, review);
@@ -71,6 +77,21 @@ export async function planChange(spec: ClusterSpec, options: ChangeOptions): Pro
     unchanged: !refresh && !needsRefresh && isApplied(before, after),
     needsRefresh,
   };
+}
+
+/**
+ * Returns the deployed images that may be reused. An `apache` image of an earlier mesos-matrix release has no TLS, so it
+ * is dropped when TLS is turned on, which replaces its containers anyway.
+ */
+function keptImages(spec: ClusterSpec, deployed: ClusterPlan | undefined): PlanInputs["images"] | undefined {
+  if (deployed === undefined || deployed.containers.some(({ env }) => tlsMode(env) !== "off"))
+    return deployed?.images;
+  const outdated = [spec.masters, ...spec.agents].flatMap(({ image, env }, i) =>
+    image.kind === "apache" && (spec.tls === true || tlsMode(env) !== "off")
+      ? [i === 0 ? "masters" : `agents[${i - 1}]`]
+      : [],
+  );
+  return Object.fromEntries(Object.entries(deployed.images).filter(([owner]) => !outdated.includes(owner)));
 }
 
 /**

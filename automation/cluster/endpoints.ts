@@ -6,7 +6,7 @@ import { mesosKind, type MesosKind } from "../../plan/mesos-kind";
 import type { ClusterPlan, ReadinessNode } from "../../plan/types";
 import { judge } from "../../readiness/judge";
 import { withHosts } from "../../engine/hosts";
-import { httpGet } from "../../engine/http-get";
+import { getFromNode } from "../../engine/authorized-get";
 import { isRouted } from "../../engine/routed";
 import { leadingMarathon } from "../../readiness/marathon";
 import type { NodeObservation } from "../../readiness/observation";
@@ -20,6 +20,8 @@ export interface NodeEndpoint {
   readonly address: string;
   /** The `host:port` on this machine's loopback interface. Undefined if no tunnel to the node is open. */
   readonly published: string | undefined;
+  /** Set if the node speaks only TLS. */
+  readonly tls?: true;
 }
 
 /**
@@ -88,6 +90,7 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
       key: node.key,
       address: `${node.address}:${node.port}`,
       published: published === undefined ? undefined : `127.0.0.1:${published}`,
+      ...(node.tls === undefined ? {} : { tls: true }),
     };
   };
   const of = (role: string): ReadinessNode[] => plan.readiness.nodes.filter((node) => node.role === role);
@@ -117,12 +120,18 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
   const unrouted = { ...endpoints, unrouted: true as const };
   // Check whether the published ports work. Docker Desktop forwards them to this machine, but they are
   // unreachable from a CI job's container.
-  return (await isMaster(endpoints.leader)) ? unrouted : republished(unrouted, () => undefined);
+  return (await isMaster(leader, endpoints.leader)) ? unrouted : republished(unrouted, () => undefined);
 }
 
-async function isMaster({ published }: NodeEndpoint): Promise<boolean> {
+/** Returns the URL at which this machine reaches a node or a service. */
+export function urlOf({ address, published, tls }: ServiceEndpoint & Pick<NodeEndpoint, "tls">): string {
+  return `${tls === true ? "https" : "http"}://${published ?? address}`;
+}
+
+async function isMaster(node: ReadinessNode, { published }: NodeEndpoint): Promise<boolean> {
   if (published === undefined) return false;
-  const answer = await httpGet({ port: Number(published.split(":")[1]) }, "/health").catch(() => undefined);
+  const route = { port: Number(published.split(":")[1]) };
+  const answer = await getFromNode({ route, node, engine: undefined }, "/health").catch(() => undefined);
   return answer?.status === 200;
 }
 

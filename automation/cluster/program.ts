@@ -13,6 +13,7 @@ import { withRemoteCommands } from "../hosts/remote-commands";
 import { usesCopiedKey } from "../inventory/login-files";
 import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
 import { contentsOf } from "../../plan/contents";
+import { earlierCredentials, generatedInProgram } from "./generated";
 
 /** A stack's outputs once its cluster is ready. */
 export interface ClusterOutputs {
@@ -51,14 +52,17 @@ export async function clusterArgs(
   // Do not record the hosts of a gcp target here, because their addresses are unknown until they are created.
   if (pulumi.runtime.isDryRun()) relyOnRecordedHosts(spec.name);
   else if (spec.target.kind !== "gcp") recordHosts(plan);
-  const contents = readContents(contentsOf(spec));
+  const { secrets, files } = readContents(contentsOf(spec));
+  const generated = await generatedInProgram(prepared);
   const reached = made === undefined ? await connections(plan) : gcpConnections(spec.name, made);
   const hosts = spec.target.kind === "local" ? reached : await withRemoteCommands(spec.name, reached);
   const hasKeys =
     made !== undefined || plan.hosts.some((host) => host.kind === "ssh" && usesCopiedKey(host.login));
   return {
     plan,
-    ...contents,
+    files,
+    secrets: { ...secrets, ...(await earlierCredentials(prepared, secrets)), ...generated?.secrets },
+    generated: generated?.values,
     hosts: own !== undefined && hasKeys ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
     delivery: {
       program: path.join(__dirname, "..", "images", "deliver-main.js"),

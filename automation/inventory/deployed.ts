@@ -5,6 +5,7 @@ import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../engine/precondition";
 import { same } from "../../plan/changes/same";
 import type { Deployed } from "../../plan/cluster-change";
+import { generatedType } from "../../plan/generated";
 import type { Ownership } from "../../plan/inputs";
 import { COMMAND, ownerOf, typeAndName } from "../../plan/logical-names";
 import type { Remains } from "../../plan/recovered-plan";
@@ -48,6 +49,15 @@ export async function readDeployed(name: string, source: Source = "cli"): Promis
 export async function readRemains(name: string): Promise<Remains | undefined> {
   const { ownState } = await import("../pulumi/program-state.js");
   return remainsIn(await ownState(), name);
+}
+
+/** Reads the keys, certificates and passwords that the running program's stack has generated for a cluster. */
+export async function readGenerated(name: string): Promise<Readonly<Record<string, string>>> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  const { values } =
+    (await ownState()).find(({ type, urn }) => type === generatedType && ownerOf(urn) === name)?.outputs ??
+    {};
+  return typeof values === "string" ? (JSON.parse(values) as Record<string, string>) : {};
 }
 
 /** Returns the plan that a component of the running program has stored, whichever release wrote it. */

@@ -99,6 +99,16 @@ export interface MesosClusterSettings {
    */
   readonly readyTimeout?: pulumi.Input<string>;
   /**
+   * Whether masters and agents speak TLS, with a certificate authority that is created for the cluster.
+   * @default false
+   */
+  readonly tls?: pulumi.Input<boolean>;
+  /**
+   * Whether frameworks, agents and HTTP clients must authenticate, with generated credentials.
+   * @default false
+   */
+  readonly authentication?: pulumi.Input<boolean>;
+  /**
    * Whether a task must have run on every agent before the cluster is ready.
    * @default false
    */

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import type { ClusterSpec, MountSpec, TestSpec } from "../../config/spec";
-import { hasSecretsInBase64, readsTextCredentials } from "../../mesos/flags/credentials";
+import { getsTextCredentials, hasSecretsInBase64 } from "../../mesos/flags/credentials";
 import { credentialsIn } from "../../mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../plan/contents";
 import type { Source } from "../images/sources/user-image";
@@ -61,7 +61,7 @@ function uploadUse(content: Content): FileUse {
 }
 
 function credentialsFormat(version: string): string {
-  return `${readsTextCredentials(version) ? "text" : "JSON"}${hasSecretsInBase64(version) ? " or base64" : ""}`;
+  return `${getsTextCredentials(version) ? "text" : "JSON"}${hasSecretsInBase64(version) ? " or base64" : ""}`;
 }
 
 function mountUses(owner: string, mounts: readonly MountSpec[] = []): FileUse[] {

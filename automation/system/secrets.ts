@@ -32,7 +32,16 @@ export function readContents(contents: readonly Content[]): Texts {
 /** Returns all the secrets to redact from a cell's output. @throws PreconditionError if a secret is missing */
 export function cellSecrets(cluster: ClusterSpec, test: TestSpec): string[] {
   const contents = [...contentsOf(cluster), ...secretVariables(test.env, "test")];
-  return Object.values(readContents(contents.filter(({ secret }) => secret)).secrets);
+  const { secrets } = readContents(contents.filter(({ secret }) => secret));
+  return [...Object.values(secrets), ...generatedSecrets(cluster)];
+}
+
+/** Returns the generated passwords of a planned cluster, also in the form that an Authorization header has. */
+export function generatedSecrets({ passwords = {} }: ClusterSpec): string[] {
+  return Object.entries(passwords).flatMap(([principal, password]) => [
+    password,
+    Buffer.from(`${principal}:${password}`).toString("base64"),
+  ]);
 }
 
 /** Returns a setting's value, reading it from its source if it is a secret. The caller must not print the result. */

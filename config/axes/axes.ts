@@ -1,5 +1,5 @@
 import { buildKeys, buildName, withBuild, withSourceName, type BuildValue } from "./axis-builds";
-import { axisTargets, writtenPath } from "./axis-names";
+import { axisTargets, takesBoolean, writtenPath } from "./axis-names";
 import { axisSource, type AxisSource } from "./axis-source";
 import { expandRange, isRange, takesVersions } from "./axis-ranges";
 import { IMAGES } from "../fields/field-rules";
@@ -83,6 +83,8 @@ export function readValue(
     const named = typeof name === "string" ? readValue(name, path, view, targets) : name;
     return "message" in named ? named : { ...named, value, view: own };
   }
+  if (typeof value === "boolean" && targets.length > 0 && targets.every(takesBoolean))
+    return { text: String(value), value: String(value), path: view.toDocument(path) };
   if (typeof value !== "string" && typeof value !== "number") {
     return {
       message: `${show(value)} was given, but the value of an axis must be text or a number`,

@@ -1,8 +1,9 @@
+import { z } from "zod";
 import { clusterSchema } from "../cluster-schema";
 import type { Finding, Path } from "../problems/fault";
 import { formatPath } from "../problems/fault";
 import { nearest } from "../problems/nearest";
-import { pathsIn, schemasAt, takesScalar } from "../problems/schema-walk";
+import { alternativesOf, pathsIn, schemasAt, takesScalar } from "../problems/schema-walk";
 import { isMapping, valueAt } from "../problems/document-part";
 import { show } from "../problems/wording";
 
@@ -52,6 +53,12 @@ export function axisTargets(name: string, cluster: unknown): readonly Path[] | F
     message: `${show(name)} refers to a group of agents that does not exist (the cluster has ${groups}, numbered from 0)`,
     cure: `write agents[${groups - 1}] here, or add the group under cluster: agents:`,
   };
+}
+
+/** Whether a field of the cluster is a switch, such as `tls`. */
+export function takesBoolean(path: Path): boolean {
+  const schemas = schemasAt(clusterSchema, path).flatMap(alternativesOf);
+  return schemas.length > 0 && schemas.every((schema) => schema instanceof z.ZodBoolean);
 }
 
 /**

@@ -1,13 +1,11 @@
 import { apacheLibrary } from "../../mesos/images/apache";
-import { apacheLimits, apacheTls } from "../../mesos/images/apache-limits";
+import { apacheLimits } from "../../mesos/images/apache-limits";
 import { clusterdVersions } from "../../mesos/images/clusterd";
 import { nearestOf, realSources } from "../../mesos/images/availability";
-import { acceptsFlag, canonicalFlag } from "../../mesos/flags/flags";
-import type { Path } from "../problems/fault";
-import type { ClusterSpec, FlagValue } from "../spec";
+import type { ClusterSpec } from "../spec";
 import { oneOf } from "../problems/wording";
 import type { ClusterRule, Hit } from "./rule";
-import { nodesOn, variablesOf, type Node } from "./settings";
+import { givenFlags, nodesOn, type Node } from "./settings";
 
 const library = {
   fact: "the Apache Mesos project publishes its library for 14 releases, and image: apache is built from it",
@@ -64,27 +62,6 @@ export const apacheRules: readonly ClusterRule[] = [
       ),
   },
   {
-    id: "apache-tls",
-    title: "image: apache has no TLS",
-    verdict: "refuse",
-    ...apacheTls,
-    check: (spec) =>
-      onApache(spec).flatMap((node) =>
-        variablesOf(node, "LIBPROCESS").flatMap(({ variable, flag, value, path }): Hit[] => {
-          if (flag !== "ssl_enabled" || /^(?:0|false)$/i.test(value ?? "")) return [];
-          const cure = "remove the variable, or use an image from a registry or of your own that has TLS";
-          return [
-            {
-              path,
-              at: "key",
-              why: `${variable} is set for ${node.label}, but image: apache has no TLS`,
-              cure,
-            },
-          ];
-        }),
-      ),
-  },
-  {
     id: "apache-emulated",
     title: "image: apache is for x86-64, and needs emulation on this engine",
     verdict: "warn",
@@ -105,34 +82,4 @@ export const apacheRules: readonly ClusterRule[] = [
 
 function onApache(spec: ClusterSpec): Node[] {
   return nodesOn(spec, "apache");
-}
-
-interface GivenFlag {
-  /** The name that the flag has in the Mesos version that the node runs. */
-  readonly name: string;
-  /** The flag's value, or undefined if it is only known at run time. */
-  readonly value: string | undefined;
-  readonly path: Path;
-}
-
-/** The flags that the user sets for a node, under `flags` or in its environment. */
-function givenFlags(spec: ClusterSpec, node: Node): GivenFlag[] {
-  const { role, version, path } = node;
-  const own = path[0] === "masters" ? spec.masters.flags : spec.agents[Number(path[1])]?.flags;
-  const below = (flags: Readonly<Record<string, FlagValue>> | undefined, home: Path): GivenFlag[] =>
-    Object.entries(flags ?? {}).map(([name, value]) => ({
-      name,
-      value: typeof value === "string" ? value : undefined,
-      path: [...home, name],
-    }));
-  const variables = variablesOf(node, "MESOS").map(({ flag, value, path: at }) => ({
-    name: flag,
-    value,
-    path: at,
-  }));
-  return [...below(spec.flags, ["flags"]), ...below(own, [...path, "flags"]), ...variables].flatMap((given) =>
-    acceptsFlag(role, version, given.name)
-      ? [{ ...given, name: canonicalFlag(role, version, given.name) }]
-      : [],
-  );
 }

@@ -15,6 +15,7 @@ import { pairRules } from "./pairs";
 import { quorumRules } from "./quorum";
 import { readyTaskRules } from "./ready-task";
 import type { ClusterRule, RuleInfo } from "./rule";
+import { retiredSecurityRules, securityRules } from "./security";
 import { serviceRules } from "./services";
 import { skewRules } from "./version-skew";
 import { zookeeperRules } from "./zookeeper";
@@ -33,6 +34,7 @@ export const clusterRules: readonly ClusterRule[] = [
   ...isolatorRules,
   ...networkRules,
   ...readyTaskRules,
+  ...securityRules,
   ...serviceRules,
   ...appRules,
   ...appPlacementRules,
@@ -42,7 +44,9 @@ export const clusterRules: readonly ClusterRule[] = [
 export function allRules(): readonly RuleInfo[] {
   const checked = new Set(clusterRules.map(({ id }) => id));
   const others = pairRules.filter(({ id }) => !checked.has(id));
-  return [...clusterRules, ...others, ...retiredImageRules].sort((a, b) => (a.id < b.id ? -1 : 1));
+  return [...clusterRules, ...others, ...retiredImageRules, ...retiredSecurityRules].sort((a, b) =>
+    a.id < b.id ? -1 : 1,
+  );
 }
 
 /** The rule with this id, or undefined. */

@@ -60,7 +60,8 @@ export const serviceRules: readonly ClusterRule[] = [
       const name = "mesos_authentication_principal";
       const has =
         marathon === undefined || name in marathon.flags || `MARATHON_${name.toUpperCase()}` in marathon.env;
-      if (has || masterSetting(spec, "authenticate_frameworks") !== "true") return [];
+      if (has || spec.authentication === true || masterSetting(spec, "authenticate_frameworks") !== "true")
+        return [];
       return [
         {
           path: ["marathon"],

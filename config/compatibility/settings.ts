@@ -4,7 +4,15 @@ import type { AgentFlags } from "../../mesos/agent-features";
 import { acceptsFlag, canonicalFlag } from "../../mesos/flags/flags";
 import type { MesosRole } from "../../mesos/flags/flags";
 import type { Path } from "../problems/fault";
-import type { AgentGroupSpec, ClusterSpec, EnvValue, Flags, ImageSource, MountSpec } from "../spec";
+import type {
+  AgentGroupSpec,
+  ClusterSpec,
+  EnvValue,
+  Flags,
+  FlagValue,
+  ImageSource,
+  MountSpec,
+} from "../spec";
 
 /** The settings of the masters or of one agent group, as passed to the compatibility rules. */
 export interface Node {
@@ -97,6 +105,36 @@ export function usesDocker(spec: ClusterSpec, group: AgentGroupSpec): boolean {
 /** Returns the cgroup directory mount that the user configured, if any. Such a mount replaces the default one. */
 export function cgroupMountOf({ mounts = [] }: AgentGroupSpec): MountSpec | undefined {
   return mounts.find(({ target }) => posix.normalize(`${target}/`) === `${cgroupFolder}/`);
+}
+
+export interface GivenFlag {
+  /** The name that the flag has in the Mesos version that the node runs. */
+  readonly name: string;
+  /** The flag's value, or undefined if it is only known at run time. */
+  readonly value: string | undefined;
+  readonly path: Path;
+}
+
+/** The flags that the user sets for a node, under `flags` or in its environment. */
+export function givenFlags(spec: ClusterSpec, node: Node): GivenFlag[] {
+  const { role, version, path } = node;
+  const own = path[0] === "masters" ? spec.masters.flags : spec.agents[Number(path[1])]?.flags;
+  const below = (flags: Readonly<Record<string, FlagValue>> | undefined, home: Path): GivenFlag[] =>
+    Object.entries(flags ?? {}).map(([name, value]) => ({
+      name,
+      value: typeof value === "string" ? value : undefined,
+      path: [...home, name],
+    }));
+  const variables = variablesOf(node, "MESOS").map(({ flag, value, path: at }) => ({
+    name: flag,
+    value,
+    path: at,
+  }));
+  return [...below(spec.flags, ["flags"]), ...below(own, [...path, "flags"]), ...variables].flatMap((given) =>
+    acceptsFlag(role, version, given.name)
+      ? [{ ...given, name: canonicalFlag(role, version, given.name) }]
+      : [],
+  );
 }
 
 function masterNode({ masters: { version, commit, env } }: ClusterSpec): Node {

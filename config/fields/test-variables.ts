@@ -6,6 +6,7 @@ import { tokenRemedy, unknownTokens } from "./tokens";
 const names = [
   ...["MASTER", "MASTERS", "ZK", "DNS", "LB", "MARATHON", "MESOS_VERSION", "HOST_IP", "PROXY"],
   ...["CELL", "CLUSTER", "CLUSTER_FILE", "OUT", "DRILL"],
+  ...["SCHEME", "CA_FILE", "PRINCIPAL", "SECRET"],
 ].map((name) => `MESOS_MATRIX_${name}`);
 
 /**

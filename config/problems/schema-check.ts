@@ -104,5 +104,6 @@ function remedyFor(key: string, known: readonly string[], value: unknown, home: 
     return `it belongs to ${oneOf([...places].slice(0, 4))}`;
   }
   const all = [...new Set(known)];
-  return all.length === 0 ? "remove it" : `the keys here are ${all.join(", ")}`;
+  const shown = all.length > 20 ? [...all.slice(0, 16), `and ${all.length - 16} more`] : all;
+  return all.length === 0 ? "remove it" : `the keys here are ${shown.join(", ")}`;
 }

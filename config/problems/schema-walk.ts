@@ -24,11 +24,11 @@ export function alternativesOf(schema: z.ZodType): z.ZodType[] {
   return bare instanceof z.ZodUnion ? branches(bare).flatMap(alternativesOf) : [bare];
 }
 
-/** Whether `schema` accepts a string or number, possibly among other types. */
+/** Whether `schema` accepts a string, number or boolean, possibly among other types. */
 export function takesScalar(schema: z.ZodType): boolean {
   const bare = unwrap(schema);
   if (bare instanceof z.ZodUnion) return branches(bare).some(takesScalar);
-  return bare instanceof z.ZodString || bare instanceof z.ZodNumber;
+  return bare instanceof z.ZodString || bare instanceof z.ZodNumber || bare instanceof z.ZodBoolean;
 }
 
 /** Lists all key paths in `schema`, using 0 for array indexes. The free-form keys of records are skipped. */

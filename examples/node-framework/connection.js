@@ -2,8 +2,8 @@
 // A scheduler's connection to the leading master, over the HTTP API. It resubscribes after a disconnection.
 "use strict";
 const { EventEmitter } = require("node:events");
-const http = require("node:http");
 const { setTimeout: pause } = require("node:timers/promises");
+const access = require("./access");
 const { findLeader } = require("./leader");
 
 /** Masters send a heartbeat every 15 seconds. A production framework would tolerate several missed heartbeats. */
@@ -86,7 +86,10 @@ class Connection extends EventEmitter {
     // A new leader answers 503 until it has recovered its registry.
     if (response.statusCode !== 200) {
       response.resume();
-      throw new Error(`${address} answered SUBSCRIBE with status ${response.statusCode}`);
+      const message = `${address} answered SUBSCRIBE with status ${response.statusCode}`;
+      // Trying again with the same credentials cannot help.
+      if (response.statusCode === 401) this.emit("ERROR", { message });
+      throw new Error(message);
     }
     for await (const event of records(response)) {
       if (event.type === "SUBSCRIBED") {
@@ -102,11 +105,11 @@ class Connection extends EventEmitter {
 /**
  * @param {{host: string, port: string}} leader @param {object} call @param {Record<string, string>} headers
  * @param {number} seconds how long the connection may be silent; 0 for no limit
- * @returns {Promise<http.IncomingMessage>}
+ * @returns {Promise<import("node:http").IncomingMessage>}
  */
 function post(leader, call, headers, seconds) {
   return new Promise((resolve, reject) => {
-    const request = http.request({
+    const request = access.request({
       ...leader,
       method: "POST",
       path: "/api/v1/scheduler",

@@ -2,7 +2,7 @@
 // Finds the leading master. In every Mesos version, any live master's /redirect points to it.
 "use strict";
 const fs = require("node:fs");
-const http = require("node:http");
+const access = require("./access");
 
 /**
  * @param {string[]} masters `host:port` each
@@ -45,20 +45,25 @@ function split(address) {
  * @param {string} master
  * @returns {Promise<boolean>}
  */
-const answers = async (master) => (await get(`http://${master}/health`))?.statusCode === 200;
+const answers = async (master) => (await get(master, "/health"))?.statusCode === 200;
 
 /** @param {string} master @returns {Promise<string | undefined>} */
-const redirect = async (master) => (await get(`http://${master}/redirect`))?.headers.location;
+const redirect = async (master) => (await get(master, "/redirect"))?.headers.location;
 
-/** @param {string} url @returns {Promise<http.IncomingMessage | undefined>} */
-function get(url) {
+/**
+ * @param {string} master @param {string} path
+ * @returns {Promise<import("node:http").IncomingMessage | undefined>}
+ */
+function get(master, path) {
   return new Promise((resolve) => {
-    const request = http.get(url, { timeout: 2000 }, (response) => {
+    const request = access.request({ ...split(master), path, timeout: 2000 });
+    request.on("response", (response) => {
       response.resume();
       resolve(response);
     });
     request.on("timeout", () => request.destroy());
     request.on("error", () => resolve(undefined));
+    request.end();
   });
 }
 

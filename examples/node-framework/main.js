@@ -7,6 +7,7 @@
 const fs = require("node:fs");
 const path = require("node:path");
 const { parseArgs } = require("node:util");
+const { principal } = require("./access");
 const { Connection } = require("./connection");
 const { Scheduler } = require("./scheduler");
 
@@ -51,6 +52,7 @@ const knowsPartitions = !/^(0\.|1\.0\.)/.test(process.env.MESOS_MATRIX_MESOS_VER
 const frameworkInfo = {
   name: "mesos-matrix-sample",
   user: "root",
+  principal,
   // Checkpointing lets tasks survive a restart of their agent.
   checkpoint: true,
   // Tasks survive if the scheduler is disconnected for up to an hour.

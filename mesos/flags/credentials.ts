@@ -27,14 +27,22 @@ export function readsTextCredentials(version: string): boolean {
   return !atLeast(version, JSON_ONLY);
 }
 
+/**
+ * Whether we write plain text for `version`. From 1.0 on we write JSON, because an upgrade keeps the container's file,
+ * and 1.11 reads nothing else.
+ */
+export function getsTextCredentials(version: string): boolean {
+  return !atLeast(version, "1.0.0-rc1");
+}
+
 /** Whether secrets in a JSON credentials file are base64-encoded. */
 export function hasSecretsInBase64(version: string): boolean {
   return BASE64.some((range) => inRange(version, range));
 }
 
 /**
- * Converts plain-text or JSON credentials to a format that `version` reads. The result is plain text up to Mesos 1.10.
- * It is JSON from 1.11 on, or if a principal or secret contains whitespace. Throws a CredentialsError on invalid input.
+ * Converts plain-text or JSON credentials to a format that `version` reads. The result is plain text before Mesos 1.0.
+ * It is JSON from then on, or if a principal or secret contains whitespace. Throws a CredentialsError on invalid input.
  * @param count whether the file holds a list of credentials or a single one (the agent's `credential`)
  */
 export function credentialsFor(version: string, count: "list" | "one", text: string): string {
@@ -45,7 +53,7 @@ export function credentialsFor(version: string, count: "list" | "one", text: str
     throw new CredentialsError(`it holds ${credentials.length} credentials, and an agent has one`);
   }
   const fitsText = credentials.every(({ principal, secret }) => !/\s/.test(principal + secret));
-  if (readsTextCredentials(version) && fitsText) {
+  if (getsTextCredentials(version) && fitsText) {
     return credentials.map(({ principal, secret }) => `${principal} ${secret}\n`).join("");
   }
   const encoded = hasSecretsInBase64(version)

@@ -1,4 +1,3 @@
-import type { Fact } from "../fact";
 import { atLeast } from "../versions";
 import { apacheLibrary } from "./apache";
 import type { MesosRole } from "../flags/flags";
@@ -61,9 +60,3 @@ export function apacheBuiltWith(option: string, version: string): boolean {
   const since = buildOptions[option];
   return since !== undefined && atLeast(apacheLibrary(version)?.version ?? version, since);
 }
-
-/** Explains why `image: apache` has no TLS, although its libmesos was built with `--enable-ssl`. */
-export const apacheTls: Fact = {
-  fact: "the published library wants an OpenSSL that Debian 12 does not have, and the image has a stand-in that does nothing",
-  source: "mesos-matrix images/mesos/README.md",
-};

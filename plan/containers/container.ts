@@ -5,7 +5,7 @@ import type { PlanInputs, ResolvedImage } from "../inputs";
 import type { Place, Places } from "../addresses-and-ports";
 import { portsText } from "../ports";
 import { keeperProgram } from "./keeper";
-import type { ContainerPlan, PortPlan, ReadinessNode, Role, VolumePlan } from "../types";
+import type { ContainerPlan, NodeTls, PortPlan, ReadinessNode, Role, VolumePlan } from "../types";
 
 /** A planned container, with its volume and readiness details. */
 export interface Planned {
@@ -22,6 +22,7 @@ export interface Planned {
   readonly anyAnswer?: boolean;
   /** For a ZooKeeper server in a dynamic ensemble: its member entry. */
   readonly member?: string;
+  readonly tls?: NodeTls;
 }
 
 /** What a service that runs alongside Mesos needs to know about the cluster. */
@@ -98,6 +99,7 @@ export function readinessNode({
   dns,
   anyAnswer = false,
   member,
+  tls,
 }: Planned): ReadinessNode {
   const reports = version !== undefined && isVersion(version) ? releaseOf(version) : version;
   const { key, name, host, role, address, listen, uploads } = container;
@@ -113,6 +115,7 @@ export function readinessNode({
       ? { program: { image, words: [...program, ...argv], folder: mounts[0]?.path ?? "" } }
       : {}),
     ...(member === undefined ? {} : { member }),
+    ...(tls === undefined ? {} : { tls }),
     ...(anyAnswer ? { anyAnswer: true } : {}),
     ...(secretFiles.length > 0 ? { secretFiles } : {}),
     ...(role === "master" && isWithoutLog(container, version) ? { withoutLog: true } : {}),

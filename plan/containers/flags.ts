@@ -8,6 +8,7 @@ import { atLeast } from "../../mesos/versions";
 import { defaultPorts, type Place } from "../addresses-and-ports";
 import type { DockerTasks } from "./docker-tasks";
 import type { ResolvedImage } from "../inputs";
+import { agentSecurityFlags, masterSecurityFlags } from "./security";
 import { hasFlag, type UserFlags, type Flag } from "./user-flags";
 
 /** The data folder of a master or agent inside its container. */
@@ -59,6 +60,7 @@ export function masterArgv(
     // /redirect in mesos/api/endpoints.ts).
     ["hostname", address],
     ["work_dir", workDir],
+    ...masterSecurityFlags(spec),
     ...(spec.timings === "fast" ? fastMaster : []),
   ]);
 }
@@ -103,7 +105,8 @@ export function agentArgv(
   const resources = withTaskPorts(group.resources, tasks);
   const attributes = Object.entries(group.attributes).map(([name, value]) => `${name}:${value}`);
   const lacksSystemd = group.image.kind === "apache" && !earlierDefaults;
-  return argv("agent", group.version, image, { flags: user, env: group.env }, [
+  const security = agentSecurityFlags(spec, group, user);
+  return argv("agent", group.version, image, { flags: security.user, env: group.env }, [
     ["master", zk],
     ["ip", address],
     ...portFlag("agent", ports[0]),
@@ -113,6 +116,7 @@ export function agentArgv(
     ...(docker?.flags ?? []),
     ...agentDefaults.filter(([name]) => !lacksSystemd || name !== "systemd_enable_support"),
     ...ownNames,
+    ...security.ours,
     ...(resources === undefined ? [] : [["resources", resources] as const]),
     ...(attributes.length === 0 ? [] : [["attributes", attributes.join(";")] as const]),
     ...(spec.timings === "fast" ? fastAgent : kept && earlierDefaults ? patientAgent : []),

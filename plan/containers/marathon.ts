@@ -8,6 +8,8 @@ import { containerEnvironment } from "./environment";
 import { imageOf } from "../inputs";
 import { nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
+import { withTls } from "./security";
+import { generatedUpload, passwordIn } from "../generated";
 import type { UploadPlan } from "../types";
 
 /** A file that a Marathon flag refers to. */
@@ -25,6 +27,15 @@ const fast: readonly (readonly [string, string])[] = [
   ["min_revive_offers_interval", "500"],
 ];
 
+const passwordFile = "/etc/mesos-matrix/marathon-password";
+
+/** Marathon's flags for `authentication: true`. Source: mesosphere/marathon docs/docs/framework-authentication.md. */
+const authenticated: readonly (readonly [string, string])[] = [
+  ["mesos_authentication", "true"],
+  ["mesos_authentication_principal", "marathon"],
+  ["mesos_authentication_secret_file", passwordFile],
+];
+
 /** Plans the containers of all Marathon instances. They need no volumes, because Marathon's state is in ZooKeeper. */
 export function planMarathons(
   spec: ClusterSpec,
@@ -39,17 +50,20 @@ export function planMarathons(
     return {
       volume: undefined,
       version: marathon.version,
-      container: {
-        ...common(spec, nodeKey.marathon(i + 1), "marathon", image, place, labels),
-        // Only the simulator's entrypoint is overridden. A real Marathon image needs its own entrypoint, which starts
-        // Java with JAVA_OPTS and has a different path in different releases.
-        entrypoint: marathon.image.kind === "simulator" ? ["marathon"] : [],
-        argv: marathonArgv(spec, marathon, place, zk),
-        env: { ...image.env, ...marathonEnvironment(place), ...env },
-        publish: published(place),
-        mounts: [],
-        uploads: marathonUploads(marathon),
-      },
+      container: withTls(
+        {
+          ...common(spec, nodeKey.marathon(i + 1), "marathon", image, place, labels),
+          // Only the simulator's entrypoint is overridden. A real Marathon image needs its own entrypoint, which starts
+          // Java with JAVA_OPTS and has a different path in different releases.
+          entrypoint: marathon.image.kind === "simulator" ? ["marathon"] : [],
+          argv: marathonArgv(spec, marathon, place, zk),
+          env: { ...image.env, ...marathonEnvironment(place), ...env },
+          publish: published(place),
+          mounts: [],
+          uploads: marathonUploads(spec, marathon),
+        },
+        spec,
+      ),
     };
   });
 }
@@ -76,6 +90,7 @@ function marathonArgv(
     // Always run tasks as root. The default is Marathon's own user, which is `root` in images before 1.7 and `nobody`
     // in later images.
     ["mesos_user", "root"],
+    ...(spec.authentication === true ? authenticated : []),
     ...(spec.timings === "fast" ? fast : []),
   ];
   const theirs = userFlags(marathon);
@@ -112,10 +127,13 @@ export function marathonFiles(marathon: MarathonSpec | undefined): MarathonFile[
   );
 }
 
-function marathonUploads(marathon: MarathonSpec): UploadPlan[] {
-  return marathonFiles(marathon).map(({ name, flag, secret }): UploadPlan =>
+function marathonUploads({ authentication }: ClusterSpec, marathon: MarathonSpec): UploadPlan[] {
+  const own = marathonFiles(marathon).map(({ name, flag, secret }): UploadPlan =>
     secret ? { path: filePath(flag), secret: name } : { path: filePath(flag), file: name },
   );
+  if (authentication !== true) return own;
+  const template = passwordIn("marathon");
+  return [...own, generatedUpload(passwordFile, "password of Marathon", { kind: "text", template })];
 }
 
 function userFlags({ flags }: MarathonSpec): [string, string][] {

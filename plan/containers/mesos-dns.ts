@@ -1,8 +1,11 @@
+import { createHash } from "node:crypto";
 import type { ClusterSpec, JsonObject, MesosDnsSpec } from "../../config/spec";
 import { mesosDnsImages, mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
 import { imageOf, type ResolvedImage } from "../inputs";
 import { nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
+import { authorityFile, authorityUpload } from "./security";
+import { credentialOf, generatedUpload } from "../generated";
 
 /** The config file's path. Mesos-DNS images look for the file in their working directory. */
 const configFile = "/config.json";
@@ -19,7 +22,7 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
   const place = around.places.mesosDns();
   const port = place.ports[1] ?? 53;
   const image = imageOf(around.images, "mesosDns");
-  const config = mesosDnsConfig(spec, dns, place, around);
+  const config = `${JSON.stringify(mesosDnsConfig(spec, dns, place, around), null, 2)}\n`;
   const entrypoint = mesosDnsEntrypoint(dns.image, image);
   return {
     volume: undefined,
@@ -38,7 +41,15 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
         ...(place.network === "host" ? [] : [{ port, protocol: "udp" as const }]),
       ],
       mounts: [],
-      uploads: [{ path: configFile, content: `${JSON.stringify(config, null, 2)}\n` }],
+      uploads: [
+        spec.authentication === true
+          ? generatedUpload(configFile, `config of Mesos-DNS ${digest(config)}`, {
+              kind: "text",
+              template: config,
+            })
+          : { path: configFile, content: config },
+        ...(spec.tls === true ? [authorityUpload()] : []),
+      ],
     },
   };
 }
@@ -50,7 +61,7 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
  * servers that the user lists.
  */
 function mesosDnsConfig(
-  { timings }: ClusterSpec,
+  { timings, tls, authentication }: ClusterSpec,
   dns: MesosDnsSpec,
   { address, ports }: Place,
   { zookeeper, masters }: ServiceContext,
@@ -70,10 +81,19 @@ function mesosDnsConfig(
     externalon: forwards,
     recurseon: forwards,
     IPSources: ["host"],
+    ...(tls === true ? { mesosHTTPSOn: true, CACertFile: authorityFile } : {}),
+    ...(authentication === true
+      ? { mesosAuthentication: "basic", mesosCredentials: credentialOf("mesos-matrix") }
+      : {}),
     ...(timings === "fast" ? { refreshSeconds: 1 } : {}),
   };
   const ours = Object.entries(wanted).filter(([key]) => knows(key));
   return { ...Object.fromEntries(ours), ...dns.config };
+}
+
+/** Plans are compared by the names of their secrets, so the name has to change with the template. */
+function digest(template: string): string {
+  return createHash("sha256").update(template).digest("hex").slice(0, 8);
 }
 
 /** Returns the Mesos-DNS entrypoint. It is empty for a custom image, which defines its own entrypoint. */

@@ -1,7 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
-import { type Asked, loginOf } from "../../engine/authorized-get";
-import { httpPost } from "../../engine/http-post";
+import { type Asked, loginOf, postToNode } from "../../engine/authorized-get";
 
 // The small part of the Mesos scheduler API that we need. Source: apache/mesos docs/scheduler-http-api.md.
 
@@ -52,7 +51,7 @@ export async function subscribe(
   signal: AbortSignal,
 ): Promise<Scheduler> {
   const open = (info: object, headers: Record<string, string>): Promise<IncomingMessage> =>
-    httpPost(master.route, path, { type: "SUBSCRIBE", subscribe: { framework_info: info } }, headers, signal);
+    postToNode(master, path, { type: "SUBSCRIBE", subscribe: { framework_info: info } }, headers, signal);
   // Send the principal even if the master does not authenticate frameworks, because ACLs still apply to it.
   const login = await loginOf(master);
   const headers: Record<string, string> = login === undefined ? {} : { authorization: login.authorization };
@@ -64,7 +63,7 @@ export async function subscribe(
   let id: Id | undefined;
   const call = async (type: string, body: object = {}): Promise<void> => {
     const timeout = AbortSignal.timeout(callMilliseconds);
-    const answer = await httpPost(master.route, path, { framework_id: id, type, ...body }, headers, timeout);
+    const answer = await postToNode(master, path, { framework_id: id, type, ...body }, headers, timeout);
     if (answer.statusCode !== 202) throw await refusal(type, answer);
     answer.resume();
   };

@@ -1,8 +1,9 @@
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { runChild, shellCode } from "../../system/child-process";
-import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
+import { testEnvironment, urlOf, type Endpoints } from "../../cluster/endpoints";
 import { withoutLeader } from "../../cluster/stopped-nodes";
+import { testAccess } from "../../cluster/test-access";
 import { deployedPlan } from "../../inventory/deployed";
 import { aborted } from "../../../engine/aborted";
 import { PreconditionError } from "../../../engine/precondition";
@@ -45,7 +46,8 @@ export async function connectCommand(
       const out = path.join(stackFolder(name), "out");
       mkdirSync(out, { recursive: true });
       const libmesos = await libmesosOfRunning(plan, endpoints, signal);
-      const env = testEnvironment(endpoints, { cell: name, tag, out, libmesos });
+      using access = await testAccess(plan, endpoints);
+      const env = { ...testEnvironment(endpoints, { cell: name, tag, out, libmesos }), ...access.variables };
       const ended = runChild({ argv: command, env, timeout: undefined, signal, log: undefined });
       const code = shellCode(await Promise.race([ended, broken]));
       return signal.aborted ? 130 : code;
@@ -69,8 +71,8 @@ function describe(endpoints: Endpoints): string {
   ];
   const rows = [
     `${cluster}: leading master ${leader.key}`,
-    ...[...masters, ...agents, ...services].map(({ key, address, published = address }) =>
-      row(key, `http://${published}  (in the cluster: ${address})`),
+    ...[...masters, ...agents, ...services].map((node) =>
+      row(node.key, `${urlOf(node)}  (in the cluster: ${node.address})`),
     ),
     row("zookeeper", zookeeper),
     ...(socks === undefined
@@ -79,7 +81,7 @@ function describe(endpoints: Endpoints): string {
           row("proxy", `socks5h://${socks}`),
           "",
           "The proxy runs in the cluster: with it the addresses in Mesos' own pages work,",
-          `for example  curl --proxy socks5h://${socks} http://${leader.address}/state`,
+          `for example  curl --proxy socks5h://${socks} ${urlOf({ ...leader, published: undefined })}/state`,
         ]),
     "",
     "Ctrl-C closes this.",

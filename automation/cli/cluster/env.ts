@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { findEndpoints, testEnvironment } from "../../cluster/endpoints";
 import { withProxyBypass } from "../../cluster/proxy-bypass";
+import { shellAccess } from "../../cluster/test-access";
 import { readRecord } from "../../inventory/cluster-record";
 import { withoutLeader } from "../../cluster/stopped-nodes";
 import { deployedPlan } from "../../inventory/deployed";
@@ -39,7 +40,10 @@ export async function clusterEnvironment(name: string): Promise<Record<string, s
   const tag = plan.readiness.nodes.find((node) => node.role === "master")?.version ?? "";
   const record = readRecord(name);
   const libmesos = await libmesosOfRunning(plan, endpoints);
-  const contract = testEnvironment(endpoints, { cell: record?.ownership.cell ?? name, tag, out, libmesos });
+  const contract = {
+    ...testEnvironment(endpoints, { cell: record?.ownership.cell ?? name, tag, out, libmesos }),
+    ...(await shellAccess(plan, endpoints)),
+  };
   const own = Object.entries(record?.testEnv ?? {}).map(([key, value]) => [
     key,
     withVariables(value, contract),

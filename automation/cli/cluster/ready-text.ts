@@ -1,4 +1,4 @@
-import type { Endpoints, ServiceEndpoint } from "../../cluster/endpoints";
+import { urlOf, type Endpoints } from "../../cluster/endpoints";
 
 /** Formats the message shown when a cluster is ready, which lists its endpoints and suggests next steps. */
 export function readyText({
@@ -15,16 +15,15 @@ export function readyText({
   unrouted,
 }: Endpoints): string {
   const row = (key: string, text: string): string => `  ${key.padEnd(10)}  ${text}`;
-  const url = ({ address, published }: ServiceEndpoint): string => `http://${published ?? address}`;
   const rows = [
     `${cluster} is ready: ${kind} Mesos ${mesos}, leading master ${leader.key}`,
     // The simulator has no web page.
-    ...(kind === "simulated" ? [] : [row("web page", url(leader))]),
-    ...[...masters, ...agents, ...(marathon?.all ?? [])].map((node) => row(node.key, url(node))),
-    ...(dns === undefined ? [] : [row("mesos-dns", url(dns.http))]),
+    ...(kind === "simulated" ? [] : [row("web page", urlOf(leader))]),
+    ...[...masters, ...agents, ...(marathon?.all ?? [])].map((node) => row(node.key, urlOf(node))),
+    ...(dns === undefined ? [] : [row("mesos-dns", urlOf(dns.http))]),
     ...(loadBalancer === undefined
       ? []
-      : [row("lb", `${url(loadBalancer)}, health ${url(loadBalancer.page)}`)]),
+      : [row("lb", `${urlOf(loadBalancer)}, health ${urlOf(loadBalancer.page)}`)]),
     row("zookeeper", zookeeper),
     "",
     leader.published === undefined

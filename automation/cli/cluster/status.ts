@@ -1,5 +1,6 @@
 import { withHosts } from "../../../engine/hosts";
 import { mesosKind } from "../../../plan/mesos-kind";
+import { schemeOf } from "../../../plan/scheme";
 import { judge } from "../../../readiness/judge";
 import { observe } from "../../../readiness/observe";
 import { proveReady } from "../../../readiness/prove";
@@ -48,12 +49,12 @@ export async function statusCommand(
   }));
   const conditions = [...missing, ...failures].map(({ condition }) => condition);
   const width = Math.max(...nodes.map(({ node }) => node.length));
-  const rows = nodes.map(({ node, status, restarts, version, leads, published }) =>
+  const rows = nodes.map(({ node, status, restarts, version, leads, published }, i) =>
     [
       node.padEnd(width),
       status,
       version ?? "",
-      published === null ? "" : `http://127.0.0.1:${published}`,
+      published === null ? "" : `${schemeOf(seen[i]?.node)}://127.0.0.1:${published}`,
       leads ? "leads" : "",
       restarts > 0 ? `${restarts} restarts` : "",
     ]

@@ -21,13 +21,14 @@ import { isKnown } from "../../pulumi/backend";
 import { installPlugins } from "../../pulumi/plugins";
 import { reachCluster } from "../../cluster/connect";
 import { leftoversOf } from "../../inventory/engine-labels";
-import { withVariables } from "../../matrix/cell/test-variables";
+import { commandWithVariables } from "../../matrix/cell/test-variables";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import { newOwnership } from "../../inventory/ownership";
 import { after } from "../../inventory/expiry";
 import { extendCluster } from "../../inventory/lease";
 import { holdCluster, requireHoldable } from "../../inventory/hold";
 import { located } from "../../inventory/host-addresses";
+import { testAccess } from "../../cluster/test-access";
 import { observeContact } from "../../cluster/contact";
 import { keptClusterLines, noFramework } from "../../report/summary";
 import type { UpOutcome } from "../../worker/protocol";
@@ -207,8 +208,9 @@ async function runCommandOn(
     return await reachCluster(
       located(plan),
       async ({ endpoints = lostLeader(spec.name) }) => {
-        const env = testEnvironment(endpoints, about);
-        const argv = command.map((word) => withVariables(word, env));
+        using access = await testAccess(plan, endpoints);
+        const env = { ...testEnvironment(endpoints, about), ...access.variables };
+        const argv = commandWithVariables(command, env);
         const contactSoFar = await observeContact(located(plan).readiness);
         const code = shellCode(await runChild({ argv, env, timeout: undefined, signal, log: undefined }));
         if (code === 0 && (await contactSoFar()) === "none")

@@ -1,4 +1,4 @@
-import { ownUserAgent } from "../../../engine/http-get";
+import { ownServerName, ownUserAgent } from "../../../engine/http-get";
 import type { ClusterPlan } from "../../../plan/types";
 import { isOwnQuery } from "../../../readiness/dns";
 
@@ -41,6 +41,7 @@ export function requestFilter({ network, containers, readiness }: ClusterPlan, h
 export class TestRequests {
   readonly #nodes: ReadonlySet<string>;
   readonly #hasOwnAddresses: boolean;
+  readonly #hasMesosDns: boolean;
   /** The connections that have begun, but have not sent anything yet. */
   readonly #opened = new Set<string>();
   /** Whether any packet for a node has been seen, which shows that the capture is in the right place. */
@@ -49,6 +50,7 @@ export class TestRequests {
   constructor({ containers, network }: ClusterPlan) {
     this.#nodes = new Set(containers.map(({ address }) => address));
     this.#hasOwnAddresses = network !== undefined;
+    this.#hasMesosDns = containers.some(({ role }) => role === "mesos-dns");
   }
 
   /** Takes the next IPv4 packet, and returns whether it begins a request of the test. */
@@ -67,7 +69,25 @@ export class TestRequests {
     const data = segment.subarray((segment.readUInt8(12) >> 4) * 4);
     if (data.length === 0 || !this.#opened.delete(connection)) return false;
     const head = data.toString("latin1", 0, 2048);
+    if (isClientHello(data)) {
+      // Mesos-DNS's handshake looks like that of any other program.
+      const mayBeFromNode = mayBeNode && (this.#hasMesosDns || !offersTls13(data));
+      return !head.includes(ownServerName) && !mayBeFromNode;
+    }
     // Over TCP, a DNS query follows its length.
     return !fromUs.test(head) && !isOwnQuery(data.subarray(2)) && !(mayBeNode && fromNode.test(head));
   }
+}
+
+/** Source of the layout: RFC 8446, sections 5.1 and 4.1.2. */
+function isClientHello(data: Buffer): boolean {
+  return data[0] === 22 && data[1] === 3 && data[5] === 1;
+}
+
+/** Tells current clients from libprocess, which leaves TLS 1.3 off. That version's cipher suites begin with 0x13. */
+function offersTls13(hello: Buffer): boolean {
+  const sessionId = 43;
+  const list = sessionId + 1 + (hello[sessionId] ?? 0);
+  const length = (hello[list] ?? 0) * 256 + (hello[list + 1] ?? 0);
+  return hello.subarray(list + 2, list + 2 + length).some((byte, i) => i % 2 === 0 && byte === 0x13);
 }

@@ -10,7 +10,7 @@ import { learnFromNodes } from "../../evidence/values-on-nodes";
 import { located } from "../../inventory/host-addresses";
 import { sweepFolder } from "../../matrix/sweep";
 import { unknownCause } from "../../report/summary";
-import { readContents } from "../../system/secrets";
+import { generatedSecrets, readContents } from "../../system/secrets";
 import type { UpOutcome } from "../../worker/protocol";
 
 /** What is known about a loan that failed. */
@@ -46,7 +46,7 @@ export async function saveEvidence(
     });
     const { secrets } = readContents(contentsOf(spec).filter(({ secret }) => secret));
     const source = { plan: located(plan), out: folder };
-    const filter = keyedFilter(newKey()).declare(Object.values(secrets));
+    const filter = keyedFilter(newKey()).declare([...Object.values(secrets), ...generatedSecrets(spec)]);
     learnPlan(plan, filter);
     learnVariablesOf(spec, filter);
     if (test !== undefined) await learnFromNodes(source.plan, filter);

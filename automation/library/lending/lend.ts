@@ -9,6 +9,7 @@ import { reachCluster } from "../../cluster/connect";
 import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
 import { engineFacts } from "../../cluster/engine-review";
 import { prepareLibmesos } from "../../cluster/libmesos";
+import { testAccess } from "../../cluster/test-access";
 import { recordEarlier } from "../../drills/earlier";
 import { listenToEngine } from "../../evidence/engine-events";
 import { located } from "../../inventory/host-addresses";
@@ -146,12 +147,9 @@ async function lendReady<Result>(
           "not-ready",
           `${spec.name} lost its leading master right after it became ready`,
         );
-      const env = testEnvironment(endpoints, {
-        cell: ownership.cell,
-        tag: spec.masters.version,
-        out,
-        libmesos,
-      });
+      using access = await testAccess(plan, endpoints);
+      const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
+      const env = { ...testEnvironment(endpoints, about), ...access.variables };
       const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out };
       const saveEvidence = async (): Promise<void> =>
         (await evidenceOf(failed, options)).forEach(options.warn);
@@ -159,7 +157,7 @@ async function lendReady<Result>(
       void lost.then((connection) => {
         if (inUse) options.warn(`the connection to ${connection} was lost, and its tunnels with it`);
       });
-      return use({ cluster, endpoints, env, reused, saveEvidence }).finally(() => {
+      return await use({ cluster, endpoints, env, reused, saveEvidence }).finally(() => {
         inUse = false;
       });
     },

@@ -24,7 +24,7 @@ import { mergeByTime } from "../../evidence/story";
 import { newOwnership } from "../../inventory/ownership";
 import type { CellBasics } from "../results/cell-basics";
 import type { CellResult } from "../../report/run-report";
-import { cellSecrets } from "../../system/secrets";
+import { cellSecrets, generatedSecrets } from "../../system/secrets";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { planChange } from "../../cluster/change";
 import { readRecord } from "../../inventory/cluster-record";
@@ -172,6 +172,7 @@ async function startCell(
     const deployed = readRecord(about.name) === undefined ? undefined : await readDeployed(about.name);
     const change = checkout?.change ?? (await planAs(about.name, ownership, deployed));
     const { spec } = change.after;
+    options.filter.declare(generatedSecrets(spec));
     // Start a separate Docker event listener for a warm cluster. The run's listener would miss its events,
     // because a warm cluster is labelled with a different run id.
     if (checkout !== undefined)

@@ -29,7 +29,7 @@ export async function reportedBuilds(plan: ClusterPlan, upgrade?: PlanInputs["im
     const answers = await Promise.allSettled(
       seen.map(async (one): Promise<Build[]> => {
         const target = await queryTarget(one, links);
-        const { version, commit, built } = target === undefined ? {} : await reportedBuild(target.route);
+        const { version, commit, built } = target === undefined ? {} : await reportedBuild(target);
         if (version === undefined) return [];
         return [
           {

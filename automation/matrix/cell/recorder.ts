@@ -1,5 +1,6 @@
 import * as path from "node:path";
 import type { SecretFilter } from "../../../plan/hidden/filter";
+import { usesTls } from "../../../plan/scheme";
 import { recordExchange } from "../../cluster/recording";
 import { exchangeFile, type Gap } from "../../exchange/message";
 import type { Recording } from "../../exchange/recording";
@@ -35,7 +36,10 @@ export class CellRecorder implements AsyncDisposable {
   /** Completes the record. Returns a warning if something is missing from it. */
   async stop(): Promise<string[]> {
     await this.#recording?.stop();
-    return this.#signal.aborted ? [] : gapWarning(this.#recording?.gaps ?? []);
+    if (this.#signal.aborted || this.#recording === undefined) return [];
+    return usesTls(this.#job.change.after.plan)
+      ? ["the exchange is encrypted with TLS, so it is not recorded"]
+      : gapWarning(this.#recording.gaps);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -9,6 +9,7 @@ import { testEnvironment } from "../../cluster/endpoints";
 import { reachCluster, type Reached } from "../../cluster/connect";
 import { recordEarlier } from "../../drills/earlier";
 import { withProxyBypass } from "../../cluster/proxy-bypass";
+import { passwordVariable, testAccess } from "../../cluster/test-access";
 import { observeContact } from "../../cluster/contact";
 import type { Recording } from "../../exchange/recording";
 import { located } from "../../inventory/host-addresses";
@@ -22,7 +23,7 @@ import { trackProjectJunit } from "./junit-project";
 import { ignoredFailures } from "./judge";
 import { PacedLines } from "./line-batches";
 import { linesForMessage, ownMessage } from "./own-message";
-import { withVariables } from "./test-variables";
+import { commandWithVariables, withVariables } from "./test-variables";
 import {
   createTestContainer,
   removeTestContainer,
@@ -80,15 +81,17 @@ async function testAt(
   const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
   const onClusterNetwork = testImage !== undefined && plan.network !== undefined;
   const inside = testImage === undefined ? {} : { inside: testAddress(plan) ?? endpoints.hostIp };
+  using access = await testAccess(plan, endpoints);
   const contract = {
     ...testEnvironment(onClusterNetwork ? untunnelled : endpoints, { ...about, ...inside }),
+    ...access.variables,
     MESOS_MATRIX_DRILL: job.drill?.name ?? "",
   };
   const own = Object.entries(test.env).map(([name, value]) => [
     name,
     typeof value === "string" ? withVariables(value, contract) : plainValue(value, `test.env.${name}`),
   ]);
-  const command = test.command.map((word) => withVariables(word, contract));
+  const command = commandWithVariables(test.command, contract);
   const env = withProxyBypass(
     { ...contract, ...(Object.fromEntries(own) as Record<string, string>) },
     endpoints,
@@ -111,9 +114,17 @@ async function testAt(
   let container: CreatedContainer | undefined;
   try {
     if (testImage !== undefined) {
-      const secret = Object.keys(test.env).filter((name) => typeof test.env[name] !== "string");
+      const password = access.variables[passwordVariable] ?? "";
+      const secret = Object.keys(env).filter(
+        (name) =>
+          typeof test.env[name] === "object" || (password !== "" && env[name]?.includes(password) === true),
+      );
       const folders = { source: process.cwd(), out };
-      const mounts = [...(test.mounts ?? []), ...(libmesos?.mount === undefined ? [] : [libmesos.mount])];
+      const mounts = [
+        ...(test.mounts ?? []),
+        ...access.mounts,
+        ...(libmesos?.mount === undefined ? [] : [libmesos.mount]),
+      ];
       container = await createTestContainer(
         { plan, image: testImage, command, env, secret, folders, mounts },
         options.signal,

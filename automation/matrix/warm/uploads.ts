@@ -11,7 +11,8 @@ export async function hasCurrentContents({ spec, plan }: PreparedCluster): Promi
   const { secrets, files } = readContents(contentsOf(spec));
   const checks = plan.containers.flatMap(({ name, uploads }) =>
     uploads.map(async (upload) => {
-      if ("content" in upload) return true;
+      // A warm cluster keeps what was generated for it.
+      if ("content" in upload || "generated" in upload) return true;
       const wanted = "secret" in upload ? secrets[upload.secret] : files[upload.file];
       return (await fileText(name, upload.path).catch(() => undefined)) === wanted;
     }),

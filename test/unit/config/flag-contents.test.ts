@@ -101,7 +101,7 @@ describe("validation of files passed to Mesos flags", () => {
       const mixed = clusterSpec({
         flags,
         masters: { ...clusterSpec().masters, version: "1.11.0" },
-        agents: [agentGroup({ version: "1.10.0" }), agentGroup({ version: "1.11.0" })],
+        agents: [agentGroup({ version: "0.28.3" }), agentGroup({ version: "1.11.0" })],
       });
       assert.deepEqual(clusterSecrets(mixed), {
         "masters.flags.credentials": '{"credentials":[{"principal":"agent","secret":"pw-71"}]}\n',

@@ -28,6 +28,10 @@ const connection = (from: string, ...data: string[]): Buffer[] => [
   ...data.map((text) => tcp(from, 24, text)),
 ];
 const http = (header: string): string => `POST /api/v1 HTTP/1.1\r\n${header}\r\n\r\n`;
+/** Builds the start of a TLS ClientHello with one cipher suite. */
+const hello = (suite: string, serverName = ""): string =>
+  `\x16\x03\x01\x00\x00\x01${"\x13".repeat(37)}\x00\x00\x02${suite}\x01\x00${serverName}`;
+const [tls13, tls12] = ["\x13\x01", "\xc0\x13"];
 const dns = (from: string, flags: number): Buffer[] => [
   packet(17, from, Buffer.from([...Buffer.alloc(8), 0x12, 0x34, flags, 0, 0, 1, ...Buffer.alloc(6), 0])),
 ];
@@ -56,6 +60,10 @@ describe("TestRequests", () => {
     ],
     ["an agent's message", connection(agent, http(`Libprocess-From: slave(1)@${agent}:5051`)), false, false],
     ["a scheduler driver's message", connection(outside, http("Libprocess-From: scheduler@h:1")), true, true],
+    ["a TLS connection from outside", connection(outside, hello(tls12)), true, true],
+    ["our own TLS connection", connection(outside, hello(tls13, "mesos-matrix.invalid")), false, false],
+    ["a TLS connection through a tunnel", connection(agent, hello(tls13)), false, true],
+    ["an agent's TLS connection", connection(agent, hello(tls12)), false, false],
     ["a resolver's query", dns(outside, 1), true, true],
     ["a query of another mesos-matrix process", dns(outside, 0), false, false],
     ["a query of a task", dns(agent, 1), false, false],

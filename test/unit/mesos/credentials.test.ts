@@ -16,19 +16,19 @@ describe("Mesos credentials file conversion", () => {
     assert.deepEqual(parseCredentials(JSON.stringify(two[0])), two.slice(0, 1));
   });
 
-  it("writes plain text for Mesos 1.10 and older, and JSON for newer versions", () => {
+  it("writes plain text before Mesos 1.0, and from then on JSON, which survives an upgrade to 1.11", () => {
     for (const given of [TEXT, JSON_TEXT]) {
-      for (const version of ["0.20.0", "0.24.0", "0.28.3", "1.10.0"]) {
+      for (const version of ["0.20.0", "0.24.0", "0.28.3"]) {
         assert.equal(credentialsFor(version, "list", given), TEXT, version);
       }
-      for (const version of ["1.11.0-rc1", "1.11.0", "master"]) {
+      for (const version of ["1.0.0", "1.10.0", "1.11.0-rc1", "1.11.0", "master"]) {
         assert.deepEqual(JSON.parse(credentialsFor(version, "list", given)), { credentials: two }, version);
       }
     }
   });
 
   it("requires exactly one credential for an agent", () => {
-    assert.equal(credentialsFor("1.4.3", "one", '{"principal":"agent","secret":"s1"}'), "agent s1\n");
+    assert.equal(credentialsFor("0.28.3", "one", '{"principal":"agent","secret":"s1"}'), "agent s1\n");
     assert.deepEqual(JSON.parse(credentialsFor("1.11.0", "one", "agent s1\n")), two[0]);
     assert.throws(() => credentialsFor("1.11.0", "one", TEXT), /holds 2 credentials, and an agent has one/);
   });

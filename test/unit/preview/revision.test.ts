@@ -116,16 +116,19 @@ describe("preview against a revision", function () {
       }
     });
 
-    it("notices that an upgrade converts an agent's credential, which ends its tasks", async () => {
-      const on = (version: string): string =>
+    it("notices that only an upgrade from before 1.0 converts an agent's credential", async () => {
+      const on = (version: string, image = "apache"): string =>
         configText("cluster", {
-          mesos: { version, image: "apache" },
+          marathon: undefined,
+          mesos: { version, image },
           agents: [{ count: 1, flags: { credential: { file: "login" } } }],
         });
       using repository = new Repository({ "cluster.yaml": on("1.7.3"), login: "jane secret" }).commit();
-      repository.write("cluster.yaml", on("1.8.1"));
-      assert.doesNotMatch(await shown(repository), /tasks-lost/);
       repository.write("cluster.yaml", on("1.11.0"));
+      assert.doesNotMatch(await shown(repository), /in another format|tasks-lost/);
+      repository.write("cluster.yaml", on("0.28.3", "simulator"));
+      repository.commit();
+      repository.write("cluster.yaml", on("1.0.4", "simulator"));
       assert.match(await shown(repository), /in another format[^]*tasks-lost/);
     });
 

@@ -51,7 +51,19 @@ const files: Readonly<Record<string, Written>> = {
   "simulator-mixed": { keys: `${simulated("1.7.1")}\nagents: [{ image: mesosphere }]` },
   "apache-no-library": { keys: 'mesos: { version: "1.8.0-rc2", image: apache }' },
   "apache-flag": { keys: `${real("1.11.0")}\nflags: { hooks: org_apache_mesos_TestHook }` },
-  "apache-tls": { keys: `${real("1.11.0")}\nagents: [{ env: { LIBPROCESS_SSL_ENABLED: "true" } }]` },
+  "security-too-old": { keys: `${real("0.28.3")}\ntls: true` },
+  "security-set-twice": {
+    keys: `${real("1.11.0")}\ntls: true\nmasters: { env: { LIBPROCESS_SSL_CERT_FILE: /own.pem } }`,
+  },
+  "tls-simulator": { keys: `${simulated("1.11.0")}\ntls: true` },
+  "tls-executor-variables": {
+    keys: `${real("1.11.0")}\ntls: true\nagents: [{ env: { MESOS_EXECUTOR_ENVIRONMENT_VARIABLES: "{}" } }]`,
+  },
+  "marathon-not-secured": {
+    keys: `${simulated("1.11.0")}\n${marathon("1.8.222", "simulator")}\nauthentication: true`,
+  },
+  "mesos-dns-not-secured": { keys: `${real("1.7.1")}\nmesosDns: "0.5.2"\ntls: true` },
+  "tls-mixed": { keys: `${real("1.11.0")}\nagents: [{ env: { LIBPROCESS_SSL_ENABLED: "true" } }]` },
   "libmesos-no-library": { keys: `${real("1.3.0")}\nlibmesos: true` },
   "apache-emulated": { keys: real("1.11.0"), host: { architecture: "aarch64" } },
   "clusterd-no-package": { keys: 'mesos: { version: "1.11.0", image: clusterd }' },

@@ -13,6 +13,7 @@ import type {
 } from "../../../../config/spec";
 import { agentGroup, clusterSpec, sshTarget } from "../../fixtures";
 import { longSentences } from "../../sentences";
+import { securityScenes } from "./security-scenes";
 import { serviceScenes } from "./service-scenes";
 import { assertSource } from "../../mesos/sources";
 
@@ -266,19 +267,7 @@ const scenes: Readonly<
     cure: /write libmesos: "1\.4\.3"/,
     silent: [skew("1.3.0", "1.3.0"), skew("1.3.0", "1.3.0", { libmesos: "1.4.3" })],
   },
-  "apache-tls": {
-    speaks: {
-      spec: clusterSpec({ masters: masters({ image: apache, env: { LIBPROCESS_SSL_ENABLED: "1" } }) }),
-    },
-    at: "masters.env.LIBPROCESS_SSL_ENABLED",
-    cure: /that has TLS/,
-    silent: [
-      {
-        spec: clusterSpec({ masters: masters({ image: apache, env: { LIBPROCESS_SSL_ENABLED: "false" } }) }),
-      },
-      { spec: clusterSpec({ masters: masters({ env: { LIBPROCESS_SSL_ENABLED: "1" } }) }) },
-    ],
-  },
+  ...securityScenes,
   "apache-emulated": {
     speaks: images("1.11.0", apache, { architecture: "aarch64" }),
     at: "masters.image",

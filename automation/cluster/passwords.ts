@@ -1,0 +1,52 @@
+import { randomBytes } from "node:crypto";
+import { fileText } from "../../engine/container-log";
+import { linkOf, withHosts } from "../../engine/hosts";
+import { parseCredentials } from "../../mesos/flags/credentials";
+import { flagFilePath } from "../../plan/containers/user-flags";
+import { principals } from "../../plan/generated";
+import type { PreparedCluster } from "../../plan/prepared-cluster";
+import type { ClusterPlan } from "../../plan/types";
+import { located } from "../inventory/host-addresses";
+
+type Passwords = Readonly<Record<string, string>>;
+
+export function newPassword(): string {
+  return randomBytes(16).toString("hex");
+}
+
+/**
+ * Puts the passwords of `authentication: true` into a cluster's spec, so that a run can redact them from the start.
+ * They are those of the running masters, or else new ones. If the stack's state has passwords, an update keeps those.
+ * @param isKnown whether the cluster is deployed. A warm cluster is planned like a new one, but it is always local.
+ */
+export async function withClusterPasswords(
+  prepared: PreparedCluster,
+  isKnown: boolean,
+): Promise<PreparedCluster> {
+  const { spec, plan } = prepared;
+  if (spec.authentication !== true || spec.passwords !== undefined) return prepared;
+  const mayRun = isKnown || spec.target.kind === "local";
+  const running = mayRun ? await mastersFile(plan, flagFilePath("credentials")).catch(() => "") : "";
+  // The file may be the user's own, from before they turned on `authentication`.
+  const found = isGenerated(passwordsIn(running)) ? passwordsIn(running) : {};
+  const passwords = Object.fromEntries(principals.map((name) => [name, found[name] ?? newPassword()]));
+  return { ...prepared, spec: { ...spec, passwords } };
+}
+
+export function passwordsIn(credentials: string): Passwords {
+  return Object.fromEntries(
+    parseCredentials(credentials).map(({ principal, secret }) => [principal, secret]),
+  );
+}
+
+function isGenerated(passwords: Passwords): boolean {
+  return Object.keys(passwords).join() === principals.join();
+}
+
+/** Reads a file from the container of the cluster's first master, even if it is stopped. */
+function mastersFile(plan: ClusterPlan, file: string): Promise<string> {
+  const { hosts, containers } = located(plan);
+  const { name = "", host = "" } = containers.find(({ role }) => role === "master") ?? {};
+  const own = hosts.filter(({ key }) => key === host);
+  return withHosts(own, (links) => fileText(name, file, linkOf(links, host).engine));
+}

@@ -1,0 +1,45 @@
+// How libprocess reads its TLS settings. Source: apache/mesos docs/ssl.md, 3rdparty/libprocess/src/openssl.cpp.
+
+type Environment = Readonly<Record<string, unknown>>;
+
+const prefixes = ["LIBPROCESS_SSL_", "SSL_"];
+
+/** The settings that name a process's own files. */
+export const sslFiles = ["KEY_FILE", "CERT_FILE", "CA_FILE"] as const;
+
+/** Returns the variable that sets a TLS setting such as `CERT_FILE`, if there is one. */
+export function sslVariable(env: Environment, setting: string): string | undefined {
+  return prefixes.map((prefix) => `${prefix}${setting}`).find((name) => Object.hasOwn(env, name));
+}
+
+export function sslSetting(env: Environment, setting: string): string | undefined {
+  const value = env[sslVariable(env, setting) ?? ""];
+  return typeof value === "string" ? value : undefined;
+}
+
+/** Returns the variables that are TLS settings. */
+export function sslVariables(env: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(env).filter(([name]) => prefixes.some((prefix) => name.startsWith(prefix))),
+  );
+}
+
+/** Whether a process speaks no TLS, both TLS and plain HTTP, or only TLS. */
+export function tlsMode(env: Environment): "off" | "optional" | "only" {
+  if (!isOn(env, "ENABLED")) return "off";
+  return isOn(env, "SUPPORT_DOWNGRADE") ? "optional" : "only";
+}
+
+/** Whether a process refuses clients without a certificate. The setting was renamed in 1.10. */
+export function requiresClientCertificates(env: Environment): boolean {
+  return isOn(env, "REQUIRE_CERT") || isOn(env, "REQUIRE_CLIENT_CERT");
+}
+
+/** Whether a process checks the certificates of the servers that it connects to. */
+export function verifiesServers(env: Environment): boolean {
+  return requiresClientCertificates(env) || isOn(env, "VERIFY_CERT") || isOn(env, "VERIFY_SERVER_CERT");
+}
+
+function isOn(env: Environment, setting: string): boolean {
+  return /^(?:true|1|)$/.test(sslSetting(env, setting) ?? "false");
+}

@@ -1,0 +1,163 @@
+import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../../config/spec";
+import { acceptsFlag } from "../../mesos/flags/flags";
+import { requiresClientCertificates, sslSetting, sslVariables, tlsMode } from "../../mesos/flags/ssl";
+import { credentialFile, credentialsFile, generatedUpload, passwordIn } from "../generated";
+import { Addresses } from "../subnet";
+import type { ContainerPlan, NodeTls, UploadPlan } from "../types";
+import type { Planned } from "./container";
+import { flagFilePath, type Flag, type UserFlags } from "./user-flags";
+
+/** The container path of the certificate of the authority that `tls: true` creates. */
+export const authorityFile = "/etc/mesos-matrix/tls/ca.pem";
+const keyFile = "/etc/mesos-matrix/tls/key.pem";
+const certificateFile = "/etc/mesos-matrix/tls/cert.pem";
+const tokenKeyFile = "/etc/mesos-matrix/token-key";
+
+/**
+ * What `tls: true` sets. It is the same for all releases, because a change would keep an upgrade from reusing the
+ * container. A release ignores the settings that it does not know. Source: apache/mesos docs/ssl.md.
+ */
+const tlsVariables: Readonly<Record<string, string>> = {
+  LIBPROCESS_SSL_ENABLED: "true",
+  LIBPROCESS_SSL_KEY_FILE: keyFile,
+  LIBPROCESS_SSL_CERT_FILE: certificateFile,
+  LIBPROCESS_SSL_CA_FILE: authorityFile,
+  LIBPROCESS_SSL_VERIFY_CERT: "true",
+  // Nodes know each other by address.
+  LIBPROCESS_SSL_VERIFY_IPADD: "true",
+  LIBPROCESS_SSL_HOSTNAME_VALIDATION_SCHEME: "openssl",
+  // Mesos' default ciphers are too old for current Go and Python. Releases before 1.4 need the last two.
+  LIBPROCESS_SSL_CIPHERS: "ECDHE-RSA-AES128-GCM-SHA256:ECDHE-RSA-AES256-GCM-SHA384:AES128-SHA:AES256-SHA",
+};
+
+type Part = MastersSpec | AgentGroupSpec;
+
+/** The master flags that `authentication: true` sets. Source: apache/mesos docs/authentication.md. */
+export function masterSecurityFlags({ authentication }: ClusterSpec): Flag[] {
+  if (authentication !== true) return [];
+  return [
+    ["credentials", flagFilePath("credentials")],
+    ["authenticate_agents", "true"],
+    ["authenticate_frameworks", "true"],
+    ["authenticate_http_frameworks", "true"],
+    ["http_framework_authenticators", "basic"],
+    ["authenticate_http_readonly", "true"],
+    ["authenticate_http_readwrite", "true"],
+  ];
+}
+
+/** Returns the flags that TLS and authentication add to an agent, and the user's flags with any additions. */
+export function agentSecurityFlags(
+  spec: ClusterSpec,
+  group: AgentGroupSpec,
+  user: UserFlags["values"],
+): { readonly ours: Flag[]; readonly user: UserFlags["values"] } {
+  const ours = spec.authentication === true ? agentAuthentication(spec, group) : [];
+  if (!speaksOnlyTls(spec, group)) return { ours, user };
+  // Executors do not inherit the agent's environment, and cannot reach it without these variables.
+  const flag = "executor_environment_variables";
+  const variables = sslVariables(environmentOf(spec, group));
+  const own = inlineObject(user[flag]);
+  return own === undefined
+    ? { ours: [...ours, [flag, JSON.stringify(variables)]], user }
+    : { ours, user: { ...user, [flag]: JSON.stringify({ ...variables, ...own }) } };
+}
+
+/** Adds the variables and files that a master or an agent needs for TLS and authentication. */
+export function secured(node: Planned, spec: ClusterSpec, part: Part, subnet: string | undefined): Planned {
+  const container = withAuthentication(withTls(node.container, spec, subnet), spec, part);
+  if (!speaksOnlyTls(spec, part)) return { ...node, container };
+  // Before 1.9, Mesos stops to look up the name of every client, which takes seconds without a name server.
+  const named = subnet !== undefined && container.networkOf === undefined;
+  const extraHosts = named ? { extraHosts: { gateway: new Addresses(subnet).gateway() } } : {};
+  return { ...node, container: { ...container, ...extraHosts }, tls: nodeTls(container.env) };
+}
+
+/** Gives a program that is built on libprocess a certificate, if the cluster has `tls: true`. */
+export function withTls(container: ContainerPlan, { tls }: ClusterSpec, subnet?: string): ContainerPlan {
+  if (tls !== true) return container;
+  // A test with libmesos is a server too, and uses a master's certificate.
+  const outside = subnet === undefined ? [] : [new Addresses(subnet).gateway(), new Addresses(subnet).test()];
+  const names = [container.key, "localhost", container.address, "127.0.0.1", ...outside];
+  return {
+    ...container,
+    env: { ...tlsVariables, ...container.env },
+    uploads: [
+      ...container.uploads,
+      authorityUpload(),
+      generatedUpload(keyFile, "key", { kind: "key" }),
+      generatedUpload(certificateFile, `certificate of ${container.key} at ${container.address}`, {
+        kind: "certificate",
+        names,
+      }),
+    ],
+  };
+}
+
+export function authorityUpload(): UploadPlan {
+  return generatedUpload(authorityFile, "authority", { kind: "authority" });
+}
+
+function withAuthentication(container: ContainerPlan, spec: ClusterSpec, part: Part): ContainerPlan {
+  if (spec.authentication !== true) return container;
+  const text = (path: string, name: string, template: string): UploadPlan =>
+    generatedUpload(path, name, { kind: "text", template });
+  const ours =
+    container.role === "master"
+      ? [text(flagFilePath("credentials"), "credentials", credentialsFile())]
+      : [
+          text(flagFilePath("credential"), "credential of the agents", credentialFile("agent")),
+          text(flagFilePath("http_credentials"), "credentials", credentialsFile()),
+          ...(issuesTokens(spec, part) ? [text(tokenKeyFile, "token key", passwordIn("tokens"))] : []),
+        ];
+  const isFree = ({ path }: UploadPlan): boolean => container.uploads.every((own) => own.path !== path);
+  return { ...container, uploads: [...container.uploads, ...ours.filter(isFree)] };
+}
+
+function agentAuthentication(spec: ClusterSpec, group: AgentGroupSpec): Flag[] {
+  const always: Flag[] = [
+    ["credential", flagFilePath("credential")],
+    ["http_credentials", flagFilePath("http_credentials")],
+    ["authenticate_http_readonly", "true"],
+  ];
+  // Task groups and checks use the agent's operator API, which an executor without a token could no longer call.
+  if (!issuesTokens(spec, group)) return always;
+  return [
+    ...always,
+    ["authenticate_http_readwrite", "true"],
+    ["authenticate_http_executors", "true"],
+    [["jwt_secret_key", "executor_secret_key"], tokenKeyFile],
+  ];
+}
+
+/** Whether agents can give their executors tokens. That needs 1.3, and a build that is known to include OpenSSL. */
+function issuesTokens(spec: ClusterSpec, part: Part): boolean {
+  const hasSsl = ["apache", "clusterd", "simulator"].includes(part.image.kind) || speaksOnlyTls(spec, part);
+  return hasSsl && acceptsFlag("agent", part.version, "authenticate_http_executors");
+}
+
+/** The simulator ignores the TLS settings. */
+function speaksOnlyTls(spec: ClusterSpec, part: Part): boolean {
+  return part.image.kind !== "simulator" && tlsMode(environmentOf(spec, part)) === "only";
+}
+
+function environmentOf({ tls }: ClusterSpec, { env }: Part): Record<string, string> {
+  const own = Object.entries(env).filter((entry): entry is [string, string] => typeof entry[1] === "string");
+  return { ...(tls === true ? tlsVariables : {}), ...Object.fromEntries(own) };
+}
+
+function nodeTls(env: ContainerPlan["env"]): NodeTls {
+  const certificate = sslSetting(env, "CERT_FILE") ?? "";
+  return requiresClientCertificates(env)
+    ? { certificate, key: sslSetting(env, "KEY_FILE") ?? "" }
+    : { certificate };
+}
+
+function inlineObject(text: string | undefined): object | undefined {
+  try {
+    const value: unknown = JSON.parse(text ?? "");
+    return typeof value === "object" && value !== null ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}

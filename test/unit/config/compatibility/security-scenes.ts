@@ -1,0 +1,100 @@
+import type { ClusterSpec, Flags } from "../../../../config/spec";
+import { agentGroup, clusterSpec, marathon } from "../../fixtures";
+
+type Env = Readonly<Record<string, string>>;
+
+interface Scene {
+  readonly spec: ClusterSpec;
+}
+
+const image = { kind: "apache" } as const;
+const on = { LIBPROCESS_SSL_ENABLED: "true" };
+
+function real(
+  change: Partial<ClusterSpec>,
+  { version = "1.11.0", masters = {}, agents = {}, flags = {} }: Partial<Own> = {},
+): Scene {
+  return {
+    spec: clusterSpec({
+      masters: { ...clusterSpec().masters, version, image, env: masters },
+      agents: [agentGroup({ version, image, env: agents, flags })],
+      ...change,
+    }),
+  };
+}
+
+interface Own {
+  readonly version: string;
+  readonly masters: Env;
+  readonly agents: Env;
+  readonly flags: Flags;
+}
+
+const withMarathon = (version: string, change: Partial<ClusterSpec>, own: Partial<Own> = {}): Scene =>
+  real({ marathon: marathon({ version, image: { kind: "mesosphere" } }), ...change }, own);
+
+const withDns = (version: string, change: Partial<ClusterSpec>): Scene =>
+  real({ mesosDns: { version, image: undefined, domain: "mesos", config: {} }, ...change });
+
+const variables = (value: Flags[string]): Partial<Own> => ({
+  flags: { executor_environment_variables: value },
+});
+
+export const securityScenes = {
+  "security-too-old": {
+    speaks: real({ authentication: true }, { version: "0.28.3" }),
+    at: "authentication",
+    cure: /Mesos 1\.0\.0 or newer/,
+    silent: [
+      real({ tls: true, authentication: true }, { version: "1.0.0" }),
+      real({}, { version: "0.28.3" }),
+    ],
+  },
+  "security-set-twice": {
+    speaks: real({ authentication: true }, { flags: { credential: { file: "agent.txt" } } }),
+    at: "agents[0].flags.credential",
+    cure: /remove authentication/,
+    silent: [
+      real({ tls: true }, { flags: { credential: { file: "agent.txt" } } }),
+      real({ tls: true }, { masters: { LIBPROCESS_SSL_REQUIRE_CERT: "true" } }),
+      real({ authentication: true }, { masters: on, agents: on }),
+    ],
+  },
+  "tls-simulator": {
+    speaks: { spec: clusterSpec({ tls: true }) },
+    at: "tls",
+    cure: /image: apache/,
+    silent: [real({ tls: true }), { spec: clusterSpec({ authentication: true }) }],
+  },
+  "tls-mixed": {
+    speaks: real({}, { masters: on }),
+    at: "masters.env.LIBPROCESS_SSL_ENABLED",
+    cure: /for agents\[0\] too/,
+    silent: [
+      real({}, { masters: on, agents: on }),
+      real({}, { masters: { ...on, LIBPROCESS_SSL_SUPPORT_DOWNGRADE: "1" } }),
+      real({}, { masters: { LIBPROCESS_SSL_ENABLED: "false" } }),
+    ],
+  },
+  "tls-executor-variables": {
+    speaks: real({ tls: true }, variables({ file: "variables.json" })),
+    at: "agents[0].flags.executor_environment_variables",
+    cure: /the JSON itself/,
+    silent: [real({ tls: true }, variables('{"A":"b"}')), real({}, variables({ file: "variables.json" }))],
+  },
+  "marathon-not-secured": {
+    speaks: withMarathon("1.1.5", { tls: true }),
+    at: "marathon",
+    cure: /Marathon 1\.3 or newer/,
+    silent: [
+      withMarathon("1.3.0", { tls: true, authentication: true }),
+      withMarathon("1.1.5", { authentication: true }),
+    ],
+  },
+  "mesos-dns-not-secured": {
+    speaks: withDns("0.5.2", { authentication: true }),
+    at: "mesosDns",
+    cure: /0\.6\.0 or newer/,
+    silent: [withDns("0.6.0", { tls: true, authentication: true }), withDns("0.5.2", {})],
+  },
+};
