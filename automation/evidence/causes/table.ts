@@ -4,6 +4,7 @@ import { clusterCauses } from "./cluster";
 import { engineStopped } from "./engine";
 import { loggedCrash } from "./logged-crash";
 import { despiteFailovers } from "./marathon";
+import { securedCauses } from "./secured";
 import { endCauses, startCauses } from "./start";
 import { testCauses } from "./test";
 import { unknownCause } from "../../report/summary";
@@ -18,6 +19,7 @@ export const causes: readonly Cause[] = [
   ...startCauses,
   ...clusterCauses,
   ...endCauses.map(despiteFailovers),
+  ...securedCauses,
   ...testCauses,
   loggedCrash,
 ];
