@@ -146,6 +146,11 @@ const release = {
     ["node", "test/releases/frameworks.js"],
     forExamples,
   ),
+  secured: scriptSuite(
+    "TLS and authentication on each release, and with Go and Java clients",
+    ["node", "test/releases/secured.js"],
+    forExamples,
+  ),
   "frameworks-twice": scriptSuite(
     "two runs of each example framework show no difference",
     ["node", "test/releases/frameworks-twice.js"],
@@ -252,6 +257,7 @@ const minutes = {
   behaviours: 4,
   libmesos: 11,
   frameworks: 28,
+  secured: 8,
   "frameworks-twice": 11,
   differences: 5,
   explanations: 8,

@@ -3,6 +3,8 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"log"
 	"os"
@@ -22,6 +24,27 @@ import (
 
 const wanted = 3
 
+var principal = os.Getenv("MESOS_MATRIX_PRINCIPAL")
+
+// client uses TLS and credentials if the cluster needs them.
+func client(master string) *httpcli.Client {
+	var options []httpcli.ConfigOpt
+	if file := os.Getenv("MESOS_MATRIX_CA_FILE"); file != "" {
+		pem, err := os.ReadFile(file)
+		if err != nil {
+			log.Fatal(err)
+		}
+		authorities := x509.NewCertPool()
+		authorities.AppendCertsFromPEM(pem)
+		options = append(options, httpcli.TLSConfig(&tls.Config{RootCAs: authorities}))
+	}
+	if principal != "" {
+		options = append(options, httpcli.BasicAuth(principal, os.Getenv("MESOS_MATRIX_SECRET")))
+	}
+	url := os.Getenv("MESOS_MATRIX_SCHEME") + "://" + master + "/api/v1/scheduler"
+	return httpcli.New(httpcli.Endpoint(url), httpcli.Do(httpcli.With(options...)))
+}
+
 func main() {
 	master := os.Getenv("MESOS_MATRIX_MASTER")
 	if master == "" {
@@ -31,7 +54,7 @@ func main() {
 	defer end()
 	id := store.NewInMemorySingleton()
 	caller := callrules.New(callrules.WithFrameworkID(store.GetIgnoreErrors(id))).
-		Caller(httpsched.NewCaller(httpcli.New(httpcli.Endpoint("http://" + master + "/api/v1/scheduler"))))
+		Caller(httpsched.NewCaller(client(master)))
 	launched, finished := 0, 0
 
 	offers := func(ctx context.Context, event *scheduler.Event) error {
@@ -78,7 +101,11 @@ func main() {
 		return nil
 	}
 
-	err := controller.Run(ctx, &mesos.FrameworkInfo{User: "root", Name: "mesos-go"}, caller,
+	framework := &mesos.FrameworkInfo{User: "root", Name: "mesos-go"}
+	if principal != "" {
+		framework.Principal = &principal
+	}
+	err := controller.Run(ctx, framework, caller,
 		controller.WithFrameworkID(store.GetIgnoreErrors(id)),
 		controller.WithEventHandler(controller.LiftErrors().Handle(events.Handlers{
 			scheduler.Event_SUBSCRIBED: controller.TrackSubscription(id, 0),

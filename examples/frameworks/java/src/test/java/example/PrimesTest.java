@@ -45,9 +45,19 @@ class PrimesTest {
         connections.add("disconnected");
       }
     };
-    driver = new MesosSchedulerDriver(scheduler, PrimesScheduler.FRAMEWORK, System.getenv("MESOS_MATRIX_ZK"));
+    driver = newDriver(System.getenv("MESOS_MATRIX_ZK"), System.getenv("MESOS_MATRIX_PRINCIPAL"));
     driver.start();
     assertEquals("registered", connections.poll(60, SECONDS));
+  }
+
+  /** Authenticates if the cluster requires it. TLS needs no code, because libmesos reads LIBPROCESS_SSL_*. */
+  private SchedulerDriver newDriver(String masters, String principal) {
+    if (principal == null || principal.isEmpty())
+      return new MesosSchedulerDriver(scheduler, PrimesScheduler.FRAMEWORK, masters);
+    FrameworkInfo framework = PrimesScheduler.FRAMEWORK.toBuilder().setPrincipal(principal).build();
+    Credential credential =
+        Credential.newBuilder().setPrincipal(principal).setSecret(System.getenv("MESOS_MATRIX_SECRET")).build();
+    return new MesosSchedulerDriver(scheduler, framework, masters, credential);
   }
 
   @AfterEach

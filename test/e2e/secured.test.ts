@@ -1,0 +1,117 @@
+import assert from "node:assert/strict";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+import type { RunReport } from "../../automation/report/run-report";
+import { inOrder } from "../in-order";
+import { cli, patient, root, Scratch, type Ended } from "./harness";
+import { matrixFile } from "./matrix-file";
+
+const framework = `node ${path.join(root, "examples/node-framework/main.js")} 1`;
+const secured = { tls: true, authentication: true };
+
+/** Prints the password, and notes it for this file's tests outside the run's folder. */
+const tellPassword = 'echo "the password is $MESOS_MATRIX_SECRET"; echo "$MESOS_MATRIX_SECRET" > password';
+
+function textsBelow(folder: string): string {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => readFileSync(path.join(entry.parentPath, entry.name), "utf8"))
+    .join("\n");
+}
+
+function assertNoSecret({ path: folder }: Scratch, { stdout, stderr }: Ended): void {
+  const password = readFileSync(path.join(folder, "password"), "utf8").trim();
+  const written = [textsBelow(path.join(folder, "runs")), stdout, stderr].join("\n");
+  assert.match(password, /^\w{32}$/);
+  assert.match(written, /the password is \[secret/);
+  assert.ok(!written.includes(password), "the password was written");
+  assert.ok(!written.includes("PRIVATE KEY"), "a key was written");
+}
+
+describe("a cluster with TLS and authentication", function () {
+  this.timeout(600_000);
+
+  it("runs the sample framework through leader-dies, and keeps its keys and passwords to itself", async () => {
+    using scratch = new Scratch();
+    const script = [
+      tellPassword,
+      'echo "$LIBPROCESS_SSL_KEY_FILE" > key-file',
+      'sed -n 5p "$LIBPROCESS_SSL_KEY_FILE" | cat - password > secrets',
+      'docker inspect $(docker ps -q --filter "label=mesos-matrix.cluster=$MESOS_MATRIX_CLUSTER") > containers',
+      'grep -rlaFf secrets containers /proc/[0-9]*/cmdline "${XDG_STATE_HOME:-$HOME/.local/state}/mesos-matrix" > leaks',
+      `exec ${framework}`,
+    ];
+    const config = matrixFile({
+      command: ["sh", "-c", script.join("\n")],
+      cluster: {
+        ...secured,
+        masters: { count: 3, flags: { agent_ping_timeout: patient.agent_ping_timeout } },
+      },
+      test: { timeout: "5m", drill: "leader-dies" },
+    });
+    const args = ["run", scratch.file("matrix.yaml", config), "--json", "--strict", "--out", "runs"];
+    const ended = await cli(args, { cwd: scratch.path, seconds: 560 });
+    assert.equal(ended.code, 0, ended.stdout + ended.stderr);
+    const [cell] = (JSON.parse(ended.stdout) as RunReport).cells;
+    assert.match(
+      textsBelow(path.join(scratch.path, "runs")),
+      /the leading master is now [^]*1 tasks are running/,
+    );
+    assert.deepEqual(cell?.warnings, ["the exchange is encrypted with TLS, so it is not recorded"]);
+
+    const noted = (name: string): string => readFileSync(path.join(scratch.path, name), "utf8").trim();
+    assertNoSecret(scratch, ended);
+    assert.match(noted("secrets"), /^\S{64}\n\w{32}$/);
+    assert.match(noted("containers"), /--authenticate_http_frameworks=true/);
+    assert.equal(noted("leaks"), "");
+    assert.ok(!existsSync(noted("key-file")));
+  });
+
+  describe("that is warm", function () {
+    inOrder(this);
+    let scratch: Scratch;
+    const clusters = new Set<string | undefined>();
+    before(() => {
+      scratch = new Scratch();
+    });
+    after(async () => {
+      for (const name of clusters) await cli(["down", name ?? ""]);
+      scratch[Symbol.dispose]();
+    });
+
+    /** Runs a script as the test, and returns the summary. */
+    async function summaryOf(script: string): Promise<string> {
+      const cluster = { ...secured, masters: { flags: patient } };
+      const config = matrixFile({ command: ["sh", "-c", `${tellPassword}; ${script}`], cluster });
+      const args = ["run", scratch.file("matrix.yaml", config), "--reuse", "--strict", "--out", "runs"];
+      const ended = await cli(args, { cwd: scratch.path });
+      const report = /^report: (.*)\.html$/m.exec(ended.stdout)?.[1] ?? assert.fail(ended.stderr);
+      const { cells } = JSON.parse(
+        readFileSync(path.resolve(scratch.path, `${report}.json`), "utf8"),
+      ) as RunReport;
+      clusters.add(cells[0]?.cluster);
+      assert.equal(ended.code, 5, ended.stdout + ended.stderr);
+      assert.equal(clusters.size, 1, "the cluster was not reused");
+      assertNoSecret(scratch, ended);
+      return ended.stdout;
+    }
+
+    it("says that a client lacks the authority", async () => {
+      assert.match(
+        await summaryOf(`MESOS_MATRIX_CA_FILE= ${framework}`),
+        /does not trust the cluster's certificate authority[^]*MESOS_MATRIX_CA_FILE/,
+      );
+    });
+
+    it("says that a client lacks credentials", async () => {
+      assert.match(
+        await summaryOf(`MESOS_MATRIX_PRINCIPAL= ${framework}`),
+        /did not authenticate[^]*MESOS_MATRIX_PRINCIPAL and MESOS_MATRIX_SECRET/,
+      );
+    });
+
+    it("does not take its own encrypted requests for the test's", async () => {
+      assert.match(await summaryOf('mesos-matrix status "$MESOS_MATRIX_CLUSTER"'), /untested/);
+    });
+  });
+});
