@@ -65,10 +65,10 @@ export class SecretFilter {
   }
 
   /** Returns the mark for a value, and remembers the value. */
-  hide(value: string): string {
+  hide(value: string, isData = false): string {
     let mark = this.#marks.get(value);
     if (mark !== undefined) return mark;
-    this.learn(value);
+    this.learn(value, isData);
     mark = this.mark(value);
     if (value.length <= longValue) this.#marks.set(value, mark);
     return mark;
@@ -82,13 +82,13 @@ export class SecretFilter {
   }
 
   /** Searches later text for a value and for its parts, as far as they are distinctive. */
-  learn(value: string): void {
+  learn(value: string, isData = false): void {
     if (value.length > longestValue || !this.#isNew(value)) return;
     if (value.length > longValue && (this.#spent += value.length) > budget) return;
     this.#add({ value, state: "hidden" });
     if (/^[\w./+-]*$/.test(value)) return;
     const inner = [...bySyntax(value), ...inCommand(value)].map((found) => valueAt(value, found));
-    for (const part of [...inner, ...partsOf(value)])
+    for (const part of [...inner, ...partsOf(value, isData)])
       if (this.#isNew(part)) this.#add({ value: part, state: "hidden" });
   }
 
@@ -101,6 +101,8 @@ export class SecretFilter {
   /** Notes an id, which Mesos prints everywhere. A value that is part of it is no longer searched for. */
   noteId(id: string): void {
     this.#names.add(id);
+    // A label may follow later. Ids are often a name, a dot and a number.
+    if (id.includes(".")) for (const part of id.split(".")) if (part.length >= 8) this.#names.add(part);
     for (const { start, end, item } of this.#matcher.find(id))
       if (item.value === id.slice(start, end)) this.#release(item);
   }

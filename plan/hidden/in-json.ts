@@ -140,9 +140,9 @@ class Walk {
     const text = bytes.toString();
     const isBase64 = bytes.toString("base64") === base64;
     // Text gets the same mark as in a variable. Binary data may still contain text.
-    if (isBase64 && !text.includes("\uFFFD")) return this.filter.hide(text);
-    if (isBase64) this.filter.learn(text);
-    return this.filter.hide(base64);
+    if (isBase64 && !text.includes("\uFFFD")) return this.filter.hide(text, true);
+    if (isBase64) this.filter.learn(text, true);
+    return this.filter.hide(base64, true);
   }
 }
 

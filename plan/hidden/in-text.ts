@@ -16,7 +16,8 @@ const query = /\/[^\s?"'<>/]*\?([^\s"'<>\\]+)/dg;
 /** If the whole text is one URL, nothing but its end ends the query. */
 const wholeUrl = /^(?:[\w+.-]+:\/)?\/[^\s?]*\?(\S+)$/dg;
 /** A variable or a label as Mesos' JSON has it. */
-const pair = /"(?:name|key)": ?"([^"\\]{1,256})", ?(?:"type": ?"VALUE", ?)?"value": ?"((?:[^"\\\n]|\\.)+)/dg;
+const pair =
+  /"(?:name|key)": ?"([^"\\]{1,256})", ?(?:"type": ?"VALUE", ?)?"value": ?"([^"\\\n]*(?:\\.[^"\\\n]*)*)/dg;
 
 /** Finds what any text gives away by its syntax: a URL's user, password and query values, and variables in JSON. */
 export function bySyntax(text: string): Found[] {
@@ -32,7 +33,7 @@ export function bySyntax(text: string): Found[] {
     for (const match of whole.length > 0 ? whole : text.matchAll(query)) {
       const all = match[1] ?? "";
       let end = all.length;
-      while (whole.length === 0 && /[).,;:]/.test(all[end - 1] ?? "")) end--;
+      while (whole.length === 0 && isPunctuation(all, end)) end--;
       for (const { start } of group(match, 1))
         for (const value of queryValues(all.slice(0, end), start)) found.push(value);
     }
@@ -53,10 +54,10 @@ export const secretFlag = new RegExp(String.raw`^-[\w.-]{0,64}${secretWord}$`, "
 export const maySuggestValue =
   /secret|pass|pwd|token|credential|auth|cookie|signature|key|:\/\/|near: |\?|=(?!=?"[,}])/i;
 
-const shellValue = String.raw`(?:\\?"((?:[^"\\]|\\[^"])*)|'([^']*)|((?:[^\s&;"']|[&;](?![&;\s]|$|[\w.-]+=))+))`;
+const shellValue = String.raw`(?:\\?"([^"\\]*(?:\\[^"][^"\\]*)*)|'([^']*)|((?:[^\s&;"']+|[&;](?![&;\s]|$|[\w.-]+=))+))`;
 const introductions = [
   `${secretWord}=`,
-  String.raw`(?<![\w-])-[\w.-]{0,64}${secretWord} +(?!-)`,
+  String.raw`(?<![\w-])-[\w.-]{0,64}${secretWord} +(?!-|(?:is|was|must|flag|option) )`,
   "authorization: *(?:basic|bearer|token) +",
   String.raw`(?:${secretWord}|["']auth)["']\s*:\s*(?=["'])`,
 ];
@@ -84,6 +85,12 @@ export function inCommand(text: string): Found[] {
 export function quotedInput(text: string): Span[] {
   if (!text.includes(" near: ")) return [];
   return [...text.matchAll(/syntax error at line \d+ near: (.+)/dg)].flatMap((match) => group(match, 1));
+}
+
+/** Whether the character before `end` belongs to the text around a URL. A bracket does, unless the query opened it. */
+function isPunctuation(query: string, end: number): boolean {
+  const last = query[end - 1] ?? "";
+  return /[).,;:]/.test(last) || (last === "]" && !query.includes("["));
 }
 
 function nameBefore(text: string, at: number): string | undefined {

@@ -46,11 +46,11 @@ export class Matcher<T> {
     return this.#items.get(text);
   }
 
-  /** Returns every occurrence, overlapping ones too, in no particular order. */
+  /** Returns every occurrence, overlapping ones too unless they are long, in no particular order. */
   find(text: string): Occurrence<T>[] {
     const found: Occurrence<T>[] = [];
     for (const one of this.#unindexed)
-      for (let at = text.indexOf(one); at >= 0; at = text.indexOf(one, at + 1))
+      for (let at = text.indexOf(one); at >= 0; at = text.indexOf(one, at + stride(one.length)))
         this.#check(text, at, at + one.length, found);
     const bits = this.#bits;
     if (bits === undefined || text.length < window) return found;
@@ -68,6 +68,14 @@ export class Matcher<T> {
   }
 
   #check(text: string, start: number, end: number, found: Occurrence<T>[]): void {
+    const last = found.at(-1);
+    if (
+      last !== undefined &&
+      last.end - last.start === end - start &&
+      start > last.start &&
+      start < last.start + stride(end - start)
+    )
+      return;
     const item = start < 0 ? undefined : this.#items.get(text.slice(start, end));
     if (item !== undefined) found.push({ start, end, item });
   }
@@ -82,4 +90,9 @@ export class Matcher<T> {
     if (lengths === undefined) this.#lengths.set(hash >> 2, [text.length]);
     else if (!lengths.includes(text.length)) lengths.push(text.length);
   }
+}
+
+/** How far the next occurrence must be from the last. A long run of one character would otherwise match everywhere. */
+function stride(length: number): number {
+  return length < 256 ? 1 : length >> 2;
 }

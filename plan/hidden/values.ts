@@ -5,7 +5,7 @@ import { CredentialsError, parseCredentials } from "../../mesos/flags/credential
 const shortest = 8;
 const shortestDeclared = 4;
 
-/** A longer value is not split into words, because it is a document. Docker tasks report `docker inspect` as data. */
+/** Longer data is not split into words, because it is a document. Docker tasks report `docker inspect` as data. */
 const longestSplit = 2048;
 
 const word = /^(?:[A-Za-z][a-z]{0,11}|[A-Z]{1,12})$/;
@@ -29,8 +29,8 @@ export function isDistinctive(value: string): boolean {
 }
 
 /** Returns the parts of a value that a program may print alone: lines, JSON strings and words that look generated. */
-export function partsOf(value: string): string[] {
-  if (value.length > longestSplit) return linesOf(value).filter((line) => /^[\w+/=-]+$/.test(line));
+export function partsOf(value: string, isData: boolean): string[] {
+  if (isData && value.length > longestSplit) return linesOf(value).filter((line) => /^[\w+/=-]+$/.test(line));
   const generated = value
     .split(/[\s"',;=&:@?{}[\]()\p{Cc}\uFFFD]+/u)
     .filter((part) => part.length >= 12 && /\d/.test(part) && /[a-z]/i.test(part));

@@ -22,17 +22,19 @@ export function redactedJunit(bytes: Uint8Array, secrets: Secrets): Uint8Array |
     return cleaned === text ? bytes : cleaned.replace(declaredEncoding, "$1UTF-8");
   }
   let found = cleaned !== text;
-  const rewritten = xmlOf(root, (value) => {
-    const redacted = clean(value);
+  const rewritten = xmlOf(root, (value, attribute) => {
+    // CI systems follow a test by its name, so `test[/a?b=1]` must not get a mark that differs in each run.
+    const isName = attribute === "name" || attribute === "classname";
+    const redacted = isName && "known" in secrets ? secrets.known(value) : clean(value);
     found ||= redacted !== value;
     return redacted;
   });
   return found ? `<?xml version="1.0" encoding="UTF-8"?>\n${rewritten}\n` : bytes;
 }
 
-function xmlOf(element: XmlElement, clean: (text: string) => string): string {
+function xmlOf(element: XmlElement, clean: (text: string, attribute?: string) => string): string {
   const attributes = Object.entries(element.attributes).map(
-    ([name, value = ""]) => ` ${name}="${xmlEscaped(clean(value)).replaceAll("\n", "&#10;")}"`,
+    ([name, value = ""]) => ` ${name}="${xmlEscaped(clean(value, name)).replaceAll("\n", "&#10;")}"`,
   );
   const inside = [
     xmlEscaped(clean(element.text.trim())),

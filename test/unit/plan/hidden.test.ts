@@ -175,6 +175,34 @@ describe("hiding a value where it turns up again", () => {
     assert.equal(filter.text("billing-api.1 of nightly-job"), "billing-api.1 of nightly-job");
   });
 
+  it("leaves a label that repeats the first part of an earlier id", () => {
+    const filter = new SecretFilter();
+    for (const message of [{ task_id: { value: "billing-api.1" } }, labels("app", "billing-api")])
+      hideInJson(message, filter);
+    assert.equal(filter.text("Task billing-api.1 failed"), "Task billing-api.1 failed");
+  });
+
+  it("hides the lines and the generated words of a long variable", () => {
+    const filter = new SecretFilter();
+    hideInJson(variable("CONFIG", `${"# a comment\n".repeat(300)}login: s3cr3tValue99xyz\n`), filter);
+    assert.equal(filter.text("denied for s3cr3tValue99xyz"), "denied for [secret]");
+  });
+
+  it("copes with a line of many megabytes, and with a value that is one repeated character", () => {
+    const filter = new SecretFilter();
+    assert.equal(
+      filter.text(`{"name":"a","value":"${"z".repeat(12e6)}"}`),
+      '{"name":"a","value":"[secret]"}',
+    );
+    filter.hide("x".repeat(4000));
+    assert.equal(filter.text(`<${"x".repeat(200_000)}>`), "<[secret]>");
+  });
+
+  it("leaves the words of an error about a flag, and the bracket after a URL", () => {
+    const text = "Flag --credentials is required by [/tasks?limit=10]";
+    assert.equal(new SecretFilter().command(text), text.replace("10", "[secret]"));
+  });
+
   it("hides a value within a name, and a declared secret even within an id", () => {
     const filter = new SecretFilter().declare(["open"]);
     const { name, id } = hideInJson({ name: "run hush-hush", id: "open.1", env: { A: "hush-hush" } }, filter);
