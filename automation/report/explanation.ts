@@ -1,13 +1,16 @@
 // The lines that say why a cell did not pass. A difference is a cause only if two attempts failed at it.
 import { count } from "../../plan/changes/wording";
 import type { Case } from "../exchange/difference/cases";
+import { withoutIds } from "../exchange/mask";
 import { groupBy } from "../system/group-by";
 import type { CellDifference, CellResult } from "./run-report";
 import { unknownCause } from "./summary";
 
 type Finding = CellDifference["findings"][number];
 type Compared = Omit<CellDifference, "against">;
-type Explained = Partial<Pick<CellResult, "cause" | "attempts" | "difference" | "refusals" | "confirm">>;
+type Explained = Partial<
+  Pick<CellResult, "reason" | "cause" | "attempts" | "difference" | "refusals" | "confirm">
+>;
 
 const mostRefusals = 3;
 
@@ -26,13 +29,21 @@ export function causeLines(cell: Explained): string[] {
 
 /** A known cause that blames the version needs the same evidence as a difference does. */
 export function causeLabel({
+  reason = "",
   cause,
   attempts = [],
   difference,
 }: Explained): "likely cause" | "lead" | "hint" {
   if (!cause || !blamesVersion(cause)) return "likely cause";
   if (difference?.outcome === "found") return "hint";
-  return attempts.some(({ verdict }) => verdict === "failed") ? "likely cause" : "lead";
+  const failure = withoutIds(ownFailure(reason));
+  return attempts.some((one) => withoutIds(ownFailure(one.reason)) === failure) ? "likely cause" : "lead";
+}
+
+/** Returns what the test itself said in a cell's last attempt, without our words around it. */
+export function ownFailure(reason: string): string {
+  const [last = ""] = reason.split(/\nattempt \d+: /, 1);
+  return last.replace(/^(?:attempt \d+: )?(?:the test (?:ended|timed out|was ended)[^:\n]*:? ?)?/, "");
 }
 
 export function blamesVersion({ id }: { readonly id: string }): boolean {

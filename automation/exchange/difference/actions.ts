@@ -13,6 +13,8 @@ export interface Activity {
   readonly end: number;
   /** Whether it has every call and event. Only then can it show that something was never sent. */
   readonly complete: boolean;
+  /** The labels of the replies that depend on luck. */
+  readonly mishaps: ReadonlySet<string>;
 }
 
 interface Framework {
@@ -41,7 +43,10 @@ export function activityOf(exchange: Exchange): Activity {
   }
   if (breaks.length > 0) reader.gap();
   const end = Math.max(entries.at(-1)?.time ?? 0, Date.parse(ended ?? "") || 0);
-  return { exchange, actions: reader.finish(), entries, end, complete };
+  const [actions, mishaps] = [reader.finish(), new Set<string>()];
+  for (const { replies } of actions)
+    for (const { byChance, label } of replies) if (byChance) mishaps.add(label);
+  return { exchange, actions, entries, end, complete, mishaps };
 }
 
 class ActionReader {

@@ -1,4 +1,4 @@
-import { final, isCleanup, isRead, isRoutine } from "./action";
+import { final, isCleanup, isRead, isRoutine, type Action } from "./action";
 import type { Failure } from "./cases";
 import type { Matched } from "./match";
 import type { Difference } from "./result";
@@ -15,8 +15,6 @@ export interface Suspect {
 
 /** How far a test got: the index of its last step of each sort. */
 interface Progress {
-  /** Any step, also a request that only this test made, such as a fallback. */
-  any: number;
   /** A step that both tests took, or an update that the framework dealt with. */
   shared: number;
   /** A step that asked Mesos to do something. */
@@ -38,16 +36,18 @@ export function byKind(a: Difference, b: Difference): number {
  */
 export function blame(differences: readonly Difference[], failure: Failure): Suspect | undefined {
   const [progress, mentions] = [progressOf(failure.records), mentionsIn(failure.message)];
-  const last = failure.endsThere ? differences.filter((one) => isLast(one, progress)) : [];
+  const possible = differences.filter((one) => one.kind !== "own" && !isAftermath(one, failure.records));
+  const last = failure.endsThere ? possible.filter((one) => isLast(one, progress, failure.records)) : [];
+  const lastRead = new Set(last.flatMap(({ action, names }) => (isRead(action) ? names : [])));
+  const isAtEnd = new Set(last);
   const stoppedAt = (one: Difference): boolean => {
     // Mesos dropped a field without a word, and the test then looked for it.
-    if (one.kind === "field")
-      return last.some(({ action, names }) => isRead(action) && names.includes(one.names[0] ?? ""));
-    return last.includes(one) && (mentions(one) || (one.kind !== "detail" && one.kind !== "transient"));
+    if (one.kind === "field") return one.names.some((name) => lastRead.has(name));
+    return isAtEnd.has(one) && (mentions(one) || (one.kind !== "detail" && one.kind !== "transient"));
   };
-  const evidence = new Map(differences.map((one) => [one, Number(stoppedAt(one)) + Number(mentions(one))]));
-  const [difference] = differences
-    .filter((one) => evidence.get(one) !== 0 && one.kind !== "own")
+  const evidence = new Map(possible.map((one) => [one, Number(stoppedAt(one)) + Number(mentions(one))]));
+  const [difference] = possible
+    .filter((one) => evidence.get(one) !== 0)
     .sort(
       (a, b) =>
         (evidence.get(b) ?? 0) - (evidence.get(a) ?? 0) ||
@@ -62,23 +62,32 @@ export function blame(differences: readonly Difference[], failure: Failure): Sus
   return { failure, difference, tie: stoppedAt(difference) ? "stopped" : "named", rival };
 }
 
+/** Whether it concerns a cleanup that came too early, because the test had already skipped a step. */
+function isAftermath({ action, counterpart }: Difference, { unmatched }: Matched): boolean {
+  const skipped = isCleanup(action) ? unmatched.there.find((one) => !isCleanup(one)) : undefined;
+  return skipped !== undefined && skipped.opening.index < (counterpart?.index ?? Infinity);
+}
+
 /** Whether the test took no step after a difference that shows that it got past it. */
-function isLast({ kind, action, position }: Difference, progress: Progress): boolean {
+function isLast({ kind, action, position }: Difference, progress: Progress, { unmatched }: Matched): boolean {
   if (kind !== "outcome" && kind !== "missing") return position >= progress.shared;
-  if (isRead(action)) return position >= Math.max(progress.any, progress.shared);
-  return position >= (action.kind === "launch" ? progress.idleChange : progress.change);
+  if (!isRead(action)) return position >= (action.kind === "launch" ? progress.idleChange : progress.change);
+  // Asking for the same thing in another way is a fallback. Any other request may only be collecting diagnostics.
+  const subject = /(?:GET_|\/)([a-z]+)[^ /]*(?: on an agent)?$/i.exec(action.name)?.[1]?.toLowerCase() ?? " ";
+  const isFallback = ({ name, opening }: Action): boolean =>
+    opening.index > position && name.toLowerCase().includes(subject);
+  return position >= progress.shared && !unmatched.here.some(isFallback);
 }
 
 function progressOf({ here, matches, unmatched }: Matched): Progress {
   // Doing something more often than the other test did is retrying or polling, and not a step.
   const shared = new Set(matches.flatMap((match) => match.here.slice(0, match.there.length)));
   const steps = new Set([...shared, ...unmatched.here]);
-  const progress = { any: -1, shared: -1, change: -1, idleChange: -1 };
+  const progress = { shared: -1, change: -1, idleChange: -1 };
   let busyUntil = -1;
   for (const action of here.actions) {
     const { kind, opening, replies, until } = action;
     if (steps.has(action) && !isRoutine(action) && !isCleanup(action)) {
-      progress.any = opening.index;
       if (shared.has(action) || !isRead(action)) progress.shared = Math.max(progress.shared, opening.index);
       if (!isRead(action)) progress.change = opening.index;
       if (!isRead(action) && busyUntil < opening.index) progress.idleChange = opening.index;

@@ -35,7 +35,7 @@ export interface Failure {
   readonly endsThere: boolean;
 }
 
-const mostCases = 20;
+export const mostCases = 20;
 
 /** In milliseconds: tools round durations, take time to format a failure, and may give timestamps in whole seconds. */
 const slack = { rounding: 50, formatting: 250, timestamps: 1500 };

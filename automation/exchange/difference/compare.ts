@@ -3,7 +3,7 @@
 import { isCleanup, isRoutine } from "./action";
 import { activityOf } from "./actions";
 import { blame, byKind, type Suspect } from "./blame";
-import { failuresOf, type Attempt, type Failure } from "./cases";
+import { failuresOf, mostCases, type Attempt, type Failure } from "./cases";
 import { contentDifferences, fieldDifferences } from "./contents";
 import { matchActions, repliesByLabel, type Matched } from "./match";
 import { ownFailure, replyDifferences } from "./outcomes";
@@ -44,22 +44,12 @@ export function explainFailure(
   }
 
   const tied = suspects.map((one) => tiedFinding(one, seenBefore.has(keyOf(one))));
-  const others = differences.filter(
-    (one) => !suspects.some(({ difference }) => difference.identity === one.identity),
-  );
-  const open = failures
-    .filter((one) => !suspects.some(({ failure }) => failure === one))
-    .map((one) => one.case);
-  const ofOpen = open.length === 0 ? [] : [`no difference explains the failure of ${open.join(", ")}`];
-  const rivals = suspects.flatMap(({ rival }) =>
-    rival ? `the test may also have stopped at this: ${rival.text}` : [],
-  );
-  return listed(
-    tied,
-    others.sort(byKind),
-    lacks,
-    tied.length === 0 ? limits(records) : [...rivals, ...ofOpen],
-  );
+  const blamed = new Set(suspects.map(({ difference }) => difference.identity));
+  const others = differences.filter(({ identity }) => !blamed.has(identity)).sort(byKind);
+  const notes = tied.length === 0 ? limits(records) : doubts(failures, suspects);
+  const skipped = (failed.cases ?? []).filter(({ failure }) => failure !== undefined).length - mostCases;
+  if (skipped > 0) notes.push(`${mostCases} failed cases were examined, and ${skipped} more were not`);
+  return listed(tied, others, lacks, notes);
 }
 
 /** Lists what the framework saw differently in two cells that both passed. */
@@ -124,6 +114,14 @@ function limits({ here, there, unmatched }: Matched): string[] {
     ...first("there").map((action) => `here, the framework never ${action}`),
     "numbers and text inside the messages, such as Mesos' version, were not compared",
   ];
+}
+
+function doubts(failures: readonly Failure[], suspects: readonly Suspect[]): string[] {
+  return failures.flatMap((failure) => {
+    const suspect = suspects.find((one) => one.failure === failure);
+    if (suspect === undefined) return `no difference explains the failure of ${failure.case}`;
+    return suspect.rival ? `the test may also have stopped at this: ${suspect.rival.text}` : [];
+  });
 }
 
 function tiedFinding({ difference, tie, failure }: Suspect, confirmed: boolean): Finding {

@@ -7,7 +7,7 @@ import type { Difference } from "./result";
 import { mismatches, type Mismatch } from "./shape";
 import { actionText, replyName } from "./wording";
 
-type Content = Pick<Difference, "kind" | "text" | "change" | "names" | "words" | "racy">;
+type Content = Pick<Difference, "kind" | "identity" | "text" | "change" | "names" | "words" | "racy">;
 
 /** How many fields a sentence names. If an answer differs for more reasons, stopping at it singles out none. */
 const few = 3;
@@ -25,8 +25,8 @@ export function contentDifferences(context: Context): Difference[] {
     const [here, there] = entry.message.status === undefined ? [replies, usual] : [[entry], [counterpart]];
     const bodies = mismatches(here.map(bodyOf), there.map(bodyOf));
     const { action, index: position } = entry;
-    return [fields(entry, bodies, context), wording(entry, usual, context.releases)].flatMap((one, i) => {
-      const identity = `content ${i} ${label} ${action.kind === "request" ? action.keys[1] : action.kind}`;
+    return [fields(entry, bodies, context), wording(entry, usual, context.releases)].flatMap((one) => {
+      const identity = `${one?.identity} ${label} ${action.kind === "request" ? action.keys[1] : action.kind}`;
       return one === undefined ? [] : { ...one, identity, position, action, entry, counterpart };
     });
   });
@@ -89,6 +89,7 @@ function fields(
   const kind = !racy && (first.kind === "replaced" || (isAnswer && reasons <= few)) ? "content" : "detail";
   return {
     kind,
+    identity: `${first.kind} ${first.path}`,
     text,
     change: first.change,
     names: all.flatMap(({ names }) => names),
@@ -129,5 +130,5 @@ function wording(reply: Reply, usual: readonly Reply[], releases: Releases): Con
     releases.changeOf({ kind: "text", text: now }, "here") ??
     releases.changeOf({ kind: "text", text: before }, "there");
   const text = `${replyName(reply)} said "${now}" instead of "${before}"${change ? ` (changed in ${change.since})` : ""}`;
-  return { kind: "content", text, change, names: [] };
+  return { kind: "content", identity: withoutIds(now), text, change, names: [] };
 }

@@ -1,6 +1,6 @@
 import type { TracedChange } from "../../../mesos/changes/traces";
-import { final, type Action, type Reply } from "./action";
-import { excerpt, withoutNumbers } from "../mask";
+import { final, isRead, type Action, type Reply } from "./action";
+import { excerpt } from "../mask";
 import { opposite, type Match, type Matched, type Side, type Sides } from "./match";
 import { remark, type Releases } from "./releases";
 import type { Difference } from "./result";
@@ -17,6 +17,8 @@ export interface Context {
 
 /** How much longer than twice the usual time a test must have waited, in milliseconds. */
 const patience = 3000;
+
+const commandFailed = /^TASK_FAILED(?: \(REASON_COMMAND_EXECUTOR_FAILED\))?$/;
 
 /**
  * Finds the replies that only one side got. That a reply is absent proves nothing, since the test may have ended
@@ -48,14 +50,16 @@ function onlyHere(replies: readonly Reply[], context: Context): Difference | und
   if (first === undefined || reply === undefined) return undefined;
   const said = `Mesos ${replyText(reply)}`;
   if (isTransient(reply, context))
-    return { ...about(reply), kind: "transient", text: said + quotation(reply), racy: true };
-  const work = ({ keys }: Action): string => withoutNumbers(keys[2] ?? "");
-  if (reply.label.startsWith("TASK_FAILED") && !match.there.map(work).includes(work(reply.action)))
     return {
       ...about(reply),
-      kind: "own",
-      text: `${said}, which ran another command than in the other cell`,
+      kind: "transient",
+      text: said + quotation(reply),
+      words: undefined,
+      racy: true,
     };
+  const work = ({ keys }: Action): string => (keys[2] ?? "").replace(/\w*\d\w*/g, "#");
+  if (commandFailed.test(reply.label) && !match.there.map(work).includes(work(reply.action)))
+    return { ...about(reply), kind: "own", text: `${said}, whose command differed${quotation(reply)}` };
   const ends = endsOf(context, "there").sort((a, b) => Number(a.failed) - Number(b.failed));
   const instead = ends.find(({ label }) => !context.replies.here.has(label)) ?? ends[0];
   if (reply.stage === final && instead !== undefined) return outcome(reply, instead, context);
@@ -122,8 +126,8 @@ function absentHere(replies: readonly Reply[], context: Context): Difference | u
 
 function isTransient({ label, action, index, failed, byChance }: Reply, context: Context): boolean {
   const { there } = context.records;
-  const hasLabel = ({ replies }: Action): boolean => replies.some((one) => one.label === label);
-  if (byChance === true) return action.kind === "call" || !there.complete || there.actions.some(hasLabel);
+
+  if (byChance === true) return action.kind === "call" || !there.complete || there.mishaps.has(label);
   if (failed !== true) return false;
   const success = endsOf(context, "here").find((one) => one.failed !== true && one.index > index);
   if (success === undefined) return false;
@@ -185,7 +189,11 @@ function outcome(reply: Reply, instead: Reply | undefined, context: Context): Di
 function about(entry: Reply): Omit<Difference, "kind" | "text"> {
   const { action, label, index, failed } = entry;
   const isTask = action.name.startsWith('"');
-  const names = `${label} ${isTask ? "" : action.name}`.match(/\/\S+|\b(?!GET\b|POST\b)[A-Z\d_]{3,}/g) ?? [];
+  // A failure may have a status such as 404 from any server, so a request that only reads is known by its path.
+  const names =
+    `${isRead(action) ? "" : label} ${isTask ? "" : action.name}`.match(
+      /\/\S+|\b(?!GET\b|POST\b)[A-Z\d_]{3,}/g,
+    ) ?? [];
   const words = isTask && failed === true ? [action.name.slice(1, -1)] : undefined;
   return { identity: `${label} ${nameOf(action)}`, position: index, action, entry, names, words };
 }

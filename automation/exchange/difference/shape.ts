@@ -65,7 +65,12 @@ function valueMismatch(own: Shape, other: Shape): (Pick<Mismatch, "kind"> & Part
 
   const added = [...(own.constants ?? [])].filter((value) => other.constants?.has(value) === false);
   const lost = [...(other.constants ?? [])].filter((value) => own.constants?.has(value) === false);
-  if (added.length > 0 && lost.length === 0) return { kind: "value", text: list(added), names: added };
+  // How far a task has got is a matter of timing.
+  const isProgress = [added, lost].some((values) =>
+    /^TASK_(?:STAGING|STARTING|KILLING)$/.test(values[0] ?? ""),
+  );
+  if (added.length > 0 && (lost.length === 0 || isProgress))
+    return { kind: "value", text: list(added), names: added };
   if (added.length > 0)
     return { kind: "replaced", text: `${list(added)} instead of ${list(lost)}`, names: added };
 

@@ -33,10 +33,14 @@ export type Mentions = (what: Pick<Difference, "names" | "words">) => boolean;
 
 /** What ordinary prose does not have: quoted words, identifiers, paths and HTTP statuses. */
 const technical =
-  /(?<=["'`.])\w+(?=["'`(])|\w*[_/][\w./-]*\w|\b\w+[A-Z]\w*|(?<![\w.:])[345]\d\d\b(?![.:]\d| ?m?s\b)/g;
+  /(?<=["'`.])\w+(?=["'`(])|\w*[_/][\w./-]*\w|\b\w+[A-Z]\w*|(?<![\w.:]|line )[345]\d\d\b(?![.:]\d| ?m?s\b)/g;
 
 export function mentionsIn(failure: string): Mentions {
-  const text = failure.slice(0, 4000);
+  const start = failure.slice(0, 4000);
+  // A message may print all the states that a task went through. Only a second mention objects to one of them.
+  const text = start.replace(/(?:TASK_[A-Z]+[\s,'">-]{1,6})+(TASK_[A-Z]+)/g, (history, latest: string) =>
+    history.match(/TASK_[A-Z]+/g)?.some((state) => start.split(state).length > 2) === true ? history : latest,
+  );
   // Clients spell a field in their own way, such as getAllocationInfo, and may drop the prefix of a state.
   const plain = (name: string): string =>
     name.replace(/^(?:TASK_|(?:[gG]et|[hH]as)(?=[A-Z]))|_/g, "").toLowerCase();

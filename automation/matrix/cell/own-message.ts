@@ -15,6 +15,8 @@ const trace =
 /** Boilerplate that tools print after any failure. */
 const failureBoilerplate =
   /^[^\p{L}\p{N}]*$|^Node\.js v\d|^npm (?:ERR!|error)|^make(?:\[\d+\])?: \*\*\* .*Error \d+|^exit status \d+$|^FAIL(?:\s|$)|^=+ .* =+$|^[-=]{20,}$|^Ran \d+ tests? in |^FAILED \([a-z ]+=\d+|^\s*note: run with `RUST_BACKTRACE|^\s*note: Some details are omitted|^\[ERROR\] *(?:$|To see the full|Re-run Maven|For more information|\[Help \d|Please refer|-> \[Help|After correcting|mvn )|^\[INFO\]|^error: test failed, to rerun pass |^error: \d+ targets? failed|^for a test that begins now: |^ +`-|^(?:Test Suites|Tests|Snapshots|Time): |^Ran all test suites|^rake aborted!$|^Command failed with status \(|^Tasks: TOP |^\(See full trace by running task/u;
+/** libmesos logs its own shutdown after the test has said why it failed. */
+const driverLog = /^I\d{4} [\d:.]+ +\d+ \w+\.[ch]pp:\d+\] /;
 /** Matches the first line of a multi-line failure message. */
 const heading =
   /^(?:● |panic: |(?:[\w.-]+: )?error: |thread '.*' .*panicked at |(?:[\w ]+ )?(?:"[^"]*" )?[\w.$]*(?:Error|Exception)(?: \[\w+\])?(?::|$))/;
@@ -34,7 +36,8 @@ export function ownMessage(output: readonly string[], named = true): string {
   if (summary !== undefined) return clip(summary, longest);
   const error = buildError(lines) ?? fatalException(lines);
   if (error !== undefined) return clip(error.slice(0, maxLines).join("\n"), longest);
-  const says = (line: string): boolean => !trace.test(line) && !failureBoilerplate.test(line);
+  const says = (line: string): boolean =>
+    ![trace, failureBoilerplate, driverLog].some((one) => one.test(line));
   const last = lines.findLastIndex(says);
   // If a tool found no tests, its output is all boilerplate, so fall back to the first non-empty line.
   if (last < 0) return lines.find((line) => line.trim() !== "")?.trim() ?? "";

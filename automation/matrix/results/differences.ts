@@ -7,7 +7,14 @@ import { explainFailure, listChanges } from "../../exchange/difference/compare";
 import type { Attempt } from "../../exchange/difference/cases";
 import { exchangeFile, readExchange } from "../../exchange/message";
 import { refusalsIn } from "../../exchange/refusals";
-import { blamesVersion, casesOf, hasLead, testStart, tiedFindings } from "../../report/explanation";
+import {
+  blamesVersion,
+  casesOf,
+  hasLead,
+  ownFailure,
+  testStart,
+  tiedFindings,
+} from "../../report/explanation";
 import type { CellDifference, CellResult, RunReport } from "../../report/run-report";
 import { unknownCause } from "../../report/summary";
 import { isMoot, isPass } from "./verdicts";
@@ -129,7 +136,7 @@ export function lastAttempt(stored: StoredCell): Attempt {
   return {
     exchange: readExchange(recordOf(stored)),
     name,
-    failure: reason.split(/\nattempt \d+: /, 1)[0] ?? "",
+    failure: ownFailure(reason),
     cases: casesOf(tests, testStart(stored.cell)),
   };
 }
@@ -142,7 +149,7 @@ export function* confirmingAttempts(
   for (const [i, { verdict, reason, tests, started }] of cell.attempts.entries()) {
     if (verdict !== "failed" || other?.attempts.some((one) => one.verdict === "failed") === true) continue;
     const exchange = readExchange(path.join(out, cell.name, `attempt-${i + 1}`, exchangeFile));
-    yield { exchange, failure: reason, cases: casesOf(tests, started) };
+    yield { exchange, failure: ownFailure(reason), cases: casesOf(tests, started) };
   }
 }
 

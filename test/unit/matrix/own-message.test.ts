@@ -459,3 +459,10 @@ ${mavenFooter}`;
     assert.equal(messageOf(""), "");
   });
 });
+
+describe("the message of a test that uses libmesos", () => {
+  it("is not what the driver logs as it stops", () => {
+    const stop = "I0131 12:00:38.359591 20390 sched.cpp:1207] Stopping framework f8dae828-0000";
+    assert.equal(messageOf(`the service did not come up\n${stop}`), "the service did not come up");
+  });
+});

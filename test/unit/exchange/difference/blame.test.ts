@@ -50,6 +50,35 @@ describe("looking backwards from a failure", () => {
     assert.equal(blamed(failed, old().get("/state.json")), "nothing");
   });
 
+  it("blames a refused request although the test then collected diagnostics", () => {
+    const failed = recent().get("/state.json", 404).get("/metrics/snapshot");
+    assert.match(blamed(failed, old().get("/state.json")), /^stopped: .*state.json with 404/);
+  });
+
+  it("does not blame a cleanup that fails because the test skipped the set-up", () => {
+    const passed = recent().post("/create-volumes", {}).post("/destroy-volumes", {});
+    assert.equal(blamed(recent().post("/destroy-volumes", {}, 400), passed, "port in use"), "nothing");
+  });
+
+  it("does not take a line number, another server's status or a task's history for a mention", () => {
+    const run = (script: Script, status: number): Script =>
+      refused(script.get("/state.json", status), status === 200 ? 200 : 400).start("web");
+    const after = (failure: string): string => blamed(run(recent(), 404), run(old(), 200), failure);
+    for (const failure of [
+      "line 400, in main",
+      "404 for http://registry/pkg",
+      "port in use; saw TASK_STARTING, TASK_RUNNING",
+    ])
+      assert.equal(after(failure), "nothing");
+    assert.match(after("['TASK_STARTING', 'TASK_RUNNING'] != ['TASK_RUNNING']"), /^named: .*TASK_STARTING/);
+  });
+
+  it("does not blame a task's state in an answer that was read a moment earlier", () => {
+    const tasks = (script: Script, state: string): Script =>
+      script.get("/tasks", 200, { tasks: [{ state }] });
+    assert.equal(blamed(tasks(recent(), "TASK_STAGING"), tasks(old(), "TASK_RUNNING")), "nothing");
+  });
+
   it("tells two requests to one endpoint apart, and blames the earlier one if the failure names it", () => {
     const run = (status: number): Script =>
       recent().post("/quota", { role: "batch" }, status, "no room").post("/quota", { role: "web" });
@@ -82,7 +111,7 @@ describe("looking backwards from a failure", () => {
     const job = (run: string, state: string): Script =>
       recent().start({ name: "job", run }).update("job", state);
     assert.equal(blamed(job("mkdri a", "FAILED"), job("mkdir a", "FINISHED"), "job: TASK_FAILED"), "nothing");
-    assert.match(blamed(job("mkdir a1", "FAILED"), job("mkdir a2", "FINISHED")), /^stopped: /);
+    assert.match(blamed(job("mkdir a-3fa9c", "FAILED"), job("mkdir a-b7e01", "FINISHED")), /^stopped: /);
     assert.equal(blamed(recent().get("/typo", 404), recent(), "404"), "nothing");
   });
 
@@ -188,6 +217,14 @@ describe("a suite", () => {
       assert.deepEqual(comparison.notes, ["no difference explains the failure of own fault"]);
     });
 
+  it("says how many failed cases it did not examine", () => {
+    const cases = Array.from({ length: 22 }, (_, i) => ({ name: `${i}`, seconds: 0, failure: "no" }));
+    assert.match(
+      explainFailure({ ...suite("1.11.0"), cases }, suite("1.4.3")).notes.join(),
+      /2 more were not/,
+    );
+  });
+
   it("goes only by the failures' words if the cases have no times, or ran in parallel", () => {
     const failed = suite("1.11.0");
     for (const times of [{ started: undefined }, { started: failed.cases![0]!.started, seconds: 5 }]) {
@@ -216,6 +253,19 @@ describe("a lead", () => {
     assert.match(after(), /^stopped: /);
     assert.match(after(attempt(404, 200), { exchange: undefined }, attempt(200, 200)), /^stopped: /);
     assert.match(after(attempt(404, 200), attempt(200, 404)), /^confirmed: stopped: .*GET \/b/);
+  });
+});
+
+describe("a lead about an answer", () => {
+  it("is not confirmed by an attempt whose answer differed in another field", () => {
+    const attempt = (script: Script, body: Json): Attempt => ({
+      exchange: script.get("/x", 200, body).end(),
+    });
+    const [passed, earlier] = [attempt(old(), { a: 1, b: 1 }), attempt(recent(), { a: "1", b: 1 })];
+    assert.match(
+      ties(explainFailure(attempt(recent(), { a: 1 }), passed, [earlier])).join(),
+      /^stopped: .* lacked b$/,
+    );
   });
 });
 
