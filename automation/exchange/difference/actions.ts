@@ -33,7 +33,8 @@ interface Framework {
 /** The first stage of a comparison: gives each of Mesos' replies to the action that it answers. */
 export function activityOf(exchange: Exchange): Activity {
   const { messages, gaps, ended } = exchange;
-  const reader = new ActionReader();
+  const refusals = messages.filter(({ status = 0 }) => status >= 300);
+  const reader = new ActionReader(new Set(refusals.map(({ inReplyTo }) => inReplyTo)));
   const breaks = gaps.filter(({ minor }) => minor !== true).map(({ after }) => after);
   const complete = breaks.sort((a, b) => b - a).length === 0;
   const entries = messages.map((message, index) => ({ message, index, time: Date.parse(message.at) }));
@@ -61,6 +62,8 @@ class ActionReader {
   #launches = 0;
   /** The number of actions that began before the last gap, if there was one. */
   #beforeGap: number | undefined;
+
+  constructor(private readonly refused: ReadonlySet<number | undefined>) {}
 
   add(entry: Entry): void {
     const { kind } = entry.message;
@@ -116,9 +119,11 @@ class ActionReader {
     const { id, type, body } = entry.message;
     const framework = type === "SUBSCRIBE" ? this.#subscribe(entry) : this.#frameworkOf(entry);
     if (framework?.gone === true) return;
-    this.#ask("call", entry);
+    // Most messages are acknowledgements. After the first few, only a refused one says anything new.
+    const isNews = type !== "ACKNOWLEDGE" || (framework?.updates.size ?? 0) < 100 || this.refused.has(id);
+    if (isNews) this.#ask("call", entry);
     if (framework === undefined) return;
-    this.#frameworkBy.set(id, framework);
+    if (isNews) this.#frameworkBy.set(id, framework);
     framework.latest = entry;
     const content = valueAt(body, type.toLowerCase());
     if (type === "TEARDOWN") leave(framework, entry);

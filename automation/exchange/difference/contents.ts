@@ -23,7 +23,7 @@ export function contentDifferences(context: Context): Difference[] {
     if (entry === undefined || counterpart === undefined) return [];
     // A test acts on the last answer that it got, and on all events.
     const [here, there] = entry.message.status === undefined ? [replies, usual] : [[entry], [counterpart]];
-    const bodies = mismatches(here.map(bodyOf), there.map(bodyOf));
+    const bodies = mismatches(bodiesOf(here), bodiesOf(there));
     const { action, index: position } = entry;
     return [fields(entry, bodies, context), wording(entry, usual, context.releases)].flatMap((one) => {
       const identity = `${one?.identity} ${label} ${action.kind === "request" ? action.keys[1] : action.kind}`;
@@ -51,8 +51,9 @@ export function fieldDifferences({ match, releases }: Context): Difference[] {
   });
 }
 
-function bodyOf({ body }: Reply): Reply["body"] {
-  return body;
+/** The latest few hundred show the shape of all. */
+function bodiesOf(replies: readonly Reply[]): Reply["body"][] {
+  return replies.slice(-300).map(({ body }) => body);
 }
 
 /** Sums up a reply's mismatches in one sentence, which begins with any that the failure names. */
