@@ -92,9 +92,7 @@ export function stretchesOf(steps: readonly Step[]): Stretch[] {
   const windows =
     steps.length <= short || marked.length === 0
       ? [[Math.max(0, steps.length - short), steps.length] as const]
-      : marked.map(
-          (i) => [Math.max(0, i - stepsBefore), Math.min(steps.length, i + 1 + stepsAfter)] as const,
-        );
+      : marked.map((i) => [windowStart(steps, i), Math.min(steps.length, i + 1 + stepsAfter)] as const);
   const stretches: Stretch[] = [];
   let done = 0;
   for (const [from, to] of [...windows, [steps.length, steps.length] as const]) {
@@ -104,6 +102,13 @@ export function stretchesOf(steps: readonly Step[]): Stretch[] {
     done = to;
   }
   return stretches;
+}
+
+/** Includes the start of the mark's test case, if that is close. */
+function windowStart(steps: readonly Step[], mark: number): number {
+  const earliest = Math.max(0, mark - 2 * stepsBefore);
+  const caseStart = steps.slice(earliest, mark).findLastIndex(({ testCase }) => testCase !== undefined);
+  return Math.max(0, Math.min(mark - stepsBefore, caseStart < 0 ? mark : earliest + caseStart));
 }
 
 /** Folds all of a stretch except its marked steps. */

@@ -82,7 +82,7 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .1rem 1rem; mar
 .events td:first-child { white-space: nowrap; } .files { margin: .25rem 0; }
 
 .tested { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 39rem), 1fr)); gap: 0 1.5rem; } .tested pre { overflow-wrap: anywhere; }
-.steps .case { margin: .5rem 0 .15rem; padding-top: .25rem; border-top: 1px dashed var(--line); font-size: .85rem; } .case .bad { color: var(--bad); }
+.steps .case { margin: .5rem 0 .15rem; padding: .25rem .75rem 0; border-top: 1px dashed var(--line); font-size: .85rem; } .case .bad { color: var(--bad); }
 .difference summary { cursor: pointer; font-size: .9rem; } .difference p + h4 { margin-top: .6rem; }
 .difference ul { margin: .25rem 0; padding-left: 1.25rem; }
 .difference { border-left: .25rem solid var(--line); background: var(--soft); border-radius: 0 .4rem .4rem 0; padding: .5rem .75rem; margin: .75rem 0; }
