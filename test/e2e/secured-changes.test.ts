@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { apacheImage } from "../../automation/images/sources/apache/apache";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
+import { TestStack } from "../integration/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
@@ -67,6 +68,28 @@ describe("a secured cluster @long", function () {
       await cli(["down", name]);
     }
     assert.ok(!existsSync(env.MESOS_MATRIX_CA_FILE ?? ""));
+  });
+
+  it("comes from a running stack through pulumi up, and then stays as it is", async () => {
+    await using stack = new TestStack();
+    const cluster = {
+      mesos: { version: "1.11.0", image: "apache" },
+      agents: [{ resources }],
+      readyTask: true,
+    };
+    stack.configure(cluster);
+    await stack.init();
+    await stack.must("up", "--yes", "--skip-preview");
+    stack.configure({ ...cluster, ...secured });
+    const printed = await stack.must("up", "--yes", "--skip-preview", "--json");
+    assert.match(await stack.must("stack", "output", "masters"), /https:/);
+    await stack.must("up", "--yes", "--refresh", "--expect-no-changes");
+
+    const file = "/etc/mesos-matrix/flags/credentials";
+    const passwords = (await docker(["exec", `${stack.name}-master-1`, "cat", file])).match(/\w{32}/g) ?? [];
+    const shown = printed + (await stack.must("stack", "export"));
+    assert.equal(passwords.length, 4);
+    for (const secret of [...passwords, "PRIVATE KEY"]) assert.ok(!shown.includes(secret), secret);
   });
 
   it("works with the user's image and certificates, and with client certificates", async () => {
