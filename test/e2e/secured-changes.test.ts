@@ -135,6 +135,18 @@ describe("a secured cluster @long", function () {
     });
   });
 
+  it("runs a task group with a health check, and a Docker task", async () => {
+    using scratch = new Scratch();
+    const { reference } = await apacheImage("1.11.0", quietOptions);
+    const agents = [{ resources, containerizers: "docker,mesos" }];
+    await passes(scratch, {
+      versions: ["1.4.3", "1.11.0"],
+      command: ["node", path.join(__dirname, "secured-client.js"), reference],
+      cluster: { ...secured, masters: { flags: patient }, agents },
+      test: { timeout: "2m" },
+    });
+  });
+
   it("gives Mesos-DNS what it needs to query the masters", async () => {
     using scratch = new Scratch();
     const resolve = `const r = new dns.promises.Resolver(); r.setServers([process.env.MESOS_MATRIX_DNS]);
