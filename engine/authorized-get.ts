@@ -103,11 +103,9 @@ async function withRoute<T>({ route, node, engine }: Asked, send: (route: Route)
   try {
     return await send({ ...route, tls: await known });
   } catch (error) {
-    const { code = "", message } = error as NodeJS.ErrnoException;
+    const { code = "" } = error as NodeJS.ErrnoException;
     // Read the certificate again next time, unless the node was merely not listening or too slow.
     if (!["ECONNREFUSED", "ECONNRESET", "EPIPE", "ABORT_ERR"].includes(code)) agents.delete(node);
-    if (!/wrong version number|packet length too long/.test(message)) throw error;
-    // oxlint-disable-next-line preserve-caught-error -- callers would print the cause instead of this message
-    throw new Error("it answers in plain HTTP, so its Mesos was built without --enable-ssl");
+    throw error;
   }
 }
