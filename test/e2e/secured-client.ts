@@ -60,10 +60,5 @@ async function main(image: string): Promise<void> {
   await connection.teardown();
 }
 
-main(process.argv[2] ?? "").then(
-  () => process.exit(0),
-  (error: unknown) => {
-    process.stderr.write(`${String(error)}\n`);
-    process.exit(1);
-  },
-);
+// An unhandled rejection ends the process with the error and exit code 1.
+void main(process.argv[2] ?? "");
