@@ -99,6 +99,7 @@ export function remarks(
     ...unreadFiles(cells),
     ...unused(cells),
     ...withoutJunit(cells),
+    ...unrecorded(cells),
     ...cells.filter(({ kept }) => kept).flatMap(({ name, cluster = name }) => ofKept(cluster)),
     ...warnings,
   ];
@@ -190,6 +191,14 @@ function withoutJunit(cells: readonly CellResult[]): string[] {
     : [
         `${noJunit} in ${counted(count)}\n  have the test write its JUnit files into the folder MESOS_MATRIX_OUT`,
       ];
+}
+
+/** The warning of a cell whose cluster uses TLS. */
+export const encrypted = "the exchange is encrypted with TLS, so it is not recorded";
+
+function unrecorded(cells: readonly CellResult[]): string[] {
+  const secured = cells.filter(({ warnings }) => warnings.includes(encrypted));
+  return secured.length === 0 ? [] : [`${named(secured)}: ${encrypted}`];
 }
 
 /** Builds one troubleshooting hint that covers all the cells that failed for an unknown reason. */

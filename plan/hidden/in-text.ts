@@ -11,7 +11,7 @@ export interface Found extends Span {
 
 /** A password may contain `/` and `@`. Digits after the colon are a port, and `@sha256:` belongs to an image. */
 const login =
-  /(?<=:\/\/)([^\s/:@"[\]]{0,512})(?::(?!\d{1,5}[/,?'])([^\s@"]{0,512}(?:@[^\s@/"]{0,512}){0,8}))?@(?!sha256:)/dg;
+  /(?<=:\/\/)([^\s/:@"[\]]{0,512})(?::(?!\d{1,5}(?:[/,?]|'[,:\]}]))([^\s@"]{0,512}(?:@[^\s@/"]{0,512}){0,8}))?@(?!sha256:)/dg;
 const query = /\/[^\s?"'<>/]*\?([^\s"'<>\\]+)/dg;
 /** If the whole text is one URL, nothing but its end ends the query. */
 const wholeUrl = /^(?:[\w+.-]+:\/)?\/[^\s?]*\?(\S+)$/dg;

@@ -175,7 +175,6 @@ describe("a small warm cluster", function () {
     const agents = [{ resources, mounts: [{ source: built(), target: "/built" }] }];
     project.write({ ...quiet, versions: ["1.8.1"], ...change, cluster: { masters, agents, ...cluster } });
   };
-  // The space makes it a JSON file for every release. A plain-text one would not survive the upgrade to 1.11.0.
   const logIn = (word: string): void => {
     project.env.LOGIN = JSON.stringify({ credentials: [{ principal: "ann", secret: `${word} password` }] });
   };

@@ -5,6 +5,7 @@ import { recordExchange } from "../../cluster/recording";
 import { exchangeFile, type Gap } from "../../exchange/message";
 import type { Recording } from "../../exchange/recording";
 import { cellSecrets } from "../../system/secrets";
+import { encrypted } from "../../report/summary";
 import type { CellJob } from "../../worker/protocol";
 
 /** Records a cell's exchange into its folder, unless `test.record` is false. */
@@ -37,9 +38,7 @@ export class CellRecorder implements AsyncDisposable {
   async stop(): Promise<string[]> {
     await this.#recording?.stop();
     if (this.#signal.aborted || this.#recording === undefined) return [];
-    return usesTls(this.#job.change.after.plan)
-      ? ["the exchange is encrypted with TLS, so it is not recorded"]
-      : gapWarning(this.#recording.gaps);
+    return usesTls(this.#job.change.after.plan) ? [encrypted] : gapWarning(this.#recording.gaps);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

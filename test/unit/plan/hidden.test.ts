@@ -198,6 +198,12 @@ describe("hiding a value where it turns up again", () => {
     assert.equal(filter.text(`<${"x".repeat(200_000)}>`), "<[secret]>");
   });
 
+  it("hides a password that begins like a quoted port", () =>
+    assert.equal(
+      new SecretFilter().text("ftp://me:9'q7x@example.com/a"),
+      "ftp://[secret]:[secret]@example.com/a",
+    ));
+
   it("leaves the words of an error about a flag, and the bracket after a URL", () => {
     const text = "Flag --credentials is required by [/tasks?limit=10]";
     assert.equal(new SecretFilter().command(text), text.replace("10", "[secret]"));

@@ -9,6 +9,7 @@ import { readReport } from "../../../automation/matrix/results/run-folder";
 import { RunRecord } from "../../../automation/matrix/results/run-record";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, RunReport, Verdict } from "../../../automation/report/run-report";
+import { encrypted } from "../../../automation/report/summary";
 import { packageRoot } from "../../../automation/system/paths";
 import { recordText, Script } from "../exchange/difference/script";
 import { placedCell } from "./fixtures";
@@ -226,6 +227,12 @@ describe("the explanation of a failure in a run's reports", function () {
       tableWith("b", { ...passed, verdict: "flaky", attempts }),
       /^ {2}lead: Mesos sent TASK_STARTING/m,
     );
+  });
+
+  it("says in one line that an encrypted exchange is not recorded", () => {
+    const report = run("a", [{ ...passes()[0], warnings: [encrypted] }, undefined]);
+    for (const said of [verdictTable(report), text("a", "report.md")])
+      assert.equal(said.match(/the exchange is encrypted with TLS/g)?.length, 1);
   });
 
   it("names a refusal although no cell passed", () => {
