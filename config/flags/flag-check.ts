@@ -2,6 +2,7 @@ import { agentsMustAuthenticate, flagConflicts } from "../../mesos/flags/flag-ne
 import { variableMayNameFile } from "../../mesos/flags/flag-files";
 import { flagBuildOption, flagsAt, flagStatus } from "../../mesos/flags/flag-history";
 import { acceptsFlag, canonicalFlag, type MesosRole } from "../../mesos/flags/flags";
+import { sourcesWithTokens, tlsMode } from "../../mesos/flags/ssl";
 import { apacheBuiltWith } from "../../mesos/images/apache-limits";
 import { publishedSources, defaultSource } from "../../mesos/images/availability";
 import { formatPath, type Fault, type Finding, type Path } from "../problems/fault";
@@ -161,8 +162,9 @@ interface Given {
 }
 
 /** Collects all settings of one process: the cluster-wide flags, its own flags, and its environment. */
-function givenTo({ role, version, path }: Holder, levels: readonly Level[], cluster: unknown): Given {
-  const values = new Map<string, string | undefined>();
+function givenTo(holder: Holder, levels: readonly Level[], cluster: unknown): Given {
+  const { role, version, path } = holder;
+  const values = new Map<string, string | undefined>(Object.entries(setByAuthentication(holder, cluster)));
   const places = new Map<string, Path>();
   if (version === undefined) return { values, places };
   for (const [variable, value] of variablesOf(path, cluster)) {
@@ -179,6 +181,25 @@ function givenTo({ role, version, path }: Holder, levels: readonly Level[], clus
     places.set(name, place);
   }
   return { values, places };
+}
+
+/** The flags that `authentication: true` sets (plan/containers/security.ts), as far as other flags need them. */
+function setByAuthentication(
+  { role, path, image }: Holder,
+  cluster: unknown,
+): Record<string, string | undefined> {
+  if (valueAt(cluster, ["authentication"]) !== true) return {};
+  if (role === "master") return { credentials: undefined, http_framework_authenticators: "basic" };
+  const tls = valueAt(cluster, ["tls"]) === true ? { LIBPROCESS_SSL_ENABLED: "true" } : {};
+  const own = variablesOf(path, cluster).map(([name, value]) => [name, flagText(value)] as const);
+  const hasTokens =
+    sourcesWithTokens.includes(sourceName(image) ?? "") ||
+    tlsMode({ ...tls, ...Object.fromEntries(own) }) === "only";
+  return {
+    credential: undefined,
+    http_credentials: undefined,
+    ...(hasTokens ? { jwt_secret_key: undefined } : {}),
+  };
 }
 
 function combinationFaults(holder: Holder, levels: readonly Level[], view: View): Fault[] {

@@ -7,6 +7,9 @@ const prefixes = ["LIBPROCESS_SSL_", "SSL_"];
 /** The settings that name a process's own files. */
 export const sslFiles = ["KEY_FILE", "CERT_FILE", "CA_FILE"] as const;
 
+/** The image sources whose agents are known to support tokens for executors, which need a build with OpenSSL. */
+export const sourcesWithTokens: readonly string[] = ["apache", "clusterd", "simulator"];
+
 /** Returns the variable that sets a TLS setting such as `CERT_FILE`, if there is one. */
 export function sslVariable(env: Environment, setting: string): string | undefined {
   return prefixes.map((prefix) => `${prefix}${setting}`).find((name) => Object.hasOwn(env, name));
@@ -17,10 +20,13 @@ export function sslSetting(env: Environment, setting: string): string | undefine
   return typeof value === "string" ? value : undefined;
 }
 
-/** Returns the variables that are TLS settings. */
+/** Returns the variables that are TLS settings. Mesos ignores `SSL_X` if `LIBPROCESS_SSL_X` is set too. */
 export function sslVariables(env: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(env).filter(([name]) => prefixes.some((prefix) => name.startsWith(prefix))),
+    Object.entries(env).filter(
+      ([name]) =>
+        prefixes.some((prefix) => name.startsWith(prefix)) && !Object.hasOwn(env, `LIBPROCESS_${name}`),
+    ),
   );
 }
 
