@@ -4,16 +4,33 @@ import { show } from "./problems/wording";
 /** Shell operators. Users almost never intend to pass these as literal arguments. */
 const shellOperators = ["&&", "||", ";", "|&", "2>&1"];
 const shells = /(?:^|\/)(?:ba|da|z|k)?sh$/;
+const password = /\$\{MESOS_MATRIX_SECRET\}|\$MESOS_MATRIX_SECRET\b/g;
 
 /**
  * Warns if a command contains shell syntax, because commands are not run by a shell. It is only a warning, since the
  * user may mean the characters literally.
  */
 export function shellSyntaxWarnings(key: string, command: readonly string[]): string[] {
+  return [...(key === "command" ? passwordWarnings(command) : []), ...syntaxWarnings(key, command)];
+}
+
+/** We do not replace the password in a command, so only the script after a shell's `-c` can refer to it. */
+function passwordWarnings(command: readonly string[]): string[] {
+  const shell = command.findIndex((word) => shells.test(word));
+  const option = shell < 0 ? -1 : command.findIndex((word, i) => i > shell && /^-[a-z]*c[a-z]*$/.test(word));
+  const script = option < 0 ? -1 : command.findIndex((word, i) => i > option && !word.startsWith("-"));
+  const [written] = command.flatMap((word, i) => (i === script ? [] : (word.match(password) ?? [])));
+  if (written === undefined) return [];
+  return [
+    `test.command: ${show(written)} reaches the test unchanged, because other users could read a password in its arguments\n  read MESOS_MATRIX_SECRET from the environment, or pass it on under test.env`,
+  ];
+}
+
+function syntaxWarnings(key: string, command: readonly string[]): string[] {
   const [program = ""] = command;
   if (shells.test(program)) return [];
   const variables = command.flatMap((word) => {
-    const finding = testValueRule(word);
+    const finding = testValueRule(key === "command" ? word.replaceAll(password, "") : word);
     return finding === undefined ? [] : [`test.${key}: ${finding.message}\n  ${finding.cure}`];
   });
   const word = command.find((one) => shellOperators.includes(one));
