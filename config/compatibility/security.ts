@@ -1,4 +1,4 @@
-import { sslFiles, sslVariable, tlsMode } from "../../mesos/flags/ssl";
+import { requiresClientCertificates, sslFiles, sslVariable, tlsMode } from "../../mesos/flags/ssl";
 import { marathonLibmesos } from "../../mesos/services/marathon";
 import { mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
 import { atLeast } from "../../mesos/versions";
@@ -138,21 +138,38 @@ export const securityRules: readonly ClusterRule[] = [
     id: "mesos-dns-not-secured",
     title: "this Mesos-DNS cannot query masters with TLS or authentication",
     verdict: "refuse",
-    fact: "Mesos-DNS has mesosHTTPSOn and mesosCredentials from 0.6.0 on",
+    fact: "Mesos-DNS has mesosHTTPSOn and mesosCredentials from 0.6.0 on, and certFile and keyFile from 0.7.0-rc1 on",
     source: "mesosphere/mesos-dns records/config.go",
     check: (spec) => {
       const { mesosDns: dns } = spec;
       if (dns === undefined || !(hasOnlyTls(spec) || spec.authentication === true)) return [];
       const hit = (why: string, cure: string): Hit[] => [{ path: ["mesosDns"], at: "key", why, cure }];
-      if (
-        mesosDnsRelease(dns.version) !== undefined &&
-        mesosDnsKeyType(dns.version, "mesosHTTPSOn") === undefined
-      )
+      const lacks = (key: string): boolean =>
+        mesosDnsRelease(dns.version) !== undefined && mesosDnsKeyType(dns.version, key) === undefined;
+      const setting = (key: string): unknown =>
+        Object.entries(dns.config).find(([name]) => name.toLowerCase() === key.toLowerCase())?.[1];
+      if (lacks("mesosHTTPSOn"))
         return hit(
           `Mesos-DNS ${dns.version} supports neither TLS nor authentication`,
           "use Mesos-DNS 0.6.0 or newer",
         );
-      const usesHttps = Object.keys(dns.config).some((key) => key.toLowerCase() === "mesoshttpson");
+      if (
+        hasOnlyTls(spec) &&
+        requiresClientCertificates(spec.masters.env) &&
+        setting("mesosHTTPSOn") !== false
+      ) {
+        if (lacks("certFile"))
+          return hit(
+            `the masters require a client certificate, which Mesos-DNS ${dns.version} cannot present`,
+            "use Mesos-DNS 0.7.0-rc1 or newer, or stop requiring client certificates in masters.env",
+          );
+        if (spec.tls !== true && (setting("certFile") === undefined || setting("keyFile") === undefined))
+          return hit(
+            "the masters require a client certificate, but Mesos-DNS has none",
+            ownServiceRemedy("mesosDns.config.certFile and keyFile"),
+          );
+      }
+      const usesHttps = setting("mesosHTTPSOn") !== undefined;
       return spec.tls === true || !hasOnlyTls(spec) || usesHttps
         ? []
         : hit(
@@ -192,9 +209,11 @@ function ownServiceRemedy(key: string): string {
   return `set ${key}, or replace the LIBPROCESS_SSL_* variables with tls: true`;
 }
 
+/** Names without the LIBPROCESS_ prefix, such as OpenSSL's SSL_CERT_FILE, do not clash, because Mesos prefers ours. */
 function ownCertificates({ env, path }: Node): Hit[] {
-  return ["ENABLED", ...sslFiles]
-    .flatMap((setting) => sslVariable(env, setting) ?? [])
+  return [...(tlsMode(env) === "off" ? ["ENABLED"] : []), ...sslFiles]
+    .map((setting) => `LIBPROCESS_SSL_${setting}`)
+    .filter((variable) => Object.hasOwn(env, variable))
     .map((variable) => ({
       path: [...path, "env", variable],
       at: "key",

@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
 import type { ClusterSpec, JsonObject, MesosDnsSpec } from "../../config/spec";
+import { requiresClientCertificates } from "../../mesos/flags/ssl";
 import { mesosDnsImages, mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
 import { imageOf, type ResolvedImage } from "../inputs";
 import { nodeKey, type Place } from "../addresses-and-ports";
 import { common, type Planned, published, type ServiceContext } from "./container";
-import { authorityFile, authorityUpload } from "./security";
+import { authorityFile, authorityUpload, certificateFile, keyFile, withCertificate } from "./security";
 import { credentialOf, generatedUpload } from "../generated";
 
 /** The config file's path. Mesos-DNS images look for the file in their working directory. */
@@ -24,7 +25,7 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
   const image = imageOf(around.images, "mesosDns");
   const config = `${JSON.stringify(mesosDnsConfig(spec, dns, place, around), null, 2)}\n`;
   const entrypoint = mesosDnsEntrypoint(dns.image, image);
-  return {
+  const planned: Planned = {
     volume: undefined,
     version: undefined,
     dns: { name: `leader.${dns.domain}`, port },
@@ -48,10 +49,15 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
               template: config,
             })
           : { path: configFile, content: config },
-        ...(spec.tls === true ? [authorityUpload()] : []),
+        ...(spec.tls === true && !needsCertificate(spec) ? [authorityUpload()] : []),
       ],
     },
   };
+  return needsCertificate(spec) ? { ...planned, container: withCertificate(planned.container) } : planned;
+}
+
+function needsCertificate({ tls, masters }: ClusterSpec): boolean {
+  return tls === true && requiresClientCertificates(masters.env);
 }
 
 /**
@@ -61,11 +67,12 @@ export function planMesosDns(spec: ClusterSpec, dns: MesosDnsSpec, around: Servi
  * servers that the user lists.
  */
 function mesosDnsConfig(
-  { timings, tls, authentication }: ClusterSpec,
+  spec: ClusterSpec,
   dns: MesosDnsSpec,
   { address, ports }: Place,
   { zookeeper, masters }: ServiceContext,
 ): JsonObject {
+  const { timings, tls, authentication } = spec;
   const knows = (key: string): boolean =>
     mesosDnsRelease(dns.version) === undefined || mesosDnsKeyType(dns.version, key) !== undefined;
   const forwards = dns.config.resolvers !== undefined;
@@ -82,6 +89,7 @@ function mesosDnsConfig(
     recurseon: forwards,
     IPSources: ["host"],
     ...(tls === true ? { mesosHTTPSOn: true, CACertFile: authorityFile } : {}),
+    ...(needsCertificate(spec) ? { certFile: certificateFile, keyFile } : {}),
     ...(authentication === true
       ? { mesosAuthentication: "basic", mesosCredentials: credentialOf("mesos-matrix") }
       : {}),

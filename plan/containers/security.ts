@@ -1,6 +1,12 @@
 import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../../config/spec";
 import { acceptsFlag } from "../../mesos/flags/flags";
-import { requiresClientCertificates, sslSetting, sslVariables, tlsMode } from "../../mesos/flags/ssl";
+import {
+  requiresClientCertificates,
+  sourcesWithTokens,
+  sslSetting,
+  sslVariables,
+  tlsMode,
+} from "../../mesos/flags/ssl";
 import { credentialFile, credentialsFile, generatedUpload, passwordIn } from "../generated";
 import { Addresses } from "../subnet";
 import type { ContainerPlan, NodeTls, UploadPlan } from "../types";
@@ -9,15 +15,15 @@ import { flagFilePath, type Flag, type UserFlags } from "./user-flags";
 
 /** The container path of the certificate of the authority that `tls: true` creates. */
 export const authorityFile = "/etc/mesos-matrix/tls/ca.pem";
-const keyFile = "/etc/mesos-matrix/tls/key.pem";
-const certificateFile = "/etc/mesos-matrix/tls/cert.pem";
-const tokenKeyFile = "/etc/mesos-matrix/token-key";
+export const keyFile = "/etc/mesos-matrix/tls/key.pem";
+export const certificateFile = "/etc/mesos-matrix/tls/cert.pem";
+export const tokenKeyFile = "/etc/mesos-matrix/token-key";
 
 /**
  * What `tls: true` sets. It is the same for all releases, because a change would keep an upgrade from reusing the
  * container. A release ignores the settings that it does not know. Source: apache/mesos docs/ssl.md.
  */
-const tlsVariables: Readonly<Record<string, string>> = {
+export const tlsVariables: Readonly<Record<string, string>> = {
   LIBPROCESS_SSL_ENABLED: "true",
   LIBPROCESS_SSL_KEY_FILE: keyFile,
   LIBPROCESS_SSL_CERT_FILE: certificateFile,
@@ -76,12 +82,16 @@ export function secured(node: Planned, spec: ClusterSpec, part: Part, subnet: st
 /** Gives a program that is built on libprocess a certificate, if the cluster has `tls: true`. */
 export function withTls(container: ContainerPlan, { tls }: ClusterSpec, subnet?: string): ContainerPlan {
   if (tls !== true) return container;
+  return withCertificate({ ...container, env: { ...tlsVariables, ...container.env } }, subnet);
+}
+
+/** Adds the files of the authority, the key and the container's own certificate. */
+export function withCertificate(container: ContainerPlan, subnet?: string): ContainerPlan {
   // A test with libmesos is a server too, and uses a master's certificate.
   const outside = subnet === undefined ? [] : [new Addresses(subnet).gateway(), new Addresses(subnet).test()];
   const names = [container.key, "localhost", container.address, "127.0.0.1", ...outside];
   return {
     ...container,
-    env: { ...tlsVariables, ...container.env },
     uploads: [
       ...container.uploads,
       authorityUpload(),
@@ -132,7 +142,7 @@ function agentAuthentication(spec: ClusterSpec, group: AgentGroupSpec): Flag[] {
 
 /** Whether agents can give their executors tokens. That needs 1.3, and a build that is known to include OpenSSL. */
 function issuesTokens(spec: ClusterSpec, part: Part): boolean {
-  const hasSsl = ["apache", "clusterd", "simulator"].includes(part.image.kind) || speaksOnlyTls(spec, part);
+  const hasSsl = sourcesWithTokens.includes(part.image.kind) || speaksOnlyTls(spec, part);
   return hasSsl && acceptsFlag("agent", part.version, "authenticate_http_executors");
 }
 

@@ -58,6 +58,7 @@ export const securityScenes = {
       real({ tls: true }, { flags: { credential: { file: "agent.txt" } } }),
       real({ tls: true }, { masters: { LIBPROCESS_SSL_REQUIRE_CERT: "true" } }),
       real({ authentication: true }, { masters: on, agents: on }),
+      real({ tls: true }, { masters: on, agents: { SSL_CERT_FILE: "/etc/ssl/certs/ca-certificates.crt" } }),
     ],
   },
   "tls-simulator": {
