@@ -36,7 +36,7 @@ export function withoutSecretValues(
 ): DockerContainer {
   const Env = (container.Config.Env ?? []).map((variable) => {
     const [, name = "", value] = /^([^=]*)=([^]*)$/.exec(variable) ?? [];
-    if (value === undefined || filter.shows(name)) return variable;
+    if (value === undefined || filter.shows(name, value)) return variable;
     return `${name}=${planned[name] === value ? filter.mark(value) : filter.hide(value)}`;
   });
   // Docker repeats the arguments in several fields.

@@ -1,9 +1,13 @@
+import { tlsVariables } from "../containers/security";
 import { bySyntax, type Found, inCommand, maySuggestValue, quotedInput } from "./in-text";
 import { Matcher, type Span } from "./matcher";
 import { declaredPartsOf, formsOf, isDistinctive, partsOf } from "./values";
 
 const marks = /\[secret(?::[\da-f]{8})?\]/g;
 const wholeMark = new RegExp(`^${marks.source}$`);
+
+/** What `tls: true` sets, and each cipher in it. Mesos prints these in its logs, and they are no secret. */
+const ownSettings = new Set(Object.values(tlsVariables).flatMap((value) => [value, ...value.split(":")]));
 
 /** Values up to this length are always remembered. Longer ones share a budget, so that memory stays bounded. */
 const longValue = 256;
@@ -54,8 +58,12 @@ export class SecretFilter {
     return this.#matcher.longest;
   }
 
-  shows(name: unknown): boolean {
-    return typeof name === "string" && this.#options.show?.includes(name) === true;
+  /** Whether a variable stays readable: the user named it, or it has the value that `tls: true` gives it. */
+  shows(name: unknown, value?: unknown): boolean {
+    if (typeof name !== "string") return false;
+    return (
+      this.#options.show?.includes(name) === true || (value !== undefined && tlsVariables[name] === value)
+    );
   }
 
   /** Adds secrets that the user declared. They are hidden everywhere, however common they are. */
@@ -153,6 +161,7 @@ export class SecretFilter {
       value.length >= 8 &&
       this.#matcher.get(value) === undefined &&
       !this.#names.has(value) &&
+      !ownSettings.has(value) &&
       !value.includes("[secret") &&
       isDistinctive(value) &&
       !this.#published.includes(value)
@@ -180,8 +189,10 @@ export class SecretFilter {
 
   #replace(text: string, found: readonly Found[], hidesQuotes = this.declared.length > 0): string {
     const spans: (Span & { readonly mark: string })[] = [];
-    for (const one of found)
-      if (!this.shows(one.name)) spans.push({ ...one, mark: this.hide(valueAt(text, one)) });
+    for (const one of found) {
+      const value = valueAt(text, one);
+      if (!this.shows(one.name, value)) spans.push({ ...one, mark: this.hide(value) });
+    }
     for (const { start, end, item } of this.#matcher.find(text))
       if (item.state !== "released") spans.push({ start, end, mark: (item.mark ??= this.mark(item.value)) });
     if (hidesQuotes) for (const span of quotedInput(text)) spans.push({ ...span, mark: "[secret]" });

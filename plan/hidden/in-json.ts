@@ -117,7 +117,7 @@ class Walk {
   }
 
   #valueOf(name: unknown, value: unknown): unknown {
-    return typeof value !== "object" && this.filter.shows(name) ? value : this.#secret(value);
+    return typeof value !== "object" && this.filter.shows(name, value) ? value : this.#secret(value);
   }
 
   #secret(value: unknown): unknown {

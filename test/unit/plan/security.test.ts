@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { reviewCluster } from "../../../config/compatibility/review";
 import type { ClusterSpec, Flags } from "../../../config/spec";
 import { planCluster } from "../../../plan/cluster";
+import { SecretFilter } from "../../../plan/hidden/filter";
+import { hideInArgument, learnPlan } from "../../../plan/hidden/in-cluster";
 import { asCreated, withLivingContainers } from "../../../plan/living-containers";
 import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
 import { matrix } from "../config/problems";
@@ -85,6 +88,45 @@ describe("the plan of a secured cluster", () => {
       withRole(planOf(change, { kind: "mesosphere" }), "agent").argv.join(" ");
     assert.match(flagsOf(secured), /--authenticate_http_readwrite=true .*--jwt_secret_key=/);
     assert.doesNotMatch(flagsOf({ authentication: true }), /readwrite|jwt/);
+  });
+
+  it("has TLS settings that stay readable, unlike the user's variables for executors", () => {
+    const plan = planOf(secured, { flags: { executor_environment_variables: '{"OWN":"k3pt-hidden-9x"}' } });
+    const filter = new SecretFilter();
+    learnPlan(plan, filter);
+    const line = "cipher ECDHE-RSA-AES128-GCM-SHA256";
+    assert.equal(filter.text(`${line} k3pt-hidden-9x`), `${line} [secret]`);
+    const [flag = ""] = executorVariables(plan);
+    assert.equal(hideInArgument(flag, filter), flag.replace("k3pt-hidden-9x", "[secret]"));
+  });
+
+  it("gives Mesos-DNS a client certificate if the masters require one, and refuses a release that cannot use it", () => {
+    const env = { LIBPROCESS_SSL_REQUIRE_CERT: "true" };
+    const specOf = (version: string, change: Partial<ClusterSpec> = { tls: true }): ClusterSpec =>
+      clusterSpec({
+        masters: { ...clusterSpec().masters, env, image: { kind: "apache" } },
+        mesosDns: { version, image: undefined, domain: "mesos", config: {} },
+        ...change,
+      });
+    const refusal = (spec: ClusterSpec): string | undefined =>
+      reviewCluster(spec).refused.find(({ rule }) => rule === "mesos-dns-not-secured")?.message;
+    assert.match(refusal(specOf("0.6.0")) ?? "", /0\.6\.0 cannot present/);
+    assert.equal(refusal(specOf("0.7.0-rc2")), undefined);
+    const own = { ...specOf("0.6.0").masters, env: { ...env, LIBPROCESS_SSL_ENABLED: "true" } };
+    assert.match(refusal(specOf("0.7.0-rc2", { masters: own })) ?? "", /Mesos-DNS has none/);
+
+    const inputs = planInputs();
+    const images = { ...inputs.images, mesosDns: inputs.images.masters! };
+    const [config, ...files] = withRole(
+      planCluster(specOf("0.7.0-rc2"), { ...inputs, images }),
+      "mesos-dns",
+    ).uploads;
+    assert.ok(config !== undefined && "content" in config);
+    const { CACertFile, keyFile, certFile } = JSON.parse(config.content) as Record<string, string>;
+    assert.deepEqual(
+      files.map(({ path }) => path),
+      [CACertFile, keyFile, certFile],
+    );
   });
 
   it("gives Marathon a certificate and credentials, and changes no other container for it", () => {
