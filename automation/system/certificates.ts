@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { AgentGroupSpec, ClusterSpec, MastersSpec } from "../../config/spec";
 import { errorMessage } from "../../engine/error-message";
@@ -15,21 +15,38 @@ interface OwnFile {
   readonly file: string;
 }
 
+interface ReadFile extends OwnFile {
+  readonly text: string;
+}
+
 /**
  * Checks the certificates and keys that the user mounts into masters and agents. Files in an image or on another host
  * cannot be read from here, and are left to the readiness check.
  * @param mayBeUnbuilt whether a missing file may still be created by the test's build
+ * @returns a warning for each file that this user may not read. Mesos runs as root, so it may still work.
  * @throws PreconditionError with a line for each problem
  */
-export function checkCertificates(specs: readonly ClusterSpec[], mayBeUnbuilt = false): void {
+export function checkCertificates(specs: readonly ClusterSpec[], mayBeUnbuilt = false): string[] {
+  const { problems, warnings } = inspectCertificates(specs, mayBeUnbuilt);
+  if (problems.length > 0) throw new PreconditionError(problems.join("\n"));
+  return warnings;
+}
+
+/** Like `checkCertificates`, but returns the problems too. */
+export function inspectCertificates(
+  specs: readonly ClusterSpec[],
+  mayBeUnbuilt = false,
+): Record<"problems" | "warnings", string[]> {
+  const warnings = new Set<string>();
   const problems = specs.flatMap(({ masters, agents, target, tls }) =>
     [masters, ...agents].flatMap((part, i) => {
       if (tls === true || part.image.kind === "simulator" || tlsMode(part.env) === "off") return [];
       const owner = i === 0 ? "masters" : `agents[${i - 1}]`;
-      const find = (setting: Setting): OwnFile | undefined => {
+      const find = (setting: Setting): ReadFile | undefined => {
         const found = locate(part, owner, setting);
-        const isThere = target.kind === "local" && (!mayBeUnbuilt || existsSync(found?.file ?? ""));
-        return isThere ? found : undefined;
+        return found === undefined || target.kind !== "local"
+          ? undefined
+          : read(found, mayBeUnbuilt, warnings);
       };
       try {
         checkFiles(part, find);
@@ -40,10 +57,10 @@ export function checkCertificates(specs: readonly ClusterSpec[], mayBeUnbuilt = 
       }
     }),
   );
-  if (problems.length > 0) throw new PreconditionError([...new Set(problems)].join("\n"));
+  return { problems: [...new Set(problems)], warnings: [...warnings] };
 }
 
-function checkFiles({ env }: Part, find: (setting: Setting) => OwnFile | undefined): void {
+function checkFiles({ env }: Part, find: (setting: Setting) => ReadFile | undefined): void {
   const [own, key, authority] = [find("CERT_FILE"), find("KEY_FILE"), find("CA_FILE")];
   const chain = own && parsed(own, "TLS certificate", certificatesIn);
   const privateKey =
@@ -84,8 +101,11 @@ function locate(part: Part, owner: string, setting: Setting): OwnFile | undefine
   const inside = sslSetting(part.env, setting);
   const where = `${owner}.env.${sslVariable(part.env, setting) ?? `LIBPROCESS_SSL_${setting}`}`;
   if (inside === undefined) {
-    if (setting === "CA_FILE" || part.image.kind !== "apache") return undefined;
-    throw new PreconditionError(`${where} is not set, and TLS needs it\n  set it, or use tls: true instead`);
+    // The user's image may set the variable itself. That is enough if we can reach the node over plain HTTP.
+    const isOwnImage = part.image.kind !== "apache";
+    if (setting === "CA_FILE" || (isOwnImage && tlsMode(part.env) !== "only")) return undefined;
+    const remedy = `set it${isOwnImage ? " here, even if the image does" : ""}, or use tls: true instead`;
+    throw new PreconditionError(`${where} is not set, and TLS needs it\n  ${remedy}`);
   }
   const [mount] = (part.mounts ?? [])
     .map(({ source, target }) => ({
@@ -103,16 +123,26 @@ function locate(part: Part, owner: string, setting: Setting): OwnFile | undefine
   );
 }
 
-function parsed<T>({ where, file }: OwnFile, what: string, parse: (text: string) => T): T {
-  let text: string;
+function read({ where, file }: OwnFile, mayBeUnbuilt: boolean, warnings: Set<string>): ReadFile | undefined {
   try {
-    text = readFileSync(file, "utf8");
+    return { where, file, text: readFileSync(file, "utf8") };
   } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT" && mayBeUnbuilt) return undefined;
+    if (code === "EACCES" || code === "EPERM") {
+      warnings.add(
+        `warning: ${where}: the TLS file ${file} is not checked, because you may not read it\n  make it readable, unless both Docker and Mesos run as root`,
+      );
+      return undefined;
+    }
     throw new PreconditionError(
       `${where}: the TLS file ${file} cannot be read (${errorMessage(error)})\n  correct its path or its permissions`,
       { cause: error },
     );
   }
+}
+
+function parsed<T>({ where, file, text }: ReadFile, what: string, parse: (text: string) => T): T {
   try {
     return parse(text);
   } catch (error) {

@@ -4,7 +4,7 @@ import { loadAnyFile } from "../../../config/load";
 import type { ClusterSpec, MatrixSpec } from "../../../config/spec";
 import { printableLines } from "../../../config/problems/wording";
 import { count } from "../../../plan/changes/wording";
-import { answer } from "../messages";
+import { answer, warn } from "../messages";
 import { checkCertificates } from "../../system/certificates";
 import { readContents } from "../../system/secrets";
 import { buildNotes, clusterNotes, matrixNotes } from "../../../plan/notes";
@@ -24,7 +24,7 @@ export function checkCommand(file: string, options: { readonly json?: boolean })
   const isUnbuilt = ({ source }: Content): boolean =>
     hasBuild && "file" in source && !existsSync(source.file);
   readContents(clusters.flatMap(contentsOf).filter((content) => !content.secret && !isUnbuilt(content)));
-  checkCertificates(clusters, hasBuild);
+  for (const warning of checkCertificates(clusters, hasBuild)) warn(warning);
   const [value, lines] =
     found.kind === "Cluster"
       ? [clusterJson(found.cluster), clusterLines(found.cluster)]

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
+import fs from "node:fs";
+import { mock } from "node:test";
 import { generate } from "../../../automation/cluster/generated";
 import { checkCertificates } from "../../../automation/system/certificates";
 import type { ClusterSpec } from "../../../config/spec";
@@ -47,7 +49,7 @@ describe("the check of the user's own certificates", function () {
   });
   after(() => scratch[Symbol.dispose]());
 
-  function check(change: Readonly<Record<string, string>>): void {
+  function check(change: Readonly<Record<string, string>>): string[] {
     const files = { KEY_FILE: "/tls/node.key", CERT_FILE: "/tls/node.pem", CA_FILE: "/tls/authority.pem" };
     const settings = Object.entries({ ENABLED: "true", VERIFY_CERT: "true", ...files, ...change });
     const masters: ClusterSpec["masters"] = {
@@ -56,7 +58,7 @@ describe("the check of the user's own certificates", function () {
       env: Object.fromEntries(settings.map(([name, value]) => [`LIBPROCESS_SSL_${name}`, value])),
       mounts: [{ source: scratch.path, target: "/tls", readOnly: true }],
     };
-    checkCertificates([clusterSpec({ masters })]);
+    return checkCertificates([clusterSpec({ masters })]);
   }
 
   it("accepts a certificate of the named authority, and a self-signed one", () => {
@@ -90,6 +92,33 @@ describe("the check of the user's own certificates", function () {
   ];
   for (const [mistake, change, message] of mistakes)
     it(`names ${mistake}`, () => assert.throws(() => check(change), message));
+
+  it("warns about a key that only root can read, and still checks the other files", () => {
+    const { readFileSync } = fs;
+    // File modes do not stop a test that runs as root.
+    const reading = mock.method(fs, "readFileSync", (file: string, encoding: BufferEncoding) => {
+      if (file.endsWith("node.key")) throw Object.assign(new Error("permission denied"), { code: "EACCES" });
+      return readFileSync(file, encoding);
+    });
+    try {
+      assert.match(check({}).join(), /^warning: masters\.env\.\w+KEY_FILE: .*node\.key is not checked/);
+      assert.throws(() => check({ CA_FILE: "/tls/other.pem" }), /was not issued by/);
+    } finally {
+      reading.mock.restore();
+    }
+  });
+
+  it("names a missing CERT_FILE or KEY_FILE with any image, unless the node also speaks plain HTTP", () => {
+    const checkOwn = (settings: Readonly<Record<string, string>>): unknown => {
+      const env = { LIBPROCESS_SSL_ENABLED: "true", ...settings };
+      return checkCertificates([
+        clusterSpec({ masters: { ...clusterSpec().masters, image: { kind: "mesosphere" }, env } }),
+      ]);
+    };
+    assert.throws(() => checkOwn({}), /masters\.env\.LIBPROCESS_SSL_CERT_FILE is not set/);
+    assert.throws(() => checkOwn({ LIBPROCESS_SSL_CERT_FILE: "/own.pem" }), /KEY_FILE is not set/);
+    checkOwn({ LIBPROCESS_SSL_SUPPORT_DOWNGRADE: "true" });
+  });
 
   it("names an expired certificate", () => {
     const { now } = Date;
