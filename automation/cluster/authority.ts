@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { isIP } from "node:net";
 import * as path from "node:path";
 import { promisify } from "node:util";
+import type { ClusterSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
 import { runProgram } from "../../engine/program";
 import { removeTempFolder, tempFolder } from "../system/temp-folders";
@@ -15,6 +16,11 @@ export interface Authority {
 }
 
 const day = 86_400_000;
+
+/** @throws PreconditionError if one of the clusters has `tls: true`, and this machine lacks the program openssl */
+export async function requireOpenssl(specs: readonly ClusterSpec[]): Promise<void> {
+  if (specs.some(({ tls }) => tls === true)) await openssl(["version"]);
+}
 
 /** Creates a private key. It is an RSA key, because all of Mesos' default ciphers need one. */
 export async function newKey(): Promise<string> {
@@ -91,7 +97,8 @@ async function openssl(args: readonly string[]): Promise<void> {
     throw new PreconditionError(
       `tls: true needs the program openssl, which cannot be started (${startError.code ?? startError.message})\ninstall it, as with apt-get install openssl`,
     );
-  if (code !== 0) throw new PreconditionError(`openssl could not create a certificate: ${stderr.trim()}`);
+  if (code !== 0)
+    throw new PreconditionError(`tls: true needs openssl ${args[0] ?? ""}, which failed: ${stderr.trim()}`);
 }
 
 /** Formats a time as YYMMDDHHMMSSZ. */

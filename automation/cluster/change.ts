@@ -12,6 +12,7 @@ import type { PreparedCluster } from "../../plan/prepared-cluster";
 import type { ClusterPlan } from "../../plan/types";
 import { isFullyRunning } from "../inventory/engine-labels";
 import { checkCertificates } from "../system/certificates";
+import { requireOpenssl } from "./authority";
 import { throwIfRefused, reviewForLocalEngine } from "./engine-review";
 import { withClusterPasswords } from "./passwords";
 import { findImages, prepareCluster } from "./prepare";
@@ -47,8 +48,11 @@ export async function planChange(spec: ClusterSpec, options: ChangeOptions): Pro
   const { deployed: before, ownership, refresh = false, fixedPorts, say, signal } = options;
   const review = await reviewForLocalEngine(spec);
   options.onReview?.(review);
-  if (options.reportOnly !== true) throwIfRefused(spec.name, review);
-  if (options.reportOnly !== true) checkCertificates([spec]);
+  if (options.reportOnly !== true) {
+    throwIfRefused(spec.name, review);
+    for (const warning of checkCertificates([spec])) say(warning);
+    await requireOpenssl([spec]);
+  }
 
   // If none of the cluster's resources exist any more, treat it as new: it has no images to keep and no data
   // to lose.

@@ -28,6 +28,14 @@ export function judgeMachine(machine: Machine): Finding[] {
           "target: ssh and target: gcp need it to reach their hosts",
           "apt-get install openssh-client",
         ),
+    machine.openssl
+      ? good("openssl", "openssl is installed")
+      : warn(
+          "openssl",
+          "the program openssl is missing",
+          "tls: true needs it to sign certificates",
+          "apt-get install openssl",
+        ),
   ];
 }
 

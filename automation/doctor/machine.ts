@@ -24,6 +24,7 @@ export interface Machine {
   /** Whether Pulumi downloads missing plugins automatically. */
   readonly fetchesPlugins: boolean;
   readonly ssh: boolean;
+  readonly openssl: boolean;
   /**
    * The tool that edits kernel boot options. Undefined if none was found, or if boot options cannot restore
    * cgroup v1.
@@ -65,11 +66,12 @@ export const kernelLimits = [
 
 /** Inspects this machine. Every probe has a timeout, and leaves its value undefined if it fails. */
 export async function inspectMachine(): Promise<Machine> {
-  const [client, found, pulumi, ssh] = await Promise.all([
+  const [client, found, pulumi, ssh, openssl] = await Promise.all([
     clientVersion(),
     engine(),
     pulumiVersion(),
     outputOf("ssh", ["-V"]).then((output) => output !== undefined),
+    outputOf("openssl", ["version"]).then((output) => output !== undefined),
   ]);
   const folders = [
     ...(typeof found === "string" || found.os !== "linux"
@@ -88,6 +90,7 @@ export async function inspectMachine(): Promise<Machine> {
     plugins: pulumi === undefined ? {} : await plugins(),
     fetchesPlugins: process.env.PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION !== "true",
     ssh,
+    openssl,
     bootOptions: await bootOptions(),
     memory: process.availableMemory(),
     disks: folders.flatMap(({ what, folder }) => {

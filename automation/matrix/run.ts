@@ -4,13 +4,15 @@ import { LABEL } from "../../plan/labels";
 import { addAbortListener } from "node:events";
 import * as path from "node:path";
 import { ConfigError } from "../../config/problems/problem";
-import type { CellSpec, MatrixSpec, TestSpec } from "../../config/spec";
+import type { CellSpec, ClusterSpec, MatrixSpec, TestSpec } from "../../config/spec";
 import type { PlanInputs } from "../../plan/inputs";
+import { requireOpenssl } from "../cluster/authority";
 import { reviewCellsForLocalEngine } from "../cluster/engine-review";
 import { steadyClock } from "./results/timeline";
 import { fingerprint, type CellBasics } from "./results/cell-basics";
 import { subnetCapacity } from "../cluster/subnet";
 import { listenToEngine } from "../evidence/engine-events";
+import { inspectCertificates } from "../system/certificates";
 import { endSparedProcesses } from "../system/leftover-processes";
 import { LockedError, takeLock, type Lock } from "../system/lock-file";
 import { cellName, newRunId } from "../system/names";
@@ -154,14 +156,18 @@ async function runChosen(
   const say = (text: string): void => onEvent({ kind: "images", text });
   let subnets = Infinity;
   let warm: WarmClusters | undefined;
+  const clustersOf = (cells: readonly ChosenCell[]): ClusterSpec[] =>
+    cells.flatMap(({ cell }) => (cell.refused.length === 0 ? [cell.cluster] : []));
   const prepare = async (): Promise<readonly [Preparation, readonly ReadyCell[], TestSpec]> => {
     for (const text of matrix.notes ?? []) onEvent({ kind: "note", text });
     const how = { say, signal, refresh: options.refreshImages === true };
+    await requireOpenssl(clustersOf(about.cells));
     await buildTest(matrix.test, out, { ...how, filter });
     if (matrix.test.build !== undefined) await options.onBuilt?.();
     const { test, chosen } = afterBuild(matrix, about.cells, origin);
     const here = await reviewCellsForLocalEngine(chosen);
     for (const text of cellNotes(here.map(({ cell }) => cell))) onEvent({ kind: "note", text });
+    for (const text of inspectCertificates(clustersOf(here)).warnings) onEvent({ kind: "note", text });
     // Take the target from the first cell that will run, because all cells have the same target.
     const target = here.find(({ cell }) => cell.refused.length === 0)?.cell.cluster.target;
     if (options.reuse === true && target?.kind === "local") {

@@ -28,6 +28,7 @@ import { after } from "../../inventory/expiry";
 import { extendCluster } from "../../inventory/lease";
 import { holdCluster, requireHoldable } from "../../inventory/hold";
 import { located } from "../../inventory/host-addresses";
+import { requireOpenssl } from "../../cluster/authority";
 import { testAccess } from "../../cluster/test-access";
 import { observeContact } from "../../cluster/contact";
 import { keptClusterLines, noFramework } from "../../report/summary";
@@ -70,6 +71,7 @@ export async function upCommand(
   // Query the Docker engine first, so that a hung engine is detected quickly by this call's short timeout. The
   // result is cached for the planning step.
   if (spec.target.kind === "local") await engineFacts();
+  await requireOpenssl([spec]);
   const here = { image: undefined, env: process.env };
   const libmesos =
     given.command.length === 0 ? undefined : await prepareLibmesos(spec, here, { say, signal });

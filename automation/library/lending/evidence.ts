@@ -21,6 +21,8 @@ export interface FailedLoan {
   readonly since: string | undefined;
   /** The folder in `MESOS_MATRIX_OUT`. */
   readonly out: string;
+  /** The cluster's keys, which the borrower may have written to that folder. */
+  readonly keys?: readonly string[];
 }
 
 /**
@@ -29,7 +31,7 @@ export interface FailedLoan {
  * @returns the lines to show to the user
  */
 export async function saveEvidence(
-  { cluster, up, since, out }: FailedLoan,
+  { cluster, up, since, out, keys = [] }: FailedLoan,
   parent: string,
 ): Promise<string[]> {
   const { spec, plan } = cluster;
@@ -46,7 +48,11 @@ export async function saveEvidence(
     });
     const { secrets } = readContents(contentsOf(spec).filter(({ secret }) => secret));
     const source = { plan: located(plan), out: folder };
-    const filter = keyedFilter(newKey()).declare([...Object.values(secrets), ...generatedSecrets(spec)]);
+    const filter = keyedFilter(newKey()).declare([
+      ...Object.values(secrets),
+      ...generatedSecrets(spec),
+      ...keys,
+    ]);
     learnPlan(plan, filter);
     learnVariablesOf(spec, filter);
     if (test !== undefined) await learnFromNodes(source.plan, filter);

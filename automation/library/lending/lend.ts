@@ -5,9 +5,11 @@ import { clientAddress } from "../../../engine/docker-address";
 import { LABEL } from "../../../plan/labels";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
+import { requireOpenssl } from "../../cluster/authority";
 import { reachCluster } from "../../cluster/connect";
 import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
 import { engineFacts } from "../../cluster/engine-review";
+import { keysToHide } from "../../cluster/keys";
 import { prepareLibmesos } from "../../cluster/libmesos";
 import { testAccess } from "../../cluster/test-access";
 import { recordEarlier } from "../../drills/earlier";
@@ -65,6 +67,7 @@ export async function lendCluster<Result>(
   const engine = isLocal ? await clientAddress() : undefined;
   // Report an unusable folder now, and not after a test has failed.
   if (evidence !== undefined) mkdirSync(evidence, { recursive: true });
+  await requireOpenssl([spec]);
   const libmesos = await prepareLibmesos(spec, { image: undefined, env: process.env }, options);
   if (reuse !== undefined && !isLocal) say("only clusters on this machine can be reused; this one is new");
   const out = tempFolder("lend");
@@ -150,7 +153,9 @@ async function lendReady<Result>(
       using access = await testAccess(plan, endpoints);
       const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
       const env = { ...testEnvironment(endpoints, about), ...access.variables };
-      const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out };
+      // The borrower may remove the containers that have the keys.
+      const keys = options.evidence === undefined ? [] : await keysToHide(plan);
+      const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out, keys };
       const saveEvidence = async (): Promise<void> =>
         (await evidenceOf(failed, options)).forEach(options.warn);
       let inUse = true;

@@ -38,6 +38,7 @@ const machine: Machine = {
   ),
   fetchesPlugins: false,
   ssh: true,
+  openssl: true,
   bootOptions: "update-grub",
   memory: 8 * 2 ** 30,
   disks: [{ what: "Docker's data", folder: "/var/lib/docker", free: 50 * 2 ** 30 }],
@@ -119,6 +120,7 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
   ],
   ["ip-forwarding", "warn", findingsForEngine({ forwarding: false }), /sysctl/, []],
   ["ssh", "warn", findingsFor({ ssh: false }), /openssh-client/, []],
+  ["openssl", "warn", findingsFor({ openssl: false }), /install openssl/, []],
   ["memory", "block", findingsFor({ memory: 2 ** 29 }), /1\.1 GiB/, findingsFor({ memory: 2 * 2 ** 30 })],
   ["memory", "warn", findingsFor({ memory: 2 ** 30 }), /docker ps/, []],
   [
