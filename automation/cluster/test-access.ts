@@ -16,7 +16,7 @@ import { passwordsIn } from "./passwords";
 type Variables = Readonly<Record<string, string>>;
 type Reader = (file: string) => Promise<string>;
 
-/** What a test needs to get past a cluster's TLS and authentication. Disposing of it deletes its files. */
+/** A test's certificates and credentials for a secured cluster. Disposing of it deletes its files. */
 export interface TestAccess extends Disposable {
   readonly variables: Variables;
   /** The folder with the files that the variables name, if there are any. */

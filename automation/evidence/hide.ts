@@ -41,7 +41,7 @@ function inAnswer(body: string, filter: SecretFilter): string {
   return value === undefined ? filter.text(body) : JSON.stringify(hideInJson(value, filter));
 }
 
-/** What a framework stores is opaque. Marathon's znodes, for one, hold its apps with their variables. */
+/** A framework's data is opaque. Marathon's znodes, for one, hold its apps with their variables. */
 function inZnode(line: string, filter: SecretFilter): string {
   const [, znode, data = ""] = /^(\/.*?) {2}(.*)$/.exec(line) ?? [];
   return znode === undefined || ofCluster.test(znode) || !isDistinctive(data)

@@ -21,7 +21,7 @@ export interface FilterOptions {
   readonly show?: readonly string[] | undefined;
 }
 
-/** What a filter has found out, in the form in which another process's filter can take it over. */
+/** The values that a filter has learned, as they are sent to another process's filter. */
 export interface Learned {
   readonly declared: string[];
   readonly hidden: string[];

@@ -1,4 +1,4 @@
-// Where Mesos' messages and state, Marathon's apps and our own specs have values to hide.
+// Finds the values to hide in Mesos' messages and state, Marathon's apps and our own specs.
 import { isMark, type SecretFilter } from "./filter";
 import { maySuggestValue, secretFlag, secretName } from "./in-text";
 import { jsonIn, stringsOf } from "./values";

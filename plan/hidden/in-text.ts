@@ -1,4 +1,4 @@
-// Where a text has values to hide.
+// Finds the values to hide in plain text.
 import type { Span } from "./matcher";
 import { isDistinctive } from "./values";
 

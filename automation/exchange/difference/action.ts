@@ -20,7 +20,7 @@ export interface Action {
     | "request"
     | "unreachable"
     | "earlier";
-  /** What a sentence calls it: a quoted name, or the type of a call. */
+  /** Its name in a sentence: a quoted name, or the type of a call. */
   readonly name: string;
   /** Descriptions without ids, the most specific first. They find the same action in another record. */
   readonly keys: readonly string[];

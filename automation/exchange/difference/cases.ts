@@ -19,7 +19,7 @@ export type TimedCase = Case & { readonly from: number; readonly to: number };
 export interface Attempt {
   /** Undefined if the cell has no record. */
   readonly exchange: Exchange | undefined;
-  /** What the notes call its cell. */
+  /** Its cell's name in the notes. */
   readonly name?: string;
   /** The message with which it failed. */
   readonly failure?: string;

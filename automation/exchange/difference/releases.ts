@@ -13,7 +13,7 @@ export interface UnknownField {
   readonly text: string;
 }
 
-/** Looks up what the tables in `mesos/` say about the two releases. It improves sentences, and finds nothing by itself. */
+/** Looks up the known changes between the two releases in the tables of `mesos/`. */
 export class Releases {
   readonly #versions: Sides<Exchange["versions"]>;
   readonly #changes = new Map<string, TracedChange | undefined>();

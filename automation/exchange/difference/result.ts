@@ -43,7 +43,7 @@ export interface Finding {
   readonly reaction?: number | undefined;
   /** The change between the two releases that accounts for the finding: a row of the tables in `mesos/`. */
   readonly change?: Pick<TracedChange, "since" | "fact" | "source"> | undefined;
-  /** What ties it to the failure: the test stopped at it, or its failure names it. Absent if nothing does. */
+  /** Its link to the failure: the test stopped at it, or its failure names it. Absent if it has none. */
   readonly tie?: "stopped" | "named" | undefined;
   /** The failed test case that it is tied to. */
   readonly case?: string | undefined;

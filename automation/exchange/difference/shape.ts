@@ -22,7 +22,7 @@ export interface Mismatch {
   /** `replaced` is another type or enum value, and `value` a further enum value. */
   readonly kind: "lacked" | "also had" | "replaced" | "value" | "order";
   readonly path: string;
-  /** What was there instead, such as `a string instead of a number`. Absent if a whole field differs. */
+  /** The two values, such as `a string instead of a number`. Absent if a whole field differs. */
   readonly text?: string;
   /** The field or the enum values, or the fields that a reader of the first item now misses. */
   readonly names: readonly string[];

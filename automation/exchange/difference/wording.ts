@@ -31,7 +31,7 @@ export function quotation({ label, failed, text = "" }: Reply): string {
 /** Checks whether a failure message has one of the names, or all of the words. */
 export type Mentions = (what: Pick<Difference, "names" | "words">) => boolean;
 
-/** What ordinary prose does not have: quoted words, identifiers, paths and HTTP statuses. */
+/** Matches terms that ordinary prose lacks: quoted words, identifiers, paths and HTTP statuses. */
 const technical =
   /(?<=["'`.])\w+(?=["'`(])|\w*[_/][\w./-]*\w|\b\w+[A-Z]\w*|(?<![\w.:]|line )[345]\d\d\b(?![.:]\d| ?m?s\b)/g;
 

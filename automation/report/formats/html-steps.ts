@@ -61,7 +61,7 @@ export function stepsOf(
   for (const row of rows) {
     const present = sidesOf(row);
     for (const [side, { id }] of present) addGaps(side, id);
-    // Of the cases that began since the last message, only the last one has any messages.
+    // If several cases began since the last message, only the last of them has messages to show.
     let testCase: TimedCase | undefined;
     while (row.failed !== undefined && (toBegin.at(-1)?.from ?? Infinity) <= Date.parse(row.failed.at))
       testCase = toBegin.pop();
