@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:f
 import * as path from "node:path";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { HostPlan } from "../../plan/types";
+import { faultLogOf } from "../inventory/fault-log";
 import { stackFolder } from "../pulumi/stack-folder";
 import { livenessOf, isFromAnotherBoot, ownProcess } from "../system/process-name";
 import { replaceFile } from "../system/replace-file";
@@ -32,6 +33,7 @@ function journalFolder(cluster: string): string {
  */
 export function forgetDrills(cluster: string): void {
   rmSync(journalFolder(cluster), { recursive: true, force: true });
+  rmSync(faultLogOf(cluster), { force: true });
 }
 
 /**

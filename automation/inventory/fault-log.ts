@@ -10,9 +10,8 @@ export interface IntendedFault {
   readonly ended?: string;
 }
 
-/** The file is next to the drills' journal, whose folder is removed with the cluster. */
-function fileOf(cluster: string): string {
-  return path.join(stackFolder(cluster), "drills", "faults.log");
+export function faultLogOf(cluster: string): string {
+  return path.join(stackFolder(cluster), "faults.log");
 }
 
 /** Notes that a fault begins. Disposal notes its end. */
@@ -20,7 +19,7 @@ export function logFault(cluster: string, nodes: readonly string[]): Disposable 
   const fault = { nodes, started: new Date().toISOString() };
   const append = (line: IntendedFault): void => {
     try {
-      appendFileSync(fileOf(cluster), `${JSON.stringify(line)}\n`);
+      appendFileSync(faultLogOf(cluster), `${JSON.stringify(line)}\n`);
     } catch {
       // The cluster may have been removed meanwhile, and the log only improves a diagnosis.
     }
@@ -29,11 +28,14 @@ export function logFault(cluster: string, nodes: readonly string[]): Disposable 
   return { [Symbol.dispose]: () => append({ ...fault, ended: new Date().toISOString() }) };
 }
 
-export function intendedFaults(cluster: string): IntendedFault[] {
+/** @param since leaves out earlier faults, whose end may never have been noted */
+export function intendedFaults(cluster: string, since = ""): IntendedFault[] {
   try {
-    const lines = readFileSync(fileOf(cluster), "utf8").trim().split("\n");
+    const lines = readFileSync(faultLogOf(cluster), "utf8").trim().split("\n");
     const faults = lines.map((line) => JSON.parse(line) as IntendedFault);
-    return [...new Map(faults.map((fault) => [fault.started, fault])).values()];
+    return [...new Map(faults.map((fault) => [fault.started, fault])).values()].filter(
+      ({ started }) => started >= since,
+    );
   } catch {
     return [];
   }

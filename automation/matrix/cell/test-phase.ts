@@ -69,7 +69,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       ended,
       outcome: ran.test,
       drill: drill?.result,
-      faults: intendedFaults(plan.cluster),
+      faults: intendedFaults(plan.cluster, started),
       lines: output.lines(),
     },
   };
