@@ -63,7 +63,11 @@ function remove(name: string, options: RemoveOptions, { progress }: JobContext):
 async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   const { signal, progress, warn } = context;
   const { bringUp } = await import("./cluster/up.js");
-  const outcome = await bringUp(job.change, { signal, onProgress: progress });
+  const outcome = await bringUp(job.change, {
+    signal,
+    onProgress: progress,
+    startsContainers: job.startsContainers,
+  });
   if (outcome.instead !== undefined) {
     const second = await up({ ...job, change: outcome.instead }, context);
     return second.kind === "ready" ? { ...second, moved: outcome.instead.after } : second;

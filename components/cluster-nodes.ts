@@ -60,14 +60,14 @@ export function declareNodes(
       return { key: own.key, proxyKey: proxy?.key, node };
     });
   const [masters, agents, marathons] = [declare("master"), declare("agent"), declare("marathon")];
-  const [dns, balancers] = [declare("mesos-dns"), declare("load-balancer")];
+  const [dns, balancers, users] = [declare("mesos-dns"), declare("load-balancer"), declare("user")];
 
   // Keep this order. The container ids are the readiness check's triggers, so reordering them would rerun the check in
   // existing stacks.
   const containers = Object.fromEntries([
     ...ensemble.servers.flatMap((server, i) => entry(servers[i]?.key, server)),
     ...agents.flatMap(({ proxyKey, node }) => entry(proxyKey, node.proxy)),
-    ...[...masters, ...agents, ...marathons, ...dns, ...balancers].flatMap(({ key, node }) =>
+    ...[...masters, ...agents, ...marathons, ...dns, ...balancers, ...users].flatMap(({ key, node }) =>
       entry(key, node.container),
     ),
   ]);

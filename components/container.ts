@@ -6,6 +6,7 @@ import { asCreated } from "../plan/living-containers";
 import type { ContainerPlan, UploadPlan } from "../plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
+import { settingsLabel, unreliableSettings, userArguments } from "./user-container";
 
 /**
  * Replace the container when these arguments change, because the Docker provider reports an update but never applies
@@ -42,9 +43,9 @@ export function planContainer(
   const plan = asCreated(planned);
   const host = infrastructure.host(plan.host);
   const turn = host.turn();
-  const volumes = plan.mounts.map(({ volume, path }) => ({
+  const volumes = plan.mounts.map(({ volume, ...mount }) => ({
     made: infrastructure.volume(volume, turn),
-    path,
+    ...mount,
   }));
   const delivery = host.image(plan.image, imageName(plan));
   const next = plan === planned ? undefined : host.image(planned.image, imageName(planned));
@@ -65,8 +66,8 @@ export function planContainer(
       image: delivery?.id ?? plan.image,
       ...(plan.entrypoint.length > 0 ? { entrypoints: [...plan.entrypoint] } : {}),
       ...(plan.argv.length > 0 ? { command: [...plan.argv] } : {}),
-      envs: Object.entries(plan.env).map(([name, value]) => `${name}=${value}`),
-      labels: labelList(plan.labels),
+      envs: variablesOf(plan, infrastructure),
+      labels: labelList({ ...plan.labels, ...(plan.role === "user" ? settingsLabel(plan) : {}) }),
       ...(sharing === undefined
         ? { hostname: plan.hostname ?? plan.key, ...networkOf(plan, infrastructure) }
         : { networkMode: pulumi.interpolate`container:${sharing.id}` }),
@@ -80,9 +81,10 @@ export function planContainer(
       ...(plan.hostProcesses ? { pidMode: "host" } : {}),
       ...(plan.sharesMounts === true ? { mounts: volumes.map(({ path }) => sharedMount(path)) } : {}),
       volumes: [
-        ...volumes.map(({ made, path }) => ({
+        ...volumes.map(({ made, path, readOnly }) => ({
           volumeName: made.name,
           containerPath: plan.sharesMounts === true ? volumeInUse : path,
+          ...(readOnly === true ? { readOnly } : {}),
         })),
         ...plan.hostMounts.map(({ source, path, readOnly }) => ({
           hostPath: source,
@@ -100,11 +102,14 @@ export function planContainer(
       // This checks only that the container starts. The readiness resource later checks that the process stays up,
       // and reports the cause if it exits.
       mustRun: true,
+      ...(plan.role === "user" ? userArguments(plan) : {}),
     },
     host.names.options(host.key(plan.key), {
       ...containerOptions,
       // Keep a Marathon that was created without the limit. It gets the limit when something else replaces it.
       ...(plan.role === "marathon" ? { ignoreChanges: ["ulimits"] } : {}),
+      ...(plan.role === "user" ? { ignoreChanges: unreliableSettings } : {}),
+      ...(plan.secretEnv === undefined ? {} : { additionalSecretOutputs: ["envs"] }),
       ...host.options,
       parent,
       dependsOn: after,
@@ -144,6 +149,8 @@ function networkOf(
   infrastructure: ClusterInfrastructure,
 ): Pick<docker.ContainerArgs, "networkMode" | "networksAdvanced"> {
   if (plan.network === "host") return { networkMode: "host" };
+  if (plan.network === "bridge" && infrastructure.bridge !== undefined)
+    return { networksAdvanced: [{ name: infrastructure.bridge.name, aliases: [plan.key] }] };
   if (infrastructure.networkName === undefined)
     throw new Error(`${plan.key} is on a network that the plan does not have`);
   return {
@@ -156,10 +163,10 @@ function networkOf(
 /** Lists the published ports in the order in which the provider reads them back. Any other order causes a diff. */
 function portsOf({ publish }: ContainerPlan): pulumi.Unwrap<docker.types.input.ContainerPort>[] {
   const sorted = [...publish].sort((a, b) => a.port - b.port || (a.protocol < b.protocol ? -1 : 1));
-  return sorted.map(({ port, protocol, at }) => ({
+  return sorted.map(({ port, protocol, at, on = "127.0.0.1" }) => ({
     internal: port,
     ...(at === undefined ? {} : { external: at }),
-    ip: "127.0.0.1",
+    ip: on,
     ...(protocol === "udp" ? { protocol } : {}),
   }));
 }
@@ -175,6 +182,19 @@ function publishedAddress(plan: ContainerPlan, container: docker.Container): pul
     )?.external;
     return external === undefined ? serviceAddress(plan) : `127.0.0.1:${external}`;
   });
+}
+
+function variablesOf(
+  { env, secretEnv = {}, uploads }: ContainerPlan,
+  infrastructure: ClusterInfrastructure,
+): pulumi.Input<string[]> {
+  const plain = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+  const secret = Object.entries(secretEnv).flatMap(([name, file]) =>
+    uploads
+      .filter(({ path }) => path === file)
+      .map((upload) => pulumi.interpolate`${name}=${contentOf(upload, infrastructure)}`),
+  );
+  return secret.length === 0 ? plain : pulumi.all([...plain, ...secret]);
 }
 
 function contentOf(upload: UploadPlan, infrastructure: ClusterInfrastructure): pulumi.Input<string> {

@@ -12,6 +12,7 @@ import { SshHost } from "./hosts/ssh-host";
 import { retirement } from "./retirement";
 import { taskRemoval } from "./task-removal";
 import { COMMAND } from "../plan/logical-names";
+import { bridgeOf } from "../plan/user-places";
 
 export interface ClusterInfrastructureArgs {
   readonly plan: ClusterPlan;
@@ -59,11 +60,14 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
   readonly network: docker.Network | undefined;
   /** The name of the network that the containers join. */
   readonly networkName: pulumi.Input<string> | undefined;
+  /** The network of the user's containers on an SSH host, if there are any. */
+  readonly bridge: docker.Network | undefined;
   /** Generates the Pulumi names of the cluster's resources. */
   readonly names: ChildNames;
   readonly #plan: ClusterPlan;
   readonly #hosts: ReadonlyMap<string, DockerHost>;
   readonly #retired: ReadonlyMap<string, pulumi.Resource>;
+  readonly #volumes = new Map<string, docker.Volume>();
   readonly #secrets: ClusterInfrastructureArgs["secrets"];
   readonly #files: ClusterInfrastructureArgs["files"];
 
@@ -91,6 +95,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
       ]),
     );
     this.network = this.#makeNetwork(plan);
+    this.bridge = this.#makeBridge(plan);
     this.networkName = args.isNew === true ? plan.network?.name : this.network?.name;
     this.#retired = new Map(
       [...this.#hosts].map(([hostKey, host]) => {
@@ -124,20 +129,24 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return retired;
   }
 
-  /** Declares the Docker volume that has the given key in the cluster's plan. */
+  /** Declares the Docker volume that has the given key in the cluster's plan, unless another container has. */
   volume(key: string, after: readonly pulumi.Resource[]): docker.Volume {
     const volume = this.#plan.volumes.find((one) => one.key === key);
     if (volume === undefined) throw new Error(`the plan mounts volume ${key} but has none of that key`);
     const host = this.host(volume.host);
-    return new docker.Volume(
-      this.names.name(host.key(key)),
-      { name: volume.name, labels: labelList({ ...this.#plan.labels, [LABEL.role]: volume.role }) },
-      this.names.options(host.key(key), {
-        parent: this,
-        ...host.options,
-        ...(after.length === 0 ? {} : { dependsOn: [...after] }),
-      }),
-    );
+    const made =
+      this.#volumes.get(key) ??
+      new docker.Volume(
+        this.names.name(host.key(key)),
+        { name: volume.name, labels: labelList({ ...this.#plan.labels, [LABEL.role]: volume.role }) },
+        this.names.options(host.key(key), {
+          parent: this,
+          ...host.options,
+          ...(after.length === 0 ? {} : { dependsOn: [...after] }),
+        }),
+      );
+    this.#volumes.set(key, made);
+    return made;
   }
 
   /**
@@ -184,6 +193,17 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
       this.names.options(key, { parent: this, dependsOn: [...dependsOn] }),
     );
     return { ...connection, dependsOn: [...dependsOn, ready] };
+  }
+
+  #makeBridge(plan: ClusterPlan): docker.Network | undefined {
+    const bridge = bridgeOf(plan);
+    if (bridge === undefined) return undefined;
+    const host = this.host(bridge.host);
+    return new docker.Network(
+      this.names.name(host.key(bridge.key)),
+      { name: bridge.name, labels: labelList(plan.labels) },
+      { parent: this, ...host.options },
+    );
   }
 
   #makeNetwork({ network, hosts, labels }: ClusterPlan): docker.Network | undefined {

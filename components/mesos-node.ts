@@ -11,6 +11,7 @@ const types = {
   marathon: "mesos:cluster:Marathon",
   "mesos-dns": "mesos:cluster:MesosDns",
   "load-balancer": "mesos:cluster:LoadBalancer",
+  user: "mesos:cluster:UserContainer",
 } as const;
 
 export type NodeRole = keyof typeof types;
@@ -45,7 +46,7 @@ export class MesosNode extends pulumi.ComponentResource {
     this.proxy = proxy === undefined ? undefined : planContainer(proxy, infrastructure, this);
     this.container = planContainer(plan, infrastructure, this, this.proxy);
     this.url = serviceUrl(plan, this.proxy ?? this.container, infrastructure.scheme(plan.key));
-    this.registerOutputs({ url: this.url });
+    this.registerOutputs(role === "user" ? {} : { url: this.url });
   }
 }
 

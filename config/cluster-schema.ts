@@ -30,6 +30,7 @@ import {
   zookeeperVersionRule,
 } from "./fields/field-rules";
 import { appsSchema, loadBalancerSchema, marathonSchema, mesosDnsSchema } from "./services/service-schemas";
+import { containersSchema } from "./containers/container-schema";
 
 const version = field(withRule(z.string(), mesosVersionRule), {
   wanted: "a Mesos version in quotes, such as 1.11.0 or 1.8.0-rc3",
@@ -177,6 +178,7 @@ export const clusterSchema = field(
     marathon: marathonSchema.optional(),
     mesosDns: mesosDnsSchema.optional(),
     loadBalancer: loadBalancerSchema.optional(),
+    containers: containersSchema.optional(),
     apps: appsSchema.optional(),
     appsTimeout: durationSchema("5m").optional(),
     flags: flagsSchema.optional(),

@@ -26,6 +26,8 @@ import { unlistedVersionFaults } from "./fields/unlisted-versions";
 import { withoutTagPrefixes } from "./fields/version-tags";
 import { isMapping, valueAt } from "./problems/document-part";
 import { viewAt, type View } from "./problems/document-part";
+import { containerFaults } from "./containers/container-rules";
+import { buildContainers } from "./containers/containers";
 
 const READY_TIMEOUT = 120;
 /** Clusters with Marathon need a longer readiness timeout. On a busy machine, two instances took 113 s to start. */
@@ -56,6 +58,7 @@ export function checkCluster(written: View, home: z.ZodType, options: FlagCheckO
     ...checkFlags(view, options),
     ...checkMarathonFlags(view),
     ...serviceFaults(view),
+    ...containerFaults(view),
     ...inexactTexts(viewAt(view, ["apps"])),
     ...targetFaults(view),
   ];
@@ -159,6 +162,7 @@ export function buildCluster(
     ...(input.authentication === true ? { authentication: true } : {}),
     ...(libmesos === false ? {} : { libmesos: libmesos === true ? libraryFor(masters) : libmesos }),
     ...buildServices(input, secretAt),
+    ...buildContainers(input.containers, masters.version, secretAt),
     flags: buildFlags(input.flags, (key) => secretAt(["flags", key])),
     timings: input.timings === "fast" ? "fast" : "default",
     allow: [...new Set(input.allow)],

@@ -12,6 +12,7 @@ import type { Hint } from "./problems/hints";
 import { upgradeRule } from "./test-upgrade";
 import { apiVersionRule, processTextRule } from "./fields/field-rules";
 import { show, yamlText } from "./problems/wording";
+import { buildSchema } from "./containers/container-schema";
 
 const anyMapping = z.record(z.string(), z.unknown());
 
@@ -39,6 +40,12 @@ const word = field(withRule(z.string(), processTextRule), {
   example: "node",
 });
 
+const testBuild = withRule(z.strictObject({ build: buildSchema }), (image) =>
+  JSON.stringify(image).includes("{version}")
+    ? { message: "all cells share the test's image, so it has no {version}", cure: "remove {version}" }
+    : undefined,
+);
+
 const testSchema = field(
   z
     .strictObject({
@@ -52,8 +59,8 @@ const testSchema = field(
         example: "[mvn, test-compile]",
         remedyFor: argumentListHint,
       }).optional(),
-      image: field(withRule(z.string(), referenceRule), {
-        wanted: "the name of a Docker image to run the command in",
+      image: field(z.union([withRule(z.string(), referenceRule), testBuild]), {
+        wanted: "the name of a Docker image to run the command in, or { build: FOLDER }",
         example: "node:24",
       }).optional(),
       timeout: durationSchema("10m").optional(),

@@ -19,18 +19,19 @@ export function locatorFor(folder: string, exists: (path: string) => boolean): L
 export function withLocatedFiles(spec: ClusterSpec, locate: Locate): ClusterSpec {
   const { registry, zookeeper, marathon, mesosDns, loadBalancer } = spec;
   const image = <T extends { readonly kind: string }>(source: T): T => locatedImage(source, locate);
-  const node = <T extends Pick<ClusterSpec["masters"], "flags" | "env" | "image" | "twin" | "mounts">>(
-    part: T,
-  ): T => ({
+  const container = <T extends Pick<ClusterSpec["masters"], "env" | "image" | "mounts">>(part: T): T => ({
     ...part,
     // Leave mount sources unchanged for a remote target, because they are paths on the remote hosts.
     ...(part.mounts === undefined || spec.target.kind !== "local"
       ? {}
       : { mounts: locatedMounts(part.mounts, locate) }),
     image: image(part.image),
+    env: locatedValues(part.env, locate),
+  });
+  const node = <T extends ClusterSpec["masters"]>(part: T): T => ({
+    ...container(part),
     ...(part.twin === undefined ? {} : { twin: { ...part.twin, image: image(part.twin.image) } }),
     flags: locatedValues(part.flags, locate),
-    env: locatedValues(part.env, locate),
   });
   return {
     ...spec,
@@ -41,6 +42,7 @@ export function withLocatedFiles(spec: ClusterSpec, locate: Locate): ClusterSpec
       const file = resources === undefined ? undefined : /^file:\/\/(.+)$/.exec(resources)?.[1];
       return { ...node(group), resources: file === undefined ? resources : `file://${locate(file)}` };
     }),
+    ...(spec.containers === undefined ? {} : { containers: spec.containers.map(container) }),
     apps: spec.apps.map((app): AppSpec => ("definition" in app ? app : { file: locate(app.file) })),
     zookeeper: zookeeper.image === undefined ? zookeeper : { ...zookeeper, image: image(zookeeper.image) },
     marathon:
@@ -91,7 +93,8 @@ function locatedFlag(value: FlagValue, locate: Locate): FlagValue {
   return "file" in value.secret ? { secret: { file: locate(value.secret.file) } } : value;
 }
 
-function locatedImage<T extends { readonly kind: string }>(source: T, locate: Locate): T {
+/** Resolves the paths in an image source. */
+export function locatedImage<T extends { readonly kind: string }>(source: T, locate: Locate): T {
   const { file, context, folder, key } = source as Partial<
     Record<"file" | "context" | "folder" | "key", string>
   >;

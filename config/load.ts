@@ -15,7 +15,14 @@ import { withResourceFiles } from "./fields/resource-files";
 import { withAppFiles } from "./services/app-files";
 import { parseCluster, stemOf } from "./cluster-file";
 import type { ClusterOverrides } from "./cluster-file";
-import { type Locate, locatorFor, locatedMounts, locatedValues, withLocatedFiles } from "./files-beside";
+import {
+  type Locate,
+  locatorFor,
+  locatedImage,
+  locatedMounts,
+  locatedValues,
+  withLocatedFiles,
+} from "./files-beside";
 import { testMounts, withMountedPaths, type MountedPath, type PathInspector } from "./mounted-paths";
 import { parseMatrix } from "./matrix";
 import { nearest } from "./problems/nearest";
@@ -222,11 +229,12 @@ export function inspectPath(path: string): MountedPath | undefined {
 function matrixWithFiles(matrix: MatrixSpec, files: Files, shown: string): MatrixSpec {
   const { locate, inspect } = files;
   const env = locatedValues(matrix.test.env, locate);
-  const { mounts } = matrix.test;
+  const { mounts, image: written } = matrix.test;
+  const image = typeof written === "object" ? locatedImage(written, locate) : written;
   const seen =
     mounts === undefined ? {} : { mounts: testMounts(locatedMounts(mounts, locate), shown, inspect) };
   const cells = matrix.cells.map((cell) => ({ ...cell, cluster: withFiles(cell.cluster, files, shown) }));
-  return { ...matrix, cells, test: { ...matrix.test, env, ...seen } };
+  return { ...matrix, cells, test: { ...matrix.test, env, image, ...seen } };
 }
 
 function readText(file: string): string {

@@ -28,6 +28,8 @@ import { upgradeFaults, upgradeNotes } from "./test-upgrade";
 import { gradleWarnings } from "./gradle-command";
 import { shellSyntaxWarnings } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
+import { testAddressFaults } from "./containers/container-rules";
+import { builtImage } from "./containers/containers";
 
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
@@ -60,6 +62,7 @@ export function parseMatrix(text: string, file: string, options: FlagCheckOption
     const { input, faults: wrong, missing } = checkCluster(view, matrixFileSchema, { besideUnlisted });
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));
     if (input === undefined) continue;
+    inCells.push(...testAddressFaults(frame.output?.test, view));
     const spec = cellSpec(axes, cell, buildCluster(input, input.name ?? name));
     specs.push({ ...spec, ...cellDrill(spec.coordinates, frame.output?.test.drill) });
     images.push(...imageUses(input, view));
@@ -119,7 +122,7 @@ function testSpec({
   return {
     command,
     ...(build === undefined ? {} : { build }),
-    image,
+    image: typeof image === "object" ? builtImage(image.build, "") : image,
     timeout: parseDuration(timeout ?? "") ?? TEST_TIMEOUT,
     env: buildEnv(env),
     junit,

@@ -13,6 +13,9 @@ export interface MountedPath {
 /** Inspects a local path. Returns undefined if it does not exist. */
 export type PathInspector = (path: string) => MountedPath | undefined;
 
+/** A list of mounts, and where each is in the config. */
+type Listed = readonly [pathOf: (index: number) => Path, mounts: readonly MountSpec[] | undefined];
+
 const sockets = ["/run/docker.sock", "/var/run/docker.sock"];
 
 /** Explains why a path cannot be mounted, or returns undefined if it can. */
@@ -44,11 +47,14 @@ export function mountFinding(source: string, found: MountedPath | undefined): Fi
  * @throws ConfigError listing every invalid mount
  */
 export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInspector): ClusterSpec {
-  const { masters, agents, target } = spec;
-  const places = [masters, ...agents].map(({ mounts }, i): [Path, typeof mounts] => [
-    i === 0 ? ["masters"] : ["agents", i - 1],
-    mounts,
-  ]);
+  const { masters, agents, containers, target } = spec;
+  const places = [
+    ...[masters, ...agents].map(({ mounts }, i): Listed => [
+      inMounts(i === 0 ? ["masters"] : ["agents", i - 1]),
+      mounts,
+    ]),
+    ...(containers ?? []).map(({ name, mounts }): Listed => [() => ["containers", name, "volumes"], mounts]),
+  ];
   if (places.every(([, mounts]) => mounts === undefined)) return spec;
   refuse(
     file,
@@ -72,14 +78,19 @@ export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInsp
   if (target.kind !== "local") return spec;
   const whole = <T extends { readonly mounts?: readonly MountSpec[] | undefined }>(part: T): T =>
     part.mounts === undefined ? part : { ...part, mounts: wholePaths(part.mounts) };
-  return { ...spec, masters: whole(masters), agents: agents.map(whole) };
+  return {
+    ...spec,
+    masters: whole(masters),
+    agents: agents.map(whole),
+    ...(containers && { containers: containers.map(whole) }),
+  };
 }
 
 /** Checks the mounts of the test container, which always runs locally, and makes their paths absolute. */
 export function testMounts(mounts: readonly MountSpec[], file: string, look: PathInspector): MountSpec[] {
   refuse(
     file,
-    findings(["test"], mounts, (source) => mountFinding(source, look(source))),
+    findings(inMounts(["test"]), mounts, (source) => mountFinding(source, look(source))),
   );
   return wholePaths(mounts);
 }
@@ -88,14 +99,18 @@ function wholePaths(mounts: readonly MountSpec[]): MountSpec[] {
   return mounts.map((mount) => ({ ...mount, source: resolve(mount.source) }));
 }
 
+function inMounts(section: Path): Listed[0] {
+  return (i) => [...section, "mounts", i, "source"];
+}
+
 function findings(
-  path: Path,
+  pathOf: Listed[0],
   mounts: readonly MountSpec[] | undefined,
   judge: (source: string) => Finding | undefined,
 ): (Finding & { readonly path: string })[] {
   return (mounts ?? []).flatMap(({ source }, i) => {
     const finding = judge(source);
-    return finding === undefined ? [] : [{ ...finding, path: formatPath([...path, "mounts", i, "source"]) }];
+    return finding === undefined ? [] : [{ ...finding, path: formatPath(pathOf(i)) }];
   });
 }
 

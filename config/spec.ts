@@ -1,5 +1,6 @@
 import type { ImageVendor } from "../mesos/images/images";
 import type { DrillSpec } from "./drills/drill-spec";
+import type { Condition, HealthcheckSpec } from "./containers/container-spec";
 
 /**
  * The types in this file describe a validated config with all defaults filled in, which we call a spec. A spec is plain
@@ -38,6 +39,8 @@ export type OwnImage =
       /** The Dockerfile's path, relative to the build context. Default: `Dockerfile`. */
       readonly dockerfile: string | undefined;
       readonly args: Readonly<Record<string, string>>;
+      /** The stage to build. Default: the last one. */
+      readonly target?: string;
     };
 
 /**
@@ -185,6 +188,32 @@ export interface LoadBalancerSpec {
   readonly command?: readonly string[];
 }
 
+/** One of the user's own containers. Its texts still contain their `${MESOS_MATRIX_...}` variables and `$$`. */
+export interface ContainerSpec {
+  /** Its key under `containers`, which is also its host name. */
+  readonly name: string;
+  readonly image: OwnImage;
+  /** Empty if the image's own is used. */
+  readonly entrypoint: readonly string[];
+  /** Empty if the image's own is used. */
+  readonly command: readonly string[];
+  readonly env: Readonly<Record<string, EnvValue>>;
+  /** The Docker volumes. One without a name belongs to this container alone. */
+  readonly volumes: readonly {
+    readonly name: string | undefined;
+    readonly target: string;
+    readonly readOnly: boolean;
+  }[];
+  /** The entries of `volumes` that are folders or files of the machine. */
+  readonly mounts?: readonly MountSpec[];
+  /** The TCP ports in the container that the test and the tasks need. */
+  readonly ports: readonly number[];
+  /** Undefined if the image's own is used. */
+  readonly healthcheck: HealthcheckSpec | undefined;
+  readonly dependsOn: Readonly<Record<string, Condition>>;
+  readonly user: string | undefined;
+}
+
 /** An app or group definition in Marathon's format, or a local JSON file that contains such a definition. */
 export type AppSpec = { readonly definition: JsonObject } | FileValue;
 
@@ -271,6 +300,8 @@ export interface ClusterSpec {
   readonly marathon: MarathonSpec | undefined;
   readonly mesosDns: MesosDnsSpec | undefined;
   readonly loadBalancer: LoadBalancerSpec | undefined;
+  /** The user's own containers. Absent if there are none. */
+  readonly containers?: readonly ContainerSpec[];
   /** The apps to deploy once Marathon is ready. */
   readonly apps: readonly AppSpec[];
   /** How long to wait for all apps to become healthy, in seconds. */
@@ -296,7 +327,7 @@ export interface TestSpec {
   /** A build command that runs once for all cells. */
   readonly build?: readonly string[];
   /** The image to run the command in. If undefined, it runs directly on this machine. */
-  readonly image: string | undefined;
+  readonly image: string | Extract<OwnImage, { kind: "build" }> | undefined;
   /** The test's timeout in seconds. */
   readonly timeout: number;
   readonly env: Readonly<Record<string, EnvValue>>;

@@ -6,19 +6,24 @@ import { redact } from "./redact";
  * Returns the last lines of a node's log. Secrets are redacted, because Mesos prints the whole value of any flag that
  * it cannot parse (stout flags.hpp, "Failed to load value").
  */
-export async function quoteLines(
-  { container, secretFiles = [] }: ReadinessNode,
-  count: number,
-  engine?: string,
-): Promise<string[]> {
+export async function quoteLines(node: ReadinessNode, count: number, engine?: string): Promise<string[]> {
   let lines: string[];
   try {
-    lines = await lastLines(container, count, engine);
+    lines = await lastLines(node.container, count, engine);
   } catch (error) {
     // Do not throw if the log is unreadable, because the caller is reporting a more important failure.
     if (!(error instanceof DockerError)) throw error;
     return [`(not available: ${error.message.replaceAll("\n", "; ")})`];
   }
+  return hideSecretsOf(node, lines, engine);
+}
+
+/** Hides a node's secrets in lines that it wrote. */
+export async function hideSecretsOf(
+  { container, secretFiles = [] }: ReadinessNode,
+  lines: readonly string[],
+  engine?: string,
+): Promise<string[]> {
   try {
     const secrets = await Promise.all(secretFiles.map((file) => fileText(container, file, engine)));
     return lines.map((line) => redact(line, secrets));

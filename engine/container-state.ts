@@ -9,6 +9,11 @@ export interface ContainerState {
   readonly status: string;
   readonly exitCode: number;
   readonly restarts: number;
+  /** The result of its health check, if it has one: `starting`, `healthy` or `unhealthy`. */
+  readonly health?: {
+    readonly status: string;
+    readonly last: { readonly exitCode: number; readonly output: string } | undefined;
+  };
   /** Maps the container's TCP ports to the ports where they are published on 127.0.0.1. */
   readonly published: Readonly<Record<number, number>>;
   /** Maps the container's UDP ports to the ports where they are published on 127.0.0.1. */
@@ -46,7 +51,11 @@ export function stateOf(container: DockerContainer): ContainerState {
   const cluster = container.Config.Labels?.[LABEL.cluster] ?? "";
   const name = networkName(cluster);
   const gateway = container.NetworkSettings.Networks?.[name]?.Gateway ?? "";
+  const { Health: health } = container.State;
+  const check = health?.Log?.at(-1);
+  const last = check && { exitCode: check.ExitCode, output: check.Output };
   return {
+    ...(health ? { health: { status: health.Status, last } } : {}),
     ...(gateway === "" ? {} : { network: { cluster, name, gateway } }),
     status: container.State.Status,
     exitCode: container.State.ExitCode,

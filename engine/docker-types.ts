@@ -19,6 +19,11 @@ export interface DockerContainer {
     readonly OOMKilled: boolean;
     /** Why the engine could not start the container; usually empty. */
     readonly Error: string;
+    /** Present once a container with a health check has started. */
+    readonly Health?: {
+      readonly Status: string;
+      readonly Log?: readonly { readonly ExitCode: number; readonly Output: string }[] | null;
+    } | null;
   };
   readonly Args: readonly string[];
   readonly Config: { readonly Env: readonly string[] | null; readonly Labels?: Labels | null };

@@ -4,6 +4,7 @@ import { Addresses } from "./subnet";
 import type { PlanInputs, RemoteInputs } from "./inputs";
 import { hostFor, localHost } from "./host-choice";
 import type { ContainerPlan, Role } from "./types";
+import { wantedOnHost } from "./user-places";
 
 /** A container's host, address and ports. */
 export type Place = Pick<ContainerPlan, "host" | "network" | "address"> & {
@@ -15,8 +16,8 @@ export type Place = Pick<ContainerPlan, "host" | "network" | "address"> & {
   readonly tasks?: readonly [from: number, to: number] | undefined;
 };
 
-/** The roles that listen on a network port. Docker proxies are excluded, because they use a Unix socket. */
-type Listening = Exclude<Role, "docker-proxy">;
+/** The roles with ports of their own. Docker proxies use a Unix socket, and the user chooses a container's ports. */
+type Listening = Exclude<Role, "docker-proxy" | "user">;
 
 /** The default ports of each role. The first port is used for health checks, over HTTP except for ZooKeeper. */
 export const defaultPorts: Readonly<Record<Listening, readonly [number, ...number[]]>> = {
@@ -80,7 +81,7 @@ export function fixedPorts({ image, command }: LoadBalancerSpec): Place["ports"]
  * Lists the preferred ports of every container, so that the actual ports can be chosen before the cluster is planned.
  */
 export function wantedPorts(
-  { zookeeper, masters, agents, marathon, mesosDns, loadBalancer }: ClusterSpec,
+  { zookeeper, masters, agents, marathon, mesosDns, loadBalancer, containers = [] }: ClusterSpec,
   remote: Omit<RemoteInputs, "ports">,
 ): WantedPorts[] {
   const places = remotePlaces({ ...remote, ports: {} });
@@ -101,6 +102,10 @@ export function wantedPorts(
     ...(loadBalancer === undefined
       ? []
       : [wanted("load-balancer", nodeKey.loadBalancer, places.loadBalancer())]),
+    ...containers.map((own): WantedPorts => {
+      const { host, listen } = wantedOnHost(own, remote);
+      return { key: own.name, host, role: "user", listen };
+    }),
   ];
 }
 

@@ -34,6 +34,7 @@ import { flagOwners, userFlags, type UserFlags } from "./containers/user-flags";
 import { canChangeMembers, memberOf, zookeeperFiles, zookeeperJvmFlags } from "./containers/zookeeper";
 import { membersProgram } from "./containers/zookeeper-members";
 import { avoidingVarRun } from "./var-run";
+import { planUserContainers } from "./containers/user-containers";
 
 /** Plans a whole cluster. This is a pure function: the same arguments always give the same plan. */
 export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
@@ -46,8 +47,19 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     ...agents(spec, places, inputs, labels),
     ...services(spec, places, inputs.images, labels),
   ];
-  const containers = planned.map(({ container }) => withOwnHostname(container, inputs));
+  const ours = planned.map(({ container }) => withOwnHostname(container, inputs));
+  const nodes = planned.map(readinessNode);
   const network = networkPlan(spec, inputs);
+  const tokens = appTokens(
+    { cluster: spec.name, containers: ours },
+    {
+      zk: zkOf(spec, places),
+      version: spec.masters.version,
+      hostIp: inputs.remote?.callerIp ?? network?.gateway ?? "",
+    },
+  );
+  const users = planUserContainers(spec, { inputs, labels, nodes, tokens });
+  const containers = [...ours, ...users.containers];
   return {
     schema: 1,
     cluster: spec.name,
@@ -56,25 +68,15 @@ export function planCluster(spec: ClusterSpec, inputs: PlanInputs): ClusterPlan 
     hosts,
     setups: hostSetups(spec, hosts, containers),
     network,
-    volumes: planned.flatMap(({ volume }) => volume ?? []),
+    volumes: [...planned.flatMap(({ volume }) => volume ?? []), ...users.volumes],
     containers,
     readiness: {
       timeoutSeconds: spec.readyTimeout,
       ...(spec.readyTask === true ? { task: true } : {}),
       hosts,
-      nodes: planned.map(readinessNode),
+      nodes: [...nodes, ...users.nodes],
     },
-    apps: appPlans(
-      spec,
-      appTokens(
-        { cluster: spec.name, containers },
-        {
-          zk: zkOf(spec, places),
-          version: spec.masters.version,
-          hostIp: inputs.remote?.callerIp ?? network?.gateway ?? "",
-        },
-      ),
-    ),
+    apps: appPlans(spec, { ...tokens, ...users.addresses }),
     ...(spec.libmesos === undefined ? {} : { libmesos: spec.libmesos }),
     ...(inputs.earlierDefaults === true ? {} : { mesosDefaults: true }),
   };

@@ -2,6 +2,7 @@ import type { ClusterSpec, EnvValue, SecretValue } from "../config/spec";
 import { secretName } from "./containers/environment";
 import { marathonFiles, type MarathonFile } from "./containers/marathon";
 import { flagFiles, type FlagFile } from "./containers/user-flags";
+import { secretVariableName } from "./containers/user-containers";
 
 /**
  * A secret or file that the plan refers to by name. Its content is read from the source when the cluster is created.
@@ -16,6 +17,9 @@ export function contentsOf(spec: ClusterSpec): Content[] {
   return [
     ...secretVariables(spec.masters.env, "masters"),
     ...spec.agents.flatMap((group, g) => secretVariables(group.env, `agents[${g}]`)),
+    ...(spec.containers ?? []).flatMap(({ name, env }) =>
+      secretsIn(env, (variable) => secretVariableName(name, variable)),
+    ),
     ...flagFiles(spec).map((file): Content => ({ kind: "mesos-flag", ...file })),
     ...marathonFiles(spec.marathon).map((file): Content => ({ kind: "marathon-flag", ...file })),
   ];
@@ -26,9 +30,11 @@ export function contentsOf(spec: ClusterSpec): Content[] {
  * @param owner the config section that sets the variables, such as `masters` or `test`
  */
 export function secretVariables(env: Readonly<Record<string, EnvValue>>, owner: string): Content[] {
+  return secretsIn(env, (name) => secretName(owner, name));
+}
+
+function secretsIn(env: Readonly<Record<string, EnvValue>>, nameOf: (variable: string) => string): Content[] {
   return Object.entries(env).flatMap(([name, source]): Content[] =>
-    typeof source === "string"
-      ? []
-      : [{ kind: "variable", name: secretName(owner, name), source, secret: true }],
+    typeof source === "string" ? [] : [{ kind: "variable", name: nameOf(name), source, secret: true }],
   );
 }

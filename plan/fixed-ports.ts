@@ -14,7 +14,7 @@ export function withFixedPorts(plan: ClusterPlan): ClusterPlan {
   const taken = new Set<number>();
   const fixed = (published: PortPlan): PortPlan => {
     let at = published.port;
-    if (at < firstFixed) return published;
+    if (at < firstFixed || published.on !== undefined) return published;
     while (taken.has(at)) at += step;
     taken.add(at);
     return { ...published, at };
@@ -27,5 +27,5 @@ export function withFixedPorts(plan: ClusterPlan): ClusterPlan {
 }
 
 export function hasFixedPorts({ containers }: Pick<ClusterPlan, "containers">): boolean {
-  return containers.some(({ publish }) => publish.some(({ at }) => at !== undefined));
+  return containers.some(({ publish }) => publish.some(({ at, on }) => at !== undefined && on === undefined));
 }

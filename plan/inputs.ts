@@ -1,4 +1,4 @@
-import type { Placement, SshLogin } from "../config/spec";
+import type { MountSpec, Placement, SshLogin } from "../config/spec";
 import type { Right } from "../mesos/rights";
 
 /** An image that has been resolved from its source in the spec and is now present on the Docker engine. */
@@ -54,6 +54,10 @@ export interface PlanInputs {
   readonly earlierAgents?: readonly string[];
   /** Container privileges that this machine's engine cannot grant. Defaults to none. */
   readonly unavailableRights?: readonly Right[];
+  /** The addresses that the user's containers already have, by key. Defaults to none. */
+  readonly userAddresses?: Readonly<Record<string, string>>;
+  /** The folder with libmesos that the user's containers get, if any. */
+  readonly libmesos?: MountSpec | undefined;
   readonly ownership: Ownership;
 }
 

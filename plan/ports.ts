@@ -51,9 +51,12 @@ export function choosePorts(
   for (const { key, host, role, listen } of containers) {
     const { ours, foreign } = takenOn(host);
     const mine = (port: number): boolean => ours(port) || used.has(`${host} ${port}`);
-    const kept = keptOn(host, key);
+    // The ports of the user's containers are forwarded, so any free ones will do.
+    const isForwarded = role === "user";
+    const earlier = keptOn(host, key);
+    const kept = isForwarded && earlier?.listen.length !== listen.length ? undefined : earlier;
     const chosen = kept ?? {
-      listen: shifted(listen, (port, shift) => mine(port) || (shift > 0 && foreign(port))),
+      listen: shifted(listen, (port, shift) => mine(port) || ((shift > 0 || isForwarded) && foreign(port))),
       tasks: role === "agent" ? taskBlocks.find(([from, to]) => !mine(from) && !mine(to)) : undefined,
     };
     if (kept === undefined)
@@ -78,7 +81,7 @@ export function portsOnEmptyHosts(
 }
 
 /** Formats ports for a container label: `5051 31000-31099`. */
-export function portsText({ listen, tasks }: PortsOf): string {
+export function portsText({ listen, tasks }: Pick<ContainerPlan, "listen" | "tasks">): string {
   return [...listen, ...(tasks === undefined ? [] : [tasks.join("-")])].join(" ");
 }
 

@@ -7,6 +7,7 @@ import { hasFixedEnsemble } from "./living-containers";
 import type { Ownership, PlanInputs } from "./inputs";
 import type { ClusterPlan } from "./types";
 import { keepingVarRun } from "./var-run";
+import { userAddressesIn } from "./user-places";
 
 /**
  * A cluster that is ready to be created. Creation, readiness checks, tests and status all use this value instead of
@@ -42,9 +43,10 @@ export function preparedCluster(
 function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs): ClusterPlan {
   const fixedEnsemble = hasFixedEnsemble(deployed);
   const earlierDefaults = deployed.mesosDefaults !== true;
+  const asDeployed = { fixedEnsemble, earlierDefaults, userAddresses: userAddressesIn(deployed) };
   const planWith = (earlier: readonly string[]): ClusterPlan => {
     const planned = (keepVarRun: readonly string[]): ClusterPlan =>
-      planCluster(spec, { ...inputs, fixedEnsemble, earlierDefaults, keepVarRun, earlierAgents: earlier });
+      planCluster(spec, { ...inputs, ...asDeployed, keepVarRun, earlierAgents: earlier });
     const keepVarRun = keepingVarRun(deployed, (keys) => withEarlierSettings(planned(keys), deployed));
     return keepingEarlierSettings(planned(keepVarRun), deployed);
   };

@@ -3,6 +3,7 @@ import { hasEarlierDefaults } from "./containers/flags";
 import { LABEL } from "./labels";
 import { logicalName } from "./logical-names";
 import type { ClusterPlan, ContainerPlan, ReadinessNode, ReadinessPlan, Role, UploadPlan } from "./types";
+import { secretVariableFile } from "./containers/user-containers";
 
 /** What a stack's resources still show of a cluster whose plan is missing. Maps are keyed by resource name. */
 export interface Remains {
@@ -61,7 +62,11 @@ export function recoveredPlan(wanted: ClusterPlan, remains: Remains): ClusterPla
 }
 
 function asStored(wanted: ContainerPlan, stored: StoredContainer): ContainerPlan {
-  const { image, labels, env, hostProcesses, extraHosts } = stored;
+  const { image, labels, hostProcesses, extraHosts } = stored;
+  // A secret variable has a file too. Its value must not get into a plan.
+  const env = Object.fromEntries(
+    Object.entries(stored.env).filter(([name]) => !stored.uploads.has(secretVariableFile(name))),
+  );
   // The provider reads back the image's own entrypoint and command, if the plan sets none.
   const unlessDefault = (key: "entrypoint" | "argv"): readonly string[] =>
     wanted[key].length === 0 && wanted.image === image ? [] : stored[key];

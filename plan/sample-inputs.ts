@@ -10,6 +10,7 @@ import { wantsDockerProxy } from "./containers/docker-tasks";
 import { hostsOf } from "./host-choice";
 import { portsOnEmptyHosts } from "./ports";
 import { subnetBits } from "./subnet";
+import { sectionOf } from "./containers/user-containers";
 
 /** A placeholder for the free subnet that is chosen when the cluster is created. */
 const sampleSubnet = "10.192.0.0/20";
@@ -64,6 +65,8 @@ function wantedImages(spec: ClusterSpec): Readonly<Record<string, string>> {
     const version = service.version ?? "the version that this machine can have";
     wanted[owner] = otherImage(service.image ?? { kind: owner }, version);
   }
+  for (const { name, image } of spec.containers ?? [])
+    wanted[sectionOf(name)] = otherImage(image, masters.version);
   return wanted;
 }
 

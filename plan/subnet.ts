@@ -47,6 +47,11 @@ export class Addresses {
     return ipText(this.#base + 51);
   }
 
+  /** The addresses for the user's own containers. */
+  users(): string[] {
+    return Array.from({ length: 40 }, (_, i) => ipText(this.#base + 60 + i));
+  }
+
   agent(group: number, n: number): string {
     return ipText(this.#base + group * 256 + n);
   }

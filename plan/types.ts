@@ -2,6 +2,7 @@ import type { JsonObject, SshLogin } from "../config/spec";
 import type { ResolvedImage } from "./inputs";
 import type { FirewallPlan } from "./hosts/firewall";
 import type { HostNeeds } from "./hosts/preparation";
+import type { Condition, HealthcheckSpec } from "../config/containers/container-spec";
 
 /**
  * Everything that is decided about a cluster before anything starts. It is plain, printable data and contains
@@ -104,7 +105,8 @@ export type Role =
   | "docker-proxy"
   | "marathon"
   | "mesos-dns"
-  | "load-balancer";
+  | "load-balancer"
+  | "user";
 
 export interface ContainerPlan {
   /**
@@ -117,14 +119,22 @@ export interface ContainerPlan {
   readonly role: Role;
   /** The key of the host on which the container runs. */
   readonly host: string;
-  /** The container's network. On `cluster` it has its own IP address; on `host` it shares the host's address. */
-  readonly network: "cluster" | "host";
+  /**
+   * The container's network. On `cluster` it has its own IP address, and on `host` it shares the host's. On `bridge`, the
+   * network of the user's containers on an SSH host, it is reached through ports at the host's address.
+   */
+  readonly network: "cluster" | "host" | "bridge";
   /** Image id (`sha256:...`). */
   readonly image: string;
   /** The container's entrypoint. If it is empty, the image's entrypoint is used. */
   readonly entrypoint: readonly string[];
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** The variables whose values are secret. Each maps to the path of the upload that has its value. */
+  readonly secretEnv?: Readonly<Record<string, string>>;
+  /** The user to run as, if not the image's. */
+  readonly user?: string;
+  readonly healthcheck?: HealthcheckSpec;
   /** The key of another container whose network namespace this container joins, if any. */
   readonly networkOf?: string;
   /** The container's hostname. Defaults to its key. */
@@ -137,9 +147,8 @@ export interface ContainerPlan {
   readonly listen: readonly number[];
   /** The first and last port that the agent offers to tasks. Set only for agents that use host networking. */
   readonly tasks?: readonly [from: number, to: number] | undefined;
-  /** Ports published on 127.0.0.1. */
   readonly publish: readonly PortPlan[];
-  readonly mounts: readonly { readonly volume: string; readonly path: string }[];
+  readonly mounts: readonly { readonly volume: string; readonly path: string; readonly readOnly?: true }[];
   /** Files and folders mounted from the host. */
   readonly hostMounts: readonly HostMountPlan[];
   /** Capabilities beyond Docker's defaults, such as `CAP_SYS_PTRACE`. */
@@ -155,7 +164,7 @@ export interface ContainerPlan {
   readonly hostProcesses: boolean;
   readonly uploads: readonly UploadPlan[];
   readonly labels: Readonly<Record<string, string>>;
-  readonly restart: "on-failure";
+  readonly restart: "on-failure" | "no";
   readonly stopGraceSeconds: number;
   /**
    * The container's original settings. Present only if its Mesos release or flags have been changed in place since it
@@ -171,6 +180,8 @@ export interface PortPlan {
   readonly port: number;
   /** The port on this machine. If absent, any free port is used. */
   readonly at?: number;
+  /** The address to publish it on. Default: 127.0.0.1. */
+  readonly on?: string;
   readonly protocol: "tcp" | "udp";
 }
 
@@ -271,6 +282,20 @@ export interface ReadinessNode {
   readonly program?: ProgramPlan;
   /** Set for a master or agent that speaks only TLS. */
   readonly tls?: NodeTls;
+  /** Set for one of the user's own containers. */
+  readonly user?: UserNode;
+}
+
+/** When one of the user's containers starts, and how it is reached. */
+export interface UserNode {
+  /** What it waits for in the user's other containers, by key. */
+  readonly after: Readonly<Record<string, Condition>>;
+  /** Each port that the user listed, with the port at which the node's address offers it. */
+  readonly ports: readonly (readonly [own: number, at: number])[];
+  /** Set if it is ready once it has exited with 0. */
+  readonly finishes?: true;
+  /** Set if an app needs it, so that it cannot wait for a test to begin. */
+  readonly beforeApps?: true;
 }
 
 /** The paths of a node's TLS files in its container. */

@@ -29,7 +29,9 @@ const crashLoopRestarts = 5;
  * agents must be registered with the leader, and the registrar must have recovered (since Mesos 1.0). Every node must
  * run the requested version. See mesos/api for each release's endpoints and metric names.
  */
-export function judge(seen: readonly NodeObservation[]): Judgement {
+export function judge(all: readonly NodeObservation[]): Judgement {
+  // The user's containers start later, and are not Mesos' fault if they fail. judge-user.ts decides about them.
+  const seen = all.filter(({ node }) => node.role !== "user");
   const of = (role: ReadinessNode["role"]): NodeObservation[] => seen.filter((o) => o.node.role === role);
   const masters = of("master");
   const agents = of("agent");

@@ -4,7 +4,7 @@ import { errorMessage } from "../engine/error-message";
 import { survivingKill } from "../engine/survive-kill";
 import type { ReadinessPlan } from "../plan/types";
 import { proveReady } from "./prove";
-import { newClusterVariable, reportVariable } from "./variables";
+import { cellStartsVariable, newClusterVariable, reportVariable } from "./variables";
 
 /**
  * Entry point of the readiness resource. Reads a ReadinessPlan from stdin; exits with 0 when ready, or 4 on
@@ -23,7 +23,8 @@ async function main(): Promise<number> {
 async function check(plan: ReadinessPlan, isNew: boolean, signal: AbortSignal): Promise<number> {
   const options = { signal, onProgress: (line: string) => void process.stderr.write(`${line}\n`) };
   const failure = isNew ? undefined : await (await import("./rollout.js")).rollOut(plan, options);
-  const proof = failure ?? (await proveReady(plan, options));
+  const starts = process.env[cellStartsVariable] === "true" ? "before-apps" : "all";
+  const proof = failure ?? (await proveReady(plan, { ...options, starts }));
   if ("ready" in proof) {
     process.stdout.write(`${JSON.stringify({ leader: proof.leader.key })}\n`);
     return 0;

@@ -43,3 +43,10 @@ export interface Missing {
    */
   readonly goal?: string;
 }
+
+/** What a wait that failed was still missing, and the container that is most likely to blame. */
+export interface Unready {
+  readonly missing: readonly Missing[];
+  readonly culprit: NodeObservation | undefined;
+  readonly seconds: number;
+}

@@ -6,6 +6,7 @@ import { unmetConditions } from "./services";
 import { type HostLink, type HostLinks, linkOf } from "../engine/hosts";
 import { queryMarathon } from "./marathon";
 import type { NodeObservation } from "./observation";
+import { isUserReady } from "./judge-user";
 
 /** The endpoint that shows which master leads and which agents are registered. */
 const METRICS = "/metrics/snapshot";
@@ -44,6 +45,7 @@ export async function observeNode(
   unasked: readonly Role[],
 ): Promise<NodeObservation> {
   const silent = { node, container, healthy: false, metrics: {}, version: undefined, unmet: [] };
+  if (node.role === "user") return { ...silent, healthy: isUserReady(node, container), error: undefined };
   if (container?.status !== "running" || unasked.includes(node.role)) return { ...silent, error: undefined };
   if (node.role === "zookeeper" || node.role === "docker-proxy")
     return { ...silent, healthy: true, error: undefined };

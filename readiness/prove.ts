@@ -4,8 +4,9 @@ import { judge, type Judgement } from "./judge";
 import { type HostLinks, linkOf, withHosts } from "../engine/hosts";
 import { logExcerpt } from "./log-excerpt";
 import { observe } from "./observe";
-import type { NodeObservation } from "./observation";
+import type { NodeObservation, Unready } from "./observation";
 import { waitFor } from "./wait";
+import { awaitUserContainers, type Starts } from "./user-containers";
 
 /** The container that prevents a cluster from becoming ready, with its state and last log lines. */
 export interface Culprit {
@@ -42,7 +43,7 @@ const culpritLogLines = 12;
 /** Waits until the cluster is ready. Gives up if it can no longer become ready or if the timeout expires. */
 export function proveReady(
   plan: ReadinessPlan,
-  options: { onProgress: (line: string) => void; signal?: AbortSignal },
+  options: { onProgress: (line: string) => void; signal?: AbortSignal; starts?: Starts },
 ): Promise<Proof> {
   return withHosts(plan.hosts, (links) => proveOverLinks(links, plan, options), options.signal);
 }
@@ -68,11 +69,26 @@ async function proveOverLinks(
   if (outcome.ended === "ready" && judgement.leader !== undefined) {
     for (const { key, commit = "" } of judgement.nodesWithoutCommit)
       options.onProgress(`${key} does not report its commit, so ${commit} cannot be verified`);
-    const failure = plan.task === true ? await failedTasks(plan, links, seen, options) : undefined;
+    const failure =
+      (plan.task === true ? await failedTasks(plan, links, seen, options) : undefined) ??
+      (await proveUserContainers(plan, links, options));
     return failure ?? { ready: true, leader: judgement.leader, seconds: outcome.seconds, seen };
   }
   if (judgement.wrongVersions.length > 0) return wrongVersion(judgement);
-  return notReady(plan, links, seen, judgement, outcome.seconds);
+  // Prefer a dead container as the cause, and fall back to the first node with an unmet condition.
+  const named = judgement.missing.find((m) => m.node !== undefined)?.node;
+  const culprit = judgement.dead[0] ?? seen.find((o) => o.node === named);
+  return notReady(plan, links, { missing: judgement.missing, culprit, seconds: outcome.seconds });
+}
+
+/** Waits for the user's containers in a cluster whose Mesos is ready. Returns why they are not healthy, if so. */
+export async function proveUserContainers(
+  plan: ReadinessPlan,
+  links: HostLinks,
+  options: Parameters<typeof proveReady>[1],
+): Promise<NotReady | undefined> {
+  const failure = await awaitUserContainers(plan, links, options);
+  return failure && notReady(plan, links, failure);
 }
 
 async function failedTasks(
@@ -106,12 +122,10 @@ function wrongVersion(judgement: Judgement): NotReady {
 async function notReady(
   plan: ReadinessPlan,
   links: HostLinks,
-  seen: readonly NodeObservation[],
-  judgement: Judgement,
-  seconds: number,
+  { missing: unmet, culprit, seconds }: Unready,
 ): Promise<NotReady> {
-  const missing = judgement.missing.map((m) => m.condition);
-  const blame = await findCulprit(links, seen, judgement);
+  const missing = unmet.map((m) => m.condition);
+  const blame = await inspectCulprit(links, culprit);
   const message = [
     `not ready after ${seconds.toFixed(1)} s (deadline ${plan.timeoutSeconds} s); missing:`,
     ...missing.map((condition) => `  - ${condition}`),
@@ -120,17 +134,10 @@ async function notReady(
   return { kind: "not-ready", message, missing, blame };
 }
 
-/**
- * Picks the container to report as the cause of the failure. Prefers a dead container, and falls back to the first node
- * with an unmet condition.
- */
-async function findCulprit(
+async function inspectCulprit(
   links: HostLinks,
-  seen: readonly NodeObservation[],
-  judgement: Judgement,
+  one: NodeObservation | undefined,
 ): Promise<Culprit | undefined> {
-  const named = judgement.missing.find((m) => m.node !== undefined)?.node;
-  const one = judgement.dead[0] ?? seen.find((o) => o.node === named);
   if (one?.container === undefined) return undefined;
   const { status, exitCode, restarts } = one.container;
   const { engine } = linkOf(links, one.node.host);

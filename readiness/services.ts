@@ -39,6 +39,7 @@ async function ask(
         if (status !== 200) throw new Error(body.trim() === "" ? `it answers ${status}` : body.trim());
       });
     case "marathon":
+    case "user":
     case "zookeeper":
     case "docker-proxy":
     case "master":

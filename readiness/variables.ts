@@ -6,3 +6,6 @@ export const reportVariable = "MESOS_MATRIX_READINESS_REPORT";
  * needed. Its value is the name of the cluster's network, or empty if the cluster has no network of its own.
  */
 export const newClusterVariable = "MESOS_MATRIX_NEW_CLUSTER";
+
+/** An environment variable that is set if a cell starts the user's containers itself, once it records them. */
+export const cellStartsVariable = "MESOS_MATRIX_CELL_STARTS_CONTAINERS";

@@ -12,6 +12,7 @@ import { leadingMarathon } from "../../readiness/marathon";
 import type { NodeObservation } from "../../readiness/observation";
 import { observe } from "../../readiness/observe";
 import { withProxyBypass } from "./proxy-bypass";
+import { containerEndpoints, containerVariables, type ContainerEndpoints } from "./container-endpoints";
 
 /** The addresses of one master or agent. */
 export interface NodeEndpoint {
@@ -61,6 +62,8 @@ export interface Endpoints {
         readonly all: readonly NodeEndpoint[];
       }
     | undefined;
+  /** The user's own containers. Absent if there are none. */
+  readonly containers?: readonly ContainerEndpoints[];
   /** The address at which the cluster reaches this machine. */
   readonly hostIp: string;
   /** Set if the cluster is on the local engine, but this process cannot reach its internal addresses. */
@@ -114,6 +117,7 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
             leader: leads === undefined ? undefined : endpoint(leads),
             all: marathons.map(endpoint),
           },
+    ...containerEndpoints(seen),
     hostIp: plan.network?.gateway ?? "",
   };
   if (plan.network === undefined || (await isRouted(leader.address, plan.network.gateway))) return endpoints;
@@ -141,12 +145,13 @@ async function isMaster(node: ReadinessNode, { published }: NodeEndpoint): Promi
  */
 export function republished(endpoints: Endpoints, at: (address: string) => string | undefined): Endpoints {
   const near = <T extends ServiceEndpoint>(node: T): T => ({ ...node, published: at(node.address) });
-  const { leader, masters, agents, marathon, dns, loadBalancer } = endpoints;
+  const { leader, masters, agents, marathon, dns, loadBalancer, containers } = endpoints;
   return {
     ...endpoints,
     leader: near(leader),
     masters: masters.map(near),
     agents: agents.map(near),
+    ...(containers && { containers: containers.map((one) => ({ ...one, ports: one.ports.map(near) })) }),
     marathon:
       marathon === undefined
         ? undefined
@@ -218,6 +223,7 @@ export function testEnvironment(
     ...(endpoints.loadBalancer === undefined ? {} : { MESOS_MATRIX_LB: reach(endpoints.loadBalancer) }),
     MESOS_MATRIX_MESOS_VERSION: about.tag,
     ...(marathon === undefined ? {} : { MESOS_MATRIX_MARATHON: `http://${reach(marathon)}` }),
+    ...containerVariables(endpoints.containers, reach),
     MESOS_MATRIX_HOST_IP: hostIp,
     MESOS_MATRIX_CELL: about.cell,
     MESOS_MATRIX_CLUSTER: endpoints.cluster,

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import type { ClusterSpec } from "../../config/spec";
+import type { ClusterSpec, MountSpec } from "../../config/spec";
 import type { WorkOptions } from "../../engine/docker-stream";
 import { PreconditionError } from "../../engine/precondition";
 import { loadErrorHere, loadErrorIn, portableMount } from "../images/libmesos/load-check";
@@ -67,6 +67,17 @@ export async function prepareLibmesos(
   if (image === undefined) return { library: path.join(folder, "libmesos.so"), setsAddress };
   const mount = portableMount(folder);
   return { library: `${mount.target}/libmesos.so`, mount, setsAddress };
+}
+
+/** Fetches libmesos for the user's containers, if the cluster has both and runs on this machine. */
+export async function libmesosForContainers(
+  { libmesos, containers, target, registry }: ClusterSpec,
+  { say, signal }: WorkOptions,
+): Promise<MountSpec | undefined> {
+  if (libmesos === undefined || containers === undefined || target.kind !== "local") return undefined;
+  return portableMount(
+    await portableCopy(libmesos, { say, signal, refresh: false, registry: registryOf(registry) }),
+  );
 }
 
 /**

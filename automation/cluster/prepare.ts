@@ -17,6 +17,7 @@ import { failingNodes } from "./failing-nodes";
 import { chooseSubnet } from "./subnet";
 import { dockerInputs, keepsEngineSocket } from "./docker-client";
 import { resolveImages, type ResolveOptions } from "../images/resolve";
+import { libmesosForContainers } from "./libmesos";
 
 interface PrepareOptions extends WorkOptions {
   /** The most recent plan of the existing cluster, or undefined if the cluster is new. */
@@ -52,6 +53,7 @@ export async function prepareCluster(
   const docker = await dockerInputs(spec, { images, ...place }, before, work);
   const inputs = {
     ...{ images, docker, ownership, ...place },
+    libmesos: await libmesosForContainers(spec, work),
     unavailableRights: await unavailableRights(spec, { images, docker }, work),
   };
   const prepared = preparedCluster(spec, work.refresh ? { ...inputs, earlierAgents: [] } : inputs, before);

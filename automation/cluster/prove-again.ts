@@ -1,9 +1,11 @@
 import type { PreparedCluster } from "../../plan/prepared-cluster";
-import { type NotReady, proveReady } from "../../readiness/prove";
+import { type NotReady, proveReady, proveUserContainers } from "../../readiness/prove";
 import { located } from "../inventory/host-addresses";
 import type { UpOutcome } from "../worker/protocol";
 import { waitForNames } from "./app-names";
 import { keepApps } from "./apps";
+import { withHosts } from "../../engine/hosts";
+import type { ClusterPlan } from "../../plan/types";
 
 /** Reports the progress of `up`: image uploads, container counts, and then the unmet readiness conditions. */
 export type OnCreation = (phase: "images" | "create" | "ready", text: string) => void;
@@ -11,6 +13,8 @@ export type OnCreation = (phase: "images" | "create" | "ready", text: string) =>
 export interface Progress {
   readonly signal: AbortSignal;
   readonly onProgress: OnCreation;
+  /** Set if the caller starts the user's containers itself, with `startUserContainers`. */
+  readonly startsContainers?: true | undefined;
 }
 
 /**
@@ -33,7 +37,8 @@ export async function readyWithApps(
 export async function proveAgain(prepared: PreparedCluster, options: Progress): Promise<UpOutcome> {
   const { signal, onProgress } = options;
   const plan = located(prepared.plan);
-  const proof = await proveReady(plan.readiness, { signal, onProgress: () => undefined });
+  const starts = options.startsContainers === true ? "before-apps" : "all";
+  const proof = await proveReady(plan.readiness, { signal, starts, onProgress: () => undefined });
   if (!("ready" in proof)) return notReady(proof, plan.cluster);
   const problem = await keepApps(plan, (line) => onProgress("ready", line));
   if (problem !== undefined)
@@ -41,7 +46,23 @@ export async function proveAgain(prepared: PreparedCluster, options: Progress): 
   return readyWithApps(prepared, proof.leader.key, options);
 }
 
+/** Starts the user's containers in a cluster whose Mesos is ready. Returns an outcome only if they fail. */
+export async function startUserContainers(
+  { cluster, readiness }: ClusterPlan,
+  signal: AbortSignal,
+  onProgress: (text: string) => void,
+): Promise<Exclude<UpOutcome, { kind: "ready" }> | undefined> {
+  if (readiness.nodes.every(({ user }) => user === undefined)) return undefined;
+  const options = { signal, onProgress, starts: "all" } as const;
+  const failure = await withHosts(
+    readiness.hosts,
+    (links) => proveUserContainers(readiness, links, options),
+    signal,
+  );
+  return failure && notReady(failure, cluster);
+}
+
 /** Converts a readiness failure to the outcome of `up`. */
-export function notReady({ kind, message }: NotReady, name: string): UpOutcome {
+export function notReady({ kind, message }: NotReady, name: string): Exclude<UpOutcome, { kind: "ready" }> {
   return { kind, message: kind === "not-ready" ? `${name} is ${message}` : message };
 }

@@ -13,6 +13,7 @@ interface Endpoints {
   readonly marathon: { readonly all: readonly Node[] } | undefined;
   readonly dns: (Node & { readonly domain: string }) | undefined;
   readonly loadBalancer: Node | undefined;
+  readonly containers?: readonly { readonly host: string }[];
   readonly hostIp: string;
 }
 
@@ -61,8 +62,9 @@ export function withProxyBypass(
   };
 }
 
-function addressesOf({ masters, agents, marathon, dns, loadBalancer }: Endpoints): string[] {
-  return [...masters, ...agents, ...(marathon?.all ?? []), dns, loadBalancer].flatMap((node) =>
+function addressesOf({ masters, agents, marathon, dns, loadBalancer, containers = [] }: Endpoints): string[] {
+  const own = containers.map(({ host }) => ({ address: host }));
+  return [...masters, ...agents, ...(marathon?.all ?? []), dns, loadBalancer, ...own].flatMap((node) =>
     node === undefined ? [] : [node.address.replace(/:\d+$/, "")],
   );
 }

@@ -3,6 +3,7 @@ import { PreconditionError } from "../../engine/precondition";
 import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../../plan/types";
 import type { NodeObservation } from "../../readiness/observation";
 import { observe } from "../../readiness/observe";
+import { isUserReady } from "../../readiness/judge-user";
 
 /** A node that is down and will not restart automatically. */
 export interface DownNode {
@@ -15,6 +16,7 @@ export function findDownNodes(seen: readonly NodeObservation[]): DownNode[] {
   return seen.flatMap(({ node, container }): DownNode[] => {
     if (container === undefined) return [{ node, state: "missing" }];
     if (container.status === "running" || container.status === "restarting") return [];
+    if (node.user?.finishes === true && isUserReady(node, container)) return [];
     return [{ node, state: container.status === "paused" ? "paused" : "stopped" }];
   });
 }

@@ -6,7 +6,7 @@ import type { ClusterChange } from "../../plan/cluster-change";
 import { contentsOf } from "../../plan/contents";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { rollOut } from "../../readiness/rollout";
-import { newClusterVariable, reportVariable } from "../../readiness/variables";
+import { cellStartsVariable, newClusterVariable, reportVariable } from "../../readiness/variables";
 import { refusalOfUpdate } from "../hosts/gcp/refusals";
 import { updateSshRule } from "../hosts/gcp/ssh-access";
 import { changeRecord, recordCluster } from "../inventory/cluster-record";
@@ -80,7 +80,7 @@ async function applyChange(change: ClusterChange, options: Progress): Promise<Br
     const engine = await selectedEngine();
     // Record a new cluster before its stack exists. If this process is killed, the record tells `gc` whose stack it is.
     if (before === undefined) recordCluster(after, engine);
-    const opened = await open(after);
+    const opened = await open(after, options);
     stack = opened.stack;
     if (opened.existed) {
       await readyToChange(change, { signal, onProgress });
@@ -135,7 +135,7 @@ function reportFile(name: string): string {
   return path.join(stackFolder(name), "readiness.json");
 }
 
-async function open(prepared: PreparedCluster): Promise<ClusterStack> {
+async function open(prepared: PreparedCluster, { startsContainers }: Progress): Promise<ClusterStack> {
   const { spec, plan } = prepared;
   rmSync(reportFile(spec.name), { force: true });
   const isNew = isKnown(spec.name) === false;
@@ -149,6 +149,7 @@ async function open(prepared: PreparedCluster): Promise<ClusterStack> {
   const opened = await openStack(spec.name, program, {
     ...(needsSsh ? await withoutDeadAgent() : {}),
     [reportVariable]: reportFile(spec.name),
+    [cellStartsVariable]: String(startsContainers === true),
     ...(isNew ? { [newClusterVariable]: plan.network?.name ?? "" } : {}),
     // Turn off Pulumi's checkpoints, which save the whole state twice per resource as protection against a
     // crash. A new local cluster does not need them, because `down` finds its resources by label.

@@ -19,6 +19,8 @@ export interface ContainerFate {
   readonly outOfMemory: boolean;
   /** Docker's error if the container could not start. Usually empty. */
   readonly error: string;
+  /** The status of its health check, if it has one. */
+  readonly health?: string;
   /**
    * How many seconds the container ran before its last exit. Undefined if it is still running or never ran.
    */

@@ -120,7 +120,8 @@ async function inspectNode(
       ? undefined
       : await link.route(about, stateOf(described)).catch(() => undefined);
   const answerOf = async (addresses: readonly string[]): Promise<string | undefined> => {
-    if (route === undefined || about === undefined || about.role === "zookeeper") return undefined;
+    if (route === undefined || about === undefined || ["zookeeper", "user"].includes(about.role))
+      return undefined;
     if (described?.State.Status !== "running") return undefined;
     return firstAnswer({ route, node: about, engine: link.engine }, addresses);
   };

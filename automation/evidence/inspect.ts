@@ -11,6 +11,7 @@ export function containerStatusOf({ State: state, RestartCount: restarts }: Dock
     restarts,
     outOfMemory: state.OOMKilled,
     error: state.Error,
+    ...(state.Health ? { health: state.Health.Status } : {}),
     lived: livedSeconds(state),
   };
 }

@@ -14,13 +14,16 @@ const inspectScript = `for path; do
   printf '%s %s\\0' "$kind" "$real"
 done`;
 
-/** Checks that a host has the paths that its masters and agents mount. */
+/** Checks that a host has the paths that its masters, its agents and the user's containers mount. */
 export async function mountProblems(
   link: SshLink,
-  { masters, agents }: ClusterSpec,
+  { masters, agents, containers = [] }: ClusterSpec,
   { roles }: Pick<SshHostSpec, "roles">,
 ): Promise<HostError[]> {
-  const parts = [...(roles.includes("master") ? [masters] : []), ...(roles.includes("agent") ? agents : [])];
+  const parts = [
+    ...(roles.includes("master") ? [masters] : []),
+    ...(roles.includes("agent") ? [...agents, ...containers] : []),
+  ];
   const sources = [...new Set(parts.flatMap(({ mounts = [] }) => mounts.map(({ source }) => source)))];
   if (sources.length === 0) return [];
   const answers = (await link.run("sh", "-c", inspectScript, "sh", ...sources)).split("\0");

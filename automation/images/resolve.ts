@@ -20,6 +20,8 @@ import { marathonImage } from "./sources/marathon";
 import { mesosImage } from "./sources/mesos";
 import { hasFiles, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
+import { sectionOf } from "../../plan/containers/user-containers";
+import { containerImage } from "./sources/container-image";
 
 export interface ResolveOptions extends WorkOptions {
   /** The platform of the cluster's hosts (`targetPlatform`). Undefined for a cluster on the local engine. */
@@ -166,6 +168,12 @@ function requests(spec: ClusterSpec): ImageRequest[] {
     ...(loadBalancer === undefined
       ? []
       : [beside("loadBalancer", loadBalancer, (options) => loadBalancerImage(loadBalancer, options))]),
+    ...(spec.containers ?? []).map(({ name, image }) =>
+      request(sectionOf(name), ["container", image], image, async (options) => ({
+        ...(await containerImage(sectionOf(name), image, options)),
+        env: {},
+      })),
+    ),
   ];
 }
 

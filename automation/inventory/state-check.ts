@@ -72,9 +72,12 @@ function agrees(
   deliveredImages: readonly unknown[],
 ): boolean {
   const env = Object.entries(plan.env).map(([name, value]) => `${name}=${value}`);
+  // One secret variable makes the whole list secret.
+  const envs = inputs.envs ?? [];
+  const isEncrypted = plan.secretEnv !== undefined || !Array.isArray(envs);
   return (
     [plan.image, ...deliveredImages].includes(inputs.image) &&
     same(inputs.command ?? [], plan.argv) &&
-    same([...((inputs.envs ?? []) as string[])].sort(), env.sort())
+    (isEncrypted || same([...(envs as string[])].sort(), env.sort()))
   );
 }

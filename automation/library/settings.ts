@@ -19,7 +19,8 @@ type Target = Exclude<Key<"target">, string>;
 
 /**
  * The keys of a cluster file (docs/configuration.md). Any value may be a Pulumi input. A Pulumi secret is accepted in
- * `flags`, in the `env` of masters and agents, as a registry's `password` and as a host's `privateKey`.
+ * `flags`, in the `env` of masters and agents, in a container's `environment`, as a registry's `password` and as a
+ * host's `privateKey`.
  */
 export interface MesosClusterSettings {
   /**
@@ -57,6 +58,11 @@ export interface MesosClusterSettings {
   readonly libmesos?: pulumi.Input<boolean | string>;
   /** A Marathon version, or `{ version, count, image, flags, env }`. If omitted, the cluster has no Marathon. */
   readonly marathon?: DeepInput<Key<"marathon">>;
+  /**
+   * Your own containers, such as a database or a scheduler, with the keys of Compose's services.
+   * @example { db: { image: "postgres:16", ports: ["5432"] } }
+   */
+  readonly containers?: DeepInput<Key<"containers">>;
   /** Apps and groups in the format of Marathon's API, or `{ file }` with the path of a file that defines them. */
   readonly apps?: DeepInput<Key<"apps">>;
   /**

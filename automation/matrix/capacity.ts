@@ -27,6 +27,7 @@ const containers: Readonly<Record<Role, number>> = {
   marathon: 700 * mebibyte,
   "mesos-dns": 50 * mebibyte,
   "load-balancer": 80 * mebibyte,
+  user: 150 * mebibyte,
 };
 
 /** A cell's peak memory on this machine, in bytes. Containers on other hosts do not count. */
@@ -48,6 +49,7 @@ export function containerMemory(spec: ClusterSpec): number {
     marathon: marathon?.count ?? 0,
     "mesos-dns": mesosDns === undefined ? 0 : 1,
     "load-balancer": loadBalancer === undefined ? 0 : 1,
+    user: spec.containers?.length ?? 0,
   };
   return Object.entries(containers).reduce((sum, [role, bytes]) => sum + counts[role as Role] * bytes, 0);
 }

@@ -8,9 +8,10 @@ import { show } from "../../config/problems/wording";
 import { docker, DockerError } from "../../engine/docker";
 import { inspectImages } from "../../engine/docker-queries";
 import type { WorkOptions } from "../../engine/docker-stream";
-import { isFailed, lookUp } from "../images/registry/look-up";
+import { isFailed, lookUp, type Found, type ImageOptions } from "../images/registry/look-up";
 import { PreconditionError } from "../../engine/precondition";
 import { plainValue } from "../system/secrets";
+import { containerImage } from "../images/sources/container-image";
 
 /**
  * Checks that the test's program and image exist, before any cluster is created.
@@ -33,22 +34,30 @@ export async function prepareTest(
       `there is no program ${show(program)} for the test on this machine\n${where(program)}`,
     );
   }
-  const settings = { ...options, registry: undefined, refresh: false };
-  // The platform is only a preference, because an image may bring a libmesos of its own.
-  const preferred = platform === undefined ? [] : await lookUp([test.image], { ...settings, platform });
-  const found = isFailed(preferred) ? await lookUp([test.image], settings) : preferred;
-  if (isFailed(found)) {
-    throw new PreconditionError(
-      `test.image: ${test.image} is not on the Docker engine, and could not be pulled\nbuild or load it first`,
-    );
-  }
+  const found = await findTestImage(test.image, {
+    ...options,
+    platform,
+    registry: undefined,
+    refresh: false,
+  });
   // A program under the mounted project folder is looked up on this machine rather than in the image.
   const mounted = path.resolve(source, program);
   if (program.includes("/") && mounted.startsWith(`${source}/`)) {
     if (isProgram(mounted)) return found.id;
   } else if (await imageHas(found.id, program, search, run)) return found.id;
   throw new PreconditionError(
-    `there is no program ${show(program)} in the image ${test.image}\n${where(program)}`,
+    `there is no program ${show(program)} in the image ${typeof test.image === "string" ? test.image : `built from ${test.image.context}`}\n${where(program)}`,
+  );
+}
+
+async function findTestImage(image: NonNullable<TestSpec["image"]>, options: ImageOptions): Promise<Found> {
+  if (typeof image === "object") return containerImage("test.image", image, options);
+  // The platform is only a preference, because an image may bring a libmesos of its own.
+  const preferred = options.platform === undefined ? [] : await lookUp([image], options);
+  const found = isFailed(preferred) ? await lookUp([image], { ...options, platform: undefined }) : preferred;
+  if (!isFailed(found)) return found;
+  throw new PreconditionError(
+    `test.image: ${image} is not on the Docker engine, and could not be pulled\nbuild or load it first`,
   );
 }
 

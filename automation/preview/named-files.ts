@@ -5,6 +5,7 @@ import { credentialsIn } from "../../mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../plan/contents";
 import type { Source } from "../images/sources/user-image";
 import { isUrl } from "./side";
+import { sectionOf } from "../../plan/containers/user-containers";
 
 /** One use of a local file, a folder or a secret, whose contents are not part of the spec. */
 export interface FileUse {
@@ -37,12 +38,17 @@ export function usesOfCluster(spec: ClusterSpec): FileUse[] {
       ...imageUses(owner, "image", image),
       ...imageUses(owner, "twin", twin?.image),
     ]),
+    ...(spec.containers ?? []).flatMap(({ name, image, mounts }) => [
+      ...imageUses(sectionOf(name), "image", image),
+      ...(spec.target.kind === "local" ? mountUses(sectionOf(name), mounts, "volumes") : []),
+    ]),
     ...services.flatMap(([owner, service]) => imageUses(owner, "image", service?.image)),
   ];
 }
 
-export function usesOfTest({ env, mounts }: TestSpec): FileUse[] {
-  return [...secretVariables(env, "test").map(uploadUse), ...mountUses("test", mounts)];
+export function usesOfTest({ env, mounts, image }: TestSpec): FileUse[] {
+  const built = typeof image === "object" ? imageUses("test", "image", image) : [];
+  return [...built, ...secretVariables(env, "test").map(uploadUse), ...mountUses("test", mounts)];
 }
 
 function uploadUse(content: Content): FileUse {
@@ -50,7 +56,7 @@ function uploadUse(content: Content): FileUse {
   const from = "secret" in source ? source.secret : source;
   return {
     id: name,
-    owner: name.slice(0, name.indexOf(".")),
+    owner: /^(?:containers\.)?[^.]*/.exec(name)?.[0] ?? "",
     key: name,
     kind: "upload",
     ...(content.kind === "mesos-flag" && credentialsIn(content.flag) !== undefined
@@ -64,8 +70,8 @@ function credentialsFormat(version: string): string {
   return `${getsTextCredentials(version) ? "text" : "JSON"}${hasSecretsInBase64(version) ? " or base64" : ""}`;
 }
 
-function mountUses(owner: string, mounts: readonly MountSpec[] = []): FileUse[] {
-  const key = `${owner}.mounts`;
+function mountUses(owner: string, mounts: readonly MountSpec[] = [], field = "mounts"): FileUse[] {
+  const key = `${owner}.${field}`;
   return mounts.map(({ source, target }) => ({
     id: `${key} ${target}`,
     owner,

@@ -62,6 +62,8 @@ export interface UpJob {
   readonly change: ClusterChange;
   /** Whether to keep a cluster that does not become ready, so that the user can inspect it. */
   readonly keepFailed: boolean;
+  /** Set if the caller starts the user's containers itself. */
+  readonly startsContainers?: true;
 }
 
 /** A worker job that creates Google Cloud machines. To use them, a cluster sets `hostsFrom` to the job's stack. */

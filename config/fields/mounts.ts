@@ -56,7 +56,7 @@ export function buildMounts(input: z.output<typeof mountsSchema> | undefined): {
   return { mounts: input.map(({ readOnly = true, ...places }) => ({ ...places, readOnly })) };
 }
 
-function targetRule(target: string): ReturnType<Rule<string>> {
+export function targetRule(target: string): ReturnType<Rule<string>> {
   const place = posix.normalize(`${target}/`);
   if (!place.startsWith("/") || place === "/" || target.includes("\0"))
     return {

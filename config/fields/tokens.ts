@@ -1,10 +1,11 @@
 import { nearest } from "../problems/nearest";
 import { oneOf } from "../problems/wording";
+import { isAddressVariable } from "../containers/variables";
 
-/** Lists the unknown `${MESOS_MATRIX_...}` placeholders in a string, in order of appearance. */
+/** Lists the unknown `${MESOS_MATRIX_...}` placeholders in a string. container-rules.ts checks containers' addresses. */
 export function unknownTokens(text: string, known: readonly string[]): string[] {
   return [...text.matchAll(/\$\{(MESOS_MATRIX_\w*)\}/g)].flatMap(([, name = ""]) =>
-    known.includes(name) ? [] : [name],
+    known.includes(name) || isAddressVariable(name) ? [] : [name],
   );
 }
 

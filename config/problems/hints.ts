@@ -9,6 +9,8 @@ export interface Hint {
   readonly example: string;
   /** Suggests a fix for a specific value of the wrong type. The suggestion replaces the generic example. */
   readonly remedyFor?: (value: unknown) => string | undefined;
+  /** Suggests what to do about a key that this mapping does not accept. */
+  readonly otherKeyRemedy?: (key: string) => string | undefined;
   /** Additional JSON Schema keywords for editors, such as `enum` or `pattern`. */
   readonly editor?: Readonly<Record<string, unknown>>;
 }

@@ -7,6 +7,7 @@ import { isMapping, valueAt } from "./document-part";
 import type { View } from "./document-part";
 import { oneOf, show } from "./wording";
 import { wrongType } from "./wrong-type";
+import { hintOf } from "./hints";
 
 type Issue = z.core.$ZodIssue;
 
@@ -77,6 +78,7 @@ function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.ZodType):
   const parent = path.slice(0, -1);
   const parentName = formatPath(view.toDocument(parent).slice(-1));
   const known = schemasAt(schema, parent).flatMap(keysOf);
+  const [own] = schemasAt(schema, parent).flatMap((one) => hintOf(one)?.otherKeyRemedy?.(key) ?? []);
   return {
     path,
     at: "key",
@@ -84,7 +86,7 @@ function unknownKey(path: Path, schema: z.ZodType, view: View, home: z.ZodType):
       parentName === "" || parentName.startsWith("[")
         ? `there is no key ${show(key)} here`
         : `${parentName} has no key ${show(key)}`,
-    cure: remedyFor(key, known, valueAt(view.value, path), home),
+    cure: own ?? remedyFor(key, known, valueAt(view.value, path), home),
   };
 }
 

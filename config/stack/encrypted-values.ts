@@ -20,13 +20,15 @@ export function encryptedPaths(value: unknown, path: Path = []): Path[] {
 
 /**
  * Whether the value at `path` may be encrypted. Encryption is allowed for flags, the registry password, and the
- * environment variables of masters and agents. It is not allowed for Marathon's variables: Marathon cannot read them
+ * environment variables of masters, agents and containers. It is not allowed for Marathon's variables: Marathon cannot read them
  * from a file, so `docker inspect` would reveal their values.
  */
 export function mayBeEncrypted(path: Path): boolean {
   const [role, second] = path;
   if (role === "registry") return path.length === 2 && second === "password";
   if (role === "flags") return path.length === 2;
+  if (role === "containers")
+    return path.length === 4 && path[2] === "environment" && typeof path[3] === "string";
   if (role === "marathon") return path.length === 3 && second === "flags";
   const rest =
     role === "masters" ? path.slice(1) : role === "agents" && typeof second === "number" ? path.slice(2) : [];

@@ -6,7 +6,7 @@ import { effectOnAgents } from "./effects/agents";
 import { appChanges } from "./apps";
 import { effectOnMasters } from "./effects/masters";
 import { operationsBetween, renewedHosts } from "./operations";
-import { effectOnService } from "./effects/services";
+import { effectOnService, effectOnUserContainer } from "./effects/services";
 import { ownersOf, type Owner } from "./owners";
 import { reasonsOf } from "./reasons";
 import { same } from "./same";
@@ -65,6 +65,7 @@ const effects: Readonly<Record<Role, (owner: Owner) => Effect>> = {
   marathon: effectOnService,
   "mesos-dns": effectOnService,
   "load-balancer": effectOnService,
+  user: effectOnUserContainer,
 };
 
 function changeOf(
@@ -123,7 +124,7 @@ function networkChange(
   after: ClusterPlan,
   operations: readonly ResourceOperation[],
 ): Change[] {
-  const network = operations.find(({ kind }) => kind === "network");
+  const network = operations.find(({ kind, key }) => kind === "network" && key === "network");
   if (network === undefined) return [];
   const [was, is] = [before.network?.subnet ?? "none", after.network?.subnet ?? "none"];
   const reasons: Reason[] = [

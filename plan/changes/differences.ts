@@ -79,7 +79,9 @@ function imageOf({ image, labels }: ContainerPlan): string {
   return name === undefined || name === image ? image : `${name} (${image.slice(0, "sha256:".length + 12)})`;
 }
 
-function programOf({ entrypoint, argv }: ContainerPlan): string {
+function programOf({ role, entrypoint, argv }: ContainerPlan): string {
+  // The user's program may care about the order of its flags.
+  if (role === "user") return JSON.stringify([entrypoint, argv]);
   return [...entrypoint, ...splitArgv(argv).rest].join(" ");
 }
 

@@ -7,6 +7,7 @@ import { appOperation } from "./apps";
 import { changesInPlace, differences } from "./differences";
 import { same } from "./same";
 import type { Operation, ResourceOperation } from "./types";
+import { bridgeOf } from "../user-places";
 
 /** Predicts the Pulumi operations needed to get from `before` to `after`. Unchanged resources are omitted. */
 export function operationsBetween(before: ClusterPlan, after: ClusterPlan): ResourceOperation[] {
@@ -36,6 +37,7 @@ export function operationsBetween(before: ClusterPlan, after: ClusterPlan): Reso
   });
   const found: ResourceOperation[] = [
     ...(network === undefined ? [] : [{ kind: "network" as const, key: "network", operation: network }]),
+    ...bridges(before, after, renewed),
     ...volumes.map(([key, operation]) => ({ kind: "volume" as const, key, operation })),
     ...containers.map(([key, operation]) => ({ kind: "container" as const, key, operation })),
   ];
@@ -91,6 +93,15 @@ function networkOperation(before: ClusterPlan, after: ClusterPlan): Operation | 
   if (before.network === undefined) return after.network === undefined ? undefined : "create";
   if (after.network === undefined) return "delete";
   return same(before.network, after.network) && same(before.labels, after.labels) ? undefined : "replace";
+}
+
+/** Predicts the operation on the network that the user's containers share on a host. */
+function bridges(before: ClusterPlan, after: ClusterPlan, renewed: ReadonlySet<string>): ResourceOperation[] {
+  const of = (plan: ClusterPlan): (Keyed & { readonly host: string })[] =>
+    named(plan, [bridgeOf(plan) ?? []].flat());
+  return keyed(of(before), of(after), (old, now) =>
+    same(old, now) && same(before.labels, after.labels) && !renewed.has(now.host) ? undefined : "replace",
+  ).map(([key, operation]) => ({ kind: "network", key, operation }));
 }
 
 /**

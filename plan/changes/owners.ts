@@ -3,6 +3,7 @@ import { logicalName } from "../logical-names";
 import type { ClusterPlan, ContainerPlan, Role } from "../types";
 import { volumeName } from "./operations";
 import type { Operation, ResourceOperation } from "./types";
+import { sectionOf } from "../containers/user-containers";
 
 /** Describes how the containers of one config section, such as `masters`, differ between the old and new plans. */
 export interface Owner {
@@ -24,10 +25,10 @@ export interface Owner {
 }
 
 /**
- * The name under which each role's changes are reported, usually the role's config key. Agents are omitted, because
- * each agent group has a separate name.
+ * The name under which each role's changes are reported, usually the role's config key. Each agent group and
+ * each of the user's containers has a separate name.
  */
-const places: Readonly<Record<Exclude<Role, "agent">, string>> = {
+const places: Readonly<Record<Exclude<Role, "agent" | "user">, string>> = {
   zookeeper: "zookeeper",
   master: "masters",
   "docker-proxy": "Docker proxies of agents",
@@ -99,6 +100,7 @@ function ownerOf(
  * those in later groups agent-2-1, agent-2-2, and so on.
  */
 function ownerName({ key, role }: ContainerPlan): string {
+  if (role === "user") return sectionOf(key.replace(/@.*/, ""));
   if (role !== "agent") return places[role];
   const group = /^agent-(\d+)-\d+/.exec(key)?.[1];
   return `agents[${group === undefined ? 0 : Number(group) - 1}]`;

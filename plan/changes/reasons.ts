@@ -7,6 +7,7 @@ import { howChanged } from "./changed-values";
 import { differences, type Difference } from "./differences";
 import type { Owner } from "./owners";
 import type { Reason } from "./types";
+import { userReasons } from "./user-reasons";
 
 /** Values longer than this, such as address lists or file contents, are truncated to keep the output readable. */
 const maxValueLength = 80;
@@ -19,6 +20,7 @@ const product: Readonly<Record<Role, string>> = {
   marathon: "Marathon",
   "mesos-dns": "Mesos-DNS",
   "load-balancer": "load balancer",
+  user: "container",
 };
 
 /** Lists the distinct config changes that affect one config section's containers, each with its config key. */
@@ -33,6 +35,7 @@ export function reasonsOf(owner: Owner, filter: SecretFilter = new SecretFilter(
             key: `${owner.name}.version`,
           },
         ];
+  if (owner.role === "user") return unique(userReasons(owner, filter));
   const count =
     before.length === after.length
       ? []

@@ -14,7 +14,7 @@ export function stepsOf(
 ): string[] {
   const keys = (kind: ResourceKind, operation: Operation): string[] =>
     operations.flatMap((found) => (found.kind === kind && found.operation === operation ? [found.key] : []));
-  const network = operations.find(({ kind }) => kind === "network")?.operation;
+  const network = operations.find(({ kind, key }) => kind === "network" && key === "network")?.operation;
   const volumes = [...keys("volume", "create"), ...keys("volume", "replace")];
   const [replaced, created, updated] = (["replace", "create", "update"] as const).map((operation) =>
     keys("container", operation),

@@ -47,7 +47,7 @@ export function common(
   key: string,
   role: Role,
   image: ResolvedImage,
-  { host, network, address, ports, tasks }: Place,
+  { host, network, address, ports, tasks }: Omit<Place, "ports"> & { readonly ports: readonly number[] },
   labels: Labels,
 ): Omit<ContainerPlan, "entrypoint" | "argv" | "env" | "publish" | "mounts" | "uploads"> {
   return {
@@ -70,7 +70,7 @@ export function common(
       [LABEL.image]: image.reference,
       // Record the ports in a label, so that other clusters on the host avoid them and this cluster reuses them in
       // later updates.
-      ...(network === "host" ? { [LABEL.ports]: portsText({ listen: ports, tasks }) } : {}),
+      ...(network !== "cluster" ? { [LABEL.ports]: portsText({ listen: ports, tasks }) } : {}),
     },
     // Restart on failure, because a leading master exits when it loses its ZooKeeper session
     // (docs/high-availability.md).

@@ -20,7 +20,7 @@ export function connectionsOf({ port }: Pick<ReadinessNode, "port">, listing: st
 }
 
 /**
- * Selects the leading master's connections to frameworks, including Marathon, by excluding its connections to the other
+ * Selects the leading master's connections to frameworks, including Marathon and the user's containers, by excluding its connections to the other
  * cluster nodes. With host networking, a framework may have the same address as a node, so ports are compared too.
  * @param others the connections of the other masters and the agents, by key; only needed with host networking
  */
@@ -29,7 +29,7 @@ export function frameworkConnections(
   ofLeader: readonly Connection[],
   others: ReadonlyMap<string, readonly Connection[]>,
 ): Connection[] {
-  const nodes = readiness.nodes.filter(({ role }) => role !== "marathon");
+  const nodes = readiness.nodes.filter(({ role }) => role !== "marathon" && role !== "user");
   const leadsTo = ({ peer, peerPort }: Connection, { key, address, port }: ReadinessNode): boolean => {
     if (peer !== address) return false;
     if (network !== undefined || peerPort === port) return true;

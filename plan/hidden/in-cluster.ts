@@ -3,6 +3,7 @@ import type { ClusterPlan } from "../types";
 import type { SecretFilter } from "./filter";
 import { hideInJson } from "./in-json";
 import { jsonIn } from "./values";
+import { interpolated } from "../../config/containers/variables";
 
 /** Teaches a filter a cluster's names, and the values to hide in its apps and flags. */
 export function learnPlan({ cluster, containers, readiness, apps }: ClusterPlan, filter: SecretFilter): void {
@@ -19,8 +20,12 @@ export function learnPlan({ cluster, containers, readiness, apps }: ClusterPlan,
 }
 
 /** Teaches a filter the variables that the user gave a cluster's nodes. */
-export function learnVariablesOf({ masters, agents, marathon }: ClusterSpec, filter: SecretFilter): void {
+export function learnVariablesOf(spec: ClusterSpec, filter: SecretFilter): void {
+  const { masters, agents, marathon, containers = [] } = spec;
   for (const node of [masters, ...agents, marathon]) learnVariables(node?.env ?? {}, filter);
+  // The cluster's variables stay unexpanded, because its addresses are no secret.
+  for (const [name, value] of containers.flatMap(({ env }) => Object.entries(env)))
+    if (typeof value === "string") learnVariables({ [name]: interpolated(value, {}) }, filter);
 }
 
 export function learnVariables(env: Readonly<Record<string, EnvValue>>, filter: SecretFilter): void {

@@ -12,6 +12,7 @@ import { stackFolder } from "../../pulumi/stack-folder";
 import type { Interruption } from "../interruption";
 import { print } from "../messages";
 import { libmesosOfRunning } from "./libmesos";
+import { containerRows } from "../../cluster/container-endpoints";
 
 /**
  * `mesos-matrix connect NAME [-- CMD...]`: opens tunnels to every node of a cluster and a SOCKS proxy into
@@ -74,6 +75,7 @@ function describe(endpoints: Endpoints): string {
     ...[...masters, ...agents, ...services].map((node) =>
       row(node.key, `${urlOf(node)}  (in the cluster: ${node.address})`),
     ),
+    ...containerRows(endpoints.containers).map(([key, text]) => row(key, text)),
     row("zookeeper", zookeeper),
     ...(socks === undefined
       ? []

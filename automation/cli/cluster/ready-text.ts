@@ -1,4 +1,5 @@
 import { urlOf, type Endpoints } from "../../cluster/endpoints";
+import { containerRows } from "../../cluster/container-endpoints";
 
 /** Formats the message shown when a cluster is ready, which lists its endpoints and suggests next steps. */
 export function readyText({
@@ -12,6 +13,7 @@ export function readyText({
   dns,
   loadBalancer,
   zookeeper,
+  containers,
   unrouted,
 }: Endpoints): string {
   const row = (key: string, text: string): string => `  ${key.padEnd(10)}  ${text}`;
@@ -24,6 +26,7 @@ export function readyText({
     ...(loadBalancer === undefined
       ? []
       : [row("lb", `${urlOf(loadBalancer)}, health ${urlOf(loadBalancer.page)}`)]),
+    ...containerRows(containers).map(([key, text]) => row(key, text)),
     row("zookeeper", zookeeper),
     "",
     leader.published === undefined

@@ -41,6 +41,8 @@ export async function startCommand(
     if (missing.length > 0) throw new PreconditionError(downLines(name, missing).join("\n"));
     for (const { node, state } of own) {
       say(`starting ${node.key}`);
+      // The readiness check starts the user's containers in the right order.
+      if (node.user !== undefined && state === "stopped" && own.length === down.length) continue;
       const { engine } = linkOf(links, node.host);
       await docker([state === "paused" ? "unpause" : "start", node.container], { engine }).catch(
         (error: unknown) => {
@@ -67,9 +69,10 @@ export async function startCommand(
     );
     return 0;
   }
-  const proof = await proveReady({ ...readiness, task: undefined }, { signal, onProgress: working }).finally(
-    rest,
-  );
+  const proof = await proveReady(
+    { ...readiness, task: undefined },
+    { signal, onProgress: working, starts: "all" },
+  ).finally(rest);
   const ready = "ready" in proof;
   answer(options, { cluster: name, started, ready }, `${did}${ready ? `; ${name} is ready` : ""}\n`);
   if (!ready) warn(`${name} is ${proof.message}`);

@@ -12,6 +12,8 @@ import { requireOwnEngine } from "../../inventory/own-engine";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { readyText } from "./ready-text";
+import { localHost } from "../../../plan/host-choice";
+import { unmetUserConditions } from "../../../readiness/judge-user";
 
 export interface StatusCommandOptions {
   readonly task?: boolean;
@@ -36,7 +38,8 @@ export async function statusCommand(
     const how = { timeoutSeconds: readiness.timeoutSeconds, onProgress: say, signal };
     return { seen: now, failures: await proveByTasks(now, links, how) };
   });
-  const { missing, leader } = judge(seen);
+  const { missing: ofMesos, leader } = judge(seen);
+  const missing = [...ofMesos, ...unmetUserConditions(seen)];
   const nodes = seen.map(({ node, container, healthy, version }) => ({
     node: node.key,
     container: node.container,
@@ -45,7 +48,7 @@ export async function statusCommand(
     healthy,
     version: version ?? null,
     leads: node.key === leader?.key,
-    published: container?.published[node.port] ?? null,
+    published: (node.user && node.host !== localHost ? undefined : container?.published[node.port]) ?? null,
   }));
   const conditions = [...missing, ...failures].map(({ condition }) => condition);
   const width = Math.max(...nodes.map(({ node }) => node.length));
@@ -54,7 +57,10 @@ export async function statusCommand(
       node.padEnd(width),
       status,
       version ?? "",
-      published === null ? "" : `${schemeOf(seen[i]?.node)}://127.0.0.1:${published}`,
+      seen[i]?.container?.status === "running" ? seen[i].container.health?.status : "",
+      published === null
+        ? ""
+        : `${seen[i]?.node.user ? "" : `${schemeOf(seen[i]?.node)}://`}127.0.0.1:${published}`,
       leads ? "leads" : "",
       restarts > 0 ? `${restarts} restarts` : "",
     ]

@@ -62,11 +62,14 @@ function containerLines(container: ContainerPlan): string[] {
   const words = [...entrypoint, ...argv].filter((word) => word !== keeperProgram);
   return [
     "",
-    `${key}  ${image}  ${network === "host" ? `${host} ` : ""}${address}:${listen.join(",")}`,
+    `${key}  ${image}  ${network === "cluster" ? "" : `${host} `}${address}${listen.length === 0 ? "" : ":"}${listen.join(",")}`,
     ...(words.length === 0 ? [] : [`  ${words.join(" ")}`]),
     ...Object.entries(env).map(([name, value]) => `  ${name}=${value}`),
     ...uploads.map((upload) => `  file ${upload.path}${"secret" in upload ? " (secret)" : ""}`),
-    ...publish.map((port) => `  ${port.port}/${port.protocol} is published at 127.0.0.1`),
+    ...publish.map(
+      ({ port, protocol, on, at }) =>
+        `  ${port}/${protocol} is published at ${on === undefined ? "127.0.0.1" : `${on}:${at ?? port}`}`,
+    ),
   ];
 }
 

@@ -179,6 +179,7 @@ export const endCauses: readonly Cause[] = [
       const found = nodes.find(
         (node) =>
           node.fate !== undefined &&
+          node.plan.role !== "user" &&
           (isDown(node) || node.fate.restarts >= 2) &&
           exitedImmediately(node, engine),
       );

@@ -9,6 +9,7 @@ import { endCauses, startCauses } from "./start";
 import { testCauses } from "./test";
 import { unknownCause } from "../../report/summary";
 import type { LikelyCause } from "../../worker/protocol";
+import { userContainerFailed } from "./user-containers";
 
 /**
  * The detectors for all known causes of failure. The first match wins, so specific detectors come before
@@ -16,6 +17,7 @@ import type { LikelyCause } from "../../worker/protocol";
  */
 export const causes: readonly Cause[] = [
   engineStopped,
+  userContainerFailed,
   ...startCauses,
   ...clusterCauses,
   ...endCauses.map(despiteFailovers),

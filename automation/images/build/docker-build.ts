@@ -31,6 +31,10 @@ export interface DockerBuild {
   readonly dockerfile?: string;
   /** The id or name of the base image, which is passed to our Dockerfiles as the `BASE` argument. */
   readonly base?: string | undefined;
+  /** The argument that gets the base image's name. Default: `BASE`. */
+  readonly baseArgument?: string;
+  /** The stage to build. Default: the last one. */
+  readonly target?: string | undefined;
   /** The platform to build for, if there is no `base` to take it from. Defaults to the engine's. */
   readonly platform?: string | undefined;
   readonly args?: Readonly<Record<string, string>>;
@@ -51,11 +55,15 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
   // An image that only adds files can be built without emulation.
   if (base?.platform !== undefined && (await hasCommands(build)))
     await requireRunnable({ id: base.id, platform: base.platform }, `building ${build.name}`, options.signal);
-  const buildArgs = { ...build.args, ...(base === undefined ? {} : { BASE: base.name }) };
+  const buildArgs = {
+    ...build.args,
+    ...(base === undefined ? {} : { [build.baseArgument ?? "BASE"]: base.name }),
+  };
   const args = [
     // Without --force-rm the legacy builder keeps the container of a failed step.
     ...["build", "--force-rm", "--tag", build.reference],
     ...(build.dockerfile === undefined ? [] : ["--file", build.dockerfile]),
+    ...(build.target === undefined ? [] : [`--target=${build.target}`]),
     ...(platform === undefined ? [] : ["--platform", platform]),
     ...(build.network === "host" || proxy.loopback ? ["--network", "host"] : []),
     // Pass only the names of the proxy variables. The docker client reads the values from its environment, and Docker

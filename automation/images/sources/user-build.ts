@@ -1,4 +1,4 @@
-import { lstat, realpath, stat } from "node:fs/promises";
+import { lstat, readFile, realpath, stat } from "node:fs/promises";
 import * as path from "node:path";
 import type { OwnImage } from "../../../config/spec";
 import { PreconditionError } from "../../../engine/precondition";
@@ -6,10 +6,17 @@ import { contentHash, filesBelow } from "../content-hash";
 import { build, findImage } from "../engine-images";
 import { enginePlatform, samePlatform } from "../platform";
 import { found, type Found, type ImageOptions } from "../registry/look-up";
+import { baseImage } from "../debian-base";
+
+/** A Dockerfile with this argument gets the name of our Debian image, which exists even without a registry. */
+const baseArgument = "MESOS_MATRIX_DEBIAN";
+
+/** These change with every commit or run, so they do not count as a change to the context. */
+const neverInImages = [".git", ".mesos-matrix"];
 
 /** Builds the user's Dockerfile. The image is reused for as long as that file and the build context are unchanged. */
 export async function userBuild(
-  { context, dockerfile = "Dockerfile", args }: Extract<OwnImage, { kind: "build" }>,
+  { context, dockerfile = "Dockerfile", args, target }: Extract<OwnImage, { kind: "build" }>,
   options: ImageOptions,
 ): Promise<Found> {
   const file = path.join(context, dockerfile);
@@ -21,15 +28,19 @@ export async function userBuild(
     throw new PreconditionError(
       `build: there is no ${path.resolve(file)}\nset dockerfile: to its path relative to the context`,
     );
-  const names = await filesBelow(context, (relative) => relative !== ".git");
+  const names = await filesBelow(context, (relative) => !neverInImages.includes(relative));
   const files = names.map((name) => ({ name, file: path.join(context, name) }));
   // Docker also reads a Dockerfile that is outside the context, or that a link in it points to.
   if (!names.includes(path.relative(context, file)) || (await lstat(file)).isSymbolicLink())
     files.push({ name: dockerfile, file: await realpath(file) });
   const platform = await otherPlatform(options);
+  const asksForDebian = (await readFile(file, "utf8")).includes(baseArgument) && !(baseArgument in args);
+  const base = asksForDebian ? await baseImage(options, platform) : undefined;
   const settings = [
     JSON.stringify(Object.entries(args).sort()),
     ...(platform === undefined ? [] : [platform]),
+    ...(target === undefined ? [] : [`target ${target}`]),
+    ...(base === undefined ? [] : [base]),
   ];
   const hash = await contentHash(files, dockerfile, ...settings);
   const reference = `mesos-matrix/build:${hash}`;
@@ -38,7 +49,18 @@ export async function userBuild(
   options.say(`building ${reference} of ${context}`);
   const headline = "build: the image cannot be built:";
   const built = await build(
-    { reference, name: reference, headline, context, dockerfile: file, args, platform },
+    {
+      reference,
+      name: reference,
+      headline,
+      context,
+      dockerfile: file,
+      args,
+      platform,
+      target,
+      base,
+      baseArgument,
+    },
     options,
   );
   return found(reference, built, "build");

@@ -22,6 +22,7 @@ import { ClusterError } from "./cluster-error";
 import type { FailedLoan } from "./evidence";
 import { guardCluster } from "./guard";
 import { holdNew, holdWarm, type HeldCluster, type Reuse } from "./source";
+import { startUserContainers } from "../../cluster/prove-again";
 
 /** A ready cluster, as its borrower sees it. */
 export interface Loan {
@@ -114,7 +115,10 @@ async function readyCluster(
   if (leader !== undefined) return { cluster: change.after, leader };
   options.signal.throwIfAborted();
   options.say(`starting ${change.after.spec.name}`);
-  const worker = startWorker({ kind: "up", change, keepFailed: true }, reportTo(options));
+  const worker = startWorker(
+    { kind: "up", change, keepFailed: true, startsContainers: true },
+    reportTo(options),
+  );
   const end = await withSignalForwarding(worker, options);
   options.signal.throwIfAborted();
   const up: UpOutcome =
@@ -122,11 +126,18 @@ async function readyCluster(
       ? end.answer
       : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
   if (up.kind === "ready") return { cluster: up.moved ?? change.after, leader: up.leader };
+  throw await startError(change.after, up, out, options);
+}
+
+async function startError(
+  cluster: PreparedCluster,
+  up: Exclude<UpOutcome, { kind: "ready" }>,
+  out: string,
+  options: LendOptions,
+): Promise<ClusterError> {
   const hasEvidence = up.kind !== "precondition" && up.kind !== "locked";
-  const notes = hasEvidence
-    ? await evidenceOf({ cluster: change.after, up, since: undefined, out }, options)
-    : [];
-  throw new ClusterError(up.kind, [up.message, ...notes].join("\n"));
+  const notes = hasEvidence ? await evidenceOf({ cluster, up, since: undefined, out }, options) : [];
+  return new ClusterError(up.kind, [up.message, ...notes].join("\n"));
 }
 
 async function lendReady<Result>(
@@ -142,6 +153,8 @@ async function lendReady<Result>(
 ): Promise<Result> {
   const { spec, plan, ownership } = cluster;
   using _earlier = await recordEarlier(plan, { isFresh: true, signal: options.signal });
+  const failure = await startUserContainers(located(plan), options.signal, options.say);
+  if (failure !== undefined) throw await startError(cluster, failure, out, options);
   return await reachCluster(
     located(plan),
     async ({ endpoints, lost }) => {

@@ -71,6 +71,7 @@ async function clusterFor(
   const { bringUp } = await import("../../cluster/up.js");
   const created = await bringUp(change, {
     signal,
+    startsContainers: true,
     onProgress: (phase, text) => {
       // The containers exist by now. Starting the capture while they get ready saves the cell that time.
       if (phase === "ready") recorder.start();

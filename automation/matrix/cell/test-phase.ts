@@ -11,6 +11,7 @@ import { reportedBuilds } from "./builds";
 import { watchCrashLoops } from "./crash-loop-watch";
 import { runTest } from "./test";
 import { upgradeDuringTest } from "./upgrade";
+import { hasUserContainers, startForTest, type Baseline } from "./user-containers";
 
 /** The results of a cell's test phase. */
 export interface Tested {
@@ -32,6 +33,14 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const news = (text: string): void => progress("test", text);
   news("");
   const [builds] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
+  let baseline: Baseline | undefined;
+  try {
+    if (hasUserContainers(plan)) baseline = await startForTest(job, signal, news);
+  } catch (error) {
+    return { facts: { up: failed(error) }, builds };
+  }
+  using _baseline = baseline;
+  if (baseline?.failure !== undefined) return { facts: { up: baseline.failure }, builds };
   const started = new Date().toISOString();
   const output = new TestLines();
   const upgrading = job.upgrade && upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
@@ -46,14 +55,14 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       onStart: drilling?.begin,
       secrets,
       recording,
+      baseline,
       leader: up.leader,
       onLine: (line) => output.add(line),
       onLines: (batch) => progress("test", batch.lines.at(-1) ?? "", batch),
     });
     ran = { up, test };
   } catch (error) {
-    const kind = expectedFailure(error)?.kind === "precondition" ? "precondition" : "error";
-    ran = { up: { kind, message: failureMessage(error) } };
+    ran = { up: failed(error) };
   }
   const ended = new Date().toISOString();
   const upgrade = await upgrading?.end();
@@ -73,4 +82,9 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       lines: output.lines(),
     },
   };
+}
+
+function failed(error: unknown): UpOutcome {
+  const kind = expectedFailure(error)?.kind === "precondition" ? "precondition" : "error";
+  return { kind, message: failureMessage(error) };
 }

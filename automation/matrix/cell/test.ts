@@ -31,6 +31,7 @@ import {
   testAddress,
   type CreatedContainer,
 } from "./test-container";
+import type { Baseline } from "./user-containers";
 
 /** Milliseconds between progress reports from a test. */
 const pause = 200;
@@ -46,7 +47,10 @@ const recorderLag = { oneMaster: 1500, several: 3000 };
  * `test.log` in the cell's folder. Any processes that it started are killed when it exits.
  */
 export async function runTest(job: CellJob, options: TestOptions): Promise<TestOutcome> {
-  using _earlier = await recordEarlier(job.change.after.plan, { isFresh: true, signal: options.signal });
+  const { baseline, signal } = options;
+  using _earlier = baseline
+    ? undefined
+    : await recordEarlier(job.change.after.plan, { isFresh: true, signal });
   return await reachCluster(
     job.change.after.plan,
     (reached) => testAt(reached, job, options),
@@ -59,6 +63,8 @@ interface TestOptions {
   /** The key of the master that was the leader at the most recent check. */
   readonly leader: string | undefined;
   readonly signal: AbortSignal;
+  /** Set if the user's containers have been started, which was the real beginning of the test. */
+  readonly baseline: Baseline | undefined;
   /** Called just before the command starts. */
   readonly onStart?: (() => void) | undefined;
   readonly secrets: SecretFilter;
@@ -133,7 +139,10 @@ async function testAt(
       );
     }
     const copyJunit = trackProjectJunit(test, { project: process.cwd(), out }, options.secrets);
-    const contactSoFar = test.framework === false ? undefined : await observeContact(located(plan).readiness);
+    const contactSoFar =
+      test.framework === false
+        ? undefined
+        : (options.baseline?.contact ?? (await observeContact(located(plan).readiness)));
     options.onStart?.();
     const end = await (container === undefined
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })

@@ -13,8 +13,8 @@ import { stackFolder } from "../../pulumi/stack-folder";
 import { replaceFile } from "../../system/replace-file";
 
 /**
- * The settings of a cluster's containers and volumes before its first test. Secrets are not included, because
- * they are uploaded as files.
+ * The settings of a cluster's containers and volumes before its first test. Secrets are not included: a reset
+ * reads them from the old containers.
  */
 export interface Blueprint {
   readonly containers: Readonly<Record<string, ContainerSettings>>;
@@ -34,9 +34,19 @@ export async function saveBlueprint(plan: ClusterPlan, frameworks: number): Prom
     inspectContainers(plan.containers.map(({ name }) => name)),
     listVolumes({ label: [`${LABEL.cluster}=${plan.cluster}`] }),
   ]);
+  const withoutSecrets = ({ Name, Config }: DockerContainer): DockerContainer["Config"] => {
+    const { secretEnv = {} } = plan.containers.find(({ name }) => `/${name}` === Name) ?? {};
+    return {
+      ...Config,
+      Env: Config.Env?.filter((line) => !Object.hasOwn(secretEnv, line.split("=")[0] ?? "")) ?? null,
+    };
+  };
   const blueprint: Blueprint = {
     containers: Object.fromEntries(
-      containers.map(({ Name, Config, HostConfig }) => [Name.slice(1), { Config, HostConfig }]),
+      containers.map((one) => [
+        one.Name.slice(1),
+        { Config: withoutSecrets(one), HostConfig: one.HostConfig },
+      ]),
     ),
     volumes: volumes.map(({ Name, Labels }) => ({ Name, Labels })),
     frameworks,
@@ -61,24 +71,32 @@ export function requireNeverWarm(cluster: string): void {
 }
 
 /**
- * Creates the volumes and starts the containers in the cluster's existing network.
+ * Creates the volumes and starts the containers in the cluster's existing network. The user's are only created.
  * @param files for each container name, a tar archive to unpack into the container before it starts
+ * @param secrets for each container name, its secret variables
  */
 export async function buildFrom(
   blueprint: Blueprint,
   plan: ClusterPlan,
   files: ReadonlyMap<string, Buffer>,
+  secrets: ReadonlyMap<string, readonly string[]> = new Map(),
 ): Promise<void> {
   await allOrThrow(blueprint.volumes.map((volume) => engineRequest("POST", "/volumes/create", volume)));
   const start = async (container: ContainerPlan, networkOwner?: string): Promise<void> => {
     const settings = blueprint.containers[container.name];
     if (settings === undefined) throw new Error(`the blueprint lacks ${container.name}`);
-    const body = creationBody(settings, container, plan.network?.name ?? "", networkOwner);
+    const Env = [...(settings.Config.Env ?? []), ...(secrets.get(container.name) ?? [])];
+    const body = creationBody(
+      { ...settings, Config: { ...settings.Config, Env } },
+      container,
+      plan.network?.name ?? "",
+      networkOwner,
+    );
     const answer = await engineRequest("POST", `/containers/create?name=${container.name}`, body);
     const { Id } = JSON.parse(answer) as { readonly Id: string };
     const archive = files.get(container.name);
     if (archive !== undefined) await engineRequest("PUT", `/containers/${Id}/archive?path=/`, archive);
-    await engineRequest("POST", `/containers/${Id}/start`, undefined);
+    if (container.role !== "user") await engineRequest("POST", `/containers/${Id}/start`, undefined);
     const guests = plan.containers.filter(({ networkOf }) => networkOf === container.key);
     await allOrThrow(guests.map((guest) => start(guest, Id)));
   };

@@ -11,7 +11,7 @@ import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { buildFrom, readBlueprint, type Blueprint } from "./blueprint";
 import { awaitSignature, mountedFiles, signatureFrom, type ClusterSignature } from "./signature";
 import { turnToReset } from "./slots";
-import { uploadArchives } from "./uploads";
+import { secretVariables, uploadArchives } from "./uploads";
 
 export interface ResetOptions {
   readonly onProgress: (line: string) => void;
@@ -34,7 +34,8 @@ export async function resetCluster(name: string, options: ResetOptions): Promise
   const mounted = mountedFiles(plan);
   const blueprint = readBlueprint(name);
   await replaceContainers(plan, blueprint, options);
-  const proof = await proveReady(plan.readiness, options);
+  // The next test starts the user's containers, so that it sees all that a scheduler among them does.
+  const proof = await proveReady(plan.readiness, { ...options, starts: "before-apps" });
   if (!("ready" in proof)) throw new Error(proof.message);
   // Mesos answers only two requests for its metrics per second, so another observation would take half a second.
   const isCurrent = options.inAdvance === true && plan.apps.length === 0 && plan.readiness.task !== true;
@@ -63,7 +64,7 @@ async function replaceContainers(
   options: ResetOptions,
 ): Promise<void> {
   const name = plan.cluster;
-  const files = await uploadArchives(plan);
+  const [files, secrets] = await Promise.all([uploadArchives(plan), secretVariables(plan)]);
 
   endLeftoverProcesses(name);
   using _turn = await turnToReset(options.signal);
@@ -75,5 +76,5 @@ async function replaceContainers(
   forgetDrills(name);
 
   options.signal?.throwIfAborted();
-  await buildFrom(blueprint, plan, files);
+  await buildFrom(blueprint, plan, files, secrets);
 }

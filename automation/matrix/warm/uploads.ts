@@ -31,6 +31,15 @@ export async function uploadArchives({ containers }: ClusterPlan): Promise<Map<s
   );
 }
 
+/** Returns each container's secret variables as `NAME=value`, by container name. Call this while they still exist. */
+export async function secretVariables({ containers }: ClusterPlan): Promise<Map<string, string[]>> {
+  const of = ({ name, secretEnv = {} }: ContainerPlan): Promise<string[]> =>
+    Promise.all(
+      Object.entries(secretEnv).map(async ([variable, file]) => `${variable}=${await fileText(name, file)}`),
+    );
+  return new Map(await Promise.all(containers.map(async (one) => [one.name, await of(one)] as const)));
+}
+
 const block = 512;
 
 async function archiveOf({ name, uploads }: ContainerPlan): Promise<Buffer> {

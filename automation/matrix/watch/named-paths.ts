@@ -1,6 +1,12 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
-import { locatedMounts, locatedValues, locatorFor, withLocatedFiles } from "../../../config/files-beside";
+import {
+  locatedImage,
+  locatedMounts,
+  locatedValues,
+  locatorFor,
+  withLocatedFiles,
+} from "../../../config/files-beside";
 import { inspectPath, readConfigText } from "../../../config/load";
 import { parseMatrix } from "../../../config/matrix";
 import { ConfigError } from "../../../config/problems/problem";
@@ -37,7 +43,8 @@ export function namedPaths(matrixFile: string, folder: string): NamedPaths | und
     return file;
   };
   const clusters = matrix.cells.map(({ cluster }) => withLocatedFiles(cluster, locate));
-  const { env, mounts = [], command, build = [] } = matrix.test;
+  const { env, mounts = [], command, image, build = [] } = matrix.test;
+  if (typeof image === "object") locatedImage(image, locate);
   locatedValues(env, locate);
   const testWrites = writable(locatedMounts(mounts, locate));
   const clusterWrites = writable(clusters.flatMap(localMounts));
@@ -62,8 +69,10 @@ function parsed(matrixFile: string): MatrixSpec | undefined {
   }
 }
 
-function localMounts({ target, masters, agents }: ClusterSpec): MountSpec[] {
-  return target.kind === "local" ? [masters, ...agents].flatMap(({ mounts = [] }) => mounts) : [];
+function localMounts({ target, masters, agents, containers = [] }: ClusterSpec): MountSpec[] {
+  return target.kind === "local"
+    ? [masters, ...agents, ...containers].flatMap(({ mounts = [] }) => mounts)
+    : [];
 }
 
 function writable(mounts: readonly MountSpec[]): string[] {

@@ -34,3 +34,15 @@ export function effectOnService({ role, before, replaced, deleted, after }: Owne
   }
   return { consequences: replaced.length > 0 ? (downtimeConsequences[role] ?? []) : [], dangers: [] };
 }
+
+/** Describes what a change does to one of the user's containers and its data. */
+export function effectOnUserContainer(owner: Owner): Effect {
+  const [[old], [now]] = [owner.before, owner.after];
+  if (old === undefined || now === undefined || owner.replaced.length === 0) return effectOnService(owner);
+  const keeps = now.mounts.some(({ volume }) => old.mounts.some((mount) => mount.volume === volume));
+  const text =
+    keeps && owner.emptied.length === 0
+      ? `${now.key} restarts with what is in its volumes, and loses its other files`
+      : `${now.key} restarts, and loses the files that it wrote`;
+  return { consequences: [{ about: "data", text }], dangers: [] };
+}

@@ -1,0 +1,63 @@
+import type { ContainerSpec } from "../spec";
+
+/** The variables that every container gets. */
+export const givenVariables = ["MASTER", "MASTERS", "ZK", "SCHEME", "CA_FILE", "PRINCIPAL", "SECRET"].map(
+  (name) => `MESOS_MATRIX_${name}`,
+);
+
+/** The variables that a container gets only if it refers to them, so that a change in one replaces no other container. */
+export const optionalVariables = ["MESOS_VERSION", "MARATHON", "DNS", "LB", "HOST_IP", "CLUSTER"].map(
+  (name) => `MESOS_MATRIX_${name}`,
+);
+
+/** The start of the names of a container's variables: `MESOS_MATRIX_MY_DB` for `my-db`. */
+export function variablePrefix(container: string): string {
+  return `MESOS_MATRIX_${container.toUpperCase().replaceAll("-", "_")}`;
+}
+
+/** Whether a name has the form of a container's address variable. None of the cluster's own variables has. */
+export function isAddressVariable(name: string): boolean {
+  return /^MESOS_MATRIX_\w+_(?:HOST|PORT|PORT_\d+)$/.test(name);
+}
+
+/**
+ * Builds the variables that say where a container is.
+ * @param ports each port in the container, with the port at which `host` offers it
+ */
+export function addressVariables(
+  container: string,
+  host: string,
+  ports: readonly (readonly [own: number, at: number])[],
+): Record<string, string> {
+  const prefix = variablePrefix(container);
+  return {
+    [`${prefix}_HOST`]: host,
+    ...(ports[0] === undefined ? {} : { [`${prefix}_PORT`]: String(ports[0][1]) }),
+    ...Object.fromEntries(ports.map(([own, at]) => [`${prefix}_PORT_${own}`, String(at)])),
+  };
+}
+
+/** Lists the names of the address variables of some containers. */
+export function addressVariableNames(containers: readonly Pick<ContainerSpec, "name" | "ports">[]): string[] {
+  return containers.flatMap(({ name, ports }) => {
+    const pairs = ports.map((port) => [port, port] as const);
+    return Object.keys(addressVariables(name, "", pairs));
+  });
+}
+
+/** Compose's syntax: `$NAME` or `${NAME}`, and `$$` for a dollar sign. */
+const reference = /\$(?:\$|\{([^}]*)\}|([A-Za-z_]\w*))/g;
+
+/** Lists the variables that a text refers to. A default, as in `${NAME:-x}`, is part of the name. */
+export function variablesIn(text: string): string[] {
+  return [...text.matchAll(reference)].flatMap(([, braced, bare]) => braced ?? bare ?? []);
+}
+
+/** Replaces the variables in a text. Those without a value are left as they are. */
+export function interpolated(text: string, values: Readonly<Record<string, string>>): string {
+  return text.replaceAll(reference, (written, braced?: string, bare?: string) => {
+    const name = braced ?? bare;
+    if (name === undefined) return "$";
+    return Object.hasOwn(values, name) ? (values[name] ?? "") : written;
+  });
+}

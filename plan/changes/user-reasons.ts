@@ -1,0 +1,49 @@
+import type { SecretFilter } from "../hidden/filter";
+import { LABEL } from "../labels";
+import { howChanged } from "./changed-values";
+import { differences } from "./differences";
+import type { Owner } from "./owners";
+import type { Reason } from "./types";
+
+/** The key of Compose behind each field of a container's plan. */
+const composeKeys: Readonly<Record<string, string>> = {
+  publish: "ports",
+  listen: "ports",
+  mounts: "volumes",
+  hostMounts: "volumes",
+  healthcheck: "healthcheck",
+  user: "user",
+  secretEnv: "environment",
+};
+
+/** Lists what changes in one of the user's containers. It shows no values, because any of them may be a password. */
+export function userReasons({ name: section, before, after }: Owner, filter: SecretFilter): Reason[] {
+  const [[old], [now]] = [before, after];
+  if (old === undefined || now === undefined)
+    return [{ what: `container ${howChanged(old, now)}`, key: section }];
+  const changed = (key: string): Reason => ({ what: `${key} changed`, key: `${section}.${key}` });
+  const variable = (name: string, how: string): Reason => ({
+    what: `${name} ${how}`,
+    key: `${section}.environment.${name}`,
+  });
+  return differences(old, now).flatMap(({ aspect, name, from, to }): Reason[] => {
+    const secret = /\/secrets\/(.+)$/.exec(name)?.[1];
+    if (aspect === "variable") return [variable(name, howChanged(from, to))];
+    if (aspect === "file")
+      return [
+        secret === undefined
+          ? { what: "its files for TLS", key: "tls" }
+          : variable(secret, howChanged(from, to)),
+      ];
+    if (aspect === "program" || aspect === "flag")
+      return [changed(old.entrypoint.join("\0") === now.entrypoint.join("\0") ? "command" : "entrypoint")];
+    if (aspect === "image")
+      return [{ what: filter.text(`image ${from ?? ""} -> ${to ?? ""}`), key: `${section}.image` }];
+    if (aspect === "label")
+      return name === LABEL.ports ? [] : [{ what: `label ${name} changed`, key: section }];
+    const key = composeKeys[name];
+    return [
+      key === undefined ? { what: `${name || aspect} changed`, key: "the cluster's network" } : changed(key),
+    ];
+  });
+}

@@ -1,0 +1,196 @@
+import { createHash } from "node:crypto";
+import {
+  addressVariables,
+  givenVariables,
+  interpolated,
+  variablePrefix,
+} from "../../config/containers/variables";
+import type { ClusterSpec, ContainerSpec } from "../../config/spec";
+import { generatedUpload, passwordIn } from "../generated";
+import { imageOf, type PlanInputs } from "../inputs";
+import { usesTls } from "../scheme";
+import type { ContainerPlan, ReadinessNode, UploadPlan, UserNode, VolumePlan } from "../types";
+import { userPlaces, type UserPlace } from "../user-places";
+import { avoidingVarRun } from "../var-run";
+import { common, readinessNode, type Labels } from "./container";
+import { authorityFile, withTls } from "./security";
+
+type Variables = Readonly<Record<string, string>>;
+
+/** What the user's containers need to know about the rest of the cluster. */
+export interface UserContext {
+  readonly inputs: PlanInputs;
+  readonly labels: Labels;
+  readonly nodes: readonly ReadinessNode[];
+  /** The variables that apps get. */
+  readonly tokens: Variables;
+}
+
+export interface UserContainers {
+  readonly containers: readonly ContainerPlan[];
+  readonly volumes: readonly VolumePlan[];
+  readonly nodes: readonly ReadinessNode[];
+  /** The containers' addresses inside the cluster, such as `MESOS_MATRIX_DB_HOST`. */
+  readonly addresses: Variables;
+}
+
+/** Plans the user's own containers. */
+export function planUserContainers(spec: ClusterSpec, context: UserContext): UserContainers {
+  const placed = userPlaces(spec, context.inputs);
+  const addresses = Object.fromEntries(
+    placed.flatMap(({ own, address, reached }) =>
+      Object.entries(addressVariables(own.name, address, reached)),
+    ),
+  );
+  const variables = { ...context.tokens, ...accessVariables(spec, context), ...addresses };
+  const containers = placed.map((place) => planContainer(spec, place, variables, context));
+  const volumes = containers.flatMap(({ mounts, host }) =>
+    mounts.map(({ volume: key }): VolumePlan => ({ key, host, name: `${spec.name}-${key}`, role: "user" })),
+  );
+  const early = neededByApps(spec);
+  const nodes = containers.map((container, i) => ({
+    ...readinessNode({ container, volume: undefined, version: undefined }),
+    ...(placed[i] === undefined ? {} : { user: userNode(spec, placed[i], early) }),
+  }));
+  return {
+    containers,
+    volumes: [...new Map(volumes.map((one) => [one.key, one])).values()],
+    nodes,
+    addresses,
+  };
+}
+
+/** The name of a container's section in the config, which is also the key of its image. */
+export function sectionOf(container: string): string {
+  return `containers.${container}`;
+}
+
+/** The name by which the plan refers to the secret in one of a container's variables. */
+export function secretVariableName(container: string, variable: string): string {
+  return `${sectionOf(container)}.environment.${variable}`;
+}
+
+/** The file in a container that has the value of a secret variable. */
+export function secretVariableFile(variable: string): string {
+  return `/etc/mesos-matrix/secrets/${variable}`;
+}
+
+function accessVariables(spec: ClusterSpec, { nodes, tokens }: UserContext): Variables {
+  const secured = spec.authentication === true;
+  return {
+    // The leader is not known yet, but every master redirects to it.
+    MESOS_MATRIX_MASTER: tokens.MESOS_MATRIX_MASTERS?.split(",")[0] ?? "",
+    MESOS_MATRIX_SCHEME: usesTls({ readiness: { nodes } }) ? "https" : "http",
+    MESOS_MATRIX_CA_FILE: spec.tls === true ? authorityFile : "",
+    MESOS_MATRIX_PRINCIPAL: secured ? "test" : "",
+    MESOS_MATRIX_SECRET: secured ? passwordIn("test") : "",
+  };
+}
+
+function planContainer(
+  spec: ClusterSpec,
+  place: UserPlace,
+  variables: Variables,
+  { inputs, labels, nodes }: UserContext,
+): ContainerPlan {
+  const { own, publish } = place;
+  const { name, healthcheck, user } = own;
+  const filled = (text: string): string => interpolated(text, variables);
+  const library = inputs.libmesos === undefined ? [] : [inputs.libmesos];
+  const given = {
+    ...Object.fromEntries(givenVariables.map((variable) => [variable, variables[variable] ?? ""])),
+    ...place.libprocess,
+    ...Object.fromEntries(
+      library.map(({ target }) => ["MESOS_NATIVE_JAVA_LIBRARY", `${target}/libmesos.so`]),
+    ),
+  };
+  const mounts = [...(own.mounts ?? []), ...library].map(({ target, ...rest }) => ({
+    ...rest,
+    path: target,
+  }));
+  const container: ContainerPlan = {
+    ...common(spec, name, "user", imageOf(inputs.images, sectionOf(name)), place, labels),
+    entrypoint: own.entrypoint.map(filled),
+    argv: own.command.map(filled),
+    ...environmentOf(own, given, filled),
+    publish,
+    mounts: own.volumes.map((volume) => ({
+      volume: volumeKey(name, volume),
+      path: volume.target,
+      ...(volume.readOnly ? { readOnly: true } : {}),
+    })),
+    hostMounts: avoidingVarRun(mounts, name, inputs),
+    restart: "no",
+    ...(healthcheck === undefined
+      ? {}
+      : { healthcheck: { ...healthcheck, test: healthcheck.test.map(filled) } }),
+    ...(user === undefined ? {} : { user: filled(user) }),
+  };
+  return usesTls({ readiness: { nodes } }) ? withTls(container, spec, inputs.subnet) : container;
+}
+
+/**
+ * Keeps secrets out of the plan. Each is also uploaded as a file, so that whatever reads a container's secrets to hide
+ * or compare them finds these too.
+ */
+function environmentOf(
+  { name, env }: ContainerSpec,
+  given: Variables,
+  filled: (text: string) => string,
+): Pick<ContainerPlan, "env" | "secretEnv" | "uploads"> {
+  const plain: Record<string, string> = {};
+  const secretEnv: Record<string, string> = {};
+  const uploads: UploadPlan[] = [];
+  for (const [variable, value] of Object.entries({ ...given, ...env })) {
+    const text = typeof value !== "string" ? undefined : Object.hasOwn(env, variable) ? filled(value) : value;
+    if (text !== undefined && !text.includes(passwordIn("test"))) {
+      plain[variable] = text;
+      continue;
+    }
+    const path = secretVariableFile(variable);
+    secretEnv[variable] = path;
+    // The digest lets a preview notice a change in the text around the password.
+    uploads.push(
+      text === undefined
+        ? { path, secret: secretVariableName(name, variable) }
+        : generatedUpload(path, `variable ${digest(text)}`, { kind: "text", template: text }),
+    );
+  }
+  return { env: plain, ...(uploads.length === 0 ? {} : { secretEnv }), uploads };
+}
+
+/** A volume without a name gets one, because only a volume that we create has our labels. */
+function volumeKey(container: string, { name, target }: ContainerSpec["volumes"][number]): string {
+  return `volume-${name ?? `${container}-${digest(target)}`}`;
+}
+
+function digest(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 8);
+}
+
+function userNode(
+  { containers = [] }: ClusterSpec,
+  { own, reached }: UserPlace,
+  early: Set<string>,
+): UserNode {
+  const finishes = containers.some(
+    ({ dependsOn }) => dependsOn[own.name] === "service_completed_successfully",
+  );
+  return {
+    after: own.dependsOn,
+    ports: reached,
+    ...(finishes ? { finishes } : {}),
+    ...(early.has(own.name) ? { beforeApps: true } : {}),
+  };
+}
+
+/** Finds the containers whose address an app has, and those that they depend on. */
+function neededByApps({ containers = [], apps }: ClusterSpec): Set<string> {
+  const text = JSON.stringify(apps);
+  const isNamed = ({ name }: ContainerSpec): boolean => text.includes(`\${${variablePrefix(name)}_HOST}`);
+  const needed = new Set(containers.filter(isNamed).map(({ name }) => name));
+  for (const name of needed)
+    for (const other of Object.keys(containers.find((one) => one.name === name)?.dependsOn ?? {}))
+      needed.add(other);
+  return needed;
+}

@@ -1,0 +1,57 @@
+import type { Condition } from "../config/containers/container-spec";
+import type { ContainerState } from "../engine/container-state";
+import type { ReadinessNode } from "../plan/types";
+import type { Missing, NodeObservation } from "./observation";
+
+/** Whether one of the user's containers is ready. Without a health check, it only has to run. */
+export function isUserReady({ user }: ReadinessNode, container: ContainerState | undefined): boolean {
+  if (user?.finishes === true) return container?.status === "exited" && container.exitCode === 0;
+  return container?.status === "running" && (container.health?.status ?? "healthy") === "healthy";
+}
+
+/** Whether waiting for one of the user's containers is pointless. */
+export function isUserFailure({ node, container }: NodeObservation): boolean {
+  if (container === undefined) return true;
+  if (container.status === "running") return !node.user?.finishes && container.health?.status === "unhealthy";
+  return ["exited", "dead"].includes(container.status) && !isUserReady(node, container);
+}
+
+/** Lists what the user's containers lack. Those that only wait for another come last. */
+export function unmetUserConditions(seen: readonly NodeObservation[]): Missing[] {
+  const waits = ({ container }: NodeObservation): number => Number(container?.status === "created");
+  return seen
+    .filter(({ node, container }) => node.user !== undefined && !isUserReady(node, container))
+    .toSorted((a, b) => waits(a) - waits(b))
+    .map(({ node, container }) => {
+      const goal = `${node.key} ${node.user?.finishes === true ? "has finished" : "is healthy"}`;
+      return { node, goal, condition: `${goal} (${stateText(container)})` };
+    });
+}
+
+/** Lists the containers that are down, and whose dependencies allow them to start. */
+export function startableNodes(
+  seen: readonly NodeObservation[],
+  started: ReadonlySet<string>,
+): ReadinessNode[] {
+  const holds = ([key, condition]: readonly [string, Condition]): boolean =>
+    seen.some(
+      ({ node, container }) =>
+        node.key === key &&
+        (isUserReady(node, container) ||
+          (condition === "service_started" && container?.status === "running")),
+    );
+  return seen
+    .filter(({ node, container }) => !started.has(node.key) && !isUserReady(node, container))
+    .filter(({ container }) => container?.status === "created" || container?.status === "exited")
+    .map(({ node }) => node)
+    .filter(({ user }) => user !== undefined && Object.entries(user.after).every(holds));
+}
+
+function stateText(container: ContainerState | undefined): string {
+  if (container === undefined) return "it does not exist";
+  const { status, exitCode, health } = container;
+  if (status === "created") return "it has not been started";
+  if (status === "exited") return `it exited with code ${exitCode}`;
+  if (status !== "running" || health === undefined) return `it is ${status}`;
+  return health.status === "starting" ? "its health check has not passed yet" : `it is ${health.status}`;
+}

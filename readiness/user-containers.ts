@@ -1,0 +1,83 @@
+// Pulumi only creates the user's containers. They are started here, because that must wait for Mesos, for each other,
+// and in a cell for the recording.
+import { hideSecretsOf } from "../engine/container-log";
+import { docker, DockerError } from "../engine/docker";
+import { type HostLinks, linkOf } from "../engine/hosts";
+import type { ReadinessNode, ReadinessPlan } from "../plan/types";
+import { isUserFailure, startableNodes, unmetUserConditions } from "./judge-user";
+import type { Missing, NodeObservation, Unready } from "./observation";
+import { observe } from "./observe";
+import { waitFor } from "./wait";
+
+/** Which of the user's containers a readiness check starts. It waits for these, or with `none` for all. */
+export type Starts = "all" | "before-apps" | "none";
+
+interface Options {
+  readonly onProgress: (line: string) => void;
+  readonly signal?: AbortSignal | undefined;
+  readonly starts?: Starts | undefined;
+}
+
+/** How long a container without a health check must stay up. Most mistakes in a command end it sooner. */
+const settleMilliseconds = 1000;
+
+/** Starts the user's containers in the order of their dependencies, and waits until they are healthy. */
+export async function awaitUserContainers(
+  plan: ReadinessPlan,
+  links: HostLinks,
+  { starts = "none", signal, onProgress }: Options,
+): Promise<Unready | undefined> {
+  const nodes = plan.nodes.filter(({ user }) => user && (starts !== "before-apps" || user.beforeApps));
+  if (nodes.length === 0) return undefined;
+  const started = new Set<string>();
+  const refused: Missing[] = [];
+  let [progress, settled] = ["", 0];
+  const start = async (node: ReadinessNode): Promise<void> => {
+    const { key, container, host } = node;
+    started.add(key);
+    await docker(["start", container], { engine: linkOf(links, host).engine, signal }).catch(
+      (error: unknown) => {
+        if (!(error instanceof DockerError)) throw error;
+        refused.push({ node, condition: `${key} starts (${error.message.replaceAll("\n", "; ")})` });
+      },
+    );
+  };
+  const { ended, value, seconds } = await waitFor(
+    async () => {
+      const seen = await observe({ ...plan, nodes }, links, signal);
+      const due = starts === "none" ? [] : startableNodes(seen, started);
+      await Promise.all(due.map(start));
+      if (due.length > 0) settled = performance.now() + settleMilliseconds;
+      const missing = unmetUserConditions(seen);
+      const line = `waiting until ${missing[0]?.goal ?? ""}`;
+      if (missing.length > 0 && line !== progress) onProgress((progress = line));
+      // A container that failed before this check is about to be started again, or may recover.
+      const isOver = ({ node, container }: NodeObservation): boolean =>
+        container === undefined ||
+        (started.has(node.key) && !due.includes(node)) ||
+        (starts === "none" && container.status !== "running");
+      const failed = seen.find((one) => isUserFailure(one) && isOver(one));
+      const isUnchecked = seen.some(({ container }) => container?.status === "running" && !container.health);
+      const waits = missing.length > 0 || (isUnchecked && performance.now() < settled);
+      const state = failed !== undefined || refused.length > 0 ? "hopeless" : waits ? "waiting" : "ready";
+      return { state, value: { seen, missing, failed } };
+    },
+    { timeoutSeconds: plan.timeoutSeconds, pauseMilliseconds: 200, signal },
+  );
+  const { seen, missing, failed } = value;
+  if (refused.length > 0) return { missing: refused, culprit: undefined, seconds };
+  if (ended === "ready" || missing.length === 0) return undefined;
+  const culprit =
+    failed ?? seen.find(({ healthy, container }) => !healthy && container?.status === "running");
+  return { missing: [...missing, ...(await lastCheckOf(culprit, links))], culprit, seconds };
+}
+
+async function lastCheckOf(culprit: NodeObservation | undefined, links: HostLinks): Promise<Missing[]> {
+  const check = culprit?.container?.status === "running" ? culprit.container.health?.last : undefined;
+  if (culprit === undefined || check === undefined) return [];
+  const { node } = culprit;
+  const [output = ""] = await hideSecretsOf(node, [check.output], linkOf(links, node.host).engine);
+  const text = output.trim().split("\n").at(-1)?.slice(0, 200) ?? "";
+  const result = `it last exited with code ${check.exitCode}${text === "" ? "" : `: ${text}`}`;
+  return [{ node, condition: `the health check of ${node.key} passes (${result})` }];
+}
