@@ -1,0 +1,215 @@
+import assert from "node:assert/strict";
+import { mkdirSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+import { withCluster } from "../../automation/library/cluster";
+import { clusterSpec } from "../../automation/library/specs";
+import { readStateFile } from "../../automation/pulumi/backend";
+import { stackFolder } from "../../automation/pulumi/stack-folder";
+import { docker } from "../../engine/docker";
+import { waitFor } from "../../readiness/wait";
+import { inOrder } from "../in-order";
+import { assertPassed, callsOf, exampleContainers, exampleTest } from "./containers-example";
+import { runMatrix, textsBelow, type Ran } from "./containers-example";
+import { cli, labelled, objectsOfRun, Scratch, start, uniqueName } from "./harness";
+import { matrixFile } from "./matrix-file";
+
+const token = "kq7-never-to-be-written-4x";
+const withToken = { env: { MY_TOKEN: token } };
+const secret = { secret: { env: "MY_TOKEN" } };
+const debian = "mesos-matrix/debian:bookworm";
+
+describe("the example with a scheduler and a database, on two versions with --reuse", function () {
+  this.timeout(900_000);
+  inOrder(this);
+  let scratch: Scratch;
+  const clusters = new Set<string>();
+  before(() => {
+    scratch = new Scratch();
+  });
+  after(async () => {
+    for (const name of clusters) await cli(["down", name]);
+    scratch[Symbol.dispose]();
+  });
+
+  async function run(): Promise<Ran> {
+    const { db, scheduler } = exampleContainers();
+    // The database is healthy only if it has the secret, which a reset must bring along.
+    const healthcheck = { test: `[ $\${#TOKEN} = ${token.length} ] && pg_isready --host localhost` };
+    const containers = { db: { ...db, environment: { TOKEN: secret }, healthcheck }, scheduler };
+    const config = { versions: ["1.4.3", "1.11.0"], command: exampleTest, cluster: { containers } };
+    const ran = await runMatrix(scratch, config, { ...withToken, args: ["--reuse", "--concurrency", "2"] });
+    for (const { cluster } of ran.report.cells) if (cluster !== undefined) clusters.add(cluster);
+    assertPassed(ran);
+    for (const cell of ran.report.cells) {
+      assert.equal(cell.contact, "framework");
+      const calls = callsOf(ran.report, cell);
+      assert.equal(calls[0], "SUBSCRIBE");
+      assert.ok(calls.includes("ACCEPT"), calls.join());
+    }
+    return ran;
+  }
+
+  it("gives each cell a database, and records its scheduler from the subscription on", async () => {
+    const { stderr } = await run();
+    const volumes = await Promise.all([...clusters].map((name) => labelled(`mesos-matrix.cluster=${name}`)));
+    assert.equal(new Set(volumes.flat().filter((name) => name.endsWith("-volume-rows"))).size, 2);
+    assert.ok((stderr.match(/building \S+ of \S+\/db$/gm) ?? []).length <= 1, stderr);
+  });
+
+  // The example's test fails if it finds any row.
+  it("shows the second run none of the first one's rows, and stores no secret for that", async () => {
+    const { report } = await run();
+    assert.deepEqual(
+      report.cells.map(({ reused }) => reused),
+      [true, true],
+    );
+    const states = JSON.stringify([...clusters].map(readStateFile));
+    const files = [...[...clusters].map(stackFolder), report.out].map(textsBelow).join("\n");
+    for (const stored of [states, files]) {
+      assert.ok(stored.includes("pg_isready"));
+      assert.ok(!stored.includes(token));
+    }
+  });
+});
+
+describe("the user's containers @long", function () {
+  this.timeout(900_000);
+
+  it("names one that crashes or is never healthy, hides its secrets, and leaves nothing behind", async () => {
+    using scratch = new Scratch();
+    const environment = { TOKEN: secret, URL: "postgres://app:plain-Pa55word@db/app", MODE: "crash" };
+    const script = 'echo "using $$TOKEN at $$URL"; echo giving up; [ $$MODE = stuck ] && sleep 600; exit 7';
+    const healthcheck = { test: 'echo "no answer for $$TOKEN"; exit 1', interval: "500ms", retries: 4 };
+    const containers = {
+      db: { image: debian, command: ["sh", "-c", script], environment, healthcheck, volumes: ["/data"] },
+      app: { image: debian, command: "sleep 600", depends_on: ["db"] },
+    };
+    const matrix = JSON.parse(
+      matrixFile({ command: ["true"], cluster: { containers, timings: "default" } }),
+    ) as {
+      axes: object;
+    };
+    matrix.axes = { ...matrix.axes, "containers.db.environment.MODE": ["crash", "stuck"] };
+    const args = ["run", scratch.file("matrix.yaml", JSON.stringify(matrix)), "--json", "--out", "runs"];
+    const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800, ...withToken });
+    assert.equal(code, 4, stdout + stderr);
+    const { run, cells } = JSON.parse(stdout) as Ran["report"];
+    const [crash, stuck] = cells;
+    assert.match(crash?.reason ?? "", /db is healthy \(it exited with code 7\)[^]*\| giving up/);
+    assert.match(crash?.cause?.text ?? "", /^your container db exited with code 7\. .*giving up/);
+    assert.match(
+      stuck?.reason ?? "",
+      /app is healthy \(it has not been started\)[^]*code 1: no answer for \[secret/,
+    );
+    assert.match(stuck?.cause?.text ?? "", /^your container db fails its health check/);
+    assert.ok(crash?.logs.some((log) => JSON.stringify(log).includes("-db.log")));
+    const written = [textsBelow(path.join(scratch.path, "runs")), stdout, stderr].join("\n");
+    assert.doesNotMatch(written, new RegExp(`${token}|plain-Pa55word`));
+    assert.deepEqual(await objectsOfRun(run), []);
+  });
+
+  it("gets through TLS, authentication and a failover, with a test in a built image", async () => {
+    using scratch = new Scratch();
+    mkdirSync(path.join(scratch.path, "test"));
+    scratch.file("test/Dockerfile", `FROM ${debian} AS test\nENV STAGE=test\nFROM test\nENV STAGE=other\n`);
+    const script = [
+      '[ "$STAGE" = test ] && exec 3<>"/dev/tcp/$MESOS_MATRIX_SCHEDULER_HOST/$MESOS_MATRIX_SCHEDULER_PORT"',
+      String.raw`printf 'POST /tasks HTTP/1.0\r\nContent-Length: 9\r\n\r\nsleep 600' >&3 && cat <&3 || exit 1`,
+      'until [ -e "$MESOS_MATRIX_OUT/drilled" ]; do sleep 1; done',
+    ];
+    const cluster = {
+      containers: exampleContainers(),
+      tls: true,
+      authentication: true,
+      masters: { count: 3 },
+    };
+    const test = {
+      image: { build: { context: "test", target: "test" } },
+      drill: "leader-dies",
+      timeout: "5m",
+    };
+    assertPassed(await runMatrix(scratch, { command: ["bash", "-c", script.join("\n")], cluster, test }));
+  });
+
+  it("run when a cluster is lent", async () => {
+    const containers = { app: { image: debian, command: "sleep 600", ports: [80] } };
+    await withCluster(clusterSpec({ mesos: "1.11.0", containers }, uniqueName("lent")), async ({ env }) => {
+      const format = "{{.State.Status}} {{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}";
+      const state = await docker(["inspect", "--format", format, `${env.MESOS_MATRIX_CLUSTER}-app`]);
+      assert.equal(state.trim(), `running ${env.MESOS_MATRIX_APP_HOST}`);
+    });
+  });
+
+  it("are removed with their volumes by gc after kill -9", async () => {
+    using scratch = new Scratch();
+    const name = uniqueName("killed");
+    mkdirSync(path.join(scratch.path, "image"));
+    scratch.file("image/Dockerfile", `FROM ${debian}\nVOLUME /unlisted\nCMD ["sleep", "600"]\n`);
+    const cluster = {
+      mesos: "1.11.0",
+      containers: { db: { build: "image", volumes: ["rows:/data", "/cache"] } },
+    };
+    const file = scratch.file(
+      "c.yaml",
+      JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster }),
+    );
+    const command = ["sh", "-c", "echo $$ > pid; echo started >&2; exec sleep 600"];
+    const up = start(["bin/mesos-matrix", "up", file, "--", ...command], { cwd: scratch.path, seconds: 800 });
+    try {
+      await up.sees(/^started$/m);
+      assert.match((await cli(["status", name])).stdout, /^db +running/m);
+      const format = "{{range .Mounts}}{{.Name}} {{end}}";
+      const volumes = (await docker(["inspect", "--format", format, `${name}-db`])).trim().split(" ");
+      assert.equal(volumes.length, 3);
+      up.child.kill("SIGKILL");
+      process.kill(Number(readFileSync(path.join(scratch.path, "pid"), "utf8")), "SIGKILL");
+      await up.ended;
+      assert.equal((await cli(["gc", name])).code, 0);
+      assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
+      const left = (await docker(["volume", "ls", "--quiet"])).split("\n");
+      assert.deepEqual(
+        left.filter((volume) => volumes.includes(volume)),
+        [],
+      );
+    } finally {
+      await cli(["down", name]);
+    }
+  });
+
+  it("are rebuilt in watch mode when their sources change", async () => {
+    using scratch = new Scratch();
+    mkdirSync(path.join(scratch.path, "image"));
+    scratch.file("image/Dockerfile", `FROM ${debian}\nCOPY word /\nCMD ["sleep", "600"]\n`);
+    scratch.file("image/word", "first\n");
+    using notes = new Scratch();
+    const seen = notes.file("seen", "");
+    const command = [
+      "sh",
+      "-c",
+      `echo $MESOS_MATRIX_CLUSTER $(docker exec $MESOS_MATRIX_CLUSTER-app cat /word) >> ${seen}`,
+    ];
+    const cluster = { timings: "default", containers: { app: { build: "./image" } } };
+    const file = scratch.file("matrix.yaml", matrixFile({ command, cluster, test: { framework: false } }));
+    const watch = start(["bin/mesos-matrix", "run", file, "--watch"], { cwd: scratch.path, seconds: 800 });
+    const shows = async (word: string): Promise<void> => {
+      const look = (): Promise<{ state: "ready" | "waiting"; value: string }> => {
+        const value = readFileSync(seen, "utf8");
+        return Promise.resolve({ state: value.includes(word) ? "ready" : "waiting", value });
+      };
+      assert.equal(
+        (await waitFor(look, { timeoutSeconds: 300, pauseMilliseconds: 200 })).ended,
+        "ready",
+        word,
+      );
+    };
+    try {
+      await shows(" first");
+      scratch.file("image/word", "second\n");
+      await shows(" second");
+    } finally {
+      watch.child.kill("SIGINT");
+      await watch.ended;
+      for (const name of readFileSync(seen, "utf8").match(/^\S+/gm) ?? []) await cli(["down", name]);
+    }
+  });
+});

@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { likelyCause } from "../../../automation/evidence/causes/table";
+import type { ContainerFate } from "../../../automation/evidence/evidence";
+import type { LikelyCause } from "../../../automation/worker/protocol";
+import { evidence, logLines } from "./fixtures";
+
+function causeWith(change: Partial<ContainerFate>): LikelyCause {
+  const plain = evidence();
+  const node = plain.nodes[0]!;
+  const own = {
+    ...node,
+    plan: { ...node.plan, key: "db", name: "c-db", role: "user" as const },
+    fate: { ...node.fate!, lived: 1, ...change },
+    log: logLines("starting", "FATAL: no space"),
+  };
+  return likelyCause({ ...plain, nodes: [...plain.nodes, own] });
+}
+
+describe("a container of the user's as the cause", () => {
+  it("is named with its last lines if it crashed during the test", () => {
+    assert.deepEqual(causeWith({ status: "exited", exitCode: 2 }), {
+      id: "container-failed",
+      text: "your container db exited with code 2. Its last lines: starting | FATAL: no space\n  read c-db.log",
+    });
+    assert.equal(causeWith({ health: "unhealthy" }).id, "container-failed");
+  });
+
+  it("is not blamed if it is healthy, or has finished its work", () => {
+    assert.equal(causeWith({ health: "healthy" }).id, "unknown");
+    assert.equal(causeWith({ status: "exited" }).id, "unknown");
+  });
+});

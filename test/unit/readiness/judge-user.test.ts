@@ -1,0 +1,53 @@
+import assert from "node:assert/strict";
+import type { ContainerState } from "../../../engine/container-state";
+import type { UserNode } from "../../../plan/types";
+import { isUserFailure, startableNodes, unmetUserConditions } from "../../../readiness/judge-user";
+import type { NodeObservation } from "../../../readiness/observation";
+
+function seen(key: string, state: Partial<ContainerState>, user: Partial<UserNode> = {}): NodeObservation {
+  return {
+    node: {
+      ...{ key, container: key, host: "local", role: "user", address: "", port: 0 },
+      ...{ version: undefined, reports: undefined, user: { after: {}, ports: [], ...user } },
+    },
+    container: { status: "running", exitCode: 0, restarts: 0, published: {}, publishedUdp: {}, ...state },
+    ...{ healthy: false, metrics: {}, version: undefined, error: undefined, unmet: [] },
+  };
+}
+
+const health = (status: string): Partial<ContainerState> => ({ health: { status, last: undefined } });
+
+describe("the readiness of the user's containers", () => {
+  it("starts each only when its condition holds", () => {
+    const starts = (condition: UserNode["after"][string], db: NodeObservation): boolean =>
+      startableNodes([db, seen("app", { status: "created" }, { after: { db: condition } })], new Set(["db"]))
+        .length > 0;
+    assert.ok(starts("service_started", seen("db", health("starting"))));
+    assert.ok(!starts("service_started", seen("db", { status: "created" })));
+    assert.ok(!starts("service_healthy", seen("db", health("starting"))));
+    assert.ok(starts("service_healthy", seen("db", health("healthy"))));
+    const job = (state: Partial<ContainerState>): boolean =>
+      starts("service_completed_successfully", seen("db", state, { finishes: true }));
+    assert.deepEqual([{}, { status: "exited", exitCode: 1 }, { status: "exited" }].map(job), [
+      false,
+      false,
+      true,
+    ]);
+  });
+
+  it("gives up on one that is unhealthy or has exited, unless it was meant to finish", () => {
+    const all = [health("starting"), health("unhealthy"), { status: "exited" }].map((state) =>
+      seen("db", state),
+    );
+    all.push(seen("job", { status: "exited" }, { finishes: true }));
+    assert.deepEqual(all.map(isUserFailure), [false, true, true, false]);
+  });
+
+  it("names the one that fails before those that wait for it", () => {
+    const missing = unmetUserConditions([seen("app", { status: "created" }), seen("db", health("starting"))]);
+    assert.deepEqual(
+      missing.map(({ condition }) => condition),
+      ["db is healthy (its health check has not passed yet)", "app is healthy (it has not been started)"],
+    );
+  });
+});
