@@ -39,7 +39,9 @@ export interface DockerContainer {
   }[];
   readonly NetworkSettings: {
     readonly Ports: Readonly<Record<string, readonly { readonly HostPort: string }[] | null>>;
-    readonly Networks?: Readonly<Record<string, { readonly Gateway: string }>> | null;
+    readonly Networks?: Readonly<
+      Record<string, { readonly Gateway: string; readonly IPAddress?: string }>
+    > | null;
   };
 }
 

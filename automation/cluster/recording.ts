@@ -11,7 +11,7 @@ import { Decoder } from "../exchange/capture/decoder";
 import { RecordFile } from "../exchange/capture/record-file";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
-import type { Reach, Recorder, Recording } from "../exchange/recording";
+import type { ForwardedPort, Reach, Recorder, Recording } from "../exchange/recording";
 import { deliver } from "../images/deliver";
 import { located } from "../inventory/host-addresses";
 
@@ -106,6 +106,11 @@ class ClusterRecording implements Recording {
       if (why !== undefined)
         this.#decoder.gap("not-started", `the recording of ${master} did not start: ${why}`);
     this.#timer = setInterval(() => this.#release(), 200).unref();
+  }
+
+  async beginCommand(forwarded: readonly ForwardedPort[]): Promise<void> {
+    const late = await this.#inTime(limits.catchUp, this.#contact.beginCommand(forwarded));
+    if (late !== undefined) this.#contact.miss(`the capture did not answer: ${late}`);
   }
 
   listen(listener: (line: Message | Gap) => void): Disposable {

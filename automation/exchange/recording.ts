@@ -12,10 +12,19 @@ export interface Reach {
   readonly gap?: string;
 }
 
+/** A port of one of the user's containers on an ssh host, at the address to which Docker forwards it. */
+export interface ForwardedPort {
+  readonly host: string;
+  readonly address: string;
+  readonly port: number;
+}
+
 /** A running recording of a cluster. No method rejects: whatever goes wrong becomes a gap. */
 export interface Recording extends AsyncDisposable {
   /** Waits until every master's traffic is being captured. The record starts then. */
   begin(): Promise<void>;
+  /** In a cluster with the user's containers, `reach` counts requests only after this call, once they have started. */
+  beginCommand(forwarded: readonly ForwardedPort[]): Promise<void>;
   /** Reports each later message and gap, up to three seconds after it happened. */
   listen(listener: (line: Message | Gap) => void): Disposable;
   /** Waits until everything that was sent so far has been reported, or a gap has. */

@@ -138,6 +138,23 @@ export interface AttemptFacts {
   readonly drill?: (DrillOutcome & { readonly steps: readonly CellEvent[] }) | undefined;
   /** Set if a Docker engine stopped under the cluster. */
   readonly engineStop?: EngineStop | undefined;
+  /** Absent unless the cluster has containers of the user's, and the test exited with 0. */
+  readonly containers?: ContainersAfterTest | undefined;
+}
+
+/** The user's containers that were down or unwell after a test, or why that is not known. */
+export type ContainersAfterTest =
+  | { readonly troubled: readonly TroubledContainer[] }
+  | { readonly gap: string };
+
+export interface TroubledContainer {
+  readonly key: string;
+  /** Undefined if it still runs. */
+  readonly exitCode: number | undefined;
+  readonly outOfMemory: boolean;
+  /** Whether a drill or `kill` was aimed at it during the test. */
+  readonly faulted: boolean;
+  readonly lastLines: readonly string[];
 }
 
 /** A verdict, with its reason and exit code. */
@@ -227,6 +244,8 @@ export interface TestOutcome {
   readonly unread: readonly UnreadFile[];
   /** Whether a framework contacted Mesos during the test. Undefined if the test declares that it has none. */
   readonly contact?: Contact | undefined;
+  /** The same since the command began, if the user's containers were started before it. */
+  readonly commandContact?: Contact | undefined;
   /** Whether the test sent any request to its cluster. */
   readonly reach: Reach;
   readonly warnings: readonly string[];

@@ -57,7 +57,7 @@ describe("a scheduler in a container @long", function () {
     };
     const agents = [{ resources: "cpus:1;mem:512;disk:1024" }];
     const ran = await runMatrix(scratch, {
-      command: ["true"],
+      command: ["node", "-e", 'fetch("http://" + process.env.MESOS_MATRIX_MASTER + "/health")'],
       cluster: { containers, agents, libmesos: true },
     });
     assertPassed(ran);

@@ -108,6 +108,20 @@ describe("the user's containers @long", function () {
     assert.deepEqual(await objectsOfRun(run), []);
   });
 
+  it("do not let a test pass that contacts nothing, or during which one of them crashes", async () => {
+    using scratch = new Scratch();
+    const script = 'trap "echo giving up; exit 7" TERM; sleep 600 & wait';
+    const containers = { ...exampleContainers(), cache: { image: debian, command: ["sh", "-c", script] } };
+    const command = ["sh", "-c", "docker stop $MESOS_MATRIX_CLUSTER-cache"];
+    const { code, report } = await runMatrix(scratch, { command, cluster: { containers } });
+    const [cell] = report.cells;
+    assert.deepEqual([code, cell?.contact, cell?.untested], [5, "framework", true]);
+    assert.match(
+      cell?.reason ?? "",
+      /^your container cache exited with code 7.*\n\| giving up\nthe test reached no node/,
+    );
+  });
+
   it("gets through TLS, authentication and a failover, with a test in a built image", async () => {
     using scratch = new Scratch();
     mkdirSync(path.join(scratch.path, "test"));

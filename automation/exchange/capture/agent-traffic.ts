@@ -23,7 +23,8 @@ export function agentTraffic(plan: ClusterPlan, host: string, decoder: Decoder):
     ]),
   );
   // On ssh hosts, the far ends of the test's tunnels have the addresses of nodes, so only the decoder can tell.
-  const notTheTest = new Set(plan.network === undefined ? [] : plan.containers.map(({ address }) => address));
+  const ours = plan.containers.filter(({ role }) => role !== "user");
+  const notTheTest = new Set(plan.network === undefined ? [] : ours.map(({ address }) => address));
   const anyOf = (terms: readonly string[]): string => `(${[...new Set(terms)].join(" or ")})`;
   const masters = nodes.flatMap(({ role, address }) => (role === "master" ? `host ${address}` : []));
   const filter =

@@ -1,6 +1,6 @@
 import { errorMessage } from "../../../engine/error-message";
 import type { ClusterPlan } from "../../../plan/types";
-import type { Reach } from "../recording";
+import type { ForwardedPort, Reach } from "../recording";
 import type { AgentTraffic } from "./agent-traffic";
 import { Capture, type CaptureSite } from "./capture";
 import { requestFilter, TestRequests } from "./test-requests";
@@ -44,8 +44,7 @@ export class ContactWatch {
       this.#seen = true;
       for (const host of this.#hosts) this.#narrow(host);
     };
-    const filter = [requestFilter(this.#plan, key), agents?.filter ?? []].flat();
-    const target = { network: "host", args: ["--filter", `(${filter.join(") or (")})`] };
+    const target = { network: "host", args: ["--filter", this.#filter({ key, requests, agents })] };
     const sink = { add, pause: () => undefined, end: () => agents?.end() };
     const capture = this.#start({ ...site, ...target }, sink).catch((error: unknown) => {
       this.miss(`the capture on ${key} did not start (${errorMessage(error)})`);
@@ -62,6 +61,17 @@ export class ContactWatch {
   /** Waits until every host's packets are being captured, or cannot be. Only later requests count. */
   async begin(): Promise<void> {
     await Promise.all(this.#hosts.map((host) => this.#sync(host, "did not start")));
+    if (this.#plan.containers.every(({ role }) => role !== "user")) this.#isOpen = true;
+  }
+
+  /** Starts to count in a cluster with the user's containers, so that nothing from their start counts. */
+  async beginCommand(forwarded: readonly ForwardedPort[]): Promise<void> {
+    const prepare = async (host: WatchedHost): Promise<void> => {
+      host.requests.forwarded = forwarded.filter((one) => one.host === host.key);
+      if (host.requests.forwarded.length > 0) await (await host.capture)?.refilter(this.#filter(host));
+      await this.#sync(host, "stopped");
+    };
+    await Promise.all(this.#hosts.map(prepare));
     this.#isOpen = true;
   }
 
@@ -82,6 +92,11 @@ export class ContactWatch {
 
   close(): void {
     for (const { capture } of this.#hosts) void capture.then((running) => running?.close());
+  }
+
+  #filter({ key, requests, agents }: Omit<WatchedHost, "capture">): string {
+    const parts = [requestFilter(this.#plan, key, requests.forwarded), agents?.filter ?? []].flat();
+    return `(${parts.join(") or (")})`;
   }
 
   /** One request is enough to show contact, so spend no processor time on the others. */

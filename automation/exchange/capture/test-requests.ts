@@ -1,6 +1,8 @@
 import { ownServerName, ownUserAgent } from "../../../engine/http-get";
 import type { ClusterPlan } from "../../../plan/types";
+import { bridgeOf } from "../../../plan/user-places";
 import { isOwnQuery } from "../../../readiness/dns";
+import type { ForwardedPort } from "../recording";
 
 const [tcp, udp] = [6, 17];
 const [syn, ack] = [2, 16];
@@ -16,7 +18,11 @@ const fromUs = new RegExp(`\\r\\nuser-agent: ${ownUserAgent}\\r\\n`, "i");
  * Returns the tcpdump expression for the packets that may carry a request to the nodes on one host: the start of a
  * connection, its data, and DNS queries.
  */
-export function requestFilter({ network, containers, readiness }: ClusterPlan, host: string): string {
+export function requestFilter(
+  { network, containers, readiness }: ClusterPlan,
+  host: string,
+  forwarded: readonly ForwardedPort[] = [],
+): string {
   const size = "ip[2:2] - ((ip[0] & 15) << 2) - ((tcp[12] & 240) >> 2)";
   const dns = readiness.nodes.flatMap((node) =>
     node.dns === undefined ? [] : [` or udp dst port ${node.dns.port}`],
@@ -27,10 +33,10 @@ export function requestFilter({ network, containers, readiness }: ClusterPlan, h
   const ports = containers
     .filter((one) => one.host === host)
     .flatMap(({ role, address, listen }) =>
-      (role === "zookeeper" ? listen.slice(0, 1) : listen).map(
-        (port) => `(dst host ${address} and dst port ${port})`,
-      ),
-    );
+      (role === "zookeeper" ? listen.slice(0, 1) : listen).map((port) => ({ address, port })),
+    )
+    .concat(forwarded)
+    .map(({ address, port }) => `(dst host ${address} and dst port ${port})`);
   return `(${ports.join(" or ")}) and (${kinds})`;
 }
 
@@ -42,12 +48,17 @@ export class TestRequests {
   readonly #nodes: ReadonlySet<string>;
   readonly #hasOwnAddresses: boolean;
   readonly #hasMesosDns: boolean;
+  readonly #hasBridge: boolean;
   /** The connections that have begun, but have not sent anything yet. */
   readonly #opened = new Set<string>();
   /** Whether any packet for a node has been seen, which shows that the capture is in the right place. */
   sawNodes = false;
+  /** The ports of the user's containers on this host. */
+  forwarded: readonly ForwardedPort[] = [];
 
-  constructor({ containers, network }: ClusterPlan) {
+  constructor(plan: ClusterPlan) {
+    const { containers, network } = plan;
+    this.#hasBridge = bridgeOf(plan) !== undefined;
     this.#nodes = new Set(containers.map(({ address }) => address));
     this.#hasOwnAddresses = network !== undefined;
     this.#hasMesosDns = containers.some(({ role }) => role === "mesos-dns");
@@ -56,10 +67,14 @@ export class TestRequests {
   /** Takes the next IPv4 packet, and returns whether it begins a request of the test. */
   add(packet: Buffer): boolean {
     const [from, to] = [packet.subarray(12, 16).join("."), packet.subarray(16, 20).join(".")];
-    if (!this.#nodes.has(to)) return false;
+    const isForwarded = this.forwarded.some(({ address }) => address === to);
+    if (!this.#nodes.has(to) && !isForwarded) return false;
     this.sawNodes = true;
     const mayBeNode = this.#nodes.has(from) || from === "127.0.0.1";
     if (mayBeNode && this.#hasOwnAddresses) return false;
+    // A tunnel ends on its target's host. The user's containers send from their bridge, or from their host to another.
+    const mayBeTunnel = isForwarded ? mayBeNode : from === to || from === "127.0.0.1";
+    if (this.#hasBridge && !mayBeTunnel) return false;
     const segment = packet.subarray((packet.readUInt8(0) & 15) * 4);
     // ssh forwards no UDP, so a query from a node's address did not come through a tunnel.
     if (packet[9] === udp) return !mayBeNode && !isOwnQuery(segment.subarray(8));

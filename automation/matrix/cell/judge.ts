@@ -6,10 +6,12 @@ import type {
   AttemptFacts,
   CellOutcome,
   Cleanup,
+  ContainersAfterTest,
   DrillOutcome,
   EngineStop,
   Judged,
   TestOutcome,
+  TroubledContainer,
   UpgradeOutcome,
   VerdictPolicy,
 } from "../../worker/protocol";
@@ -49,7 +51,7 @@ const engineReasons: Readonly<Record<EngineStop["kind"], string>> = {
   host: "the Docker engine on a host became unreachable while the cell ran",
 };
 
-function judgeWork({ up, test, upgrade, drill }: AttemptFacts, policy: VerdictPolicy): Judged {
+function judgeWork({ up, test, upgrade, drill, containers }: AttemptFacts, policy: VerdictPolicy): Judged {
   if (up.kind === "not-ready") return { verdict: "not-ready", reason: up.message, exitCode: 4 };
   if (up.kind !== "ready") {
     const machine = up.kind === "precondition" || up.kind === "locked";
@@ -68,7 +70,7 @@ function judgeWork({ up, test, upgrade, drill }: AttemptFacts, policy: VerdictPo
     const remedy = 'keep it running until the file "upgraded" appears in MESOS_MATRIX_OUT';
     return failed(`the test ended before the upgrade to ${upgrade.to} finished`, remedy, lastStep(upgrade));
   }
-  return judgeSuccess(test, policy, upgradeNote(upgrade));
+  return judgeSuccess(test, containers, policy, upgradeNote(upgrade));
 }
 
 /** A reason not to take a test's exit code of 0 at its word. */
@@ -80,9 +82,15 @@ interface Doubt {
 }
 
 /** Judges a test that exited with 0. Missing facts have the effect that the worst of their values could have. */
-function judgeSuccess(test: TestOutcome, policy: VerdictPolicy, note: string): Judged {
+function judgeSuccess(
+  test: TestOutcome,
+  containers: ContainersAfterTest | undefined,
+  policy: VerdictPolicy,
+  note: string,
+): Judged {
   const doubts = [
     ...failedCases(test, policy),
+    ...crashedContainers(containers, policy),
     ...missingEvidence(test, policy),
     ...missingResults(test, policy),
   ];
@@ -105,6 +113,31 @@ function failedCases(test: TestOutcome, { strict }: VerdictPolicy): Doubt[] {
     : [];
 }
 
+/** The exit code of a process that got SIGKILL. */
+const killed = 137;
+
+/** A test need not notice that the scheduler or its database has crashed. */
+function crashedContainers(containers: ContainersAfterTest | undefined, { strict }: VerdictPolicy): Doubt[] {
+  if (containers === undefined) return [];
+  if ("gap" in containers) {
+    const what = "could not observe your containers after the test";
+    return [{ mark: "unverified", text: lines(what, containers.gap), fails: strict }];
+  }
+  // A fault kills a container or makes it unhealthy. Any other end is the container's own.
+  const isIntended = ({ faulted, outOfMemory, exitCode = killed }: TroubledContainer): boolean =>
+    faulted && !outOfMemory && exitCode === killed;
+  // If the cell fails for this, no evidence is missing, so it gets no mark.
+  return containers.troubled
+    .filter((one) => !isIntended(one))
+    .map((one) => ({ ...(strict ? {} : { mark: "unverified" }), text: crashText(one), fails: strict }));
+}
+
+function crashText({ key, exitCode, outOfMemory, lastLines }: TroubledContainer): string {
+  const ending = exitCode === undefined ? "became unhealthy" : `exited with code ${exitCode}`;
+  const what = `your container ${key} ${outOfMemory ? "ran out of memory" : ending}, although the test passed`;
+  return lines(what, ...lastLines.map((line) => `| ${line.slice(0, 200)}`));
+}
+
 /** Describes the failed test cases of a test that exited with 0, if it has any. */
 export function ignoredFailures({ code, tests }: Pick<TestOutcome, "code" | "tests">): string | undefined {
   const bad = (tests?.failures ?? 0) + (tests?.errors ?? 0);
@@ -113,8 +146,11 @@ export function ignoredFailures({ code, tests }: Pick<TestOutcome, "code" | "tes
 }
 
 /** A cached or skipped test also exits with 0, so a pass needs a test case that ran and a request to the cluster. */
-function missingEvidence({ tests, unread, contact, reach }: TestOutcome, policy: VerdictPolicy): Doubt[] {
+function missingEvidence(test: TestOutcome, policy: VerdictPolicy): Doubt[] {
   if (policy.framework === false) return [];
+  const { tests, unread, reach } = test;
+  // A scheduler in a container subscribes whatever the command does.
+  const contact = test.commandContact ?? test.contact;
   const fails = failsUntested(policy);
   const doubts: Doubt[] = [];
   if (unread.length > 0 && (tests?.total ?? 0) === (tests?.skipped ?? 0))

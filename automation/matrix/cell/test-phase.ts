@@ -11,7 +11,7 @@ import { reportedBuilds } from "./builds";
 import { watchCrashLoops } from "./crash-loop-watch";
 import { runTest } from "./test";
 import { upgradeDuringTest } from "./upgrade";
-import { hasUserContainers, startForTest, type Baseline } from "./user-containers";
+import { hasUserContainers, observeAfterTest, startForTest, type Baseline } from "./user-containers";
 
 /** The results of a cell's test phase. */
 export interface Tested {
@@ -69,8 +69,13 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const drill = await drilling?.end();
   const upgraded = upgrade?.over === true ? await reportedBuilds(plan, job.upgrade?.images) : [];
   const { command } = job.test;
+  const faults = intendedFaults(plan.cluster, started);
+  // The evidence of a test that failed covers the containers.
+  const mayPass = ran.test?.code === 0 && !signal.aborted;
+  const after =
+    baseline !== undefined && mayPass ? { containers: await observeAfterTest(plan, faults, secrets) } : {};
   return {
-    facts: { ...ran, upgrade, drill },
+    facts: { ...ran, upgrade, drill, ...after },
     builds: [...builds, ...upgraded],
     evidence: {
       command,
@@ -78,7 +83,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       ended,
       outcome: ran.test,
       drill: drill?.result,
-      faults: intendedFaults(plan.cluster, started),
+      faults,
       lines: output.lines(),
     },
   };

@@ -139,15 +139,16 @@ async function testAt(
       );
     }
     const copyJunit = trackProjectJunit(test, { project: process.cwd(), out }, options.secrets);
-    const contactSoFar =
-      test.framework === false
-        ? undefined
-        : (options.baseline?.contact ?? (await observeContact(located(plan).readiness)));
+    const contactSoFar = test.framework === false ? undefined : await observeContact(located(plan).readiness);
+    if (options.baseline !== undefined) await options.recording?.beginCommand(options.baseline.forwarded);
     options.onStart?.();
     const end = await (container === undefined
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })
       : runChild({ ...common, argv: ["docker", "start", "--attach", container.name], env: apiVariable() }));
-    const contact = options.signal.aborted ? undefined : await contactSoFar?.();
+    const [commandContact, withContainers] = options.signal.aborted
+      ? []
+      : await Promise.all([contactSoFar?.(), options.baseline?.contact?.()]);
+    const contact = withContainers ?? commandContact;
     const reach = (await options.recording?.reach()) ?? { seen: false, gap: "test.record is false" };
     await learnWhatWasSent(plan, options.recording, options.secrets, options.signal);
     const lastLines = newest.items().map((line) => options.secrets.text(line));
@@ -166,6 +167,7 @@ async function testAt(
       tests,
       unread: [...uncopied, ...unread],
       contact,
+      ...(withContainers === undefined ? {} : { commandContact }),
       reach,
       warnings: [
         end.incomplete === undefined ? [] : `test.log is incomplete: ${end.incomplete}`,

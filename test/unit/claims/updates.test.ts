@@ -99,7 +99,16 @@ describe("the witness of a drill", () => {
     const catchUp = (): Promise<void> => done().then(() => void gaps.push(...late));
     const listen = (): Disposable => ({ [Symbol.dispose]: () => undefined });
     const reach = () => Promise.resolve({ seen: false });
-    return { gaps, catchUp, listen, reach, begin: done, stop: done, [Symbol.asyncDispose]: done };
+    return {
+      gaps,
+      catchUp,
+      listen,
+      reach,
+      begin: done,
+      beginCommand: done,
+      stop: done,
+      [Symbol.asyncDispose]: done,
+    };
   }
   const never = new AbortController().signal;
 
