@@ -9,6 +9,8 @@ export interface ContainerState {
   readonly status: string;
   readonly exitCode: number;
   readonly restarts: number;
+  /** When it was created and last started, in milliseconds on its engine's clock. */
+  readonly times?: { readonly created: number; readonly started: number };
   /** The result of its health check, if it has one: `starting`, `healthy` or `unhealthy`. */
   readonly health?: {
     readonly status: string;
@@ -60,6 +62,7 @@ export function stateOf(container: DockerContainer): ContainerState {
     status: container.State.Status,
     exitCode: container.State.ExitCode,
     restarts: container.RestartCount,
+    times: { created: Date.parse(container.Created), started: Date.parse(container.State.StartedAt) },
     published,
     publishedUdp,
   };

@@ -28,10 +28,34 @@ export function unmetUserConditions(seen: readonly NodeObservation[]): Missing[]
     });
 }
 
-/** Lists the containers that are down, and whose dependencies allow them to start. */
+/**
+ * Treats a finished container, such as a migration, as never started if one that it depends on, directly or not, was
+ * created after it ran.
+ */
+export function withOutdatedJobs(seen: readonly NodeObservation[]): NodeObservation[] {
+  return seen.map((one) => {
+    const { node, container } = one;
+    if (node.user?.finishes !== true || container?.times === undefined || !isUserReady(node, container))
+      return one;
+    const needed = new Set([one]);
+    for (const {
+      node: { user },
+    } of needed)
+      for (const other of seen) if (Object.hasOwn(user?.after ?? {}, other.node.key)) needed.add(other);
+    const { started } = container.times;
+    const isOutdated = [...needed].some((other) => (other.container?.times?.created ?? 0) > started);
+    return isOutdated ? { ...one, healthy: false, container: { ...container, status: "created" } } : one;
+  });
+}
+
+/**
+ * Lists the containers that are down, and whose dependencies allow them to start.
+ * @param restarts whether that includes those that have exited
+ */
 export function startableNodes(
   seen: readonly NodeObservation[],
   started: ReadonlySet<string>,
+  restarts: boolean,
 ): ReadinessNode[] {
   const holds = ([key, condition]: readonly [string, Condition]): boolean =>
     seen.some(
@@ -42,7 +66,9 @@ export function startableNodes(
     );
   return seen
     .filter(({ node, container }) => !started.has(node.key) && !isUserReady(node, container))
-    .filter(({ container }) => container?.status === "created" || container?.status === "exited")
+    .filter(
+      ({ container }) => container?.status === "created" || (restarts && container?.status === "exited"),
+    )
     .map(({ node }) => node)
     .filter(({ user }) => user !== undefined && Object.entries(user.after).every(holds));
 }

@@ -4,13 +4,16 @@ import { hideSecretsOf } from "../engine/container-log";
 import { docker, DockerError } from "../engine/docker";
 import { type HostLinks, linkOf } from "../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../plan/types";
-import { isUserFailure, startableNodes, unmetUserConditions } from "./judge-user";
+import { isUserFailure, startableNodes, unmetUserConditions, withOutdatedJobs } from "./judge-user";
 import type { Missing, NodeObservation, Unready } from "./observation";
 import { observe } from "./observe";
 import { waitFor } from "./wait";
 
-/** Which of the user's containers a readiness check starts. It waits for these, or with `none` for all. */
-export type Starts = "all" | "before-apps" | "none";
+/**
+ * Which of the user's containers a readiness check starts. Only `all` restarts one that has exited, which in a cell or
+ * a loan would hide a crash. The check waits for all of them, except with `before-apps`.
+ */
+export type Starts = "all" | "new" | "before-apps" | "none";
 
 interface Options {
   readonly onProgress: (line: string) => void;
@@ -44,8 +47,9 @@ export async function awaitUserContainers(
   };
   const { ended, value, seconds } = await waitFor(
     async () => {
-      const seen = await observe({ ...plan, nodes }, links, signal);
-      const due = starts === "none" ? [] : startableNodes(seen, started);
+      const observed = await observe({ ...plan, nodes }, links, signal);
+      const seen = starts === "none" ? observed : withOutdatedJobs(observed);
+      const due = starts === "none" ? [] : startableNodes(seen, started, starts === "all");
       await Promise.all(due.map(start));
       if (due.length > 0) settled = performance.now() + settleMilliseconds;
       const missing = unmetUserConditions(seen);
@@ -55,7 +59,7 @@ export async function awaitUserContainers(
       const isOver = ({ node, container }: NodeObservation): boolean =>
         container === undefined ||
         (started.has(node.key) && !due.includes(node)) ||
-        (starts === "none" && container.status !== "running");
+        (starts !== "all" && container.status !== "running");
       const failed = seen.find((one) => isUserFailure(one) && isOver(one));
       const isUnchecked = seen.some(({ container }) => container?.status === "running" && !container.health);
       const waits = missing.length > 0 || (isUnchecked && performance.now() < settled);

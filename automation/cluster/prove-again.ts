@@ -53,7 +53,7 @@ export async function startUserContainers(
   onProgress: (text: string) => void,
 ): Promise<Exclude<UpOutcome, { kind: "ready" }> | undefined> {
   if (readiness.nodes.every(({ user }) => user === undefined)) return undefined;
-  const options = { signal, onProgress, starts: "all" } as const;
+  const options = { signal, onProgress, starts: "new" } as const;
   const failure = await withHosts(
     readiness.hosts,
     (links) => proveUserContainers(readiness, links, options),

@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import type { ContainerState } from "../../../engine/container-state";
 import type { UserNode } from "../../../plan/types";
-import { isUserFailure, startableNodes, unmetUserConditions } from "../../../readiness/judge-user";
+import {
+  isUserFailure,
+  startableNodes,
+  unmetUserConditions,
+  withOutdatedJobs,
+} from "../../../readiness/judge-user";
 import type { NodeObservation } from "../../../readiness/observation";
 
 function seen(key: string, state: Partial<ContainerState>, user: Partial<UserNode> = {}): NodeObservation {
@@ -20,8 +25,11 @@ const health = (status: string): Partial<ContainerState> => ({ health: { status,
 describe("the readiness of the user's containers", () => {
   it("starts each only when its condition holds", () => {
     const starts = (condition: UserNode["after"][string], db: NodeObservation): boolean =>
-      startableNodes([db, seen("app", { status: "created" }, { after: { db: condition } })], new Set(["db"]))
-        .length > 0;
+      startableNodes(
+        [db, seen("app", { status: "created" }, { after: { db: condition } })],
+        new Set(["db"]),
+        true,
+      ).length > 0;
     assert.ok(starts("service_started", seen("db", health("starting"))));
     assert.ok(!starts("service_started", seen("db", { status: "created" })));
     assert.ok(!starts("service_healthy", seen("db", health("starting"))));
@@ -33,6 +41,27 @@ describe("the readiness of the user's containers", () => {
       false,
       true,
     ]);
+  });
+
+  it("restarts one that has crashed only if asked to", () => {
+    const all = [seen("db", { status: "exited", exitCode: 1 }), seen("app", { status: "created" })];
+    const keys = (restarts: boolean): string[] =>
+      startableNodes(all, new Set(), restarts).map(({ key }) => key);
+    assert.deepEqual([keys(true), keys(false)], [["db", "app"], ["app"]]);
+  });
+
+  it("runs finished containers again, in order, after their database was replaced", () => {
+    const job = (key: string, started: number, after: UserNode["after"]): NodeObservation =>
+      seen(key, { status: "exited", times: { created: 1, started } }, { finishes: true, after });
+    const due = (created: number, migrated: number): string[] => {
+      const all = [
+        seen("db", { times: { created, started: 20 } }),
+        job("migrate", migrated, { db: "service_healthy" }),
+        job("seed", 4, { migrate: "service_completed_successfully" }),
+      ];
+      return startableNodes(withOutdatedJobs(all), new Set(), true).map(({ key }) => key);
+    };
+    assert.deepEqual([due(1, 3), due(10, 3), due(10, 21)], [[], ["migrate"], ["seed"]]);
   });
 
   it("gives up on one that is unhealthy or has exited, unless it was meant to finish", () => {
