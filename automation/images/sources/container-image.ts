@@ -6,6 +6,7 @@ import { isFailed, lookUp } from "../registry/look-up";
 import { referencesFor } from "../../../config/images/references";
 import { PreconditionError } from "../../../engine/precondition";
 import { buildPrefix } from "../build/docker-build";
+import { unignoredFiles } from "./build-context";
 import { userBuild } from "./user-build";
 
 /**
@@ -31,7 +32,7 @@ export async function containerImage(
  * contain must not replace the container.
  */
 async function built(source: Extract<OwnImage, { kind: "build" }>, options: ImageOptions): Promise<Found> {
-  const image = await userBuild(source, options);
+  const image = await userBuild(source, options, unignoredFiles);
   const reference = `${buildPrefix}container:${image.id.replace("sha256:", "").slice(0, 12)}`;
   await docker(["tag", image.id, reference]);
   return { ...image, reference };
