@@ -11,7 +11,7 @@ export const unreliableSettings = ["ports", "healthcheck"];
 /** Returns the arguments that only the user's containers have. The readiness check starts them. */
 export function userArguments({ healthcheck, user }: ContainerPlan): Partial<docker.ContainerArgs> {
   const check = healthcheck && {
-    tests: [...healthcheck.test],
+    ...(healthcheck.test.length === 0 ? {} : { tests: [...healthcheck.test] }),
     interval: `${healthcheck.interval}ms`,
     timeout: `${healthcheck.timeout}ms`,
     startPeriod: `${healthcheck.startPeriod}ms`,

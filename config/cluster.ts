@@ -27,6 +27,7 @@ import { withoutTagPrefixes } from "./fields/version-tags";
 import { isMapping, valueAt } from "./problems/document-part";
 import { viewAt, type View } from "./problems/document-part";
 import { containerFaults } from "./containers/container-rules";
+import { emptyArguments } from "./containers/empty-arguments";
 import { buildContainers } from "./containers/containers";
 
 const READY_TIMEOUT = 120;
@@ -63,6 +64,9 @@ export function checkCluster(written: View, home: z.ZodType, options: FlagCheckO
     ...targetFaults(view),
   ];
   const missing = [...versionsMissing(view), ...serviceVersionsMissing(view)];
+  if (faults.length + missing.length === 0 && output?.containers !== undefined)
+    for (const { path, ...finding } of emptyArguments(buildCluster(output, "")))
+      faults.push({ ...finding, path: view.toDocument(path), at: "value" });
   return { input: faults.length + missing.length === 0 ? output : undefined, faults, missing };
 }
 

@@ -7,12 +7,17 @@ import type { AppSpec, ClusterSpec, EnvValue, FlagValue, MountSpec } from "./spe
  */
 export type Locate = (path: string) => string;
 
-/** Creates a path resolver for a config file in `folder`. */
-export function locatorFor(folder: string, exists: (path: string) => boolean): Locate {
+/** Creates a path resolver for a config file in `folder`. It also expands a leading `~` to `home`. */
+export function locatorFor(folder: string, exists: (path: string) => boolean, home: string): Locate {
   return (path) => {
     const near = join(folder, path);
-    return path === "" || isAbsolute(path) || !exists(near) ? path : near;
+    return path === "" || isAbsolute(path) || !exists(near) ? withHome(path, home) : near;
   };
+}
+
+/** Expands a leading `~`, as a shell and Compose do. */
+export function withHome(path: string, home: string): string {
+  return path === "~" || path.startsWith("~/") ? join(home, path.slice(1)) : path;
 }
 
 /** Resolves every file and folder path in a cluster spec. */

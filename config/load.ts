@@ -141,7 +141,11 @@ export interface Files {
 
 /** Accesses the files on disk. Relative paths are first looked up in the config file's folder. */
 export function diskFiles(config: string): Files {
-  return { locate: locatorFor(dirname(config), existsSync), read: readText, inspect: inspectPath };
+  return {
+    locate: locatorFor(dirname(config), existsSync, process.env.HOME ?? "~"),
+    read: readText,
+    inspect: inspectPath,
+  };
 }
 
 /** Resolves the paths in a config, and inlines its app and resource files. */

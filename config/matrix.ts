@@ -30,6 +30,7 @@ import { shellSyntaxWarnings } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
 import { testAddressFaults } from "./containers/container-rules";
 import { builtImage } from "./containers/containers";
+import { sharedFolderWarnings } from "./containers/shared-folders";
 
 const TEST_TIMEOUT = 600;
 const UPGRADE_AFTER = 5;
@@ -90,6 +91,7 @@ export function parseMatrix(text: string, file: string, options: FlagCheckOption
       ...shellSyntaxWarnings("build", build),
       ...shellSyntaxWarnings("command", command),
       ...gradleWarnings(command),
+      ...sharedFolderWarnings(specs),
       ...(upgrade === undefined ? [] : upgradeNotes(specs, upgrade.to)),
     ],
   };

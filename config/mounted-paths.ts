@@ -1,4 +1,4 @@
-import { isAbsolute, resolve } from "node:path";
+import { basename, isAbsolute, resolve } from "node:path";
 import { ConfigError, type Problem } from "./problems/problem";
 import { formatPath, type Finding, type Path } from "./problems/fault";
 import { show } from "./problems/wording";
@@ -40,6 +40,17 @@ export function mountFinding(source: string, found: MountedPath | undefined): Fi
   return undefined;
 }
 
+/** Compose creates a missing folder, so a pasted service often names one for its data. */
+export function containerMountFinding(source: string, found: MountedPath | undefined): Finding | undefined {
+  const finding = mountFinding(source, found);
+  if (finding === undefined || found !== undefined) return finding;
+  const volume = /[A-Za-z0-9][\w.-]{0,62}/.exec(basename(source))?.[0] ?? "data";
+  return {
+    ...finding,
+    cure: `for the container's data, write the named volume ${volume} instead; otherwise create the folder, which is read-only without :rw`,
+  };
+}
+
 /**
  * Checks a cluster's local mounts and makes their paths absolute. Mounts on remote hosts are checked by
  * automation/hosts/mounts.ts.
@@ -60,7 +71,8 @@ export function withMountedPaths(spec: ClusterSpec, file: string, look: PathInsp
     file,
     places.flatMap(([path, mounts]) =>
       findings(path, mounts, (source) => {
-        if (target.kind === "local") return mountFinding(source, look(source));
+        const judge = path(0)[0] === "containers" ? containerMountFinding : mountFinding;
+        if (target.kind === "local") return judge(source, look(source));
         if (target.kind === "gcp")
           return {
             message: `${show(source)} cannot exist on a machine that is yet to be created`,

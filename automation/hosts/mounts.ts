@@ -1,7 +1,8 @@
-import { mountFinding, type MountedPath } from "../../config/mounted-paths";
+import { containerMountFinding, mountFinding, type MountedPath } from "../../config/mounted-paths";
 import type { ClusterSpec, SshHostSpec } from "../../config/spec";
 import { HostError, type SshLink } from "../../engine/ssh/link";
 import { where } from "../../engine/ssh/login";
+import { hostsOf } from "../../plan/host-choice";
 
 /**
  * A shell script that prints the file type and resolved path of each argument. The path is empty if the
@@ -17,22 +18,26 @@ done`;
 /** Checks that a host has the paths that its masters, its agents and the user's containers mount. */
 export async function mountProblems(
   link: SshLink,
-  { masters, agents, containers = [] }: ClusterSpec,
-  { roles }: Pick<SshHostSpec, "roles">,
+  { masters, agents, containers = [], target }: ClusterSpec,
+  { name, roles }: Pick<SshHostSpec, "name" | "roles">,
 ): Promise<HostError[]> {
-  const parts = [
-    ...(roles.includes("master") ? [masters] : []),
-    ...(roles.includes("agent") ? [...agents, ...containers] : []),
-  ];
-  const sources = [...new Set(parts.flatMap(({ mounts = [] }) => mounts.map(({ source }) => source)))];
+  const nodes = [...(roles.includes("master") ? [masters] : []), ...(roles.includes("agent") ? agents : [])];
+  const runsContainers = hostsOf(target).find((host) => host.roles.includes("agent"))?.name === name;
+  const ofNodes = sourcesOf(nodes);
+  const sources = [...new Set([...ofNodes, ...sourcesOf(runsContainers ? containers : [])])];
   if (sources.length === 0) return [];
   const answers = (await link.run("sh", "-c", inspectScript, "sh", ...sources)).split("\0");
   return sources.flatMap((source, i) => {
-    const finding = mountFinding(source, readAnswer(answers[i] ?? ""));
+    const judge = ofNodes.includes(source) ? mountFinding : containerMountFinding;
+    const finding = judge(source, readAnswer(answers[i] ?? ""));
     return finding === undefined
       ? []
       : [new HostError(`${where(link.host)}: mounts: ${finding.message}\n  ${finding.cure}`)];
   });
+}
+
+function sourcesOf(parts: readonly Pick<ClusterSpec["masters"], "mounts">[]): string[] {
+  return parts.flatMap(({ mounts = [] }) => mounts.map(({ source }) => source));
 }
 
 function readAnswer(answer: string): MountedPath | undefined {

@@ -164,7 +164,7 @@ async function inspectHost(
   const [found, lacks, unmounted] = await Promise.all([
     survey(link),
     checkHost(link, spec),
-    mountProblems(link, spec, { roles }),
+    mountProblems(link, spec, { name, roles }),
   ]);
   const ip = privateAddress ?? (await hostAddress(link, spec.name, found));
   const expectsEngine = lacks.problems.length + lacks.plans.length === 0;

@@ -1,4 +1,6 @@
+import { homedir } from "node:os";
 import * as path from "node:path";
+import { withHome } from "../../config/files-beside";
 import { withoutUnbuiltFiles } from "../../config/build-outputs";
 import { locatedMounts, locatedValues, type Locate, withLocatedFiles } from "../../config/files-beside";
 import { isResourceFile } from "../../config/fields/resources";
@@ -93,7 +95,7 @@ async function placeOf({ tree, file: config, cwd }: Side, file: string): Promise
     if (error instanceof UnreadableError) return true;
     throw error;
   });
-  return exists ? near : path.resolve(cwd, file);
+  return exists ? near : path.resolve(cwd, withHome(file, homedir()));
 }
 
 /** Whether a value that may name a file, such as Clusterd's key, is a URL instead. */

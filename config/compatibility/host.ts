@@ -186,6 +186,24 @@ export const hostRules: readonly ClusterRule[] = [
             },
           ],
   },
+  {
+    id: "container-ports-open",
+    title: "the ports of your containers may be open to the network, despite the host's firewall",
+    verdict: "refuse",
+    fact: "Docker forwards a published port before the host's INPUT rules see it, so firewalls such as ufw do not close it",
+    source: "https://docs.docker.com/engine/network/packet-filtering-firewalls/",
+    // A container without `ports` counts too, because the port for libmesos is always forwarded.
+    check: ({ target, containers }) =>
+      target.kind !== "ssh" || target.firewall || containers === undefined
+        ? []
+        : [
+            {
+              path: ["target", "firewall"],
+              why: "with firewall: unmanaged, Docker forwards your containers' ports past the host's INPUT rules",
+              cure: "write firewall: managed, or close the ports in DOCKER-USER or outside the host",
+            },
+          ],
+  },
 ];
 
 /** Whether the group's Docker containerizer runs on cgroup v2 without a workaround. */

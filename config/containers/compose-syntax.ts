@@ -45,7 +45,7 @@ export function protocolRule(protocol: string): Finding | undefined {
 export function loopbackRule(address: string): Finding | undefined {
   if (["127.0.0.1", "[::1]", "::1"].includes(address)) return undefined;
   return {
-    message: `${show(address)} is not loopback, and ports are published on 127.0.0.1 only`,
+    message: `${show(address)} is not loopback: ports are published on 127.0.0.1, or behind the firewall of an ssh host`,
     cure: "remove the address",
   };
 }
@@ -62,8 +62,8 @@ export interface VolumeEntry {
 export function volumeIn(text: string): VolumeEntry | undefined {
   const [, source, target, options] = /^(?:([^:]+):)?(\/[^:]*)(?::([\w,]+))?$/.exec(text) ?? [];
   const modes = options?.split(",") ?? [];
-  // Docker ignores the last three.
-  const known = ["ro", "rw", "cached", "delegated", "consistent"];
+  // Only the first two have an effect. Docker ignores the next three, and we relabel nothing for SELinux.
+  const known = ["ro", "rw", "cached", "delegated", "consistent", "z", "Z"];
   if (target === undefined || modes.some((mode) => !known.includes(mode))) return undefined;
   const type = source !== undefined && /^[./~]/.test(source) ? "bind" : "volume";
   const readOnly = modes.includes("ro") ? true : modes.includes("rw") ? false : undefined;

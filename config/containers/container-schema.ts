@@ -17,7 +17,7 @@ const text = (rule: Rule<string>, wanted: string, example: string): z.ZodString 
   field(withRule(z.string(), rule), { wanted, example });
 
 const anyText = "text, in quotes where YAML would read something else";
-const word = text(wordRule, anyText, '"8080"');
+const word = text((one) => commandArgumentRule(one), anyText, '"8080"');
 const flag = (wanted: string): z.ZodBoolean => field(z.boolean(), { wanted, example: "true" });
 const duration = text(durationRule, "a time with its unit, such as 500ms, 5s or 1m30s", "5s");
 const path = (example: string): z.ZodString => text(sourcePathRule, "a path", example);
@@ -93,26 +93,20 @@ const port = field(
 );
 
 const healthcheck = field(
-  withRule(
-    z.strictObject({
-      test: field(z.union([withRule(z.string(), wordRule), withRule(z.array(word), healthTestRule)]), {
-        wanted: "a shell command, or a list that begins with CMD or CMD-SHELL",
-        example: "pg_isready",
-      }).optional(),
-      interval: duration.optional(),
-      timeout: duration.optional(),
-      start_period: duration.optional(),
-      retries: field(z.int().min(1).max(100_000), {
-        wanted: "a whole number above 0",
-        example: "3",
-      }).optional(),
-      disable: flag("true to turn off the image's health check").optional(),
-    }),
-    ({ test, disable }) =>
-      test === undefined && disable !== true
-        ? { message: "the health check has no test", cure: "add test: with a command, or remove healthcheck" }
-        : undefined,
-  ),
+  z.strictObject({
+    test: field(z.union([withRule(z.string(), wordRule), withRule(z.array(word), healthTestRule)]), {
+      wanted: "a shell command, or a list that begins with CMD or CMD-SHELL",
+      example: "pg_isready",
+    }).optional(),
+    interval: duration.optional(),
+    timeout: duration.optional(),
+    start_period: duration.optional(),
+    retries: field(z.int().min(1).max(100_000), {
+      wanted: "a whole number above 0",
+      example: "3",
+    }).optional(),
+    disable: flag("true to turn off the image's health check").optional(),
+  }),
   { wanted: "a mapping with the test", example: "{ test: pg_isready }" },
 );
 
@@ -162,6 +156,14 @@ function imageRule(image: string): Finding | undefined {
 }
 
 /** The Docker provider refuses an empty argument. */
+function commandArgumentRule(argument: string, before?: string): Finding | undefined {
+  if (argument !== "") return processTextRule(argument);
+  return {
+    message: `the argument${before === undefined ? "" : ` after ${show(before)}`} is empty, which the Docker provider refuses`,
+    cure: `let a shell pass it, as in: sh -c 'exec redis-server --save ""'`,
+  };
+}
+
 function wordRule(one: string): Finding | undefined {
   return one === ""
     ? { message: "the text is empty", cure: "write a value, or remove it" }
@@ -175,7 +177,8 @@ function listRule(words: readonly string[]): Finding | undefined {
 
 function lineRule(line: string): Finding | undefined {
   const words = splitCommand(line);
-  if (words !== undefined) return listRule(words) ?? words.map(wordRule).find(Boolean);
+  if (words !== undefined)
+    return listRule(words) ?? words.map((one, i) => commandArgumentRule(one, words[i - 1])).find(Boolean);
   return {
     message: "the command has a quote that is not closed",
     cure: "close it, or write a list of arguments",

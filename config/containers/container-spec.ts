@@ -4,7 +4,7 @@ export type Condition = (typeof conditions)[number];
 
 /** A Docker health check. Times are in milliseconds. */
 export interface HealthcheckSpec {
-  /** Begins with `CMD`, `CMD-SHELL` or `NONE`. */
+  /** Begins with `CMD`, `CMD-SHELL` or `NONE`. Empty to keep the image's test. */
   readonly test: readonly string[];
   readonly interval: number;
   readonly timeout: number;

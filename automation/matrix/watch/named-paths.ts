@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { homedir } from "node:os";
 import * as path from "node:path";
 import {
   locatedImage,
@@ -33,7 +34,7 @@ export function namedPaths(matrixFile: string, folder: string): NamedPaths | und
   const matrix = parsed(matrixFile);
   if (matrix === undefined) return undefined;
   const absolute = (name: string): string => path.resolve(folder, name);
-  const beside = locatorFor(path.dirname(matrixFile), existsSync);
+  const beside = locatorFor(path.dirname(matrixFile), existsSync, homedir());
   const named = new Set<string>();
   const locate = (name: string): string => {
     const file = absolute(beside(name));

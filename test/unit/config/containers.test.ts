@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { locatorFor } from "../../../config/files-beside";
+import { withMountedPaths } from "../../../config/mounted-paths";
 import type { ContainerSpec } from "../../../config/spec";
 import {
   assertRefused,
@@ -29,6 +31,7 @@ describe("containers", () => {
       'volumes: ["rows:/a:ro", "./b:/b:ro"]',
     ],
     ["build: { context: ., args: { A: b } }", "build: { args: [A=b] }"],
+    ['volumes: ["./a:/a:ro", "b:/b"]', 'volumes: ["./a:/a:ro,z", "b:/b:Z"]'],
     ["build: { context: db }", "build: db"],
     ["healthcheck: { test: [CMD-SHELL, ok], interval: 90s }", "healthcheck: { test: ok, interval: 1m30s }"],
   ];
@@ -67,10 +70,49 @@ describe("containers", () => {
     ['a: { image: x, environment: { A: «"pa$sword" } }', /^(?!.*sword).*has a \$/, /write \$\$/],
     ['a: { image: x, environment: [«"A=${MESOS_MATRIX_A_PORT}"] }', /not a variable that/, /list the port/],
     ['a: { image: x, command: «"run ${MESOS_MATRIX_SECRET}" }', /password into/, /environment/],
+    ['a: { image: x, command: «redis-server --save "" }', /after "--save" is empty/, /sh -c/],
+    ['a: { image: x, command: [redis-server, --save, «""] }', /argument is empty/, /sh -c/],
+    [
+      'a: { image: x, command: «"run --principal ${MESOS_MATRIX_PRINCIPAL}" }',
+      /without authentication/,
+      /--principal=\$\{MESOS_MATRIX_PRINCIPAL\}/,
+    ],
+    ["a: { image: x, entrypoint: «[run, $MESOS_MATRIX_LB] }", /without loadBalancer/, /--flag=/],
   ];
   for (const [marked, message, cure] of mistakes)
     it(`refuses ${marked.replace("«", "").replaceAll("\n", ", ")}`, () =>
       assertRefused(cluster, file(marked), { message, cure }));
+
+  it("accepts a variable that has a value, or is only part of an argument", () => {
+    cluster(file('a: { image: x, command: "run --principal=${MESOS_MATRIX_PRINCIPAL} $$MESOS_MATRIX_LB" }'));
+    cluster(
+      clusterFile(`authentication: true\n${keys("a: { image: x, command: run $MESOS_MATRIX_PRINCIPAL }")}`),
+    );
+  });
+
+  it("keeps the image's test in a health check without one", () => {
+    const { healthcheck } = specOf("image: a, healthcheck: { interval: 5s }");
+    assert.deepEqual([healthcheck?.test, healthcheck?.interval], [[], 5000]);
+  });
+
+  it("expands ~ in a path", () => {
+    const locate = locatorFor("project", () => false, "/home/me");
+    assert.deepEqual(["~/x", "~", "~x", "a/~/x"].map(locate), ["/home/me/x", "/home/me", "~x", "a/~/x"]);
+  });
+
+  it("suggests a named volume for a missing folder", () => {
+    const spec = cluster(file('db: { image: x, volumes: ["./pgdata:/data"] }'));
+    assert.throws(() => withMountedPaths(spec, "c.yaml", () => undefined), /named volume pgdata/);
+  });
+
+  it("warns about a writable folder only if several cells share it", () => {
+    const notes = (mode: string, values: string): string => {
+      const rest = `axes: { containers.db.image: [${values}] }\ntest: { command: [x] }`;
+      return matrix(matrixFile(keys(`db: { volumes: ["./a:/a:${mode}"] }`), rest)).notes?.join() ?? "";
+    };
+    assert.match(notes("rw", "a, b"), /^containers\.db\.volumes: "\.\/a" is writable.*named volume/);
+    assert.deepEqual([notes("rw", "a"), notes("ro", "a, b")], ["", ""]);
+  });
 
   it("reports all problems together", () => {
     const text = file("a: { image: x, restart: always, depends_on: [a] }\nleader: { build: ., ports: [0] }");

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mountProblems } from "../../../automation/hosts/mounts";
 import { allMounts, createArgs } from "../../../automation/matrix/cell/test-container";
+import { buildContainers } from "../../../config/containers/containers";
 import { loadClusterFile, loadMatrixFile } from "../../../config/load";
 import type { ClusterSpec } from "../../../config/spec";
 import type { SshLink } from "../../../engine/ssh/link";
@@ -13,7 +14,7 @@ import { planCluster } from "../../../plan/cluster";
 import { reasonsOf } from "../../../plan/changes/reasons";
 import { ownersOf } from "../../../plan/changes/owners";
 import { assertRefused, cluster, clusterFile, matrix, matrixFile, refusals } from "./problems";
-import { agentGroup, clusterSpec, planInputs } from "../fixtures";
+import { agentGroup, clusterSpec, planInputs, sshTarget } from "../fixtures";
 
 const mesos = 'mesos: { version: "1.11.0", image: simulator }';
 
@@ -106,12 +107,28 @@ describe("host mount config", () => {
       readOnly: true,
     }));
     const spec = clusterSpec({ agents: [agentGroup({ mounts })] });
-    const problems = await mountProblems(link, spec, { roles: ["agent"] });
+    const problems = await mountProblems(link, spec, { name: "h1", roles: ["agent"] });
     assert.deepEqual(
       problems.map(({ message }) => /gone|everything|some\.sock/.exec(message)?.[0]),
       ["gone", "everything", "some.sock"],
     );
-    assert.deepEqual(await mountProblems(link, spec, { roles: ["master"] }), []);
+    assert.deepEqual(await mountProblems(link, spec, { name: "h1", roles: ["master"] }), []);
+
+    const hosts = (["master", "agent", "agent"] as const).map((role, i) => ({
+      ...sshTarget().hosts[0]!,
+      name: `h${i}`,
+      roles: [role],
+    }));
+    const db = { image: "pg", volumes: [`${join(folder, "gone")}:/data`] };
+    const withDb = clusterSpec({
+      target: sshTarget({ hosts }),
+      ...buildContainers({ db }, "1.11.0", () => undefined),
+    });
+    const found = await Promise.all(hosts.map((host) => mountProblems(link, withDb, host)));
+    assert.deepEqual(
+      found.map(({ length }) => length),
+      [0, 1, 0],
+    );
   });
 
   it("allows mounts for the test only if it runs in a container (test.image)", () => {

@@ -130,6 +130,9 @@ const files: Readonly<Record<string, Written>> = {
   "firewall-unmanaged": {
     keys: `${real("1.7.1")}\ntarget: { kind: ssh, firewall: unmanaged, hosts: [${host}] }`,
   },
+  "container-ports-open": {
+    keys: `${real("1.7.1")}\ntarget: { kind: ssh, firewall: unmanaged, hosts: [${host}] }\ncontainers: { db: { image: pg } }`,
+  },
   "marathon-unknown": { keys: `${real("1.5.0")}\n${marathon("1.2.0-RC1")}` },
   "marathon-image-broken": { keys: `${real("1.5.0")}\n${marathon("1.6.322")}` },
   "marathon-master-too-old": { keys: `${real("1.4.3")}\n${marathon("1.8.222")}` },

@@ -4,6 +4,7 @@ import type { PairFinding } from "../../../../config/compatibility/pairs";
 import { noteLine, reviewCluster } from "../../../../config/compatibility/review";
 import type { HostFacts } from "../../../../config/compatibility/rule";
 import { allRules, clusterRules, findRule, ruleIdRule } from "../../../../config/compatibility/rules";
+import { buildContainers } from "../../../../config/containers/containers";
 import type {
   AgentGroupSpec,
   ClusterSpec,
@@ -16,6 +17,8 @@ import { longSentences } from "../../sentences";
 import { securityScenes } from "./security-scenes";
 import { serviceScenes } from "./service-scenes";
 import { assertSource } from "../../mesos/sources";
+
+const { containers = [] } = buildContainers({ db: { image: "pg" } }, "1.11.0", () => undefined);
 
 interface Scene {
   readonly spec: ClusterSpec;
@@ -97,6 +100,16 @@ const scenes: Readonly<
     at: "target.firewall",
     cure: /firewall: managed/,
     silent: [{ spec: clusterSpec({ target: sshTarget() }) }, { spec: clusterSpec() }],
+  },
+  "container-ports-open": {
+    speaks: { spec: clusterSpec({ target: sshTarget({ firewall: false }), containers }) },
+    at: "target.firewall",
+    cure: /DOCKER-USER/,
+    silent: [
+      { spec: clusterSpec({ target: sshTarget(), containers }) },
+      { spec: clusterSpec({ target: sshTarget({ firewall: false }) }) },
+      { spec: clusterSpec({ containers }) },
+    ],
   },
   "agent-cannot-find-leader": {
     speaks: skew("0.22.2", "0.24.0-rc1"),
