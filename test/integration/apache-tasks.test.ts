@@ -106,21 +106,24 @@ describe("a real Mesos cluster with executor authentication and domain sockets",
     });
   });
 
-  for (const behaviour of behaviours.filter(({ sample }) => sample)) {
-    it(behaviour.title, async () => {
-      const gateways = "{{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}";
-      const host = (await docker(["inspect", "--format", gateways, `${name}-agent-1`])).trim();
-      using files = await fileServer(host, "http");
-      await observe(behaviour, {
-        cluster: name,
-        master,
-        version: "1.11.0",
-        host,
-        files: files.url,
-        image: "",
+  // Mocha runs a group's own tests before its subgroups. These fail tasks too, so they must follow the group above.
+  describe("with a sample of the recorded behaviours", () => {
+    for (const behaviour of behaviours.filter(({ sample }) => sample)) {
+      it(behaviour.title, async () => {
+        const gateways = "{{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}";
+        const host = (await docker(["inspect", "--format", gateways, `${name}-agent-1`])).trim();
+        using files = await fileServer(host, "http");
+        await observe(behaviour, {
+          cluster: name,
+          master,
+          version: "1.11.0",
+          host,
+          files: files.url,
+          image: "",
+        });
       });
-    });
-  }
+    }
+  });
 
   it("serves a master web page that lists running tasks", async () => {
     const page = await fetch(`http://${master}/`);
