@@ -252,7 +252,8 @@ describe("the record of a cell's exchange", function () {
     const script = `(async () => { for (const master of process.env.MESOS_MATRIX_MASTERS.split(","))
       await (await fetch("http://" + master + "/version")).text();
       const { slaves } = await (await fetch("http://" + process.env.MESOS_MATRIX_MASTER + "/slaves")).json();
-      await (await fetch("http://" + slaves[0].pid.split("@")[1] + "/flags")).text(); })()`;
+      const viaProxy = ["--noproxy", "", "--proxy", process.env.MESOS_MATRIX_PROXY];
+      require("child_process").execFileSync("curl", ["-sSf", ...viaProxy, slaves[0].pid.split("@")[1] + "/flags"]); })()`;
     const matrix = matrixFile({
       command: ["sh", "-c", '"$0" -e "$1" && "$0" examples/node-framework/main.js', process.execPath, script],
       cluster: {
