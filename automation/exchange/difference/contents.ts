@@ -86,7 +86,10 @@ function fields(
   const isSnapshot = reply.stage === final || reply.message.kind === "response";
   const racy = releases.areSame && (isSnapshot || all.every((one) => one.text !== undefined));
   const isAnswer = reply.message.status !== undefined || isLastWord(reply, records.here.actions);
-  const reasons = new Set(all.map(({ change, names }) => change?.fact ?? names.join())).size;
+  // Beside a field that this release is known to lack, an unexplained extra one is timing, such as an open offer.
+  const isKnownLack = first.kind === "lacked" && first.change !== undefined;
+  const rivals = all.filter((one) => !isKnownLack || one.kind !== "also had" || one.change !== undefined);
+  const reasons = new Set(rivals.map(({ change, names }) => change?.fact ?? names.join())).size;
   const kind = !racy && (first.kind === "replaced" || (isAnswer && reasons <= few)) ? "content" : "detail";
   return {
     kind,

@@ -135,6 +135,11 @@ describe("looking backwards from a failure", () => {
       assert.match(blamed(failed(), passed(), failure), /lacked drain_info, and differed in 4 more/);
   });
 
+  it("blames a known lack in an answer, whatever else that answer happened to contain", () => {
+    const failed = old().get("/custom", 200, { one: 1, two: 2, three: 3 });
+    assert.match(blamed(failed, recent().get("/custom", 200, { done: [] })), /lacked done \(new in 1.10.0\)/);
+  });
+
   it("blames a dropped field only if the test then looked for it", () => {
     const task = { name: "web", limits: { cpus: { value: 2 } } };
     assert.equal(blamed(old().start(task), recent().start(task)), "nothing");
