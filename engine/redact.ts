@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from "node:crypto";
 import { SecretFilter } from "../plan/hidden/filter";
 
-/** What to hide: all that a filter knows, or just some declared secrets, which become a plain `[secret]`. */
+/** The values to hide: all that a filter knows, or just some declared secrets, which become a plain `[secret]`. */
 export type Secrets = SecretFilter | readonly string[];
 
 /** Returns a key for a run's marks. It must stay in memory, because with it a short value could be guessed. */

@@ -288,7 +288,7 @@ export interface ReadinessNode {
 
 /** When one of the user's containers starts, and how it is reached. */
 export interface UserNode {
-  /** What it waits for in the user's other containers, by key. */
+  /** The condition that each of its dependencies must meet, by key. */
   readonly after: Readonly<Record<string, Condition>>;
   /** Each port that the user listed, with the port at which the node's address offers it. */
   readonly ports: readonly (readonly [own: number, at: number])[];

@@ -44,7 +44,7 @@ export interface Missing {
   readonly goal?: string;
 }
 
-/** What a wait that failed was still missing, and the container that is most likely to blame. */
+/** The unmet conditions of a failed wait, and the container that is most likely to blame. */
 export interface Unready {
   readonly missing: readonly Missing[];
   readonly culprit: NodeObservation | undefined;

@@ -20,7 +20,7 @@ export interface ChildOptions {
   /** The file for stdout and stderr. If undefined, they are inherited. */
   readonly log: string | undefined;
   readonly onLine?: (line: string) => void;
-  /** What to hide in the captured output. */
+  /** The secrets to hide in the captured output. */
   readonly secrets?: Secrets;
 }
 

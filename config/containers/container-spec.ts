@@ -1,4 +1,4 @@
-/** What a container waits for in another one before it starts. The names are Compose's. */
+/** The condition that a dependency must meet before a container starts. The names are Compose's. */
 export const conditions = ["service_started", "service_healthy", "service_completed_successfully"] as const;
 export type Condition = (typeof conditions)[number];
 

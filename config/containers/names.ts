@@ -21,7 +21,7 @@ export function containerNameRule(name: string): Finding | undefined {
 const network = "remove it: the containers share a network, on which each has its name";
 const naming = "remove it: a container is named after its key";
 
-/** What to do about the keys of Compose that services often have. */
+/** Remedies for common Compose keys that we refuse. */
 const remedies: Readonly<Record<string, string>> = {
   restart: "remove it: a container that exits stays down, so that the failure is seen",
   networks: network,

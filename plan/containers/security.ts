@@ -20,8 +20,8 @@ export const certificateFile = "/etc/mesos-matrix/tls/cert.pem";
 export const tokenKeyFile = "/etc/mesos-matrix/token-key";
 
 /**
- * What `tls: true` sets. It is the same for all releases, because a change would keep an upgrade from reusing the
- * container. A release ignores the settings that it does not know. Source: apache/mesos docs/ssl.md.
+ * The variables of `tls: true`. They are the same for all releases, because a change would keep an upgrade from
+ * reusing the container. A release ignores the settings that it does not know. Source: apache/mesos docs/ssl.md.
  */
 export const tlsVariables: Readonly<Record<string, string>> = {
   LIBPROCESS_SSL_ENABLED: "true",

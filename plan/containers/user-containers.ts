@@ -17,7 +17,7 @@ import { authorityFile, withTls } from "./security";
 
 type Variables = Readonly<Record<string, string>>;
 
-/** What the user's containers need to know about the rest of the cluster. */
+/** The facts about the rest of the cluster that the user's containers need. */
 export interface UserContext {
   readonly inputs: PlanInputs;
   readonly labels: Labels;

@@ -6,7 +6,7 @@ import { declaredPartsOf, formsOf, isDistinctive, partsOf } from "./values";
 const marks = /\[secret(?::[\da-f]{8})?\]/g;
 const wholeMark = new RegExp(`^${marks.source}$`);
 
-/** What `tls: true` sets, and each cipher in it. Mesos prints these in its logs, and they are no secret. */
+/** The values that `tls: true` sets, and each cipher. Mesos prints these in its logs, and they are no secret. */
 const ownSettings = new Set(Object.values(tlsVariables).flatMap((value) => [value, ...value.split(":")]));
 
 /** Values up to this length are always remembered. Longer ones share a budget, so that memory stays bounded. */

@@ -5,7 +5,7 @@ import { jsonIn, stringsOf } from "./values";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What a field holds, by its name. The first match wins. */
+/** Classifies a field by its name. The first match wins. */
 const kinds = [
   // Variables or labels, as a list of pairs or as a mapping.
   ["named", /^(?:env|environment|variables|labels|parameters?|volume_context|\w+_variables)$/],

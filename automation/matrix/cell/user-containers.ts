@@ -17,7 +17,7 @@ import type { CellJob, ContainersAfterTest, TroubledContainer, UpOutcome } from 
 
 const quotedLines = 3;
 
-/** What was noted about a cluster before anything of the user's ran in it. Dispose of it when the test has ended. */
+/** The cluster's state before any of the user's containers ran. Dispose of it when the test has ended. */
 export interface Baseline extends Disposable {
   /** Whether a framework has contacted Mesos since. Undefined if that was not observed. */
   readonly contact: (() => Promise<Contact>) | undefined;
