@@ -71,9 +71,14 @@ export function evidenceLines(cell: Explained): string[] {
 export function comparisonLines(compared: Compared, other: string, cell: Explained = {}): string[] {
   const tied = tiedFindings(compared);
   const findings = tied.flatMap((one) => [`${findingLabel(one)}: ${one.text}`, `  ${tieText(one, other)}`]);
-  const confirm = tied.some(({ confirmed }) => confirmed !== true) ? [confirmLine(cell)] : [];
-  const lines = [...confirm, ...compared.notes].map((line) => `  ${line}`);
+  const lines = caveats(compared, cell).map((line) => `  ${line}`);
   return [...(tied.length === 0 ? [unexplainedHeading(compared, other)] : findings), ...lines];
+}
+
+/** Returns a comparison's notes, preceded by how to confirm its leads if it has any. */
+export function caveats(compared: Compared, cell: Explained): string[] {
+  const hasLeads = tiedFindings(compared).some(({ confirmed }) => confirmed !== true);
+  return [...(hasLeads ? [confirmLine(cell)] : []), ...compared.notes];
 }
 
 export function unexplainedHeading({ outcome }: Compared, other: string): string {
@@ -101,7 +106,7 @@ export function confirmLine({ attempts = [], confirm }: Explained): string {
   return `seen only once; to confirm it${confirm === undefined ? ", run again with --retry 1" : `: ${confirm}`}`;
 }
 
-export function untiedCount(compared: Compared): number {
+function untiedCount(compared: Compared): number {
   return compared.findings.length - tiedFindings(compared).length + (compared.omitted ?? 0);
 }
 

@@ -1,5 +1,5 @@
 import {
-  confirmLine,
+  caveats,
   findingLabel,
   omittedLines,
   refusalLines,
@@ -30,7 +30,6 @@ export function differenceBox(cell: CellResult, anchorOf: (finding: number) => s
 <p>${line(finding.text)}${knownChange(finding)}${link}</p>\n${remark(tieText(finding, other))}`;
   });
   const heading = tied.length > 0 ? "" : markup`<h4>${line(unexplainedHeading(difference, other))}</h4>\n`;
-  const confirm = tied.some(({ confirmed }) => confirmed !== true) ? [confirmLine(cell)] : [];
   const others = [
     ...difference.findings
       .slice(tied.length)
@@ -41,7 +40,7 @@ export function differenceBox(cell: CellResult, anchorOf: (finding: number) => s
     others.length === 0
       ? ""
       : markup`<details><summary>${untiedHeading(difference)}</summary><ul>${others}</ul></details>\n`;
-  return markup`<div class="difference ${difference.outcome}">${heading}${items}${[...confirm, ...difference.notes].map(remark)}${folded}</div>\n${refusalBox(cell)}`;
+  return markup`<div class="difference ${difference.outcome}">${heading}${items}${caveats(difference, cell).map(remark)}${folded}</div>\n${refusalBox(cell)}`;
 }
 
 /** Renders the change between two releases that accounts for a finding. */
