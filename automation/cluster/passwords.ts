@@ -17,7 +17,9 @@ export function newPassword(): string {
 /**
  * Puts the passwords of `authentication: true` into a cluster's spec, so that a run can redact them from the start.
  * They are those of the running masters, or else new ones. If the stack's state has passwords, an update keeps those.
- * @param isKnown whether the cluster is deployed. A warm cluster is planned like a new one, but it is always local.
+ * A warm cluster is planned like a new one, maybe while a reset has removed its masters, so only `secretsToHide` can
+ * tell its passwords.
+ * @param isKnown whether the cluster is deployed
  */
 export async function withClusterPasswords(
   prepared: PreparedCluster,
@@ -25,8 +27,7 @@ export async function withClusterPasswords(
 ): Promise<PreparedCluster> {
   const { spec, plan } = prepared;
   if (spec.authentication !== true || spec.passwords !== undefined) return prepared;
-  const mayRun = isKnown || spec.target.kind === "local";
-  const running = mayRun ? await mastersFile(plan, flagFilePath("credentials")).catch(() => "") : "";
+  const running = isKnown ? await mastersFile(plan, flagFilePath("credentials")).catch(() => "") : "";
   // The file may be the user's own, from before they turned on `authentication`.
   const found = isGenerated(passwordsIn(running)) ? passwordsIn(running) : {};
   const passwords = Object.fromEntries(principals.map((name) => [name, found[name] ?? newPassword()]));

@@ -37,7 +37,7 @@ export function cellSecrets(cluster: ClusterSpec, test: TestSpec): string[] {
 }
 
 /** Returns the generated passwords of a planned cluster, also in the form that an Authorization header has. */
-export function generatedSecrets({ passwords = {} }: ClusterSpec): string[] {
+export function generatedSecrets({ passwords = {} }: Pick<ClusterSpec, "passwords">): string[] {
   return Object.entries(passwords).flatMap(([principal, password]) => [
     password,
     Buffer.from(`${principal}:${password}`).toString("base64"),

@@ -9,7 +9,7 @@ import { requireOpenssl } from "../../cluster/authority";
 import { reachCluster } from "../../cluster/connect";
 import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
 import { engineFacts } from "../../cluster/engine-review";
-import { keysToHide } from "../../cluster/keys";
+import { secretsToHide } from "../../cluster/keys";
 import { prepareLibmesos } from "../../cluster/libmesos";
 import { testAccess } from "../../cluster/test-access";
 import { recordEarlier } from "../../drills/earlier";
@@ -167,7 +167,7 @@ async function lendReady<Result>(
       const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
       const env = { ...testEnvironment(endpoints, about), ...access.variables };
       // The borrower may remove the containers that have the keys.
-      const keys = options.evidence === undefined ? [] : await keysToHide(plan);
+      const keys = options.evidence === undefined ? [] : await secretsToHide(plan);
       const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out, keys };
       const saveEvidence = async (): Promise<void> =>
         (await evidenceOf(failed, options)).forEach(options.warn);

@@ -1,5 +1,6 @@
 import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { SecretFilter } from "../../../plan/hidden/filter";
+import { secretsToHide } from "../../cluster/keys";
 import type { TestEvidence } from "../../evidence/evidence";
 import { TestLines } from "../../evidence/test-lines";
 import type { Recording } from "../../exchange/recording";
@@ -35,6 +36,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const [builds] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
   let baseline: Baseline | undefined;
   try {
+    secrets.declare(await secretsToHide(plan));
     if (hasUserContainers(plan)) baseline = await startForTest(job, signal, news);
   } catch (error) {
     return { facts: { up: failed(error) }, builds };

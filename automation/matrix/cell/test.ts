@@ -8,7 +8,6 @@ import { runChild } from "../../system/child-process";
 import { testEnvironment } from "../../cluster/endpoints";
 import { reachCluster, type Reached } from "../../cluster/connect";
 import { recordEarlier } from "../../drills/earlier";
-import { keysToHide } from "../../cluster/keys";
 import { withProxyBypass } from "../../cluster/proxy-bypass";
 import { passwordVariable, testAccess } from "../../cluster/test-access";
 import { observeContact } from "../../cluster/contact";
@@ -88,7 +87,6 @@ async function testAt(
   const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
   const onClusterNetwork = testImage !== undefined && plan.network !== undefined;
   const inside = testImage === undefined ? {} : { inside: testAddress(plan) ?? endpoints.hostIp };
-  options.secrets.declare(await keysToHide(plan));
   using access = await testAccess(plan, endpoints);
   const contract = {
     ...testEnvironment(onClusterNetwork ? untunnelled : endpoints, { ...about, ...inside }),

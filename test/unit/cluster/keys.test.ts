@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { newKey } from "../../../automation/cluster/authority";
-import { keysToHide } from "../../../automation/cluster/keys";
+import { secretsToHide } from "../../../automation/cluster/keys";
 import { planCluster } from "../../../plan/cluster";
 import { SecretFilter } from "../../../plan/hidden/filter";
 import { Scratch } from "../../e2e/harness";
@@ -19,7 +19,7 @@ describe("a secured cluster's keys", function () {
     const masters = { ...clusterSpec().masters, image: { kind: "apache" } } as const;
     const plan = planCluster(clusterSpec({ tls: true, authentication: true, masters }), planInputs());
     const restore = useFakeDocker(fake.folder);
-    const filter = new SecretFilter().declare(await keysToHide(plan).finally(restore));
+    const filter = new SecretFilter().declare(await secretsToHide(plan).finally(restore));
     const [begin = "", ...rest] = pem.trim().split("\n");
     assert.equal(filter.known(pem), `${begin}\n[secret]\n${rest.at(-1) ?? ""}\n`);
     assert.equal(filter.known(`${rest[3] ?? ""} ${tokenKey}`), "[secret] [secret]");
