@@ -14,12 +14,13 @@ jobs:
         with: { pulumi-version: 3.259.0 }
       # Add the steps that install what your tests need, such as pytest, or a JDK and Gradle.
       - run: |
-          git clone --quiet "<repository>" .mesos-matrix-cli
-          git -C .mesos-matrix-cli checkout --quiet "<commit>"
-          node .mesos-matrix-cli/packages/toolchain/setup.js
-      - run: .mesos-matrix-cli/bin/mesos-matrix run matrix.yaml --strict --out runs
-      - run: cat runs/*/report.md >> "$GITHUB_STEP_SUMMARY"
+          git clone --quiet "<repository>" "$RUNNER_TEMP/mesos-matrix"
+          git -C "$RUNNER_TEMP/mesos-matrix" checkout --quiet "<commit>"
+          node "$RUNNER_TEMP/mesos-matrix/packages/toolchain/setup.js"
+      - run: |
+          "$RUNNER_TEMP/mesos-matrix/bin/mesos-matrix" run matrix.yaml --strict
+      - run: cat .mesos-matrix/runs/*/report.md >> "$GITHUB_STEP_SUMMARY"
         if: always()
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: mesos-matrix, path: runs }
+        with: { name: mesos-matrix, path: .mesos-matrix/runs, include-hidden-files: true }

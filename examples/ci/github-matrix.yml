@@ -20,10 +20,10 @@ jobs:
       - uses: pulumi/actions@v7 # only installs the CLI, because no command is given
         with: { pulumi-version: 3.259.0 }
       - run: npm ci
-      - run: npx --no -- mesos-matrix run matrix.yaml --shard ${{ matrix.shard }}/3 --retry 1 --out runs
+      - run: npx --no -- mesos-matrix run matrix.yaml --shard ${{ matrix.shard }}/3 --retry 1
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: "runs-${{ matrix.shard }}", path: runs }
+        with: { name: "runs-${{ matrix.shard }}", path: .mesos-matrix/runs, include-hidden-files: true }
 
   report:
     runs-on: ubuntu-latest
@@ -35,7 +35,7 @@ jobs:
         with: { node-version: 24 }
       - run: npm ci
       - uses: actions/download-artifact@v8
-        with: { pattern: "runs-*", path: runs, merge-multiple: true }
-      - run: npx --no -- mesos-matrix merge runs/* --out whole
-      - run: npx --no -- mesos-matrix report whole --format markdown >> "$GITHUB_STEP_SUMMARY"
+        with: { pattern: "runs-*", path: .mesos-matrix/runs, merge-multiple: true }
+      - run: npx --no -- mesos-matrix merge .mesos-matrix/runs/* --out .mesos-matrix/merged
+      - run: npx --no -- mesos-matrix report .mesos-matrix/merged --format markdown >> "$GITHUB_STEP_SUMMARY"
         if: always()

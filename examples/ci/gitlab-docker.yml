@@ -17,9 +17,9 @@ matrix:
     - export PATH="${PULUMI_HOME:-$HOME/.pulumi}/versions/$PULUMI_VERSION/bin:$PATH"
   script:
     - npm ci
-    - npx --no -- mesos-matrix run matrix.yaml --retry 1 --out runs
+    - npx --no -- mesos-matrix run matrix.yaml --retry 1
   artifacts:
     when: always
-    paths: [runs]
+    paths: [.mesos-matrix/runs]
     reports:
-      junit: runs/*/junit.xml
+      junit: .mesos-matrix/runs/*/junit.xml

@@ -12,19 +12,19 @@ cells:
     - export PATH="${PULUMI_HOME:-$HOME/.pulumi}/versions/$PULUMI_VERSION/bin:$PATH"
   script:
     - npm ci
-    - npx --no -- mesos-matrix run matrix.yaml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --retry 1 --out runs
+    - npx --no -- mesos-matrix run matrix.yaml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --retry 1
   artifacts:
     when: always
-    paths: [runs]
+    paths: [.mesos-matrix/runs]
 
 report:
   stage: report
   when: always
   script:
     - npm ci
-    - npx --no -- mesos-matrix merge runs/* --out whole
+    - npx --no -- mesos-matrix merge .mesos-matrix/runs/* --out .mesos-matrix/merged
   artifacts:
     when: always
-    paths: [whole]
+    paths: [.mesos-matrix/merged]
     reports:
-      junit: whole/junit.xml
+      junit: .mesos-matrix/merged/junit.xml

@@ -50,6 +50,7 @@ export class CiRunner implements Disposable {
       XDG_CACHE_HOME: path.join(this.scratch.path, "cache"),
       PULUMI_HOME: this.pulumi.home,
       GITHUB_STEP_SUMMARY: this.summary,
+      RUNNER_TEMP: path.join(this.scratch.path, "temp"),
       ...env,
     });
     assert.equal(code, 0, `${script}\n${stderr}\n${stdout}`);
@@ -58,7 +59,7 @@ export class CiRunner implements Disposable {
 
   /** Returns each cell's name and verdict from the merged report. */
   verdicts(): string[] {
-    const { cells } = readReport(path.join(this.project, "whole"));
+    const { cells } = readReport(path.join(this.project, ".mesos-matrix", "merged"));
     return cells.map(({ displayName, verdict }) => `${displayName} ${verdict}`);
   }
 

@@ -33,7 +33,10 @@ describe("docs/getting-started.md", () => {
 
     edit("test_scheduler.py", '["TASK_STAGING"]', '["TASK_STAGING", "TASK_STARTING"]');
     // A link stands in for the job's clone. ci-install.test.ts runs the lines that create and set up a real one.
-    project.shell("ln", "-s", root, ".mesos-matrix-cli");
+    project.env.RUNNER_TEMP = project.home;
+    project.shell("ln", "-s", root, path.join(project.home, "mesos-matrix"));
+    // The job starts from a fresh checkout, without the earlier runs.
+    project.shell("rm", "-r", ".mesos-matrix");
     project.env.GITHUB_STEP_SUMMARY = path.join(project.home, "summary.md");
     const { jobs } = parse(read("examples/ci/github-clone.yml")) as {
       jobs: { matrix: { steps: { run?: string }[] } };

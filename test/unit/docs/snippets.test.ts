@@ -14,6 +14,28 @@ describe("examples/ci/github-clone.yml", () => {
   });
 });
 
+describe("the example CI jobs that run a matrix", () => {
+  for (const file of ["github-clone.yml", "github-matrix.yml", "gitlab-docker.yml", "gitlab-matrix.yml"]) {
+    const text = read(`examples/ci/${file}`);
+
+    // Jest and Vitest search hidden folders too, and would run our tests.
+    if (text.includes("git clone")) {
+      it(`${file} clones mesos-matrix outside the project`, () => {
+        assert.match(text, /git clone .* "\$RUNNER_TEMP\/[^"]+"$/m);
+      });
+    }
+
+    // setuptools would take any other folder for a second package, and refuse to build the project.
+    it(`${file} keeps its reports in the hidden folder`, () => {
+      const folders = [...text.matchAll(/(?:--out |paths?: \[?|junit: )([^\s,\]]+)/g)].map(
+        ([, at = ""]) => at,
+      );
+      assert.notDeepEqual(folders, []);
+      for (const folder of folders) assert.match(folder, /^\.mesos-matrix\//);
+    });
+  }
+});
+
 for (const page of pages) {
   describe(page, () => {
     const text = read(page);
@@ -86,7 +108,7 @@ function completed(fragment: Record<string, unknown>): Record<string, unknown> {
 /** Returns the arguments of every mesos-matrix command in a piece of shell code. */
 function commandLines(code: string): string[][] {
   const word = `(?:'[^'\\n]*'|"[^"\\n]*"|[^\\s'"|&;)>])+`;
-  const call = new RegExp(`(?:^|\\$\\(|[&|;] |-- |bin/)mesos-matrix((?: +${word})+)`, "gm");
+  const call = new RegExp(`(?:^|\\$\\(|[&|;] |-- |bin/)mesos-matrix"?((?: +${word})+)`, "gm");
   return [...code.matchAll(call)]
     .map(([, args = ""]) =>
       (args.match(new RegExp(word, "g")) ?? []).map((arg) => arg.replaceAll(/['"]/g, "")),
