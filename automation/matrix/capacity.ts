@@ -5,7 +5,7 @@ import { NoEngineError } from "../../engine/docker";
 import { wantsDockerProxy } from "../../plan/containers/docker-tasks";
 import type { Role } from "../../plan/types";
 import { engineFacts } from "../cluster/engine-review";
-import type { Capacity } from "./work-queue";
+import type { Capacity } from "./next-step";
 
 const mebibyte = 1024 * 1024;
 
@@ -83,14 +83,16 @@ export function measureIdleProcessors(): () => number {
 
 /**
  * Returns the capacity for cells on a target. The local engine may have fewer processors and less memory than this
- * machine, if it is in a virtual machine or remote.
+ * machine, if it is in a virtual machine or remote. `processors` are the engine's.
  */
 export async function runCapacity(
   concurrency: number | "auto",
   target: ClusterSpec["target"] | undefined,
-): Promise<Capacity> {
+): Promise<Capacity & { readonly processors?: number | undefined }> {
   const machine = machineCapacity(concurrency);
-  return target?.kind === "local" ? withinEngine(machine, concurrency, await engineSize()) : machine;
+  if (target?.kind !== "local") return machine;
+  const engine = await engineSize();
+  return { ...withinEngine(machine, concurrency, engine), processors: engine.cpus };
 }
 
 /** Limits this machine's capacity by the engine's. A concurrency that the user chose is kept. */

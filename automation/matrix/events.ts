@@ -4,9 +4,11 @@ import type { CellResult } from "../report/run-report";
 /** The events that a run reports to its observers. */
 export type RunEvent =
   | { readonly kind: "note"; readonly text: string }
-  /** Reports progress on preparing the images, which happens before any cell starts. */
+  /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
   | { readonly kind: "images"; readonly text: string }
-  /** Preparation is complete, and cells may now start. */
+  /** The work on later cells' images has ended for now. */
+  | { readonly kind: "prepared" }
+  /** The first cell may now start. */
   | { readonly kind: "started"; readonly run: string; readonly total: number; readonly slots: number }
   /** A cell did not pass and is being retried. `attempt` counts from 1, so the first retry is attempt 2. */
   | { readonly kind: "retry"; readonly cell: string; readonly attempt: number }

@@ -3,10 +3,12 @@ import type { RunReport } from "../report/run-report";
 /** How many seconds each cell took in an earlier run, keyed by display name. */
 export type Timings = ReadonlyMap<string, number>;
 
-/** Extracts the cells' durations from an earlier report, skipping cells that never started. */
+/** Extracts the cells' durations from an earlier report, leaving out cells that never started or were skipped. */
 export function timingsOf({ cells }: RunReport): Timings {
   return new Map(
-    cells.filter(({ started }) => started !== null).map(({ displayName, seconds }) => [displayName, seconds]),
+    cells
+      .filter(({ started, verdict }) => started !== null && verdict !== "skipped")
+      .map(({ displayName, seconds }) => [displayName, seconds]),
   );
 }
 

@@ -14,24 +14,20 @@ import { prepareRecorder } from "../images/sources/recorder";
 import { targetPlatform } from "../hosts/platform";
 import { enginePlatform, x86 } from "../images/platform";
 import { checkPlatform, resolveImages, type ResolveOptions } from "../images/resolve";
-import { PreconditionError } from "../../engine/precondition";
+import { errorMessage } from "../../engine/error-message";
+import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import { readContents } from "../system/secrets";
+import { maxPreparations } from "./next-step";
 import type { ChosenCell } from "./selection";
 import { prepareTest } from "./test-program";
 import { contentsOf, secretVariables } from "../../plan/contents";
 
-/**
- * How many cells resolve their images at once. More would not be faster, because the downloads share the same
- * network connection.
- */
-const maxConcurrency = 3;
-
 /** A cell's images, or a message saying why they are unavailable. */
 export type Prepared = PlanInputs["images"] | string;
 
-/** The images and libraries that are prepared for all cells before any of them starts. */
+/** The images and libraries of the cells of a run. */
 export interface Preparation {
-  /** Each cell's images, keyed by cell index. */
+  /** The images of the cells that have been prepared, keyed by cell index. */
   readonly images: ReadonlyMap<number, Prepared>;
   /** The id of the image that the test runs in. Undefined if it runs directly on this machine. */
   readonly testImage: string | undefined;
@@ -39,6 +35,19 @@ export interface Preparation {
   readonly libmesos: ReadonlyMap<number, TestLibmesos | undefined>;
   /** Undefined if `test.record` is false. */
   readonly recorder?: Recorder | undefined;
+  /** Prepares a cell that `onlyFirst` left out. Returns undefined if that was interrupted. */
+  readonly prepare: (cell: ChosenCell) => Promise<Prepared | undefined>;
+  /** Interrupts the calls of `prepare`, and waits for them. */
+  readonly close: () => Promise<void>;
+}
+
+interface Request {
+  readonly run: string;
+  readonly test: TestSpec;
+  /** In the order of need. */
+  readonly cells: readonly ChosenCell[];
+  /** Whether to leave the images of all cells but the first to `prepare`. */
+  readonly onlyFirst?: boolean;
 }
 
 /**
@@ -48,15 +57,24 @@ export interface Preparation {
  * use libmesos
  */
 export async function prepareCells(
-  { run, test, cells }: { run: string; test: TestSpec; cells: readonly ChosenCell[] },
-  options: WorkOptions & Pick<ResolveOptions, "refresh">,
+  { run, test, cells, onlyFirst = false }: Request,
+  given: WorkOptions & Pick<ResolveOptions, "refresh">,
 ): Promise<Preparation> {
+  const closed = new AbortController();
+  const signal = AbortSignal.any([closed.signal, ...(given.signal === undefined ? [] : [given.signal])]);
+  const options = { ...given, signal };
+  const later: Promise<unknown>[] = [];
+  const close = async (): Promise<void> => {
+    closed.abort();
+    await Promise.allSettled(later);
+  };
   const images = new Map<number, Prepared>();
   const libmesos = new Map<number, TestLibmesos | undefined>();
   const wanted = cells.filter(({ cell }) => cell.refused.length === 0);
   const secrets = wanted.flatMap(({ cell }) => contentsOf(cell.cluster)).filter(({ secret }) => secret);
   readContents([...secretVariables(test.env, "test"), ...secrets]);
-  if (wanted.length === 0) return { images, testImage: undefined, libmesos };
+  if (wanted.length === 0)
+    return { images, testImage: undefined, libmesos, prepare: () => Promise.resolve(undefined), close };
   const clusters = wanted.map(({ cell }) => cell.cluster);
   const platform = await platformOf(clusters, options);
   const resolving = { ...options, platform, known: new Map<string, Promise<Answer>>() };
@@ -69,11 +87,12 @@ export async function prepareCells(
   const recorder =
     test.record === false || !mayStart ? undefined : prepareRecorder(clusters[0]?.registry, resolving);
   const libmesosOf = libmesosOnce(test, testImage, options);
-  const stopped = (): boolean => options.signal?.aborted === true;
-  const prepare = async ({ cell, index }: ChosenCell): Promise<void> => {
+  const stopped = (): boolean => signal.aborted;
+  const prepare = async ({ cell, index }: ChosenCell, withImages: boolean): Promise<void> => {
     if (stopped()) return;
     try {
       libmesos.set(index, await libmesosOf(cell.cluster));
+      if (!withImages) return;
       images.set(index, await resolveImages(cell.cluster, resolving));
       // Fetch the upgrade's images now, so that they do not count toward the cell's time.
       if (test.upgrade !== undefined)
@@ -96,10 +115,21 @@ export async function prepareCells(
   };
   const queue = wanted.values();
   const drain = async (): Promise<void> => {
-    for (const cell of queue) await prepare(cell);
+    // Check every cell's libmesos now, because one that the test cannot load ends the run.
+    for (const cell of queue) await prepare(cell, !onlyFirst || cell === wanted[0]);
   };
-  const ends = await Promise.allSettled(Array.from({ length: maxConcurrency }, drain));
-  const prepared = { images, testImage, libmesos, recorder: await recorder };
+  const ends = await Promise.allSettled(Array.from({ length: maxPreparations }, drain));
+  const prepareLater = async (cell: ChosenCell): Promise<Prepared | undefined> => {
+    const preparing = prepare(cell, true);
+    later.push(preparing);
+    await preparing.catch((error: unknown) => {
+      // Other cells are running by now, so a missing engine does not end the run.
+      if (!isPrecondition(error)) throw error;
+      images.set(cell.index, errorMessage(error));
+    });
+    return images.get(cell.index);
+  };
+  const prepared = { images, testImage, libmesos, recorder: await recorder, prepare: prepareLater, close };
   for (const end of ends) if (end.status === "rejected") throw end.reason;
   return prepared;
 }

@@ -15,7 +15,7 @@ export const verdicts = [
   "skipped",
 ] as const;
 
-const phases = ["images", "create", "ready", "test", "destroy"] as const;
+const phases = ["images", "create", "ready", "turn", "test", "destroy"] as const;
 
 const time = z
   .string()
@@ -215,7 +215,7 @@ const cell = z.strictObject({
   reused: z.boolean().optional().describe("with --reuse: whether its cluster existed before the cell began"),
   attempts: z.array(attempt).describe("attempts before the last one, in their order"),
   started: time.nullable().describe("null: it was never started"),
-  seconds,
+  seconds: seconds.describe("seconds of all its phases except turn, the wait for other cells' tests"),
   phases: z.array(phaseSpan).describe("in the order in which they began"),
   events: z.array(event).describe("what happened, in time order"),
   testTail: lines.describe("the last lines of the test's output"),
@@ -274,7 +274,7 @@ export const runReportSchema = z.strictObject({
   images: z
     .strictObject({ started: time, seconds })
     .nullable()
-    .describe("when the images of all cells were prepared; null: the run ended before"),
+    .describe("until the last cell's images were prepared; null: the run ended before the first cell's were"),
   total: z.int().min(0).describe("cells of the run, those of all its shards together"),
   cells: z.array(cell).describe("by index"),
   warnings: z.array(z.string()),

@@ -80,7 +80,7 @@ export function remarks(
   const simulated = cells.filter((cell) => cell.simulated).length;
   const reused = cells.filter((cell) => cell.reused === true).length;
   const ran = ({ phases, verdict }: CellResult): boolean =>
-    phases.some(({ phase }) => phase === (verdict === "interrupted" ? "test" : "ready"));
+    phases.some(({ phase }) => phase === (["interrupted", "skipped"].includes(verdict) ? "test" : "ready"));
   const real = cells.filter((cell) => !cell.simulated && ran(cell)).length;
   return [
     ...(simulated > 0

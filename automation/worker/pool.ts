@@ -1,7 +1,6 @@
 import { closeSync, openSync } from "node:fs";
-import type { Learned } from "../../plan/hidden/filter";
 import type { Job, Progress } from "./protocol";
-import { type Worker, type WorkerEnd, type WorkerOverrides, WorkerProcess } from "./spawn";
+import { type CellLink, type Worker, type WorkerEnd, type WorkerOverrides, WorkerProcess } from "./spawn";
 
 /**
  * The workers of one run. A cell gets an idle worker if there is one, which has already loaded our modules and Pulumi's
@@ -18,11 +17,11 @@ export class WorkerPool {
     job: J,
     log: string,
     onProgress: (progress: Progress) => void,
-    onLearned?: (learned: Learned) => void,
+    link?: CellLink,
   ): Worker<J> {
     const used = this.#takeIdle();
     let process = used ?? this.#newWorker(log);
-    let worker = process.run(job, log, onProgress, onLearned);
+    let worker = process.run(job, log, onProgress, link);
     let stopped = false;
     this.#busy++;
     const finish = async (): Promise<WorkerEnd<J>> => {
@@ -30,7 +29,7 @@ export class WorkerPool {
       // A worker that died while it was idle has not touched this cell, so the cell must not fail.
       if (used?.isOffered === true && !("killed" in end && end.killed)) {
         process = this.#newWorker(log);
-        worker = process.run(job, log, onProgress, onLearned);
+        worker = process.run(job, log, onProgress, link);
         if (stopped) worker.abort();
         end = await worker.ended;
       }
@@ -49,7 +48,7 @@ export class WorkerPool {
 
   /**
    * Starts a worker ahead of its cell, unless there are enough. A cell starts while the last one's worker is still
-   * removing its cluster, so a run needs up to two workers per slot.
+   * testing or removing its cluster, so a run needs up to two workers per slot.
    * @param waiting how many cells have yet to start
    */
   addSpare(waiting: number, slots: number): void {

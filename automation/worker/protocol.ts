@@ -35,6 +35,8 @@ export interface CellJob {
   readonly names: readonly string[];
   readonly policy: VerdictPolicy;
   readonly keep: Keep;
+  /** Whether the cell starts ahead of its turn. Its test then waits for the message `turn`. */
+  readonly isAhead?: boolean;
   /** Set only if the run uses `--reuse`. If `leader` is defined, the cluster already exists and is ready. */
   readonly warm?: { readonly leader: string | undefined } | undefined;
   /** The upgrade to perform while the test runs, if any. */
@@ -102,9 +104,9 @@ export const runnerDiedReason = "the runner is gone";
 
 /**
  * The phases of a job. `images` uploads images to the cluster's hosts, `create` creates the containers, and
- * `ready` waits until the cluster is ready.
+ * `ready` waits until the cluster is ready. In `turn`, a cell that started ahead waits for other cells' tests.
  */
-export type Phase = "images" | "create" | "ready" | "test" | "destroy";
+export type Phase = "images" | "create" | "ready" | "turn" | "test" | "destroy";
 
 /** A progress message from a worker. */
 export interface Progress {
@@ -286,7 +288,13 @@ export interface Sharing {
   readonly learned: Learned;
 }
 
-export type FromWorker = Progress | Sharing | Answer | Failure | Availability;
+/** A cell has its verdict and its evidence, and only the removal of its cluster remains. */
+export interface TurnEnd {
+  readonly kind: "judged";
+  readonly judged: Judged;
+}
+
+export type FromWorker = Progress | Sharing | TurnEnd | Answer | Failure | Availability;
 
 export interface Assignment {
   readonly kind: "job";
@@ -297,7 +305,7 @@ export interface Assignment {
   readonly log?: string;
 }
 
-export type ToWorker = Assignment | Abort | { readonly kind: "preload" };
+export type ToWorker = Assignment | Abort | { readonly kind: "preload" } | { readonly kind: "turn" };
 
 /** The lines that a test printed during one interval. */
 export interface LineBatch {

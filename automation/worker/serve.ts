@@ -11,6 +11,7 @@ import {
   type Assignment,
   type FromWorker,
   type Job,
+  type Judged,
   type LineBatch,
   type Phase,
   runnerDiedReason,
@@ -26,6 +27,10 @@ export interface JobContext {
   readonly warn: (phase: Phase, text: string) => void;
   /** Passes values to hide on to the parent. */
   readonly share: (learned: Learned) => void;
+  /** Aborts when a cell's turn has come. */
+  readonly turn: AbortSignal;
+  /** Lets the next cell have its turn. */
+  readonly endTurn: (judged: Judged) => void;
 }
 
 type Answer = Answers[keyof Answers];
@@ -43,6 +48,7 @@ export interface Service {
  */
 export function serveJobs({ work, isRoutine, preload }: Service): void {
   let cancel: AbortController | undefined;
+  let turn = new AbortController();
   let phaseNow: Phase | undefined;
   let preloaded: Promise<unknown> | undefined;
   let jobs = 0;
@@ -53,6 +59,7 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
   };
   const warn: JobContext["warn"] = (phase, text) => send({ kind: "progress", phase, text, warning: true });
   const share: JobContext["share"] = (learned) => send({ kind: "learned", learned });
+  const endTurn: JobContext["endTurn"] = (judged) => send({ kind: "judged", judged });
 
   /** Returns whether the worker can take another job. */
   const serve = async ({ job, parent, log }: Assignment, signal: AbortSignal): Promise<boolean> => {
@@ -65,7 +72,7 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
     }
     // Wait until the message has left, so that the parent never gives a job that has begun to a second worker.
     await new Promise((resolve) => process.send?.({ kind: "accepted" } satisfies FromWorker, resolve));
-    const value = await work(job, { parent, signal, progress, warn, share });
+    const value = await work(job, { parent, signal, progress, warn, share, turn: turn.signal, endTurn });
     send({ kind: "answer", value });
     if (log === undefined || signal.aborted || !isRoutine(job, value)) return false;
     // The next cluster may get the same ports.
@@ -81,15 +88,20 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
       preloaded = preload().catch(() => undefined);
       return;
     }
+    if (message.kind === "turn") {
+      turn.abort();
+      return;
+    }
     if (message.kind === "abort") {
       // Ending the test or stopping Pulumi can take seconds, so report progress.
-      if (phaseNow !== undefined && phaseNow !== "destroy")
+      if (phaseNow !== undefined && phaseNow !== "turn" && phaseNow !== "destroy")
         progress(phaseNow, phaseNow === "test" ? "ending the test" : "waiting until Pulumi has stopped");
       cancel?.abort();
       return;
     }
     // The parent has died since it sent the job, or will give it to another worker.
     if (!process.connected) return;
+    turn = new AbortController();
     const { signal } = (cancel = new AbortController());
     void serve(message, signal)
       .catch((error: unknown) => {

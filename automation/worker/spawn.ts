@@ -1,9 +1,18 @@
+import { addAbortListener } from "node:events";
 import * as path from "node:path";
 import { startProgram, type StartedProgram } from "../../engine/program";
 import type { Learned } from "../../plan/hidden/filter";
 import { roomForTitle, workerProgram, workerVariable } from "../system/leftover-processes";
 import { ownProcess } from "../system/process-name";
-import { stackOf, type Answers, type FromWorker, type Job, type Progress, type ToWorker } from "./protocol";
+import {
+  stackOf,
+  type Answers,
+  type FromWorker,
+  type Job,
+  type Judged,
+  type Progress,
+  type ToWorker,
+} from "./protocol";
 
 /** How long a worker may take to exit, or to become idle, after sending its result. */
 const exitSeconds = 10;
@@ -21,6 +30,14 @@ export interface Worker<J extends Job> {
   abort(): void;
   /** Kills the worker and all its descendants. The resources that it created are not removed. */
   kill(): void;
+}
+
+/** Connects a cell's worker to the rest of its run. */
+export interface CellLink {
+  readonly onLearned: (learned: Learned) => void;
+  /** Aborts when the cell's turn has come. */
+  readonly turn: AbortSignal;
+  readonly onJudged: (judged: Judged) => void;
 }
 
 /** Starts a worker for one job. Its output, and Pulumi's, goes to standard error. */
@@ -100,7 +117,7 @@ export class WorkerProcess {
     job: J,
     log: string | undefined,
     onProgress: (progress: Progress) => void,
-    onLearned?: (learned: Learned) => void,
+    link?: CellLink,
   ): Worker<J> {
     let [aborted, killed, over] = [false, false, false];
     let end: WorkerEnd<J> | undefined;
@@ -109,7 +126,8 @@ export class WorkerProcess {
     const idle = new Promise<string>((resolve) => (onIdle = () => resolve("no answer")));
     const onMessage = (message: FromWorker): void => {
       if (message.kind === "progress") onProgress(message);
-      else if (message.kind === "learned") onLearned?.(message.learned);
+      else if (message.kind === "learned") link?.onLearned(message.learned);
+      else if (message.kind === "judged") link?.onJudged(message.judged);
       else if (message.kind === "answer" || message.kind === "failure") {
         end =
           message.kind === "answer"
@@ -129,8 +147,10 @@ export class WorkerProcess {
     this.#keepParentAlive(true);
     this.#child.on("message", onMessage);
     this.#send({ kind: "job", job, parent: ownProcess(), ...(log === undefined ? {} : { log }) });
+    const onTurn = link && addAbortListener(link.turn, () => this.#send({ kind: "turn" }));
     const ended = Promise.race([idle, this.exited]).then((died) => {
       over = true;
+      onTurn?.[Symbol.dispose]();
       clearTimeout(timer);
       this.#child.off("message", onMessage);
       return end ?? { died, killed };

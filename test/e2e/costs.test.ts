@@ -191,8 +191,11 @@ describe("mesos-matrix resource usage", () => {
       session: 0,
       state: 10,
     };
-    // With --fail-fast, the second cell waits for the first one's removal, so it always finds that worker idle.
-    await costs(["run", file, "--out", folder("runs"), "--concurrency", "1", "--fail-fast"], limits);
+    // Without looking ahead, the second cell waits for the first one's removal, so it always finds that worker idle.
+    await costs(
+      ["run", file, "--out", folder("runs"), "--concurrency", "1", "--look-ahead", "never"],
+      limits,
+    );
   });
 
   needsLab.it("opens only a few connections for a cluster on an SSH host @long", async () => {

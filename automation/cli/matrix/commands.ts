@@ -45,9 +45,17 @@ export function addMatrixCommands(root: Command, act: Act): void {
     .argument("<file>", "matrix file")
     .option(
       "--concurrency <n>",
-      "how many cells run at once; auto: one for each processor; fewer if memory is short",
+      "how many tests run at once; auto: one for each processor; fewer if memory is short",
       concurrency,
       "auto" as const,
+    )
+    .addOption(
+      new Option(
+        "--look-ahead <when>",
+        "start the next clusters while tests run; auto: if processors are idle",
+      )
+        .choices(["auto", "always", "never"])
+        .default("auto"),
     )
     .option(
       "--only <cells>",

@@ -17,6 +17,7 @@ import { runWithProgress } from "./run-with-progress";
 
 export interface RunCommandOptions extends ViewOptions {
   readonly concurrency: number | "auto";
+  readonly lookAhead: RunOptions["lookAhead"];
   readonly only?: readonly string[];
   readonly rerun?: "failed";
   readonly previous?: string;
@@ -53,6 +54,7 @@ export async function runCommand(
     },
     ...(options.timings === undefined ? {} : { timings: timingsOf(readResults(options.timings)) }),
     concurrency: options.concurrency,
+    lookAhead: options.lookAhead,
     retries: options.retry,
     confirm: confirmCommand(),
     keep: options.keep,

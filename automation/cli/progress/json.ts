@@ -13,6 +13,7 @@ export function jsonView(write: (text: string) => void, now: () => string, verbo
 }
 
 function fields(event: RunEvent, verbose: boolean): object | undefined {
+  if (event.kind === "prepared") return undefined;
   if (event.kind === "finished") {
     const { displayName, name, verdict, exitCode, seconds, reason, untested, unverified } = event.result;
     return {

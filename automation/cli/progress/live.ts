@@ -44,18 +44,26 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
   const foot = new Footer(terminal);
   const footer = (): string => {
     const { total, slots, done } = counts;
-    const removing = [...running.values()].filter(({ phase }) => phase === "destroy").length;
-    const elapsed = [...running.values()].map(({ since }) => secondsSince(since));
+    const cells = [...running.values()];
+    const removing = cells.filter(({ phase }) => phase === "destroy").length;
+    const waiting = cells.filter(({ phase }) => phase === "turn").length;
+    // Like a finished cell's time, this leaves out the wait for its turn.
+    const elapsed = cells.map(({ phase, since, phaseSince }) =>
+      phase === "turn" ? (phaseSince - since) / 1000 : secondsSince(since),
+    );
     const left = secondsLeft({ times, running: elapsed, waiting: total - done - running.size, slots });
     const words = left === undefined || done === total ? [] : [formatTimeLeft(left)];
     if (removing > 0) words.unshift(`${removing} being removed`);
-    return [`${done}/${total} cells done`, `${running.size - removing} running`, ...words].join(", ");
+    if (waiting > 0) words.unshift(`${waiting} waiting`);
+    return [`${done}/${total} cells done`, `${running.size - removing - waiting} running`, ...words].join(
+      ", ",
+    );
   };
   const window = (): string[] => {
-    if (images !== undefined) return [`images ${clock(images.since)}  ${images.text}`];
-    if (counts.total === 0) return [];
+    const preparing = images === undefined ? [] : [`images ${clock(images.since)}  ${images.text}`];
+    if (counts.total === 0) return preparing;
     const hint = table === undefined ? [] : [table.hint];
-    const room = Math.max(1, terminal.rows - 2 - hint.length);
+    const room = Math.max(1, terminal.rows - 2 - hint.length - preparing.length);
     const width = Math.min(
       longestName,
       Math.max(0, ...(rows ?? [...running.keys()]).map((name) => name.length)),
@@ -65,7 +73,7 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
       [...running].map(([name, cell]) => runningLine(name.padEnd(width), cell));
     const hidden = cells.length - room;
     const shown = hidden > 0 ? [...cells.slice(0, room - 1), `… and ${hidden + 1} more`] : cells;
-    return [...shown, footer(), ...hint];
+    return [...shown, ...preparing, footer(), ...hint];
   };
   const draw = (above: string): void => foot.draw(above, window());
   const ticker = setInterval(() => draw(""), pause);
@@ -78,6 +86,9 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
         case "images":
           images = { text: printable(joinRemedy(event.text)), since: images?.since ?? performance.now() };
           draw("");
+          return;
+        case "prepared":
+          images = undefined;
           return;
         case "started":
           images = undefined;
@@ -92,7 +103,8 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
         case "finished":
           counts = { ...counts, done: counts.done + 1 };
           running.delete(event.result.displayName);
-          if (event.result.started !== null) times.push(event.result.seconds);
+          if (event.result.started !== null && event.result.verdict !== "skipped")
+            times.push(event.result.seconds);
           finished.set(event.result.displayName, event.result);
           draw(rows === undefined ? `${finishedLine(event.result, colours)}\n` : "");
           return;
@@ -109,8 +121,9 @@ function after(before: Running | undefined, { phase, text }: RunEvent & { kind: 
   const now = performance.now();
   const same = before?.phase === phase ? before : undefined;
   const line = readableLine(joinRemedy(text), 500);
+  const waited = before?.phase === "turn" && same === undefined ? now - before.phaseSince : 0;
   return {
-    since: before?.since ?? now,
+    since: (before?.since ?? now) + waited,
     phase,
     phaseSince: same?.phaseSince ?? now,
     text: line === "" ? (same?.text ?? "") : line,
@@ -133,6 +146,7 @@ function tableRow(
 /** Formats a running cell, such as `mesos=1.7.1  test 00:41  last line`. */
 function runningLine(name: string, { phase, phaseSince, text }: Running): string {
   // Show the "ready" phase as "wait", because the cluster is not ready until that phase ends.
-  const word = phase === "ready" ? "wait" : phase;
-  return `${printable(name)}  ${word.padEnd(7)} ${clock(phaseSince)}  ${text}`;
+  const word = phase === "ready" || phase === "turn" ? "wait" : phase;
+  const what = phase === "turn" && text === "" ? "for its turn" : text;
+  return `${printable(name)}  ${word.padEnd(7)} ${clock(phaseSince)}  ${what}`;
 }

@@ -12,6 +12,7 @@ const words: Readonly<Record<Phase, string>> = {
   images: "images",
   create: "create",
   ready: "wait until ready",
+  turn: "wait for its turn",
   test: "test",
   destroy: "destroy",
 };
@@ -44,6 +45,8 @@ export function plainView(write: (text: string) => void, verbose = false): View 
           return;
         case "images":
           write(`${printableLines(event.text)}\n`);
+          return;
+        case "prepared":
           return;
         case "started":
           write(`${event.total} ${event.total === 1 ? "cell" : "cells"}\n`);

@@ -1,5 +1,6 @@
-import { mkdirSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
+import { aborted } from "../../../engine/aborted";
 import { errorMessage } from "../../../engine/error-message";
 import { failureMessage } from "../../../engine/failure";
 import { noteLine } from "../../../config/compatibility/review";
@@ -9,6 +10,7 @@ import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { Ownership, PlanInputs } from "../../../plan/inputs";
 import { LABEL } from "../../../plan/labels";
+import type { Turn } from "../schedule";
 import { hideInResult, sweepFolder } from "../sweep";
 import type { Checkout, WarmClusters } from "../warm/warm-clusters";
 import { clearForAttempt } from "./attempt-folders";
@@ -21,6 +23,7 @@ import { listenToEngine, type Listening } from "../../evidence/engine-events";
 import { findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
 import { keepEvidence } from "../../evidence/keep";
 import { mergeByTime } from "../../evidence/story";
+import { after as later } from "../../inventory/expiry";
 import { newOwnership } from "../../inventory/ownership";
 import type { CellBasics } from "../results/cell-basics";
 import type { CellResult } from "../../report/run-report";
@@ -35,7 +38,9 @@ import type {
   CellJob,
   CellOutcome,
   ClusterUpgrade,
+  Judged,
   Keep,
+  Phase,
   Progress,
   VerdictPolicy,
 } from "../../worker/protocol";
@@ -71,6 +76,9 @@ export interface AttemptedCell {
   readonly keep: Keep;
   /** With `--reuse`, the warm clusters that provide the cell's cluster. */
   readonly warm?: WarmClusters | undefined;
+  readonly turn: Turn;
+  /** How many seconds the cell may have to wait if it starts ahead of its turn. */
+  readonly longestWait: number;
 }
 
 /** Runs a cell once, in a worker process. Returns the timings, the verdict and the output files. */
@@ -78,8 +86,11 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
   const { cell, about, folder } = attempted;
   const record = new CellRecord(steadyClock);
   const restoreEarlier = clearForAttempt(folder, attempted.attempt);
-  const { outcome, checkout, images } = await startCell(attempted, record, options);
-  checkout?.end(outcome);
+  const first = await startCell(attempted, record, options);
+  const isUnused = attempted.turn.isAhead && !record.has("test");
+  const { outcome, checkout, images } = isUnused
+    ? await startInTurn(first, attempted, record, options)
+    : first;
   restoreEarlier();
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
   const { evidence, builds } = outcome;
@@ -134,24 +145,62 @@ interface Started {
   readonly images: CellResult["images"];
 }
 
+/**
+ * Continues with a cell whose cluster started ahead, but was not tested. Whatever went wrong may be due to starting
+ * early, so it is not judged: the cell starts again in its turn, unless it is skipped.
+ */
+async function startInTurn(
+  first: Started,
+  attempted: AttemptedCell,
+  record: CellRecord,
+  options: AttemptOptions,
+): Promise<Started> {
+  const { turn, about, folder } = attempted;
+  const { judged, left } = first.outcome;
+  const report = reporter(record, options);
+  const decided = AbortSignal.any([turn.given, turn.skipped]);
+  if (!decided.aborted) report("turn", "");
+  await aborted(decided);
+  if (turn.skipped.aborted) {
+    const outcome = { ...first.outcome, judged: turn.skipped.reason as Judged };
+    return {
+      outcome: { ...outcome, evidence: undefined, interrupted: false },
+      checkout: undefined,
+      images: [],
+    };
+  }
+  if (options.signal.aborted) return first;
+  const why = `the cluster that started ahead of its turn was replaced: ${judged.reason.split("\n")[0] ?? ""}`;
+  report("create", why);
+  // The engine may be back by now. Whatever still remains is reported with the new cluster, which has the same name.
+  if (left.length > 0 && first.checkout === undefined) await removeCluster(about.name).catch(() => undefined);
+  // The first cluster's logs and events would pass for evidence about the second.
+  rmSync(folder, { recursive: true, force: true });
+  const second = await startCell({ ...attempted, turn: { ...turn, isAhead: false } }, record, options);
+  return { ...second, outcome: { ...second.outcome, warnings: [why, ...second.outcome.warnings] } };
+}
+
+function reporter(record: CellRecord, options: AttemptOptions): (phase: Phase, text: string) => void {
+  return (phase, text) => {
+    record.progress(phase, text);
+    options.onProgress({ kind: "progress", phase, text });
+  };
+}
+
 /** Plans the cell's cluster, or checks out a warm one, and has a worker run the cell. */
 async function startCell(
   attempted: AttemptedCell,
   record: CellRecord,
   options: AttemptOptions,
 ): Promise<Started> {
-  const { cell, about, images, run, test, testImage, libmesos, recorder, folder, policy, keep } = attempted;
+  const { cell, about, images, test, testImage, libmesos, recorder, folder, policy, keep } = attempted;
   if (images === undefined) throw new Error(`${about.displayName} is to start without images`);
-  const ownership = newOwnership(cell.cluster, {
-    kind: "process",
-    run,
-    cell: cell.displayName,
-    testSeconds: test.timeout,
-  });
+  const { isAhead } = attempted.turn;
+  const ownership = ownershipOf(attempted);
   let checkout: Checkout | undefined;
   let engine: Listening | undefined;
   let found: CellResult["images"] = [];
-  const ended = (outcome: CellOutcome): Started => ({ outcome, checkout, images: found });
+  let outcome: CellOutcome;
   try {
     const names = [about.name, about.displayName];
     options.filter.declare(cellSecrets(cell.cluster, test)).publish(names);
@@ -163,10 +212,7 @@ async function startCell(
       planChange({ ...cell.cluster, name }, { deployed, ownership, images, say, signal: options.signal });
     checkout = await attempted.warm?.checkOut(cell, planAs, {
       signal: options.signal,
-      onProgress: (phase, text) => {
-        record.progress(phase, text);
-        options.onProgress({ kind: "progress", phase, text });
-      },
+      onProgress: reporter(record, options),
     });
     // A cell's name is unique to its run, so any existing cluster of that name is from an earlier attempt.
     const deployed = readRecord(about.name) === undefined ? undefined : await readDeployed(about.name);
@@ -182,24 +228,35 @@ async function startCell(
     const upgrade =
       test.upgrade === undefined ? {} : { upgrade: await upgradeOf(spec, test.upgrade, options) };
     const job = { change, test, testImage, libmesos, recorder, policy, keep, warm, ...upgrade };
-    return ended(
-      await workerOutcome(
-        { kind: "cell", ...job, out: folder, drill: cell.drill, key: options.key, names },
-        record,
-        options,
-      ),
+    outcome = await workerOutcome(
+      { kind: "cell", ...job, out: folder, drill: cell.drill, key: options.key, names, isAhead },
+      attempted.turn,
+      record,
+      options,
     );
   } catch (error) {
     const message = `the cell could not be started (${errorMessage(error)})`;
-    return ended(
-      outcomeOf({ up: { kind: "precondition", message }, interrupted: options.signal.aborted }, policy),
+    outcome = outcomeOf(
+      { up: { kind: "precondition", message }, interrupted: options.signal.aborted },
+      policy,
     );
   } finally {
     engine?.stop();
   }
+  checkout?.end(outcome);
+  return { outcome, checkout, images: found };
 }
 
-/** Plans the cell's upgrade. The required images were already fetched at the start of the run. */
+function ownershipOf({ cell, run, test, turn, longestWait }: AttemptedCell): Ownership {
+  const temporary = { kind: "process", run, cell: cell.displayName, testSeconds: test.timeout } as const;
+  const ownership = newOwnership(cell.cluster, temporary);
+  // The expiry is a label, which cannot be changed once the wait is over.
+  return turn.isAhead && ownership.expires !== undefined
+    ? { ...ownership, expires: later(new Date(ownership.expires), longestWait) }
+    : ownership;
+}
+
+/** Plans the cell's upgrade. The required images were already fetched with the cell's own. */
 async function upgradeOf(
   cluster: ClusterSpec,
   { to, after }: NonNullable<TestSpec["upgrade"]>,
@@ -216,6 +273,7 @@ async function upgradeOf(
  */
 async function workerOutcome(
   job: CellJob,
+  turn: Turn,
   record: CellRecord,
   options: AttemptOptions,
 ): Promise<CellOutcome> {
@@ -233,7 +291,11 @@ async function workerOutcome(
     record.progress(progress.phase, progress.text);
     options.onProgress(progress);
   };
-  const worker = options.workers.start(job, log, onProgress, (learned) => filter.adopt(learned));
+  const worker = options.workers.start(job, log, onProgress, {
+    onLearned: (learned) => filter.adopt(learned),
+    turn: turn.given,
+    onJudged: turn.end,
+  });
   const end = await withSignalForwarding(worker, options);
   if ("answer" in end) return end.answer;
   // The worker did not get to filter its files.

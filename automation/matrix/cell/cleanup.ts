@@ -33,7 +33,10 @@ export async function cleanUp(job: CellJob, context: CleanupContext): Promise<Cl
     await keepCluster(name, Object.fromEntries(plain));
     return { kept: true, left: [] };
   }
-  if (job.warm === undefined || up.kind !== "ready" || engineStop !== undefined) return remove(job, context);
+  if (job.warm === undefined || up.kind !== "ready" || engineStop !== undefined) {
+    context.endTurn(judged);
+    return remove(job, context);
+  }
   if (job.upgrade !== undefined) {
     // Record the pre-upgrade plan as applied, because resetting the warm cluster recreates the original
     // containers.
@@ -41,6 +44,15 @@ export async function cleanUp(job: CellJob, context: CleanupContext): Promise<Cl
     changeRecord(name, { applied: true });
   }
   return { kept: false, warm: true, left: [] };
+}
+
+/**
+ * Disposes of a cluster that started ahead, but will not be tested. It has nothing to inspect, so it is never kept, and
+ * is removed even if the runner has died.
+ */
+export async function discard(job: CellJob, context: CleanupContext): Promise<Cleanup> {
+  const staysWarm = job.warm !== undefined && context.up.kind === "ready";
+  return staysWarm ? { kept: false, warm: true, left: [] } : remove(job, context);
 }
 
 async function remove({ change }: CellJob, context: CleanupContext): Promise<Cleanup> {

@@ -10,10 +10,11 @@ import { sweepFolder } from "../sweep";
 import { saveBlueprint } from "../warm/blueprint";
 import { awaitSignature } from "../warm/signature";
 import { CellFilter } from "./cell-filter";
-import { cleanUp } from "./cleanup";
+import { cleanUp, discard } from "./cleanup";
 import { judgeAttempt, outcomeOf } from "./judge";
 import { CellRecorder } from "./recorder";
 import { testCluster, type Tested } from "./test-phase";
+import { waitForTurn } from "./wait-for-turn";
 
 /**
  * Runs one attempt at a cell: creates the cluster, runs the test, judges it, collects evidence of a failure, and
@@ -26,11 +27,20 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
   const { signal } = context;
   mkdirSync(job.out, { recursive: true });
   await using recorder = new CellRecorder(job, secrets, signal);
-  const { up, stack, instead } = await clusterFor(job, context, recorder);
+  const { up: created, stack, instead } = await clusterFor(job, context, recorder);
   if (instead !== undefined) return await runCell({ ...job, change: instead }, context);
   // Another process is working on this stack, so leave it alone.
-  if (up.kind === "locked") return outcomeOf({ up, interrupted: false }, job.policy);
+  if (created.kind === "locked") return outcomeOf({ up: created, interrupted: false }, job.policy);
   secrets.declare(cellSecrets(spec, job.test));
+
+  const up = job.isAhead === true ? await waitForTurn(job, created, context) : created;
+  if (job.isAhead === true && (up.kind !== "ready" || signal.aborted)) {
+    const outcome = outcomeOf(redacted({ up, interrupted: signal.aborted }, secrets), job.policy);
+    const warnings = sweepFolder(job.out, secrets, job.test.junit);
+    const { judged } = outcome;
+    const cleanup = await discard(job, { ...context, judged, engineStop: undefined, up, stack, recorder });
+    return { ...outcome, warnings, ...cleanup };
+  }
 
   const tested: Tested =
     up.kind === "ready" && !signal.aborted

@@ -41,7 +41,7 @@ export class RunRecord {
     beginReports(this.#report(), this.out);
   }
 
-  /** Records that the images of all cells are ready. The preparation time is measured from the start of the run. */
+  /** Records that the images of more cells are ready. The preparation time is measured from the start of the run. */
   imagesReady(): void {
     const from = this.#started;
     this.#images = { started: isoTime(from), seconds: secondsBetween(from, this.clock()) };

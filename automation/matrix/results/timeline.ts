@@ -37,13 +37,21 @@ export class CellRecord {
     if (text !== "" && phase !== "test") this.#note({ at: isoTime(now), source: phase, text });
   }
 
-  /** Ends the last phase and returns the timings. */
+  has(phase: Phase): boolean {
+    return this.#spans.some((span) => span.phase === phase);
+  }
+
+  /** Ends the last phase and returns the timings. `seconds` leaves out the wait for the cell's turn. */
   end(): Pick<CellResult, "started" | "seconds" | "phases" | "events"> {
     const now = this.clock();
     this.#close(now);
+    const waited = this.#spans.reduce(
+      (sum, { phase, from, to }) => sum + (phase === "turn" ? to - from : 0),
+      0,
+    );
     return {
       started: isoTime(this.#started),
-      seconds: secondsBetween(this.#started, now),
+      seconds: secondsBetween(this.#started + waited, now),
       phases: this.#spans.map(({ phase, from, to }): PhaseSpan => ({
         phase,
         started: isoTime(from),

@@ -46,6 +46,8 @@ export interface WarmOptions {
   /** The memory that is free now, in bytes. */
   readonly freeMemory: number;
   readonly onNote: (text: string) => void;
+  /** Whether resets wait for `close`, because they could disturb the timing of a drill. */
+  readonly defersResets?: boolean;
 }
 
 /**
@@ -219,7 +221,8 @@ export class WarmClusters {
         const idle = after(now, this.options.idleTimeout);
         const { expires = idle } = change.after.ownership;
         const delay = hasRoomForReset(idleProcessors(), this.#all(), now) ? 0 : resetDelay;
-        const times = { resetAt: after(now, delay), idleUntil: expires < idle ? expires : idle };
+        const resetAt = this.options.defersResets === true ? idle : after(now, delay);
+        const times = { resetAt, idleUntil: expires < idle ? expires : idle };
         changeWarm(name, { state: "used", lastUsed: now.toISOString(), ...times });
       }
       // Release the cluster whatever the outcome. This is safe even if the cluster was not left ready for a

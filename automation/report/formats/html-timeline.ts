@@ -13,6 +13,7 @@ const phaseNames: Readonly<Record<PhaseSpan["phase"], string>> = {
   images: "prepare images",
   create: "create containers",
   ready: "wait until ready",
+  turn: "wait for its turn",
   test: "test",
   destroy: "remove",
 };
@@ -37,7 +38,7 @@ function row(cell: CellResult, run: Span, lines: readonly Markup[]): Markup {
 `;
 }
 
-/** Renders the timeline row for image preparation, which comes before the first cell. */
+/** Renders the timeline row for image preparation, which begins before the first cell. */
 function prepared({ images }: RunReport, run: Span, lines: readonly Markup[]): Markup {
   if (images === null) return markup``;
   const span = { phase: "images" as const, ...images };

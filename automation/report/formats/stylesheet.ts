@@ -49,6 +49,7 @@ rect[class^="v-"] { fill: var(--ink); } .word { color: var(--ink); font-weight: 
 .legend li { display: flex; align-items: center; gap: .4rem; font-size: .85rem; color: var(--quiet); }
 .swatch { width: .8rem; height: .8rem; border-radius: .2rem; }
 .p-images { background: var(--images); fill: var(--images); } .p-create { background: var(--create); fill: var(--create); } .p-ready { background: var(--ready); fill: var(--ready); }
+.p-turn { background: var(--quiet); fill: var(--quiet); } rect.p-turn { transform: translateY(40%) scaleY(.2); } .swatch.p-turn { height: .2rem; }
 .p-test { background: var(--test); fill: var(--test); } .p-destroy { background: var(--destroy); fill: var(--destroy); }
 .timeline li { display: grid; grid-template-columns: minmax(8rem, 18rem) 1fr 5.5rem; gap: 0 1rem; align-items: center; padding: .15rem 0; position: relative; }
 .timeline a { color: inherit; text-decoration: none; } .timeline a:hover { text-decoration: underline; } .timeline a [class^="v-"] { color: var(--ink); }

@@ -236,6 +236,28 @@ describe("liveView", () => {
     }
   });
 
+  it("shows a cell that waits for its turn, and later cells' images, next to the running cells", () => {
+    const screen = new Screen(80, 24);
+    const view = liveView(screen);
+    try {
+      view.show({ kind: "started", run: "0a1b2c3d", total: 3, slots: 1 });
+      view.show({ kind: "phase", cell: "a", phase: "test", text: "hello" });
+      view.show({ kind: "phase", cell: "b", phase: "turn", text: "" });
+      view.show({ kind: "images", text: "pulling" });
+      const lines = (): string[] => screen.lines.map((line) => line.replace(/ +\d\d:\d\d /, ""));
+      const [cells, footer] = [
+        ["a  test hello", "b  wait for its turn"],
+        "0/3 cells done, 1 running, 1 waiting",
+      ];
+      assert.deepEqual(lines(), [...cells, "images pulling", footer]);
+      view.show({ kind: "prepared" });
+      view.show({ kind: "note", text: "note" });
+      assert.deepEqual(lines(), ["note", ...cells, footer]);
+    } finally {
+      view.close();
+    }
+  });
+
   it("keeps running cells at the bottom of the screen while finished cells scroll up", () => {
     const screen = new Screen(80, 24);
     const view = liveView(screen);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { withinEngine } from "../../../automation/matrix/capacity";
-import { runQueued, type Capacity } from "../../../automation/matrix/work-queue";
+import type { Capacity } from "../../../automation/matrix/next-step";
+import { peak, simulate, type Script } from "./simulated-run";
 
 const megabyte = 2 ** 20;
 const mac = { slots: 10, memory: 24_000 * megabyte };
@@ -8,20 +9,12 @@ const mac = { slots: 10, memory: 24_000 * megabyte };
 /** Returns how many of ten cells run at once. */
 async function atOnce(capacity: Capacity, containers = 500): Promise<number> {
   const cell = { memory: (700 + containers) * megabyte, engineMemory: containers * megabyte };
-  let [running, most, finished] = [0, 0, 0];
-  await runQueued(
-    Array.from({ length: 10 }, () => cell),
-    capacity,
-    async () => {
-      running++;
-      // Count only the second half, which starts after earlier cells have returned their memory.
-      if (finished >= 5 || capacity.slots === running) most = Math.max(most, running);
-      await new Promise((resolve) => setImmediate(resolve));
-      running--;
-      finished++;
-    },
+  const { spans } = await simulate(Array<Script>(10).fill(cell), { room: capacity });
+  // Count only the second half, which starts after earlier cells have returned their memory.
+  return peak(
+    capacity.slots === peak(spans, "test") ? spans : spans.filter((span) => span.cell >= 5),
+    "test",
   );
-  return most;
 }
 
 describe("the capacity of a run with an engine in a virtual machine", () => {

@@ -1,124 +1,10 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { runCells, type Policy, type QueuedCell } from "../../../automation/matrix/schedule";
 import { longestFirst, timingsOf } from "../../../automation/matrix/order";
-import { runQueued, type Capacity } from "../../../automation/matrix/work-queue";
 import type { CellResult, Verdict } from "../../../automation/report/run-report";
 import { cellResult, runReport } from "../report/fixtures";
 
 const endless = { slots: 100, memory: Number.POSITIVE_INFINITY };
-
-/** Lets all pending promise callbacks run. */
-const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
-/** Tracks a set of fake jobs, each of which keeps running until the test tells it to finish. */
-class FakeJobs {
-  readonly started: number[] = [];
-  readonly #ends = new Map<number, () => void>();
-
-  readonly #slots = new Map<number, (() => void) | undefined>();
-
-  readonly run = ({ id }: { readonly id: number }, freeSlot?: () => void): Promise<void> => {
-    this.started.push(id);
-    this.#slots.set(id, freeSlot);
-    return new Promise((resolve) => this.#ends.set(id, resolve));
-  };
-
-  get running(): number[] {
-    return [...this.#ends.keys()];
-  }
-
-  async cleanUp(id: number): Promise<void> {
-    this.#slots.get(id)?.();
-    await settled();
-  }
-
-  async end(id: number): Promise<void> {
-    this.#ends.get(id)?.();
-    this.#ends.delete(id);
-    await settled();
-  }
-}
-
-describe("runQueued", () => {
-  it("starts jobs in order, up to the concurrency limit", async () => {
-    const shop = new FakeJobs();
-    const all = [0, 1, 2, 3].map((id) => ({ id, memory: 1 }));
-    const done = runQueued(all, { slots: 2, memory: 100 }, shop.run);
-    await settled();
-    assert.deepEqual(shop.started, [0, 1]);
-    await shop.end(1);
-    assert.deepEqual(shop.started, [0, 1, 2]);
-    await shop.end(0);
-    await shop.end(2);
-    await shop.end(3);
-    await done;
-  });
-
-  for (const [limit, room, started] of [
-    ["if no other limit applies", { slots: 1, memory: 9 }, [0, 1, 2]],
-    ["up to the memory limit", { slots: 1, memory: 2 }, [0, 1]],
-    ["up to the job limit", { slots: 1, memory: 9, jobs: 1 }, [0]],
-  ] as const) {
-    it(`starts the next jobs while finished jobs clean up, ${limit}`, async () => {
-      const shop = new FakeJobs();
-      const done = runQueued(
-        [0, 1, 2, 3].map((id) => ({ id, memory: 1 })),
-        room,
-        shop.run,
-      );
-      // Job 0 frees its slot twice, to check that the second call has no effect.
-      for (const id of [0, 0, 1]) await shop.cleanUp(id);
-      assert.deepEqual(shop.started, started);
-      for (const id of [0, 1, 2, 3]) await shop.end(id);
-      await done;
-    });
-  }
-
-  it("exceeds the memory limit only for an oversized job that runs alone", () =>
-    fc.assert(
-      fc.asyncProperty(
-        fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 12 }),
-        fc.record({ slots: fc.integer({ min: 1, max: 5 }), memory: fc.integer({ min: 1, max: 10 }) }),
-        fc.infiniteStream(fc.nat(4)),
-        async (sizes, room: Capacity, picks) => {
-          const all = sizes.map((memory, id) => ({ id, memory }));
-          const shop = new FakeJobs();
-          const done = runQueued(all, room, shop.run);
-          await settled();
-          while (shop.running.length > 0) {
-            const used = shop.running.reduce((sum, id) => sum + sizes[id]!, 0);
-            assert.ok(shop.running.length <= room.slots);
-            assert.ok(used <= room.memory || shop.running.length === 1);
-            const pick = Number(picks.next().value) % shop.running.length;
-            await shop.end(shop.running[pick]!);
-          }
-          await done;
-          assert.deepEqual(
-            shop.started,
-            all.map(({ id }) => id),
-          );
-        },
-      ),
-    ));
-
-  it("stops starting jobs after an error but waits for running jobs before rejecting", async () => {
-    const shop = new FakeJobs();
-    const all = [0, 1, 2].map((id) => ({ id, memory: 1 }));
-    let rejected = false;
-    const done = runQueued(all, { slots: 2, memory: 9 }, (work) =>
-      work.id === 0 ? Promise.reject(new Error("broken")) : shop.run(work),
-    ).catch((error: unknown) => {
-      rejected = true;
-      return error;
-    });
-    await settled();
-    assert.equal(rejected, false);
-    await shop.end(1);
-    assert.match(String(await done), /broken/);
-    assert.deepEqual(shop.started, [1]);
-  });
-});
 
 /** A fake matrix cell that returns a predefined verdict for each attempt. */
 interface Scripted extends QueuedCell {
@@ -129,7 +15,7 @@ const codes: Partial<Record<Verdict, number>> = { failed: 5, "not-ready": 4, err
 
 function scripted(index: number, ...verdicts: Verdict[]): Scripted {
   const about = cellResult({ index, name: `cell-${index}`, displayName: `cell=${index}` });
-  return { about, decided: undefined, memory: 1, verdicts };
+  return { about, decided: undefined, memory: 1, overlap: "ahead", isPrepared: true, verdicts };
 }
 
 async function run(
@@ -148,22 +34,27 @@ async function run(
       signal: new AbortController().signal,
       ...policy,
     },
-    (turn, n) => {
-      const verdict = turn.verdicts[n - 1] ?? "passed";
-      attempts.push(`${turn.about.index}.${n}`);
-      const reason = verdict === "passed" ? "" : `reason ${n}`;
-      return Promise.resolve(
-        cellResult({
-          ...turn.about,
-          verdict,
-          reason,
-          exitCode: codes[verdict] ?? 0,
-          seconds: n,
-          testTail: [`line ${n}`],
-        }),
-      );
+    {
+      attempt: (turn, n) => {
+        const verdict = turn.verdicts[n - 1] ?? "passed";
+        attempts.push(`${turn.about.index}.${n}`);
+        const reason = verdict === "passed" ? "" : `reason ${n}`;
+        return Promise.resolve(
+          cellResult({
+            ...turn.about,
+            verdict,
+            reason,
+            exitCode: codes[verdict] ?? 0,
+            seconds: n,
+            testTail: [`line ${n}`],
+          }),
+        );
+      },
+      onResult: (result) => results.push(result),
+      prepare: () => Promise.resolve(undefined),
+      watchLoad: () => ({ [Symbol.dispose]: () => undefined }),
+      clock: () => 0,
     },
-    (result) => results.push(result),
   );
   return { results, attempts };
 }
@@ -245,27 +136,6 @@ describe("runCells", () => {
     assert.match(results[3]?.reason ?? "", /^not started: cell=2 did not pass/);
   });
 
-  for (const [title, policy, started] of [
-    ["starts a cell during the previous cell's cleanup", {}, [0, 1]],
-    ["waits for the previous verdict with failFast", { failFast: true }, [0]],
-    ["waits for the previous verdict if a retry may follow", { retries: 1 }, [0]],
-  ] as const) {
-    it(title, async () => {
-      const shop = new FakeJobs();
-      const usual = { retries: 0, failFast: false, strict: false, signal: new AbortController().signal };
-      const done = runCells(
-        [scripted(0), scripted(1)],
-        { ...usual, room: { ...endless, slots: 1 }, ...policy },
-        ({ about }, _, onCleanup) => shop.run({ id: about.index }, onCleanup).then(() => cellResult(about)),
-        () => undefined,
-      );
-      await shop.cleanUp(0);
-      assert.deepEqual(shop.started, started);
-      for (const id of [0, 1]) await shop.end(id);
-      await done;
-    });
-  }
-
   it("starts no cell after a newer run has superseded this one", async () => {
     const { results, attempts } = await run([scripted(0)], { superseded: AbortSignal.abort() });
     assert.deepEqual([attempts, results.map(({ verdict }) => verdict)], [[], ["skipped"]]);
@@ -294,6 +164,7 @@ describe("longestFirst", () => {
       cellResult({ displayName: "c", seconds: 30 }),
       cellResult({ displayName: "d", seconds: 20 }),
       cellResult({ displayName: "never ran", seconds: 0, started: null, verdict: "skipped" }),
+      cellResult({ displayName: "new", seconds: 1, verdict: "skipped" }),
     ]);
     assert.deepEqual(
       longestFirst(names, timingsOf(earlier)).map(({ displayName }) => displayName),

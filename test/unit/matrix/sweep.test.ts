@@ -106,6 +106,8 @@ describe("a value that is learned after it was written", () => {
     using cell = new CellFilter(job as unknown as CellJob, {
       ...{
         parent: "",
+        turn: AbortSignal.abort(),
+        endTurn: () => undefined,
         signal: new AbortController().signal,
         progress: () => undefined,
         warn: () => undefined,

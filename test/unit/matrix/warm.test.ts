@@ -12,7 +12,7 @@ import {
   resetWaits,
 } from "../../../automation/matrix/warm/policy";
 import { soonestReady } from "../../../automation/matrix/order";
-import { runQueued } from "../../../automation/matrix/work-queue";
+import { simulate } from "./simulated-run";
 import { uploadArchives } from "../../../automation/matrix/warm/uploads";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
@@ -59,18 +59,22 @@ describe("maintenance of reusable clusters", () => {
       d: "ready",
       failed: "used",
     };
-    const cells = ["failed", "a", "b", "c", "d", "new"].map((displayName) => ({ displayName, memory: 0 }));
+    const cells = ["failed", "a", "b", "c", "d", "new"].map((displayName) => ({ displayName }));
     const waits = (): Map<string, number> =>
       resetWaits(Object.entries(states).map(([cell, state]) => ({ cell, state })));
-    const order: string[] = [];
-    const run = async ({ displayName }: (typeof cells)[number]): Promise<void> => {
-      order.push(displayName);
-      await Promise.resolve();
-      if (displayName === "c") states.b = "ready";
+    const choose = (waiting: readonly number[]): number => {
+      if (!waiting.includes(3)) states.b = "ready";
+      return soonestReady(
+        waiting.flatMap((i) => cells[i] ?? []),
+        waits(),
+        new Set(["failed"]),
+      );
     };
-    await runQueued(cells, { slots: 1, memory: 1 }, run, (waiting) =>
-      soonestReady(waiting, waits(), new Set(["failed"])),
+    const { spans } = await simulate(
+      cells.map(() => ({})),
+      { choose },
     );
+    const order = spans.filter(({ what }) => what === "test").map(({ cell }) => cells[cell]?.displayName);
     assert.deepEqual(order, ["failed", "d", "new", "c", "b", "a"]);
   });
 

@@ -18,6 +18,24 @@ function manualClock(): { now: number; read: () => number } {
 }
 
 describe("CellRecord", () => {
+  it("shows the wait for a turn as a phase, but leaves it out of the cell's time", () => {
+    const clock = manualClock();
+    const record = new CellRecord(clock.read);
+    for (const [at, phase] of [
+      [4, "turn"],
+      [34, "test"],
+    ] as const) {
+      clock.now = at;
+      record.progress(phase, "");
+    }
+    clock.now = 40;
+    const { seconds, phases } = record.end();
+    assert.deepEqual(
+      [seconds, phases.map((span) => `${span.phase} ${span.seconds}`)],
+      [10, ["create 4", "turn 30", "test 6"]],
+    );
+  });
+
   it("ends each phase at the first event of the next phase", () => {
     const clock = manualClock();
     const record = new CellRecord(clock.read);

@@ -185,6 +185,26 @@ describe("a pool of workers", function () {
     for (const { log } of jobs) assert.equal(readFileSync(log, "utf8"), "seen\n");
   });
 
+  it("passes a turn to its job and the verdict back, but not to the worker's next job", async () => {
+    await using workers = new Workers();
+    const [turn, verdicts] = [new AbortController(), [] as string[]];
+    const script = `const before = context.turn.aborted;
+      context.progress("turn", "");
+      await require("events").once(context.turn, "abort");
+      context.endTurn({ verdict: "failed" });
+      return before;`;
+    const job = { kind: "down" as const, name: uniqueName("pool"), forget: [script] };
+    const first = await answerOf(
+      workers.pool.start(job, workers.scratch.file("log", ""), () => turn.abort(), {
+        turn: turn.signal,
+        onLearned: () => undefined,
+        onJudged: ({ verdict }) => verdicts.push(verdict),
+      }),
+    );
+    assert.deepEqual([first.value, verdicts], ["false", ["failed"]]);
+    assert.deepEqual(await workers.run("return context.turn.aborted"), first);
+  });
+
   it("gives a job to a new worker if the idle one has just died", async () => {
     await using workers = new Workers();
     const { pid } = await workers.run();

@@ -1,0 +1,47 @@
+import { aborted } from "../../../engine/aborted";
+import { errorMessage } from "../../../engine/error-message";
+import { keepApps } from "../../cluster/apps";
+import { readyWithApps } from "../../cluster/prove-again";
+import type { CellJob, UpOutcome } from "../../worker/protocol";
+import type { JobContext } from "../../worker/serve";
+import { awaitSignature, signatureOf } from "../warm/signature";
+
+/**
+ * Holds a cluster that was started ahead of its turn until that has come, and then checks that it is as good as new.
+ * Never rejects.
+ */
+export async function waitForTurn(job: CellJob, up: UpOutcome, context: JobContext): Promise<UpOutcome> {
+  const { signal, turn, progress } = context;
+  if (up.kind !== "ready" || turn.aborted || signal.aborted) return up;
+  try {
+    const { signature } = await awaitSignature(job.change.after.plan, signal);
+    progress("turn", "");
+    await aborted(AbortSignal.any([turn, signal]));
+    signal.throwIfAborted();
+    return await checkAgain(job, signature, context);
+  } catch (error) {
+    // Keep `up` after an abort, so that a warm cluster stays warm.
+    return context.signal.aborted ? up : { kind: "not-ready", message: errorMessage(error) };
+  }
+}
+
+/** @throws Error with the reason why the cluster cannot be used */
+async function checkAgain(
+  { change, warm, test }: CellJob,
+  signature: string,
+  { signal, progress }: JobContext,
+): Promise<UpOutcome> {
+  const { plan, ownership } = change.after;
+  const say = (text: string): void => progress("turn", text);
+  say("checking the cluster again");
+  // Only the expiry of a cluster that belongs to the run allows for the wait.
+  if (warm !== undefined && Date.parse(ownership.expires ?? "") <= Date.now() + test.timeout * 1000)
+    throw new Error("it could have expired during the test");
+  const now = await signatureOf(plan);
+  if (now === undefined) throw new Error("it was no longer ready");
+  if (now.signature !== signature)
+    throw new Error("a container restarted, a framework contacted it, or a mounted file changed");
+  const problem = await keepApps(plan, say);
+  if (problem !== undefined) throw new Error(problem);
+  return readyWithApps(change.after, now.leader, { signal, onProgress: (_phase, text) => say(text) });
+}
