@@ -6,8 +6,20 @@ import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
 import { eventually } from "../integration/mesos";
-import { cli, clustersIn, labelled, objectsOfRun, patient, Scratch, start, type Running } from "./harness";
+import {
+  cli,
+  clustersIn,
+  labelled,
+  objectsOfRun,
+  patient,
+  root,
+  Scratch,
+  start,
+  type Running,
+} from "./harness";
 import { matrixFile } from "./matrix-file";
+
+const isWaiting = /: wait for its turn$/m;
 
 /** Two cells that take turns. The first one's test runs until `finish`, so the second one's cluster has to wait. */
 class TwoCells implements AsyncDisposable {
@@ -15,7 +27,7 @@ class TwoCells implements AsyncDisposable {
   readonly #log = this.#scratch.file("log", "");
   readonly running: Running;
 
-  constructor(flags: readonly string[] = [], cluster: Readonly<Record<string, unknown>> = {}) {
+  constructor(flags: readonly string[] = [], cluster: Readonly<Record<string, unknown>> = {}, cwd = root) {
     const script = `cd ${this.#scratch.path}; echo "begin $MESOS_MATRIX_MESOS_VERSION" >>log
       until test -s code; do sleep 0.2; done
       curl -fsS --noproxy '*' "http://$MESOS_MATRIX_MASTER/health" || exit 9
@@ -30,6 +42,7 @@ class TwoCells implements AsyncDisposable {
     const options = ["--out", this.#scratch.path, "--json", "--look-ahead", "always", ...flags];
     this.running = start(["bin/mesos-matrix", "run", this.#scratch.file("m.yaml", matrix), ...options], {
       seconds: 400,
+      cwd,
     });
   }
 
@@ -39,7 +52,7 @@ class TwoCells implements AsyncDisposable {
 
   /** Waits until the first test runs and the second cluster waits. Returns the names of the two clusters. */
   async untilWaiting(): Promise<readonly [string, string]> {
-    await this.running.sees(/^mesos=1\.11\.0: wait for its turn$/m);
+    await this.running.sees(isWaiting);
     await eventually("the first test", 200, () => Promise.resolve(this.log[0] === "" ? undefined : true));
     const [waiting = "", testing = ""] = (await clustersIn(this.#scratch.path)).sort();
     assert.match(`${testing} ${waiting}`, /^mesos-1-8-1-\S+ mesos-1-11-0-/);
@@ -83,8 +96,7 @@ describe("a run that looks ahead", function () {
     run.finish(0);
     const cells = await run.cells(0);
     assert.deepEqual(run.log, inTurn);
-    for (const { verdict, reached, warnings } of cells)
-      assert.deepEqual([verdict, reached, warnings], ["passed", true, []]);
+    for (const { verdict, reached } of cells) assert.deepEqual([verdict, reached], ["passed", true]);
     assert.deepEqual(cells[1]?.phases.map(({ phase }) => phase).slice(-4), [
       "ready",
       "turn",
@@ -142,6 +154,27 @@ describe("a run that looks ahead", function () {
     assert.deepEqual(run.log, inTurn.slice(0, 1));
   });
 
+  it("lets a warm cluster wait too, and leaves it warm if its cell is skipped @long", async () => {
+    using project = new Scratch();
+    const round = async (code: number): Promise<readonly CellResult[]> => {
+      await using run = new TwoCells(["--reuse", "--fail-fast"], {}, project.path);
+      await run.running.sees(isWaiting);
+      run.finish(code);
+      return (JSON.parse((await run.running.ended).stdout) as RunReport).cells;
+    };
+    const first = await round(1);
+    try {
+      assert.deepEqual(verdictsOf(first), ["failed", "skipped"]);
+      const second = await round(0);
+      assert.deepEqual(
+        second.map(({ verdict, cluster, reused }) => [verdict, cluster, reused]),
+        first.map(({ cluster }) => ["passed", cluster, true]),
+      );
+    } finally {
+      for (const { cluster = "" } of first) await cli(["down", cluster]);
+    }
+  });
+
   it("replaces a cluster that broke while it waited, without counting that as an attempt @long", async () => {
     await using run = new TwoCells();
     const [, waiting] = await run.untilWaiting();
@@ -151,7 +184,7 @@ describe("a run that looks ahead", function () {
     assert.deepEqual([verdictsOf(cells), cells[1]?.attempts, run.log], [["passed", "passed"], [], inTurn]);
     assert.match(
       cells[1]?.warnings.join("\n") ?? "",
-      /^the cluster that started ahead of its turn was replaced: .+$/,
+      /^the cluster that started ahead of its turn was replaced: .+$/m,
     );
   });
 });

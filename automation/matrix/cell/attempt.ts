@@ -162,12 +162,8 @@ async function startInTurn(
   if (!decided.aborted) report("turn", "");
   await aborted(decided);
   if (turn.skipped.aborted) {
-    const outcome = { ...first.outcome, judged: turn.skipped.reason as Judged };
-    return {
-      outcome: { ...outcome, evidence: undefined, interrupted: false },
-      checkout: undefined,
-      images: [],
-    };
+    const skipped = { judged: turn.skipped.reason as Judged, evidence: undefined, interrupted: false };
+    return { ...first, outcome: { ...first.outcome, ...skipped }, images: [] };
   }
   if (options.signal.aborted) return first;
   const why = `the cluster that started ahead of its turn was replaced: ${judged.reason.split("\n")[0] ?? ""}`;
