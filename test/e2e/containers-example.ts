@@ -25,6 +25,24 @@ export function exampleContainers(): { readonly db: Container; readonly schedule
   };
 }
 
+export const debian = "mesos-matrix/debian:bookworm";
+
+const greet = [
+  "$s = IO::Socket::INET->new(LocalPort => 80, Listen => 9);",
+  String.raw`while ($c = $s->accept) { sysread $c, $_, 999; print $c "HTTP/1.0 200 OK\r\n\r\nhello" }`,
+];
+
+/** A container that needs no build, and answers every HTTP request with "hello". */
+export const greeter: Container = {
+  image: debian,
+  command: ["perl", "-MIO::Socket::INET", "-e", greet.join(" ").replaceAll("$", () => "$$")],
+  ports: [80],
+};
+
+/** A shell command that succeeds if the container `greeter` answers. */
+export const askGreeter =
+  'curl --silent --fail "http://$MESOS_MATRIX_GREETER_HOST:$MESOS_MATRIX_GREETER_PORT" | grep hello';
+
 export interface Ran extends Ended {
   readonly report: RunReport;
 }

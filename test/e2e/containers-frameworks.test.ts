@@ -7,11 +7,11 @@ import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { finish } from "../lab/run";
 import { needsLab } from "../needs-root";
-import { assertPassed, callsOf, exampleContainers, exampleTest, runMatrix } from "./containers-example";
+import { askGreeter, assertPassed, callsOf, debian, exampleContainers } from "./containers-example";
+import { exampleTest, greeter, runMatrix } from "./containers-example";
 import { quietOptions, root, Scratch, start } from "./harness";
 
 const finished = { condition: "service_completed_successfully" };
-const debian = "mesos-matrix/debian:bookworm";
 
 /**
  * Returns a container that runs one task through Mesos' Java driver, and then exits.
@@ -91,5 +91,33 @@ describe("a scheduler in a container @long", function () {
       ["network", "ls", "--filter", "type=custom"],
     ])
       assert.equal((await lab.host(2).must("docker", ...kind, "--quiet")).trim(), "");
+  });
+});
+
+describe("a request to a container on an ssh host @long", function () {
+  this.timeout(1_200_000);
+
+  needsLab.it("counts as contact if the test sends it, but not if another container does", async () => {
+    using scratch = new Scratch();
+    const ask =
+      "echo hi > /dev/tcp/${MESOS_MATRIX_GREETER_HOST}/${MESOS_MATRIX_GREETER_PORT} && echo hi > /dev/tcp/greeter/80";
+    const client = {
+      image: debian,
+      command: ["bash", "-c", `while ${ask}; do sleep 0.2; done; exit 1`],
+      depends_on: ["greeter"],
+    };
+    await using lab = await Lab.start([{ images: await clusterImages() }]);
+    const { address, hostKey } = lab.host(1);
+    const target = { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] };
+    const run = (script: string): ReturnType<typeof runMatrix> =>
+      runMatrix(scratch, {
+        command: ["sh", scratch.file("test.sh", script)],
+        cluster: { containers: { greeter, client }, target },
+      });
+
+    assertPassed(await run(askGreeter));
+    const { code, report } = await run("sleep 3");
+    assert.deepEqual([code, report.cells[0]?.untested], [5, true]);
+    assert.match(report.cells[0]?.reason ?? "", /^the test reached no node/);
   });
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
+import { apacheImage } from "../../automation/images/sources/apache/apache";
 import { withCluster } from "../../automation/library/cluster";
 import { clusterSpec } from "../../automation/library/specs";
 import { readStateFile } from "../../automation/pulumi/backend";
@@ -8,15 +9,14 @@ import { stackFolder } from "../../automation/pulumi/stack-folder";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
 import { inOrder } from "../in-order";
-import { assertPassed, callsOf, exampleContainers, exampleTest } from "./containers-example";
+import { assertPassed, callsOf, debian, exampleContainers, exampleTest } from "./containers-example";
 import { runMatrix, textsBelow, type Ran } from "./containers-example";
-import { cli, labelled, objectsOfRun, Scratch, start, uniqueName } from "./harness";
+import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 
 const token = "kq7-never-to-be-written-4x";
 const withToken = { env: { MY_TOKEN: token } };
 const secret = { secret: { env: "MY_TOKEN" } };
-const debian = "mesos-matrix/debian:bookworm";
 
 describe("the example with a scheduler and a database, on two versions with --reuse", function () {
   this.timeout(900_000);
@@ -75,6 +75,44 @@ describe("the example with a scheduler and a database, on two versions with --re
 describe("the user's containers @long", function () {
   this.timeout(900_000);
 
+  for (const [what, containers, exitCode, message] of [
+    ["a cycle", { a: { image: debian, depends_on: ["a"] } }, 2, /a -> a/],
+    ["the name of a node", { "master-1": { image: debian } }, 2, /uses for its own containers/],
+    ["a missing Dockerfile", { a: { build: "." } }, 3, /containers\.a: build: there is no .*Dockerfile/],
+  ] as const) {
+    it(`are refused for ${what}, and leave nothing behind`, async () => {
+      using scratch = new Scratch();
+      const name = uniqueName("refused");
+      const cluster = { mesos: "1.11.0", containers };
+      const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+      const { code, stderr } = await cli(["up", scratch.file("c.yaml", text)], { cwd: scratch.path });
+      assert.equal(code, exitCode, stderr);
+      assert.match(stderr, message);
+      assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
+      assert.ok(!(await cli(["ls", "--json"])).stdout.includes(name));
+    });
+  }
+
+  it("take their image from an axis", async () => {
+    using scratch = new Scratch();
+    const images = [debian, (await apacheImage("1.11.0", quietOptions)).reference];
+    const script = 'docker inspect --format "{{.Image}}" $MESOS_MATRIX_CLUSTER-app > $MESOS_MATRIX_OUT/image';
+    const text = matrixFile({
+      command: ["sh", "-c", script],
+      cluster: { timings: "default", containers: { app: { entrypoint: "sleep 600" } } },
+      test: { framework: false },
+      axes: { "containers.app.image": images },
+    });
+    const args = ["run", scratch.file("matrix.yaml", text), "--json", "--out", "runs"];
+    const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800 });
+    assert.equal(code, 0, stdout + stderr);
+    const { out, cells } = JSON.parse(stdout) as Ran["report"];
+    const seen = cells.map(({ name }) =>
+      readFileSync(path.resolve(scratch.path, out, name, "image"), "utf8"),
+    );
+    assert.equal(seen.join(""), await docker(["image", "inspect", "--format", "{{.Id}}", ...images]));
+  });
+
   it("names one that crashes or is never healthy, hides its secrets, and leaves nothing behind", async () => {
     using scratch = new Scratch();
     const environment = { TOKEN: secret, URL: "postgres://app:plain-Pa55word@db/app", MODE: "crash" };
@@ -84,13 +122,9 @@ describe("the user's containers @long", function () {
       db: { image: debian, command: ["sh", "-c", script], environment, healthcheck, volumes: ["/data"] },
       app: { image: debian, command: "sleep 600", depends_on: ["db"] },
     };
-    const matrix = JSON.parse(
-      matrixFile({ command: ["true"], cluster: { containers, timings: "default" } }),
-    ) as {
-      axes: object;
-    };
-    matrix.axes = { ...matrix.axes, "containers.db.environment.MODE": ["crash", "stuck"] };
-    const args = ["run", scratch.file("matrix.yaml", JSON.stringify(matrix)), "--json", "--out", "runs"];
+    const axes = { "containers.db.environment.MODE": ["crash", "stuck"] };
+    const text = matrixFile({ command: ["true"], cluster: { containers, timings: "default" }, axes });
+    const args = ["run", scratch.file("matrix.yaml", text), "--json", "--out", "runs"];
     const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800, ...withToken });
     assert.equal(code, 4, stdout + stderr);
     const { run, cells } = JSON.parse(stdout) as Ran["report"];

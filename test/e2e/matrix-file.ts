@@ -1,6 +1,7 @@
 /** Returns a small matrix file for real Mesos. It is written as JSON, which is valid YAML. */
 export function matrixFile(change: {
   readonly versions?: readonly string[];
+  readonly axes?: Readonly<Record<string, readonly unknown[]>>;
   readonly command: readonly string[];
   readonly cluster?: Readonly<Record<string, unknown>>;
   readonly test?: Readonly<Record<string, unknown>>;
@@ -14,7 +15,7 @@ export function matrixFile(change: {
       agents: [{ count: 1, resources: "cpus:1;mem:512" }],
       ...change.cluster,
     },
-    axes: { mesos: change.versions ?? ["1.11.0"] },
+    axes: { mesos: change.versions ?? ["1.11.0"], ...change.axes },
     test: { command: change.command, timeout: "1m", ...change.test },
   });
 }

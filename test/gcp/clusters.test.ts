@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { askGreeter, greeter } from "../e2e/containers-example";
 import { root, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";
 import { changes } from "../integration/stack";
@@ -183,6 +184,16 @@ describe("a matrix with target: gcp", () => {
     assert.match(output, /2 of 2 cells ran a real Mesos/);
     assert.match(output, /Google bills 1 e2-standard-2 machine/);
     assert.equal(rig.api.writes.filter((write) => write.startsWith("compute.instances.insert")).length, 1);
+    assert.deepEqual(await rig.inventory(), []);
+  });
+
+  it("lets the test reach a container of the user's", async () => {
+    const file = user.file("containers.yaml", {
+      ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix", axes: { mesos: ["1.11.0"] } },
+      cluster: { target, agents: [{ count: 1 }], containers: { greeter } },
+      test: { command: ["sh", user.file("ask.sh", askGreeter)] },
+    });
+    await exits(0, user.start(["bin/mesos-matrix", "run", file, "--strict"], { cwd: user.folder }).ended);
     assert.deepEqual(await rig.inventory(), []);
   });
 });
