@@ -9,6 +9,11 @@ export function isUserReady({ user }: ReadinessNode, container: ContainerState |
   return container?.status === "running" && (container.health?.status ?? "healthy") === "healthy";
 }
 
+/** Whether a container that is meant to exit, such as a migration, has done its work. */
+export function hasFinished({ node, container }: NodeObservation): boolean {
+  return node.user?.finishes === true && isUserReady(node, container);
+}
+
 /** Whether waiting for one of the user's containers is pointless. */
 export function isUserFailure({ node, container }: NodeObservation): boolean {
   if (container === undefined) return true;
@@ -34,9 +39,8 @@ export function unmetUserConditions(seen: readonly NodeObservation[]): Missing[]
  */
 export function withOutdatedJobs(seen: readonly NodeObservation[]): NodeObservation[] {
   return seen.map((one) => {
-    const { node, container } = one;
-    if (node.user?.finishes !== true || container?.times === undefined || !isUserReady(node, container))
-      return one;
+    const { container } = one;
+    if (container?.times === undefined || !hasFinished(one)) return one;
     const needed = new Set([one]);
     for (const {
       node: { user },

@@ -3,7 +3,7 @@ import { PreconditionError } from "../../engine/precondition";
 import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../../plan/types";
 import type { NodeObservation } from "../../readiness/observation";
 import { observe } from "../../readiness/observe";
-import { isUserReady } from "../../readiness/judge-user";
+import { hasFinished } from "../../readiness/judge-user";
 
 /** A node that is down and will not restart automatically. */
 export interface DownNode {
@@ -13,18 +13,24 @@ export interface DownNode {
 
 /** Lists the nodes that are down, in plan order. A node that the engine is restarting does not count. */
 export function findDownNodes(seen: readonly NodeObservation[]): DownNode[] {
-  return seen.flatMap(({ node, container }): DownNode[] => {
+  return seen.flatMap((one): DownNode[] => {
+    const { node, container } = one;
     if (container === undefined) return [{ node, state: "missing" }];
     if (container.status === "running" || container.status === "restarting") return [];
-    if (node.user?.finishes === true && isUserReady(node, container)) return [];
+    if (hasFinished(one)) return [];
     return [{ node, state: container.status === "paused" ? "paused" : "stopped" }];
   });
 }
 
-/** Lists the nodes that are down, by querying Docker rather than the nodes themselves. */
-export async function downNodes(plan: ReadinessPlan, links: HostLinks): Promise<DownNode[]> {
+/** Observes every node by querying Docker rather than the nodes themselves. */
+export function observeContainers(plan: ReadinessPlan, links: HostLinks): Promise<NodeObservation[]> {
   const everyRole = plan.nodes.map(({ role }) => role);
-  return findDownNodes(await observe(plan, links, undefined, everyRole));
+  return observe(plan, links, undefined, everyRole);
+}
+
+/** Lists the nodes that are down now. */
+export async function downNodes(plan: ReadinessPlan, links: HostLinks): Promise<DownNode[]> {
+  return findDownNodes(await observeContainers(plan, links));
 }
 
 /**

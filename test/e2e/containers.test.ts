@@ -261,3 +261,78 @@ describe("the user's containers @long", function () {
     }
   });
 });
+
+describe("a database, its migration and an application in a cluster from up @long", function () {
+  this.timeout(900_000);
+  inOrder(this);
+  let scratch: Scratch;
+  let name: string;
+  let ready: string;
+
+  async function must(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await cli(args, { cwd: scratch.path, seconds: 800 });
+    assert.equal(code, 0, stdout + stderr);
+    return stdout;
+  }
+  function up(generation: string): Promise<string> {
+    const containers = {
+      db: { image: debian, command: "sleep 900", environment: { GENERATION: generation } },
+      migrate: { image: debian, command: "echo migrated", depends_on: ["db"] },
+      "long-named-application": {
+        build: "image",
+        ports: [80],
+        healthcheck: { interval: "1s" },
+        depends_on: { migrate: { condition: "service_completed_successfully" } },
+      },
+    };
+    const cluster = { mesos: "1.11.0", containers };
+    const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+    return must("up", scratch.file("c.yaml", text), "--yes");
+  }
+  const migrations = (): Promise<string> => docker(["logs", `${name}-migrate`]);
+
+  before(async () => {
+    [scratch, name] = [new Scratch(), uniqueName("migrated")];
+    mkdirSync(path.join(scratch.path, "image"));
+    const check = "HEALTHCHECK --interval=1h CMD touch /checked";
+    scratch.file("image/Dockerfile", `FROM ${debian}\n${check}\nCMD ["sleep", "900"]\n`);
+    ready = await up("1");
+  });
+  after(async () => {
+    await cli(["down", name]);
+    scratch[Symbol.dispose]();
+  });
+
+  it("lines up the addresses after a long name", () => {
+    const labels = ready.match(/^ {2}\S.*? {2,}/gm) ?? [];
+    assert.deepEqual(
+      [...new Set(labels.map(({ length }) => length))],
+      ["  long-named-application  ".length],
+      ready,
+    );
+  });
+
+  it("runs the image's health check at the interval of one without a test", async () => {
+    await docker(["exec", `${name}-long-named-application`, "test", "-e", "/checked"]);
+  });
+
+  it("shows the migration as finished", async () => {
+    assert.match(await must("status", name), /^migrate +exited {2}finished$/m);
+  });
+
+  it("does not run the migration again for kill or start", async () => {
+    const { code, stderr } = await cli(["kill", name, "migrate"]);
+    assert.equal(await migrations(), "migrated\n");
+    assert.equal(code, 3);
+    assert.match(stderr, /^migrate has finished, so there is nothing to kill/);
+    assert.match(await must("start", name, "migrate"), /^migrate has finished already/);
+    await must("kill", name, "db");
+    await must("start", name);
+    assert.equal(await migrations(), "migrated\n");
+  });
+
+  it("runs the migration again when its database is replaced", async () => {
+    await up("2");
+    assert.equal(await migrations(), "migrated\nmigrated\n");
+  });
+});

@@ -12,6 +12,7 @@ import { stackFolder } from "../../pulumi/stack-folder";
 import type { Interruption } from "../interruption";
 import { print } from "../messages";
 import { libmesosOfRunning } from "./libmesos";
+import { rowFormat } from "./ready-text";
 import { containerRows } from "../../cluster/container-endpoints";
 
 /**
@@ -59,7 +60,6 @@ export async function connectCommand(
 
 function describe(endpoints: Endpoints): string {
   const { cluster, masters, agents, marathon, dns, loadBalancer, zookeeper, socks, leader } = endpoints;
-  const row = (key: string, text: string): string => `  ${key.padEnd(12)}  ${text}`;
   const services = [
     ...(marathon?.all ?? []),
     ...(dns === undefined ? [] : [{ key: "mesos-dns", ...dns.http }]),
@@ -70,11 +70,11 @@ function describe(endpoints: Endpoints): string {
           { key: "lb's page", ...loadBalancer.page },
         ]),
   ];
+  const nodes = [...masters, ...agents, ...services];
+  const row = rowFormat([...nodes, ...(endpoints.containers ?? [])], 12);
   const rows = [
     `${cluster}: leading master ${leader.key}`,
-    ...[...masters, ...agents, ...services].map((node) =>
-      row(node.key, `${urlOf(node)}  (in the cluster: ${node.address})`),
-    ),
+    ...nodes.map((node) => row(node.key, `${urlOf(node)}  (in the cluster: ${node.address})`)),
     ...containerRows(endpoints.containers).map(([key, text]) => row(key, text)),
     row("zookeeper", zookeeper),
     ...(socks === undefined

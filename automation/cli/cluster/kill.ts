@@ -4,8 +4,9 @@ import { PreconditionError } from "../../../engine/precondition";
 import { marathonFailover } from "../../../mesos/services/marathon-exit-codes";
 import { marathonSessionSeconds } from "../../../plan/marathon-session";
 import type { ReadinessNode } from "../../../plan/types";
+import { hasFinished } from "../../../readiness/judge-user";
 import { leaderNow, unknownNode } from "../../cluster/leader";
-import { downLines, downNodes } from "../../cluster/stopped-nodes";
+import { downLines, findDownNodes, observeContainers } from "../../cluster/stopped-nodes";
 import { readEarlier } from "../../drills/earlier";
 import { leaderView } from "../../drills/leader-view";
 import { isMomentReached } from "../../drills/moment";
@@ -80,7 +81,13 @@ export async function killCommand(
     const leading = (): Promise<ReadinessNode | undefined> => leaderNow(readiness, links);
     const before = await leading();
     const node = wanted === "leader" ? before : readiness.nodes.find(({ key }) => key === wanted);
-    const down = (await downNodes(readiness, links)).filter((one) =>
+    const seen = await observeContainers(readiness, links);
+    // Undoing the fault would run it again.
+    if (seen.some((one) => one.node === node && hasFinished(one)))
+      throw new PreconditionError(
+        `${wanted} has finished, so there is nothing to kill\nname a node that runs; mesos-matrix status ${name} lists them`,
+      );
+    const down = findDownNodes(seen).filter((one) =>
       node === undefined
         ? wanted === "leader" && one.node.role === "master"
         : one.node === node && one.state !== "paused",

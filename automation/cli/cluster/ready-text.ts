@@ -1,6 +1,15 @@
 import { urlOf, type Endpoints } from "../../cluster/endpoints";
 import { containerRows } from "../../cluster/container-endpoints";
 
+/** Returns a function that indents a labelled row, with room for the longest of these nodes' names. */
+export function rowFormat(
+  nodes: readonly { readonly key: string }[],
+  leastWidth: number,
+): (key: string, text: string) => string {
+  const width = Math.max(leastWidth, ...nodes.map(({ key }) => key.length));
+  return (key, text) => `  ${key.padEnd(width)}  ${text}`;
+}
+
 /** Formats the message shown when a cluster is ready, which lists its endpoints and suggests next steps. */
 export function readyText({
   cluster,
@@ -16,12 +25,13 @@ export function readyText({
   containers,
   unrouted,
 }: Endpoints): string {
-  const row = (key: string, text: string): string => `  ${key.padEnd(10)}  ${text}`;
+  const nodes = [...masters, ...agents, ...(marathon?.all ?? [])];
+  const row = rowFormat([...nodes, ...(containers ?? [])], 10);
   const rows = [
     `${cluster} is ready: ${kind} Mesos ${mesos}, leading master ${leader.key}`,
     // The simulator has no web page.
     ...(kind === "simulated" ? [] : [row("web page", urlOf(leader))]),
-    ...[...masters, ...agents, ...(marathon?.all ?? [])].map((node) => row(node.key, urlOf(node))),
+    ...nodes.map((node) => row(node.key, urlOf(node))),
     ...(dns === undefined ? [] : [row("mesos-dns", urlOf(dns.http))]),
     ...(loadBalancer === undefined
       ? []

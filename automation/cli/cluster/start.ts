@@ -1,8 +1,9 @@
 import { docker, DockerError } from "../../../engine/docker";
 import { linkOf, withHosts } from "../../../engine/hosts";
 import { PreconditionError } from "../../../engine/precondition";
+import { hasFinished } from "../../../readiness/judge-user";
 import { proveReady } from "../../../readiness/prove";
-import { downLines, downNodes } from "../../cluster/stopped-nodes";
+import { downLines, findDownNodes, observeContainers } from "../../cluster/stopped-nodes";
 import { clearDrills } from "../../drills/clear";
 import { deployedPlan } from "../../inventory/deployed";
 import { holdCluster } from "../../inventory/hold";
@@ -34,8 +35,9 @@ export async function startCommand(
     wanted === undefined ? keys : [wanted, containers.find(({ key }) => key === wanted)?.networkOf];
 
   for (const line of await clearDrills(name)) say(`after a drill was killed, ${line}`);
-  const { started, others } = await withHosts(readiness.hosts, async (links) => {
-    const down = await downNodes(readiness, links);
+  const { started, others, isDone } = await withHosts(readiness.hosts, async (links) => {
+    const seen = await observeContainers(readiness, links);
+    const down = findDownNodes(seen);
     const own = down.filter(({ node }) => chosen.includes(node.key));
     const missing = own.filter(({ state }) => state === "missing");
     if (missing.length > 0) throw new PreconditionError(downLines(name, missing).join("\n"));
@@ -53,14 +55,18 @@ export async function startCommand(
         },
       );
     }
-    return { started: own.map(({ node }) => node.key), others: down.filter((one) => !own.includes(one)) };
+    return {
+      started: own.map(({ node }) => node.key),
+      others: down.filter((one) => !own.includes(one)),
+      isDone: seen.some((one) => one.node.key === wanted && hasFinished(one)),
+    };
   });
 
   // Waiting for readiness changes nothing, so other commands may proceed.
   hold.release();
 
-  const did =
-    started.length === 0 ? `${wanted ?? "every node"} runs already` : `started ${started.join(", ")}`;
+  const already = `${wanted ?? "every node"} ${isDone ? "has finished" : "runs"} already`;
+  const did = started.length === 0 ? already : `started ${started.join(", ")}`;
   if (others.length > 0) {
     answer(
       options,

@@ -13,7 +13,7 @@ import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 import { readyText } from "./ready-text";
 import { localHost } from "../../../plan/host-choice";
-import { unmetUserConditions } from "../../../readiness/judge-user";
+import { hasFinished, unmetUserConditions } from "../../../readiness/judge-user";
 
 export interface StatusCommandOptions {
   readonly task?: boolean;
@@ -51,11 +51,13 @@ export async function statusCommand(
     published: (node.user && node.host !== localHost ? undefined : container?.published[node.port]) ?? null,
   }));
   const conditions = [...missing, ...failures].map(({ condition }) => condition);
+  const finished = seen.filter(hasFinished).map(({ node }) => node.key);
   const width = Math.max(...nodes.map(({ node }) => node.length));
   const rows = nodes.map(({ node, status, restarts, version, leads, published }, i) =>
     [
       node.padEnd(width),
       status,
+      finished.includes(node) ? "finished" : "",
       version ?? "",
       seen[i]?.container?.status === "running" ? seen[i].container.health?.status : "",
       published === null
