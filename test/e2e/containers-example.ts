@@ -29,7 +29,7 @@ export const debian = "mesos-matrix/debian:bookworm";
 
 const greet = [
   "$s = IO::Socket::INET->new(LocalPort => 80, Listen => 9);",
-  String.raw`while ($c = $s->accept) { sysread $c, $_, 999; print $c "HTTP/1.0 200 OK\r\n\r\nhello" }`,
+  String.raw`while ($c = $s->accept) { sysread $c, $_, 999; print $c "HTTP/1.0 200 OK\r\n\r\nhello"; close $c }`,
 ];
 
 /** A container that needs no build, and answers every HTTP request with "hello". */

@@ -191,7 +191,7 @@ describe("a matrix with target: gcp", () => {
     const file = user.file("containers.yaml", {
       ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix", axes: { mesos: ["1.11.0"] } },
       cluster: { target, agents: [{ count: 1 }], containers: { greeter } },
-      test: { command: ["sh", user.file("ask.sh", askGreeter)] },
+      test: { command: ["sh", user.file("ask.sh", askGreeter)], timeout: "2m" },
     });
     await exits(0, user.start(["bin/mesos-matrix", "run", file, "--strict"], { cwd: user.folder }).ended);
     assert.deepEqual(await rig.inventory(), []);
