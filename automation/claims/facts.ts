@@ -1,9 +1,9 @@
-import type { ClaimId } from "../../config/drills/drill-spec";
+import type { ClaimId, Learned } from "../../config/drills/drill-spec";
 import { isVersion } from "../../mesos/versions";
 import { type Earlier, isOwnFramework } from "../../plan/drills/earlier";
 import type { PerformedDrill } from "../../plan/drills/performed";
 import type { ReadinessNode } from "../../plan/types";
-import type { OperatorTask } from "../../readiness/operator-state";
+import type { OperatorState, OperatorTask } from "../../readiness/operator-state";
 import type { Claim } from "../report/run-report";
 import { oneLine } from "../report/text";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
@@ -38,6 +38,10 @@ export interface Facts {
   /** The frameworks and tasks that the claims ignore, because they are not the test's. */
   readonly earlier: Earlier;
   readonly waive: readonly ClaimId[];
+  /** Only a drill at a message has this: the tasks without the fault, and the leading master's latest state. */
+  readonly outcome?:
+    | { readonly expected: Learned["outcome"]; readonly state: OperatorState | undefined }
+    | undefined;
 }
 
 /** The result of one recovery check (a claim), either overall or for a single framework or task. */

@@ -4,17 +4,17 @@ import { isAboutCluster } from "../report/claims";
 import type { Claim } from "../report/run-report";
 import { clip } from "../report/text";
 import { clusterFailed, everyMaster, type Facts, type Finding, passed, sinceFault, skipped } from "./facts";
+import { outcomeClaim, type OutcomeFacts, outcomeTitle } from "./outcome";
 import { straysClaim } from "./strays";
 import { subscriptionClaim } from "./subscription";
 import { tasksClaim } from "./tasks";
 import { updatesClaim } from "./updates";
 
-/** Checks all six claims of a drill. A claim is an assertion about recovery, such as "no task was lost". */
+/** Checks the claims of a drill. A claim is an assertion about recovery, such as "no task was lost". */
 export function judgeClaims(facts: Facts): Claim[] {
+  const { nodes, outcome, testimony, waive } = facts;
   const fromState = (judge: (facts: Facts) => Finding): Finding =>
-    reportsRecovery(facts.nodes)
-      ? judge(facts)
-      : skipped("masters before Mesos 1.2 do not report enough to check this");
+    reportsRecovery(nodes) ? judge(facts) : tooOld;
   const claims: Claim[] = [
     { id: "leader", title: "a master leads", ...leaderClaim(facts) },
     {
@@ -27,7 +27,22 @@ export function judgeClaims(facts: Facts): Claim[] {
     { id: "strays", title: "no task runs without an owner", ...fromState(straysClaim) },
     { id: "whole", title: "the cluster is whole again", ...wholeClaim(facts) },
   ];
-  return claims.map((claim) => (facts.waive.includes(claim.id) ? waived(claim) : claim));
+  return [
+    ...claims.map((claim) => (waive.includes(claim.id) ? waived(claim) : claim)),
+    ...(outcome === undefined ? [] : [judgeOutcome({ ...outcome, testimony, stage: "recovering" }, facts)]),
+  ];
+}
+
+const tooOld = skipped("masters before Mesos 1.2 do not report enough to check this");
+
+/** Checks the one claim that is judged again after the drill. */
+export function judgeOutcome(facts: OutcomeFacts, { nodes, waive }: Pick<Facts, "nodes" | "waive">): Claim {
+  const claim: Claim = {
+    id: "outcome",
+    title: outcomeTitle,
+    ...(reportsRecovery(nodes) ? outcomeClaim(facts) : tooOld),
+  };
+  return waive.includes(claim.id) ? waived(claim) : claim;
 }
 
 /** A waived claim counts neither as held nor as failed, but still reports what was observed. */

@@ -1,10 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
+import type { Learned } from "../../config/drills/drill-spec";
 import { withRemedy } from "../../config/problems/wording";
 import type { Asked } from "../../engine/authorized-get";
 import type { HostLinks } from "../../engine/hosts";
 import { PreconditionError } from "../../engine/precondition";
 import type { PerformedDrill } from "../../plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
+import type { OperatorState } from "../../readiness/operator-state";
 import { waitFor } from "../../readiness/wait";
 import type { DrillResult } from "../report/run-report";
 import { drilledFrameworks, type Facts } from "./facts";
@@ -39,6 +41,12 @@ export interface JudgeOptions {
   readonly onProgress?: ((text: string) => void) | undefined;
 }
 
+interface MonitorOptions extends Pick<Facts, "earlier" | "waive"> {
+  readonly witness: Witness;
+  /** The tasks without the fault, for the claim `outcome`. */
+  readonly expected?: Learned["outcome"] | undefined;
+}
+
 const pollMilliseconds = 250;
 const baselineSeconds = 30;
 /**
@@ -51,12 +59,13 @@ const stableMilliseconds = acknowledgeMilliseconds + 1000;
 export async function monitorCluster(
   plan: ReadinessPlan,
   links: HostLinks,
-  { earlier, waive, witness }: Pick<Facts, "earlier" | "waive"> & { readonly witness: Witness },
+  { earlier, waive, witness, expected }: MonitorOptions,
   signal: AbortSignal,
 ): Promise<Monitor> {
   const stop = new AbortController();
   const stopped = AbortSignal.any([signal, stop.signal]);
   let history = noHistory;
+  let latest: OperatorState | undefined;
   let drivers: ReadonlySet<string> | undefined;
 
   // Poll each master in its own loop, because requests to a paused master hang.
@@ -73,6 +82,7 @@ export async function monitorCluster(
         else {
           drivers ??= await driverFrameworks(master);
           history = withObservation(history, { at: Date.now(), master: node.key, term, state });
+          if (history.leaders.at(-1)?.term === term) latest = state;
         }
       } catch {
         // Ignore the error, because requests are expected to fail during a drill.
@@ -116,7 +126,7 @@ export async function monitorCluster(
       const collectFacts = async (): Promise<Facts> => {
         const after = await observeAftermath(plan, links);
         // Keep the history as it is now, so that the record explains all of it.
-        const known = history;
+        const [known, state] = [history, latest];
         const testimony = await witness.testify();
         return {
           drill,
@@ -128,6 +138,7 @@ export async function monitorCluster(
           after,
           earlier,
           waive,
+          outcome: expected === undefined ? undefined : { expected, state },
         };
       };
       return settle(collectFacts, options, signal);

@@ -33,6 +33,21 @@ export function stateOf(asked: Asked, signal?: AbortSignal): Promise<OperatorSta
   return call<OperatorState>(asked, "get_state", signal);
 }
 
+/** Fetches the state of whichever master leads. Returns undefined if none answers. */
+export async function leaderState(
+  plan: ReadinessPlan,
+  links: HostLinks,
+  signal: AbortSignal,
+): Promise<OperatorState | undefined> {
+  const states = plan.nodes
+    .filter(({ role }) => role === "master")
+    .map(async (node) => {
+      const master = await reachMaster(node, plan, links, signal);
+      return master && stateOf(master, signal);
+    });
+  return (await Promise.all(states.map((state) => state.catch(() => undefined)))).find(Boolean);
+}
+
 /**
  * Returns the ids of the frameworks that use the scheduler driver. Such a framework has a libprocess pid,
  * which `/master/frameworks` reports but the v1 API does not.

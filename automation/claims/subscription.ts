@@ -18,7 +18,14 @@ const graceSeconds = 5;
 
 /** Checks the claim that every framework is subscribed under the same id as before the fault. */
 export function subscriptionClaim(facts: Facts): Finding {
-  const findings = drilledFrameworks(facts).map((framework) => subscriptionOf(framework, facts));
+  const frameworks = drilledFrameworks(facts);
+  const [first] = frameworks;
+  const isUnharmed = frameworks.every((one) => changesSince(one, facts.before).length === 0);
+  if (facts.drill.name === "scheduler-dies" && first !== undefined && isUnharmed)
+    return failed(
+      `${shown(first.name)} stayed subscribed, so what was killed is not its scheduler; correct the drill's container, or scheduler.pid`,
+    );
+  const findings = frameworks.map((framework) => subscriptionOf(framework, facts));
   return worstOf(findings, skipped("no framework of the test was subscribed when the fault began"));
 }
 
@@ -72,7 +79,12 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
     if (again !== undefined) return failed(`${name} subscribed again, but then disconnected; ${stay}`);
     const elected = term !== before.leaders.at(-1)?.term;
     if (facts.after.leader === undefined) return skipped("there is no leader to subscribe to");
-    if (!elected && !cut) return failed(`${name} disconnected although its master stayed in charge; ${stay}`);
+    if (drill.name === "scheduler-dies")
+      return failed(
+        `${name} did not subscribe again; save the id from SUBSCRIBED, and subscribe with it after a restart`,
+      );
+    if (!elected && !cut && drill.name !== "message-lost")
+      return failed(`${name} disconnected although its master stayed in charge; ${stay}`);
     const remedy = drivers.has(framework.id)
       ? elected
         ? "keep its driver running with the zk:// address, so that it finds the new leader"

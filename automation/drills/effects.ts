@@ -63,6 +63,8 @@ export function effectOf(
     case "leader-freezes":
       return newLeader(plan, links, leader);
     case "agent-restarts":
+    case "scheduler-dies":
+    case "message-lost":
       return undefined;
     case "agent-lost":
     case "agent-partitioned":

@@ -1,26 +1,24 @@
 import { setTimeout as pause } from "node:timers/promises";
-import type { DrillSpec } from "../../config/drills/drill-spec";
+import { type DrillMoment, type DrillSpec, isAtMessage } from "../../config/drills/drill-spec";
+import { momentText, stepText } from "../../config/drills/message-moment";
 import { PreconditionError } from "../../engine/precondition";
-import { faultsOf } from "../../plan/drills/faults";
+import { faultsOf, schedulerOf } from "../../plan/drills/faults";
 import { faultText, undoText } from "../../plan/drills/wording";
-import type { ClusterPlan } from "../../plan/types";
+import type { ClusterPlan, ReadinessNode } from "../../plan/types";
 import { monitorCluster } from "../claims/monitor";
 import { requireFullView } from "../claims/visibility";
 import type { Witness } from "../claims/witness";
 import type { DrillOutcome } from "../worker/protocol";
+import { awaitMessage, awaitMoment } from "./await-moment";
 import { readEarlier } from "./earlier";
 import { type Effect, effectiveSeconds, effectOf } from "./effects";
-import { type LeaderView, leaderView } from "./leader-view";
-import {
-  busiestAgent,
-  clusterNotReady,
-  hasOwnFramework,
-  isMomentReached,
-  momentTexts,
-  type Subject,
-} from "./moment";
+import type { OpenGate } from "./gate/open";
+import type { LeaderView } from "./leader-view";
+import { busiestAgent, hasOwnFramework, type Subject } from "./moment";
 import { type FaultSite, findConnections } from "./network-tools";
 import { poll } from "./poll";
+import { killScheduler } from "./scheduler-process";
+import type { Sightings } from "./sightings";
 import { asPrecondition, withFaults } from "./with-faults";
 
 export interface PerformOptions extends Pick<Subject, "needsFramework"> {
@@ -35,13 +33,17 @@ export interface PerformOptions extends Pick<Subject, "needsFramework"> {
   readonly onStep: (text: string) => void;
   /** Called with a description of what the drill is waiting for. */
   readonly onWaiting: (text: string) => void;
+  /** The parts that only a cell's drill has. */
+  readonly cell?: {
+    /** The test's output folder. */
+    readonly out: string;
+    /** Set if the drill is at a message. */
+    readonly gate: OpenGate | undefined;
+    readonly sightings: Sightings | undefined;
+    /** Called when the fault is about to begin, with a promise for its end. */
+    readonly onFault: (undone: Promise<unknown>) => void;
+  };
 }
-
-/**
- * How many seconds to wait for a leading master. An election may be in progress when it is time to inject the
- * fault.
- */
-const leaderSeconds = 30;
 
 /**
  * Waits for the drill's trigger, injects its fault, undoes it, and checks that the cluster and its frameworks
@@ -54,27 +56,29 @@ export async function performDrill(
   site: FaultSite,
   options: PerformOptions,
 ): Promise<DrillOutcome> {
-  const { signal, testEnded, needsFramework, onStep, onWaiting } = options;
+  const { signal, testEnded, needsFramework, onStep, onWaiting, cell } = options;
   const { name } = drill;
   const { links } = site;
   const stop = AbortSignal.any([signal, testEnded]);
-  const subject = { earlier: readEarlier(plan.cluster), needsFramework };
-  const view = await awaitMoment(plan, drill, site, { ...options, ...subject, signal: stop });
+  const moment = await momentOf(plan, drill, site, { ...options, signal: stop });
   signal.throwIfAborted();
-  if (typeof view === "string") return { name, missed: view };
+  if (typeof moment === "string") return { name, missed: moment };
+  const { view, subject } = moment;
   const agent = busiestAgent(view, subject);
   if (agent === undefined) throw new Error("a drill's moment has come without an agent");
-  await requireFullView(plan.readiness, links, signal);
+  // While the exchange is held, the scheduler's own timeouts are running.
+  const isHeld = cell?.gate !== undefined;
+  if (!isHeld) await requireFullView(plan.readiness, links, signal);
 
   await using monitor = await monitorCluster(
     plan.readiness,
     links,
-    { ...subject, waive: drill.waive ?? [], witness: options.witness },
+    { ...subject, waive: drill.waive ?? [], witness: options.witness, expected: drill.learned?.outcome },
     signal,
   );
   // Prefer the state on which the claims are based, because the framework may have left since the moment.
   const hasFramework = monitor.hasFramework ?? hasOwnFramework(view, subject);
-  if (needsFramework ? !hasFramework : name === "connection-cut" && view.frameworks.length === 0)
+  if (!isHeld && (needsFramework ? !hasFramework : name === "connection-cut" && view.frameworks.length === 0))
     return { name, missed: "no framework of the test was subscribed at its moment" };
   const { leader } = view;
   const connections =
@@ -86,15 +90,23 @@ export async function performDrill(
     throw new PreconditionError(
       `${leader.key} has no connection from outside the cluster to cut\nrun the scheduler outside the cluster's nodes`,
     );
-  const faults = faultsOf(name, plan, { leader, agent: agent.node, connections });
+  if (cell?.gate?.gate.hasGivenUp === true && !testEnded.aborted)
+    throw new PreconditionError(
+      "the scheduler hung up before the fault was in place, so the moment was not exact\nlower --concurrency, or lengthen the scheduler's timeouts",
+    );
+  const scheduler = schedulerOf(plan, drill);
+  const faults = faultsOf(name, plan, { leader, agent: agent.node, connections, scheduler });
   const started = new Date().toISOString();
-  const { ineffective, seconds } = await withFaults(faults, { ...site, hosts: plan.hosts }, async () => {
+  const undone = withFaults(faults, { ...site, hosts: plan.hosts }, async () => {
     const injected = performance.now();
     for (const fault of faults) onStep(faultText(fault));
+    await completeFault(drill, scheduler, options);
     const effect = effectOf(name, { plan, links, leader, agent, resubscribed: monitor.resubscribed });
     const ineffective = await hold(drill, effect, { ...options, signal: stop });
     return { ineffective, seconds: (performance.now() - injected) / 1000 };
   });
+  cell?.onFault(undone);
+  const { ineffective, seconds } = await undone;
   const performed = {
     name,
     targets: faults.map(({ node }) => node.key),
@@ -114,40 +126,49 @@ export async function performDrill(
   return { name, result, cutShort, ...(ineffective === undefined ? {} : { ineffective }) };
 }
 
-/**
- * Waits for the drill's trigger.
- * @returns the state that the leading master reported at that time, or the reason why the trigger never
- * occurred
- */
-async function awaitMoment(
-  { readiness }: ClusterPlan,
+/** Waits for the drill's trigger. Returns the cluster's state at that time, or the reason why it never occurred. */
+async function momentOf(
+  { cluster, readiness }: ClusterPlan,
   { when, after }: DrillSpec,
   { links }: FaultSite,
-  options: PerformOptions & Subject,
-): Promise<LeaderView | string> {
-  const { signal, momentSeconds, onWaiting } = options;
-  let wasReady = true;
-  const viewWhen = (moment: DrillSpec["when"], seconds: number): Promise<LeaderView | undefined> =>
-    poll(
-      async () => {
-        const view = await leaderView(readiness, links, (problem) => {
-          throw new PreconditionError(problem);
-        });
-        wasReady = view !== undefined && isMomentReached("now", view, options);
-        return view !== undefined && isMomentReached(moment, view, options) ? view : undefined;
-      },
-      seconds,
-      signal,
+  options: PerformOptions,
+): Promise<{ readonly view: LeaderView; readonly subject: Subject } | string> {
+  const { needsFramework, cell, onStep } = options;
+  const waiting = { ...options, readiness, links };
+  if (!isAtMessage(when) || cell?.gate === undefined) {
+    const subject = { earlier: readEarlier(cluster), needsFramework };
+    const view = await awaitMoment({ when: when as DrillMoment, after }, subject, cell?.sightings, waiting);
+    return typeof view === "string" ? view : { view, subject };
+  }
+  const view = await awaitMessage(when, cell.gate, waiting);
+  if (typeof view === "string") return view;
+  onStep(`the exchange is held ${momentText(when)}`);
+  // A scheduler cannot come back with an id that it never got, so the claims ignore such a framework.
+  const { knownIds } = cell.gate.gate;
+  const earlier = readEarlier(cluster);
+  const frameworks = [...earlier.frameworks, ...view.present.frameworks.filter((id) => !knownIds.has(id))];
+  return { view, subject: { earlier: { ...earlier, frameworks }, needsFramework } };
+}
+
+/** Does what a fault needs beyond the cluster's containers, and lets the exchange go on. */
+async function completeFault(
+  { name, when }: DrillSpec,
+  scheduler: ReadinessNode | undefined,
+  { cell, onStep }: PerformOptions,
+): Promise<void> {
+  const gate = cell?.gate?.gate;
+  if (name === "message-lost" && isAtMessage(when)) {
+    await gate?.release(({ hasMoment }) => hasMoment);
+    onStep(
+      `${when.delivery === "after" ? "the answer to " : ""}${stepText(when)} is lost with its connection`,
     );
-  // A framework can neither subscribe nor run a task in a cluster that is not ready.
-  const because = (reason: string): string => (wasReady ? reason : clusterNotReady);
-  onWaiting(`waiting until ${momentTexts[when].awaited}`);
-  const first = await viewWhen(when, momentSeconds);
-  if (first === undefined) return because(momentTexts[when].missed);
-  if (after === 0) return first;
-  onWaiting(`waiting ${after} s before the fault`);
-  await pause(after * 1000, undefined, { signal }).catch(() => undefined);
-  return (await viewWhen("now", leaderSeconds)) ?? because(`its delay of ${after} s had not passed`);
+  } else if (name !== "scheduler-dies") await gate?.release();
+  // What a dying scheduler has sent since the moment must never arrive.
+  else if (scheduler !== undefined) await gate?.release(({ address }) => address === scheduler.address);
+  else {
+    await killScheduler(cell?.out ?? "", async () => gate?.release(() => true));
+    onStep("the scheduler's process is killed");
+  }
 }
 
 /**

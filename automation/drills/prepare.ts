@@ -21,15 +21,17 @@ export async function prepareSite(
   plan: ClusterPlan,
   drill: DrillSpec,
   links: HostLinks,
-  options: ImageOptions,
+  options: ImageOptions & { readonly beforeTest?: boolean | undefined },
 ): Promise<FaultSite> {
   const { cluster } = plan;
   const obstacle = drillObstacle(drill, factsOfPlan(plan));
   if (obstacle !== undefined) throw new PreconditionError(`${obstacle.message}\n${obstacle.cure}`);
   for (const line of await clearDrills(cluster)) options.say(`after a drill was killed, ${line}`);
-  const down = await downNodes(plan.readiness, links);
+  // A cell starts the user's containers as the first part of its test.
+  const nodes = plan.readiness.nodes.filter(({ role }) => role !== "user" || options.beforeTest !== true);
+  const down = await downNodes({ ...plan.readiness, nodes }, links);
   if (down.length > 0) throw new PreconditionError(downLines(cluster, down).join("\n"));
-  const needed = needsNetworkTools(drill.name, plan.network !== undefined);
+  const needed = needsNetworkTools(drill, plan.network !== undefined);
   return {
     cluster,
     links,

@@ -1,5 +1,8 @@
-import type { DrillSpec } from "../../config/drills/drill-spec";
+import { drillMoments, type DrillSpec, schedulerContainer } from "../../config/drills/drill-spec";
+import { show } from "../../config/problems/wording";
 import { withHosts } from "../../engine/hosts";
+import { PreconditionError } from "../../engine/precondition";
+import { schedulerOf } from "../../plan/drills/faults";
 import type { ClusterPlan } from "../../plan/types";
 import { reportsRecovery } from "../claims/judge";
 import { witnessOf } from "../claims/witness";
@@ -28,6 +31,8 @@ export function drillCluster(
   drill: DrillSpec,
   options: SiteOptions & Pick<PerformOptions, "onStep" | "onWaiting">,
 ): Promise<DrillOutcome> {
+  const obstacle = obstacleOutsideCell(plan, drill);
+  if (obstacle !== undefined) return Promise.reject(new PreconditionError(obstacle));
   const testEnded = new AbortController().signal;
   return withSite(plan, drill, options, async (site) => {
     const { signal, say, registry } = options;
@@ -49,6 +54,14 @@ export function drillCluster(
   });
 }
 
+function obstacleOutsideCell(plan: ClusterPlan, drill: DrillSpec): string | undefined {
+  const { name, when, container = schedulerContainer } = drill;
+  if (name === "message-lost" || !drillMoments.some((moment) => moment === when))
+    return "a drill at a message must be in place before the scheduler connects\nwrite it under test.drill in a matrix file";
+  if (name !== "scheduler-dies" || schedulerOf(plan, drill) !== undefined) return undefined;
+  return `${plan.cluster} has no container ${show(container)} for ${name} to kill\nname one of the cluster's containers as the drill's container`;
+}
+
 /**
  * Prepares a cluster for a drill and runs `work`. It holds the cluster in the meantime, because the cluster may not
  * survive a second fault or an update.
@@ -57,14 +70,15 @@ export function drillCluster(
 export async function withSite<T>(
   plan: ClusterPlan,
   drill: DrillSpec,
-  { signal, say, registry }: SiteOptions,
+  { signal, say, registry, beforeTest }: SiteOptions & { readonly beforeTest?: true },
   work: (site: FaultSite) => Promise<T>,
 ): Promise<T> {
   using _hold = holdCluster(plan.cluster, "fault", { work: `drill ${drill.name}` });
   await requireOwnEngine(plan.cluster);
   return await withHosts(
     plan.hosts,
-    async (links) => work(await prepareSite(plan, drill, links, { signal, say, registry, refresh: false })),
+    async (links) =>
+      work(await prepareSite(plan, drill, links, { signal, say, registry, beforeTest, refresh: false })),
     signal,
   );
 }

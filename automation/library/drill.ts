@@ -22,6 +22,8 @@ export type DrillConfig =
       readonly recovery?: string;
       /** The ids of the claims that must not fail the drill. */
       readonly waive?: readonly ClaimId[];
+      /** The container that `scheduler-dies` kills. Defaults to `scheduler`. */
+      readonly container?: string;
     };
 
 /** Thrown if a drill (a fault injection) was never triggered, or one of its recovery checks failed. */

@@ -28,6 +28,8 @@ export interface PlannedRun {
     readonly memory: number;
     /** How many seconds the cell took in the last run, or null if unknown. */
     readonly seconds: number | null;
+    /** Set if the cell stands for the steps of a sweep, which are known only once its test has run. */
+    readonly sweep?: true;
   }[];
 }
 
@@ -47,6 +49,7 @@ export function plannedRun(matrix: MatrixSpec, options: RunOptions): PlannedRun 
     refused: cell.refused.map(noteLine),
     memory: cellMemory(cell.cluster),
     seconds: timings.get(cell.displayName) ?? null,
+    ...(cell.drill?.when === "every" ? { sweep: true as const } : {}),
   }));
   return { matrix: matrix.name, total, ...room, cells: longestFirst(all, timings) };
 }
@@ -59,8 +62,9 @@ export function plannedRunText({ matrix, total, slots, memory, cells }: PlannedR
   const of = cells.length < total ? ` of ${total}` : "";
   return [
     `${matrix}: ${cells.length}${of} ${total === 1 ? "cell" : "cells"}, ${fitting} at once; nothing is started`,
-    ...cells.map(({ displayName, refused, seconds }) => {
-      const before = seconds === null ? "" : `  ${seconds.toFixed(0)} s the last time`;
+    ...cells.map(({ displayName, refused, seconds, sweep }) => {
+      const last = seconds === null ? "" : `  ${seconds.toFixed(0)} s the last time`;
+      const before = sweep === true ? "  becomes one cell per step, which shards then divide" : last;
       return refused.length > 0 ? refusedCell(displayName, refused) : `  ${displayName}${before}`;
     }),
     "",

@@ -5,7 +5,12 @@ import type { CellResult } from "../report/run-report";
 export type RunEvent =
   | { readonly kind: "note"; readonly text: string }
   /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
-  | { readonly kind: "images"; readonly text: string }
+  | {
+      readonly kind: "images";
+      readonly text: string;
+      /** Set if this is about a run of the test without its fault, which has a cluster. */
+      readonly rehearsal?: { readonly cell: string; readonly isOver: boolean };
+    }
   /** The work on later cells' images has ended for now. */
   | { readonly kind: "prepared" }
   /** The first cell may now start. */

@@ -97,10 +97,7 @@ export async function prepareCells(
       // Fetch the upgrade's images now, so that they do not count toward the cell's time.
       if (test.upgrade !== undefined)
         await resolveImages(upgradedCluster(cell.cluster, test.upgrade.to), resolving);
-      if (
-        cell.drill !== undefined &&
-        needsNetworkTools(cell.drill.name, cell.cluster.target.kind === "local")
-      )
+      if (cell.drill !== undefined && needsNetworkTools(cell.drill, cell.cluster.target.kind === "local"))
         await drillToolsImage({
           ...options,
           platform,

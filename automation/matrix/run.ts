@@ -23,6 +23,7 @@ import type { RunOptions } from "./run-options";
 import { basicsOf, setUpRun } from "./run-setup";
 import { chooseCells } from "./selection";
 import { projectCommit } from "./project-commit";
+import { afterRehearsals } from "./steps/rehearse";
 import { sweepRun } from "./sweep";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import { defaultOut } from "../system/paths";
@@ -38,12 +39,16 @@ export type { RunOptions };
  */
 export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
   setPulumiEnvironment();
-  const chosen = chooseCells(matrix, options.select ?? {});
+  chooseCells(matrix, options.select ?? {});
   const run = newRunId();
   const folder = path.resolve(options.out ?? defaultOut);
+  const out = path.join(folder, run);
   const lock = lockFolder(folder, `run ${run} of ${matrix.name}`);
   try {
-    return await runChosen(matrix, options, { ...chosen, run, out: path.join(folder, run) });
+    const rehearsed = await afterRehearsals(matrix, { ...options, out }, (cells, own) =>
+      runMatrix(cells, { ...options, ...own }),
+    );
+    return await runChosen(rehearsed, options, { ...chooseCells(rehearsed, options.select ?? {}), run, out });
   } finally {
     lock?.release();
   }

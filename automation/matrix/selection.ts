@@ -1,3 +1,4 @@
+import { stepAxis, withoutStep } from "../../config/axes/axis-names";
 import { nearest } from "../../config/problems/nearest";
 import { ConfigError } from "../../config/problems/problem";
 import type { CellSpec, MatrixSpec } from "../../config/spec";
@@ -53,7 +54,7 @@ type Filter = (cell: CellSpec) => boolean;
 
 /** Parses a filter such as `mesos=1.8.* marathon=1.8.222`, which has a glob for each axis it names. */
 function readFilter(text: string, cells: readonly CellSpec[]): Filter {
-  const axes = Object.keys(cells[0]?.coordinates ?? {});
+  const axes = axesOf(cells);
   const names = [...axes].sort((a, b) => b.length - a.length).map(literally);
   // A value may contain spaces and `=`, so a new pair starts only at an axis name.
   const begin = new RegExp(`(?:^|\\s+)(?=(?:${names.join("|")})=)`);
@@ -67,7 +68,23 @@ function readFilter(text: string, cells: readonly CellSpec[]): Filter {
     return { axis, glob: globPattern(pair.slice(axis.length + 1)) };
   });
   if (wanted.length === 0) throw mistake("--only", "it is empty", `write ${axes[0] ?? "axis"}=VALUE`);
-  return ({ coordinates }) => wanted.every(({ axis, glob }) => glob.test(coordinates[axis] ?? ""));
+  return (cell) =>
+    wanted.every(
+      ({ axis, glob }) => (axis === stepAxis && isSweep(cell)) || glob.test(cell.coordinates[axis] ?? ""),
+    );
+}
+
+/** A sweep stands for all its steps, which are not known until its test has run. */
+function isSweep({ drill }: CellSpec): boolean {
+  return drill?.when === "every" || drill?.when === "never";
+}
+
+function axesOf(cells: readonly CellSpec[]): string[] {
+  const ofCell = (cell: CellSpec): string[] => [
+    ...Object.keys(cell.coordinates),
+    ...(isSweep(cell) ? [stepAxis] : []),
+  ];
+  return [...new Set(cells.flatMap(ofCell))];
 }
 
 /** Converts a glob to a regular expression. `*` matches any text, and `?` matches one character. */
@@ -82,7 +99,14 @@ function literally(text: string): string {
 
 function failedCells(cells: readonly CellSpec[], report: RunReport): readonly CellSpec[] {
   const again = new Set(report.cells.filter(mayRunAgain).map(({ displayName }) => displayName));
-  const failed = cells.filter(({ displayName }) => again.has(displayName));
+  const sweeps = new Set([...again].map(withoutStep));
+  // A sweep's name among the failed cells means that the earlier run did not get as far as its steps.
+  const failed = cells.filter(
+    (cell) =>
+      again.has(cell.displayName) ||
+      again.has(withoutStep(cell.displayName)) ||
+      (isSweep(cell) && sweeps.has(cell.displayName)),
+  );
   if (failed.length > 0) return failed;
   const why =
     again.size === 0
@@ -98,7 +122,7 @@ function failedCells(cells: readonly CellSpec[], report: RunReport): readonly Ce
 const maxValues = 12;
 
 function matchesNothing(only: readonly string[], cells: readonly CellSpec[]): ConfigError {
-  const axes = Object.keys(cells[0]?.coordinates ?? {});
+  const axes = [...new Set(cells.flatMap(({ coordinates }) => Object.keys(coordinates)))];
   const offered = axes.map((axis) => {
     const values = [...new Set(cells.map(({ coordinates }) => coordinates[axis] ?? ""))];
     const more = values.length > maxValues ? ", ..." : "";

@@ -193,9 +193,11 @@ export type EngineStop =
   | { readonly kind: "stopped" | "restarted" }
   | { readonly kind: "host"; readonly why: string };
 
-/** The outcome of a drill. Exactly one of `result`, `missed` and `error` is set. */
+/** The outcome of a drill. Exactly one of `result`, `missed` and `error` is set, unless it has no fault. */
 export interface DrillOutcome {
   readonly name: DrillName;
+  /** For a drill at a message: its `when`, as the user would write it. */
+  readonly when?: string;
   /** The results of the recovery checks, if the fault was injected and undone. */
   readonly result?: DrillResult;
   /** Why the drill was never triggered. */

@@ -8,6 +8,7 @@ import type { CellSpec } from "../spec";
 import { buildDrill, drillInput, drillNameRule, noDrill } from "./drill-schema";
 import type { DrillSpec } from "./drill-spec";
 import { drillObstacle, factsOfSpec, timeObstacle } from "./obstacles";
+import { schedulerObstacles } from "./scheduler-obstacles";
 
 /**
  * Builds a cell's drill (an injected fault). Its name comes from the `drill` axis if there is one,
@@ -53,6 +54,11 @@ export function drillFaults({ axes, cells, test, timeout }: DrillMatrix, documen
     const cure = "add name: leader-dies, or list the names on an axis called drill";
     faults.push({ path: key, at: "key", message: "the drill has no name", cure });
   }
+  const kills = names.has("scheduler-dies") || drillInput(test?.drill).name === "scheduler-dies";
+  if (drillInput(test?.drill).container !== undefined && !kills) {
+    const path = document.toDocument(["test", "drill", "container"]);
+    faults.push({ path, at: "key", message: "only scheduler-dies kills a container", cure: "remove it" });
+  }
   if (test?.upgrade !== undefined && cells.some(({ drill }) => drill !== undefined)) {
     faults.push({
       path: document.toDocument(["test", "upgrade"]),
@@ -64,9 +70,12 @@ export function drillFaults({ axes, cells, test, timeout }: DrillMatrix, documen
   const obstacles = cells.flatMap(({ drill, cluster, refused }) => {
     if (drill === undefined || refused.length > 0) return [];
     const facts = factsOfSpec(cluster);
-    return [drillObstacle(drill, facts), timeObstacle(drill, facts, timeout)].flatMap((finding) =>
-      faultAt(drill.name, finding),
-    );
+    const ofTest = { hasImage: test?.image !== undefined, records: test?.record !== false };
+    return [
+      drillObstacle(drill, facts),
+      timeObstacle(drill, facts, timeout),
+      ...(test === undefined ? [] : schedulerObstacles(drill, cluster, ofTest)),
+    ].flatMap((finding) => faultAt(drill.name, finding));
   });
   return [...faults, ...mergeSimilar(obstacles)];
 }

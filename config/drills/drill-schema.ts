@@ -12,6 +12,7 @@ import {
   type DrillName,
   type DrillSpec,
 } from "./drill-spec";
+import { buildMoment, messageSchema } from "./message-moment";
 
 const defaultRecovery = 90;
 
@@ -47,21 +48,35 @@ const waiveSchema = field(
   },
 );
 
+const words = [...drillMoments, "every"];
+
+const whenSchema = field(
+  z.union([
+    field(withRule(z.string(), choiceRule(words, "a moment for a drill")), {
+      wanted: "task, framework, now or every",
+      example: "task",
+      editor: { enum: words },
+    }),
+    messageSchema,
+  ]),
+  { wanted: "what the fault waits for: task, framework, now, a message, or every message", example: "task" },
+);
+
 /** The schema for `test.drill`. The drill's name is optional, because it may come from the `drill` axis. */
 export const drillSchema = field(
   z.union([
     nameSchema,
     z.strictObject({
       name: nameSchema.optional(),
-      when: field(withRule(z.string(), choiceRule(drillMoments, "a moment for a drill")), {
-        wanted: "what the fault waits for: task, framework or now",
-        example: "task",
-        editor: { enum: drillMoments },
-      }).optional(),
+      when: whenSchema.optional(),
       after: durationSchema("5s").optional(),
       for: durationSchema("20s").optional(),
       recovery: durationSchema("90s").optional(),
       waive: waiveSchema.optional(),
+      container: field(z.string(), {
+        wanted: "the name of the container that scheduler-dies kills",
+        example: "scheduler",
+      }).optional(),
     }),
   ]),
   {
@@ -82,13 +97,15 @@ export function drillInput(written: z.output<typeof drillSchema> | undefined): D
 /** Fills in the default settings of a validated drill. */
 export function buildDrill(name: string, input: DrillInput): DrillSpec {
   const waive = claimIds.filter((id) => input.waive?.includes(id));
+  const { when = "task", container } = input;
   return {
     name: name as DrillName,
-    when: (input.when ?? "task") as DrillMoment,
+    when: typeof when === "string" ? (when as DrillMoment | "every") : buildMoment(name as DrillName, when),
     after: parseDuration(input.after ?? "") ?? 0,
     for: parseDuration(input.for ?? ""),
     recovery: parseDuration(input.recovery ?? "") ?? defaultRecovery,
     ...(waive.length === 0 ? {} : { waive }),
+    ...(container === undefined || name !== "scheduler-dies" ? {} : { container }),
   };
 }
 

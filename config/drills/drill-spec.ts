@@ -1,8 +1,5 @@
-/**
- * The names of the drills (faults that are injected during a test). Never change these names, because they appear in
- * users' config files.
- */
-export const drillNames = [
+/** The drills whose fault hits Mesos, ZooKeeper or the network. */
+export const clusterDrills = [
   "leader-dies",
   "leader-freezes",
   "agent-restarts",
@@ -12,6 +9,14 @@ export const drillNames = [
   "connection-cut",
 ] as const;
 
+/**
+ * The names of the drills (faults that are injected during a test). Never change these names, because they appear in
+ * users' config files.
+ */
+export const drillNames = [...clusterDrills, "scheduler-dies", "message-lost"] as const;
+
+export type ClusterDrill = (typeof clusterDrills)[number];
+
 export type DrillName = (typeof drillNames)[number];
 
 /** When a drill can start: once a task is running, once a framework has subscribed, or immediately (`now`). */
@@ -19,15 +24,31 @@ export const drillMoments = ["task", "framework", "now"] as const;
 
 export type DrillMoment = (typeof drillMoments)[number];
 
-/** The ids of the claims that every drill checks. They appear in reports and in users' config files. */
-export const claimIds = ["leader", "subscription", "tasks", "updates", "strays", "whole"] as const;
+/** A kind of message of the scheduler API. */
+export interface Step {
+  readonly kind: "call" | "event";
+  readonly type: string;
+  /** The task's state in an UPDATE, or in the update that an ACKNOWLEDGE answers. */
+  readonly state?: string;
+}
+
+/** The moment just before or just after a message is delivered. */
+export interface MessageMoment extends Step {
+  /** Counted from 1. */
+  readonly occurrence: number;
+  readonly delivery: "before" | "after";
+}
+
+/** The ids of the claims, which appear in reports and in users' config files. Only a drill at a message has `outcome`. */
+export const claimIds = ["leader", "subscription", "tasks", "updates", "strays", "whole", "outcome"] as const;
 
 export type ClaimId = (typeof claimIds)[number];
 
 /** The validated settings of a drill, which injects a fault while a test runs. All times are in seconds. */
 export interface DrillSpec {
   readonly name: DrillName;
-  readonly when: DrillMoment;
+  /** A run replaces `every` with one cell for each step. `never` is for its cells without a fault. */
+  readonly when: DrillMoment | MessageMoment | "every" | "never";
   /** The delay between the event named by `when` and the start of the fault. */
   readonly after: number;
   /** How long the fault lasts. If undefined, the fault is undone as soon as it has taken effect. */
@@ -36,4 +57,30 @@ export interface DrillSpec {
   readonly recovery: number;
   /** The claims that cannot fail the drill. Absent if there are none, so that older fingerprints still match. */
   readonly waive?: readonly ClaimId[];
+  /** The container that `scheduler-dies` kills, if the user named one. */
+  readonly container?: string;
+  /** Added by a run, once it has run the test without a fault. */
+  readonly learned?: Learned;
+}
+
+/** The container that `scheduler-dies` kills by default. */
+export const schedulerContainer = "scheduler";
+
+/** What the runs of a test without a fault have shown. */
+export interface Learned {
+  /** How the tasks ended up, or why that is not known. */
+  readonly outcome: TaskTally | string;
+  /** How long the test took. Absent if it failed. */
+  readonly seconds?: number;
+  /** Why the drill cannot take place, which fails the cell. */
+  readonly obstacle?: string;
+  /** What the sweep leaves out. Only its first cell has this. */
+  readonly leftOut?: readonly string[];
+}
+
+/** Counts of tasks at the end of a test, by their name without its numbers and ids. */
+export type TaskTally = Readonly<Record<string, Readonly<Record<"live" | "finished" | "killed", number>>>>;
+
+export function isAtMessage(when: DrillSpec["when"]): when is MessageMoment {
+  return typeof when === "object";
 }

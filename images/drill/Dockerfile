@@ -7,4 +7,4 @@ RUN apt-get update -qq \
     nftables iproute2 \
   && apt-get clean \
   && rm -rf /var/lib/apt/lists/*
-COPY deafen.pl /opt/mesos-matrix/
+COPY deafen.pl gate.pl /opt/mesos-matrix/

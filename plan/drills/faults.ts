@@ -1,4 +1,9 @@
-import type { DrillName } from "../../config/drills/drill-spec";
+import {
+  type DrillName,
+  type DrillSpec,
+  isAtMessage,
+  schedulerContainer,
+} from "../../config/drills/drill-spec";
 import { majorityOf } from "../../mesos/majority";
 import type { ClusterPlan, ReadinessNode } from "../types";
 
@@ -38,6 +43,8 @@ export interface DrillTargets {
   readonly agent: ReadinessNode;
   /** The leader's connections to frameworks. Only `connection-cut` needs them. */
   readonly connections: readonly Connection[];
+  /** The container that `scheduler-dies` kills. Absent if the scheduler is a process of the test. */
+  readonly scheduler?: ReadinessNode | undefined;
 }
 
 /**
@@ -47,7 +54,7 @@ export interface DrillTargets {
 export function faultsOf(
   name: DrillName,
   plan: ClusterPlan,
-  { leader, agent, connections }: DrillTargets,
+  { leader, agent, connections, scheduler }: DrillTargets,
 ): NodeFault[] {
   const { nodes } = plan.readiness;
   const ownNetwork = plan.network !== undefined;
@@ -75,12 +82,25 @@ export function faultsOf(
     }
     case "connection-cut":
       return [{ kind: ownNetwork ? "drop-packets" : "deafen-sockets", node: leader, flows: connections }];
+    case "scheduler-dies":
+      return scheduler === undefined ? [] : [{ kind: "kill", node: scheduler }];
+    case "message-lost":
+      return [];
   }
 }
 
+export function schedulerOf({ readiness }: ClusterPlan, { container }: DrillSpec): ReadinessNode | undefined {
+  return readiness.nodes.find(
+    ({ role, key }) => role === "user" && key === (container ?? schedulerContainer),
+  );
+}
+
 /** Whether a drill needs a helper container with network tools in a node's network namespace. */
-export function needsNetworkTools(name: DrillName, ownNetwork: boolean): boolean {
-  return name === "connection-cut" || (name === "agent-partitioned" && ownNetwork);
+export function needsNetworkTools(
+  { name, when }: Pick<DrillSpec, "name" | "when">,
+  ownNetwork: boolean,
+): boolean {
+  return isAtMessage(when) || name === "connection-cut" || (name === "agent-partitioned" && ownNetwork);
 }
 
 function workVolume({ containers, volumes }: ClusterPlan, agent: ReadinessNode): string {

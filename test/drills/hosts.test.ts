@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { drillNames } from "../../config/drills/drill-spec";
+import { clusterDrills } from "../../config/drills/drill-spec";
 import { cli, start, uniqueName } from "../e2e/harness";
 import { until } from "../integration/until";
 import { clusterImages } from "../lab/images";
@@ -27,7 +27,7 @@ needsLab.describe("the drill command on SSH hosts", function () {
     await lab[Symbol.asyncDispose]();
   });
 
-  for (const drill of drillNames) it(`completes the ${drill} drill`, () => passesDrill(name, drill));
+  for (const drill of clusterDrills) it(`completes the ${drill} drill`, () => passesDrill(name, drill));
 
   it("resumes a suspended agent even if the drill process is killed", async () => {
     const onHosts = async (script: string): Promise<string> =>

@@ -1,4 +1,4 @@
-import { drillNames } from "../../config/drills/drill-spec";
+import { clusterDrills } from "../../config/drills/drill-spec";
 import { cli, uniqueName } from "../e2e/harness";
 import { bringUp, drillCluster, passesDrill } from "./scenes";
 
@@ -12,7 +12,7 @@ for (const [version, times] of [
     before(() => bringUp(name, drillCluster(version)));
     after(() => cli(["down", name]));
 
-    for (const drill of drillNames) {
+    for (const drill of clusterDrills) {
       it(`completes the ${drill} drill ${times === 1 ? "once" : `${times} times in a row`}`, async () => {
         for (let round = 0; round < times; round++) await passesDrill(name, drill);
       });

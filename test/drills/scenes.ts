@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { deployedPlan } from "../../automation/inventory/deployed";
 import type { DrillResult } from "../../automation/report/run-report";
-import type { DrillName } from "../../config/drills/drill-spec";
+import type { ClusterDrill } from "../../config/drills/drill-spec";
 import { queryLeader } from "../../readiness/ask";
 import { cli, Scratch, start } from "../e2e/harness";
 import { until } from "../integration/until";
@@ -55,7 +55,7 @@ interface MasterState {
  * The parts of the Mesos state that each drill must change. Checking them ensures that a drill cannot pass by
  * doing nothing.
  */
-const traces: Readonly<Record<DrillName, readonly (keyof ReturnType<typeof aspects>)[]>> = {
+const traces: Readonly<Record<ClusterDrill, readonly (keyof ReturnType<typeof aspects>)[]>> = {
   "leader-dies": ["leader", "election", "subscription", "registrations"],
   "leader-freezes": ["leader", "election", "subscription", "registrations"],
   "agent-restarts": ["registrations"],
@@ -81,7 +81,7 @@ const mayChange: Partial<typeof traces> = {
  * Runs one drill against the sample framework. Asserts that the drill's checks pass and that the Mesos state
  * changed as expected.
  */
-export async function passesDrill(cluster: string, name: DrillName): Promise<void> {
+export async function passesDrill(cluster: string, name: ClusterDrill): Promise<void> {
   using out = new Scratch();
   const variables = [`MESOS_MATRIX_DRILL=${name}`, `MESOS_MATRIX_OUT=${out.path}`];
   const command = ["env", ...variables, "node", "examples/node-framework/main.js", "2"];

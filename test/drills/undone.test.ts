@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { drillNames } from "../../config/drills/drill-spec";
+import { clusterDrills } from "../../config/drills/drill-spec";
 import { cli, uniqueName } from "../e2e/harness";
 import { assertRecovers, assertUndone, inEffect, patientCluster } from "./interrupt";
 import { killWithWatchdog } from "./marks";
@@ -13,7 +13,7 @@ describe("an interrupted drill", function () {
   after(() => cli(["down", name]));
 
   // connection-cut needs a framework, so the other file covers it.
-  for (const drill of drillNames.filter((one) => one !== "connection-cut")) {
+  for (const drill of clusterDrills.filter((one) => one !== "connection-cut")) {
     it(`undoes the ${drill} fault after either Ctrl-C or kill -9`, async () => {
       await assertUndone(name, drill, "SIGINT");
       await assertUndone(name, drill, "SIGKILL");

@@ -1,4 +1,4 @@
-import { type DrillName, drillNames } from "../../config/drills/drill-spec";
+import { type DrillName, clusterDrills } from "../../config/drills/drill-spec";
 import { bringUp, drillCluster, passesDrill } from "../drills/scenes";
 import { cli, uniqueName } from "./harness";
 
@@ -16,6 +16,6 @@ describe("the sample framework on a running cluster", function () {
   before(() => bringUp(name, drillCluster("1.11.0", 1)));
   after(() => cli(["down", name]));
 
-  for (const drill of drillNames)
+  for (const drill of clusterDrills)
     it(`passes the ${drill} drill${long.has(drill) ? " @long" : ""}`, () => passesDrill(name, drill));
 });

@@ -213,7 +213,9 @@ export function addClusterCommands(root: Command, act: Act): void {
     .command("drill")
     .description("cause a fault in a running cluster, undo it, and check that its frameworks recovered")
     .argument("<name>", "name of the cluster")
-    .addArgument(new Argument("<drill>", "the fault").choices(drillNames))
+    .addArgument(
+      new Argument("<drill>", "the fault").choices(drillNames.filter((name) => name !== "message-lost")),
+    )
     .addOption(
       new Option("--when <moment>", "wait for a running task, a connected framework, or nothing")
         .choices(drillMoments)
@@ -222,6 +224,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .option("--after <time>", "delay between that moment and the fault, such as 5s", durationText)
     .option("--for <time>", "how long the fault lasts (default: until it has had its effect)", durationText)
     .option("--recovery <time>", "how long to wait for the claims to hold (default: 90s)", durationText)
+    .option("--container <name>", "the container that scheduler-dies kills (default: scheduler)")
     .addOption(new Option("--waive <claim...>", "claims that must not fail the drill").choices(claimIds))
     .addOption(json)
     .action((name: string, drill: string, options: DrillCommandOptions) =>

@@ -86,9 +86,9 @@ export function compareStep(
 
 /** Returns a note about the clusters that `--reuse` left running, including how to remove them. */
 export function warmNote(cells: readonly Pick<CellResult, "cluster">[]): string[] {
-  const count = cells.filter(
-    ({ cluster }) => cluster !== undefined && readWarm(cluster) !== undefined,
-  ).length;
+  // The cells of a sweep share their clusters.
+  const clusters = new Set(cells.flatMap(({ cluster }) => cluster ?? []));
+  const count = [...clusters].filter((cluster) => readWarm(cluster) !== undefined).length;
   if (count === 0) return [];
   const [what, them] = count === 1 ? ["1 cluster stays", "it"] : [`${count} clusters stay`, "them"];
   return [`${what} warm; to remove ${them} now: mesos-matrix down --warm`];

@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { withoutStep } from "../../../config/axes/axis-names";
 import { loadMatrixFile } from "../../../config/load";
 import type { MatrixSpec } from "../../../config/spec";
 import { expectedFailure } from "../../../engine/failure";
@@ -97,7 +98,9 @@ async function runRound(
   interruption: Interruption,
 ): Promise<readonly CellResult[]> {
   const selected = chooseCells(whole, work.select ?? {}).cells.map(({ cell }) => cell);
-  const wanted = selected.filter(({ displayName }) => cells === "all" || failed.has(displayName));
+  // A sweep runs again as a whole, because the saved code may take other steps.
+  const again = new Set([...failed].map(withoutStep));
+  const wanted = selected.filter(({ displayName }) => cells === "all" || again.has(displayName));
   if (wanted.length === 0) {
     say("no cell has failed");
     return [];
@@ -105,7 +108,10 @@ async function runRound(
   const report = await runWithProgress(
     { ...whole, cells: wanted },
     { ...work, first: failed, superseded },
-    { ...options, table: { cells: wanted.map(({ displayName }) => displayName), hint } },
+    // A sweep's cells are not known in advance.
+    wanted.some(({ drill }) => drill?.when === "every")
+      ? options
+      : { ...options, table: { cells: wanted.map(({ displayName }) => displayName), hint } },
     interruption,
   );
   if (!superseded.aborted || interruption.signal.aborted) {

@@ -1,4 +1,5 @@
 import { ownUserAgent } from "../../../engine/http-get";
+import { gateAddress } from "../../../plan/drills/gate-address";
 import type { Message } from "../message";
 import { Body, Records } from "./body";
 import { type Head, HttpReader } from "./http";
@@ -103,6 +104,7 @@ export class Connection {
   }
 
   #isOfTest(head: Head, wire: string | undefined): boolean {
+    if (this.peer.startsWith(`${gateAddress}:`)) return false;
     const agent = head.headers["user-agent"] ?? "";
     // On ssh hosts, an agent's capture also has what its master and its executors send it.
     if (this.place.agent !== undefined && (wire !== undefined || isFromMesos(head))) return false;

@@ -306,6 +306,12 @@ function chooseCell(
   const [first, second] = cells;
   if (first === undefined || second === undefined) {
     if (first === undefined) throw mistake(file, "it has no cell", "correct its axes");
+    if (first.cell.drill?.when === "every")
+      throw mistake(
+        file,
+        "a search needs one cell for each version, but when: every makes many",
+        "write the when that the failure names",
+      );
     return { cell: first.cell, matrix: matrix.name };
   }
   const others = cells.map(({ cell }) =>

@@ -1,60 +1,154 @@
 import { aborted } from "../../../engine/aborted";
-import type { DrillSpec } from "../../../config/drills/drill-spec";
+import { type DrillSpec, isAtMessage } from "../../../config/drills/drill-spec";
+import { momentYaml } from "../../../config/drills/message-moment";
 import { failureMessage } from "../../../engine/failure";
+import { withHosts } from "../../../engine/hosts";
+import { usesTls } from "../../../plan/scheme";
+import { judgeOutcome } from "../../claims/judge";
+import type { OutcomeFacts } from "../../claims/outcome";
+import { leaderState } from "../../claims/queries";
 import { witnessOf } from "../../claims/witness";
+import { leaderNow } from "../../cluster/leader";
+import { openGate, type OpenGate } from "../../drills/gate/open";
+import { clusterNotReady } from "../../drills/moment";
 import { performDrill } from "../../drills/perform";
+import { followRehearsal } from "../../drills/rehearsal";
 import { withSite } from "../../drills/running-cluster";
+import { sightingsIn } from "../../drills/sightings";
 import type { Recording } from "../../exchange/recording";
 import { registryOf } from "../../images/registry/look-up";
 import { located } from "../../inventory/host-addresses";
+import type { Claim, DrillResult } from "../../report/run-report";
 import type { CellJob, DrillOutcome } from "../../worker/protocol";
-import { meanwhile, type Meanwhile } from "./meanwhile";
+import { meanwhile, type Meanwhile, type MeanwhileContext } from "./meanwhile";
 
 /** A cell's drill that has been prepared but not started. */
 export interface CellDrill extends Meanwhile<DrillOutcome> {
-  /** Call this when the test command starts. No fault is injected before then. */
+  /** Call this when the test command starts. Only a drill at a message injects its fault before then. */
   readonly begin: () => void;
+  /** If the fault has begun, waits until it is undone and resolves to true. */
+  readonly afterFault: () => Promise<boolean>;
+  /** Disposing of it cuts the connections that still pass through it, so that must wait for the cell's evidence. */
+  readonly gate: AsyncDisposable | undefined;
+}
+
+interface DrillContext {
+  readonly signal: AbortSignal;
+  readonly say: (text: string) => void;
+  readonly recording: Recording | undefined;
+}
+
+/** How a drill and the rest of its cell wait for each other. */
+interface Cues {
+  readonly onPrepared: () => void;
+  readonly begun: AbortSignal;
+  readonly onFault: (undone: Promise<unknown>) => void;
+  readonly onGate: (gate: OpenGate) => void;
 }
 
 /**
  * Starts a drill that runs alongside the test. Resolves once the drill's setup has succeeded or failed, so that
- * the test does not start too early.
+ * neither the user's containers nor the test start too early.
  */
 export async function drillDuringTest(
+  job: CellJob,
+  drill: DrillSpec,
+  context: DrillContext,
+): Promise<CellDrill> {
+  const { name, when } = drill;
+  const [prepared, begun] = [new AbortController(), new AbortController()];
+  let fault: Promise<boolean> | undefined;
+  let gate: OpenGate | undefined;
+  const cues: Cues = {
+    onGate: (opened) => (gate = opened),
+    onPrepared: () => prepared.abort(),
+    begun: begun.signal,
+    onFault: (undone) => {
+      fault = undone.then(
+        () => true,
+        () => false,
+      );
+    },
+  };
+  const running = meanwhile({ source: "drill", out: job.out, onStep: context.say }, async (test) => {
+    const outcome = await runDrill(job, drill, { ...context, ...test, ...cues })
+      .catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }))
+      .finally(cues.onPrepared);
+    return isAtMessage(when) ? { ...outcome, when: momentYaml(when) } : outcome;
+  });
+  await aborted(prepared.signal);
+  return { ...running, gate, begin: () => begun.abort(), afterFault: async () => (await fault) === true };
+}
+
+async function runDrill(
   { change, out, test }: CellJob,
   drill: DrillSpec,
-  signal: AbortSignal,
-  say: (text: string) => void,
-  recording: Recording | undefined,
-): Promise<CellDrill> {
-  const { name } = drill;
+  context: DrillContext & MeanwhileContext & Cues,
+): Promise<DrillOutcome> {
+  const { signal, say, recording, testEnded, step, writeMarkerFile, onFault } = context;
+  const { name, when, learned } = drill;
+  if (when === "never") {
+    using rehearsal = recording && followRehearsal(recording);
+    context.onPrepared();
+    await aborted(AbortSignal.any([context.begun, testEnded]));
+    await rehearsal?.untilAtRest(drill.recovery, AbortSignal.any([signal, testEnded]));
+    if (!testEnded.aborted && !signal.aborted) writeMarkerFile("drilled", name);
+    return learned?.obstacle === undefined ? { name } : { name, missed: learned.obstacle };
+  }
   const plan = located(change.after.plan);
-  const prepared = new AbortController();
-  const begun = new AbortController();
-  const running = meanwhile(
-    { source: "drill", out, onStep: say },
-    async ({ testEnded, step, writeMarkerFile }) => {
-      try {
-        using witness = witnessOf(recording, testEnded);
-        const registry = registryOf(change.after.spec.registry);
-        const outcome = await withSite(plan, drill, { signal, say, registry }, async (site) => {
-          prepared.abort();
-          await aborted(AbortSignal.any([begun.signal, testEnded]));
-          const needsFramework = test.framework !== false;
-          const options = { signal, testEnded, witness, needsFramework, onStep: step, onWaiting: say };
-          // Give the drill no timeout, because the test's timeout already limits it.
-          return performDrill(plan, drill, site, { ...options, momentSeconds: Infinity });
-        }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
-        // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
-        if (!testEnded.aborted && !signal.aborted) writeMarkerFile("drilled", name);
-        return outcome;
-      } catch (error) {
-        return { name, error: failureMessage(error) };
-      } finally {
-        prepared.abort();
-      }
-    },
-  );
-  await aborted(prepared.signal);
-  return { ...running, begin: () => begun.abort() };
+  using witness = witnessOf(recording, testEnded);
+  using sightings = recording === undefined || usesTls(plan) ? undefined : sightingsIn(recording);
+  let gate: OpenGate | undefined;
+  const registry = registryOf(change.after.spec.registry);
+  const outcome = await withSite(plan, drill, { signal, say, registry, beforeTest: true }, async (site) => {
+    if (isAtMessage(when)) {
+      const leader = await leaderNow(plan.readiness, site.links);
+      if (leader === undefined) return { name, missed: clusterNotReady };
+      gate = await openGate(plan, leader, when, { ...site, signal });
+      context.onGate(gate);
+    }
+    context.onPrepared();
+    if (gate === undefined) await aborted(AbortSignal.any([context.begun, testEnded]));
+    const needsFramework = test.framework !== false;
+    return performDrill(plan, drill, site, {
+      ...{ signal, testEnded, witness, needsFramework, onStep: step, onWaiting: say },
+      // Otherwise only the test's timeout limits the wait.
+      momentSeconds: (learned?.seconds ?? Infinity) + drill.recovery,
+      cell: { out, gate, sightings, onFault },
+    });
+  }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
+  await gate?.gate.release();
+  // Notify the test even if the drill failed. Otherwise the test would wait until it timed out.
+  const finish = async (): Promise<void> => {
+    if (!testEnded.aborted && !signal.aborted) writeMarkerFile("drilled", name);
+    await aborted(testEnded);
+  };
+  const { result } = outcome;
+  if (result === undefined || learned === undefined || signal.aborted) {
+    await finish();
+    return outcome;
+  }
+  const judge = async (stage: OutcomeFacts["stage"]): Promise<Claim> => {
+    const state = await withHosts(plan.hosts, (links) => leaderState(plan.readiness, links, signal));
+    const facts = { expected: learned.outcome, state, testimony: await witness.testify(), stage };
+    return judgeOutcome(facts, { nodes: plan.readiness.nodes, waive: drill.waive ?? [] });
+  };
+  return { ...outcome, result: await withFinalOutcome(result, judge, finish) };
+}
+
+/**
+ * The runs without a fault were counted at the end of the test, so that is where the comparison counts too. A test may
+ * kill all its tasks at its end, though, which must not hide what was wrong when the recovery time was up.
+ */
+async function withFinalOutcome(
+  result: DrillResult,
+  judge: (stage: OutcomeFacts["stage"]) => Promise<Claim>,
+  finishTest: () => Promise<void>,
+): Promise<DrillResult> {
+  const during = result.claims.find(({ id, outcome }) => id === "outcome" && outcome === "failed");
+  const overdue = during && (await judge("overdue"));
+  await finishTest();
+  const ended = overdue?.outcome === "failed" ? overdue : await judge("ended");
+  const final = ended.outcome === "skipped" ? (during ?? ended) : ended;
+  return { ...result, claims: result.claims.map((claim) => (claim.id === final.id ? final : claim)) };
 }

@@ -21,7 +21,7 @@ import { testFailure } from "./test-failure";
 /** Decides the verdict of one attempt at a cell, before its cluster is touched. */
 export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged {
   if (facts.interrupted) return interrupted;
-  const judged = judgeWork(facts, policy);
+  const judged = withMoment(judgeWork(facts, policy), facts.drill);
   // An engine that stopped explains any failure.
   if (isPass(judged) || facts.engineStop === undefined) return judged;
   return judgeMissing(engineReasons[facts.engineStop.kind]);
@@ -50,6 +50,15 @@ const engineReasons: Readonly<Record<EngineStop["kind"], string>> = {
   restarted: "the Docker engine restarted while the cell ran",
   host: "the Docker engine on a host became unreachable while the cell ran",
 };
+
+/** Says how to repeat a failure that followed a fault at a message. */
+function withMoment(judged: Judged, drill: DrillOutcome | undefined): Judged {
+  if (isPass(judged) || drill?.when === undefined || drill.result === undefined) return judged;
+  return {
+    ...judged,
+    reason: lines(judged.reason, `to repeat ${drill.name} here, write when: ${drill.when}`),
+  };
+}
 
 function judgeWork({ up, test, upgrade, drill, containers }: AttemptFacts, policy: VerdictPolicy): Judged {
   if (up.kind === "not-ready") return { verdict: "not-ready", reason: up.message, exitCode: 4 };

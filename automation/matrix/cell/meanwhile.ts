@@ -13,7 +13,7 @@ export interface Meanwhile<Outcome> {
   readonly end: () => Promise<Outcome & { readonly steps: readonly CellEvent[] }>;
 }
 
-interface Context {
+export interface MeanwhileContext {
   readonly testEnded: AbortSignal;
   /** Adds a line to the cell's events and its progress. */
   readonly step: (text: string) => void;
@@ -27,7 +27,7 @@ interface Context {
  */
 export function meanwhile<Outcome>(
   { source, out, onStep }: { source: string; out: string; onStep: (text: string) => void },
-  work: (context: Context) => Promise<Outcome>,
+  work: (context: MeanwhileContext) => Promise<Outcome>,
 ): Meanwhile<Outcome> {
   const stop = new AbortController();
   const steps: CellEvent[] = [];

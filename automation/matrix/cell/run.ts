@@ -46,6 +46,7 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
     up.kind === "ready" && !signal.aborted
       ? await testCluster(job, { ...context, up, secrets, recording: recorder.start() })
       : { facts: { up }, builds: [] };
+  await using _gate = tested.gate;
   const [gaps, foundStop] = await Promise.all([
     recorder.stop(),
     signal.aborted || up.kind === "precondition" ? undefined : findEngineStop(plan),

@@ -10,6 +10,7 @@ import type { AttemptFacts, CellJob, UpOutcome } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { reportedBuilds } from "./builds";
 import { watchCrashLoops } from "./crash-loop-watch";
+import type { CellDrill } from "./drill";
 import { runTest } from "./test";
 import { upgradeDuringTest } from "./upgrade";
 import { hasUserContainers, observeAfterTest, startForTest, type Baseline } from "./user-containers";
@@ -19,6 +20,8 @@ export interface Tested {
   readonly facts: Omit<AttemptFacts, "interrupted" | "engineStop">;
   readonly builds: readonly Build[];
   readonly evidence?: TestEvidence;
+  /** A drill's gate, which is to stay until the evidence has been collected. */
+  readonly gate?: AsyncDisposable | undefined;
 }
 
 interface TestContext extends JobContext {
@@ -34,21 +37,27 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const news = (text: string): void => progress("test", text);
   news("");
   const [builds] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
+  // A drill at a message may strike while the user's containers start.
+  const faultsSince = new Date().toISOString();
+  let drilling: CellDrill | undefined;
   let baseline: Baseline | undefined;
+  let failure: UpOutcome | undefined;
   try {
     secrets.declare(await secretsToHide(plan));
-    if (hasUserContainers(plan)) baseline = await startForTest(job, signal, news);
+    drilling =
+      job.drill &&
+      (await (await import("./drill.js")).drillDuringTest(job, job.drill, { signal, say: news, recording }));
+    if (hasUserContainers(plan)) baseline = await startForTest(job, signal, news, drilling?.afterFault);
+    failure = baseline?.failure;
   } catch (error) {
-    return { facts: { up: failed(error) }, builds };
+    failure = failed(error);
   }
   using _baseline = baseline;
-  if (baseline?.failure !== undefined) return { facts: { up: baseline.failure }, builds };
+  if (failure !== undefined)
+    return { facts: { up: failure, drill: await drilling?.end() }, builds, gate: drilling?.gate };
   const started = new Date().toISOString();
   const output = new TestLines();
   const upgrading = job.upgrade && upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
-  const drilling =
-    job.drill &&
-    (await (await import("./drill.js")).drillDuringTest(job, job.drill, signal, news, recording));
   let ran: Pick<AttemptFacts, "up" | "test">;
   try {
     using _loops = watchCrashLoops(recording, { plan, secrets }, (text) => context.warn("test", text));
@@ -62,7 +71,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       onLine: (line) => output.add(line),
       onLines: (batch) => progress("test", batch.lines.at(-1) ?? "", batch),
     });
-    ran = { up, test };
+    ran = { up, test: { ...test, warnings: [...test.warnings, ...(job.drill?.learned?.leftOut ?? [])] } };
   } catch (error) {
     ran = { up: failed(error) };
   }
@@ -71,7 +80,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const drill = await drilling?.end();
   const upgraded = upgrade?.over === true ? await reportedBuilds(plan, job.upgrade?.images) : [];
   const { command } = job.test;
-  const faults = intendedFaults(plan.cluster, started);
+  const faults = intendedFaults(plan.cluster, faultsSince);
   // The evidence of a test that failed covers the containers.
   const mayPass = ran.test?.code === 0 && !signal.aborted;
   const after =
@@ -79,6 +88,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   return {
     facts: { ...ran, upgrade, drill, ...after },
     builds: [...builds, ...upgraded],
+    gate: drilling?.gate,
     evidence: {
       command,
       started,

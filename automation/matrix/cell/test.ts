@@ -84,7 +84,7 @@ async function testAt(
   const { spec, ownership, plan } = job.change.after;
   if (endpoints === undefined || untunnelled === undefined)
     throw new Error(`${spec.name} lost its leading master before the test began`);
-  const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
+  const about = { cell: job.names.at(-1) ?? ownership.cell, tag: spec.masters.version, out, libmesos };
   const onClusterNetwork = testImage !== undefined && plan.network !== undefined;
   const inside = testImage === undefined ? {} : { inside: testAddress(plan) ?? endpoints.hostIp };
   using access = await testAccess(plan, endpoints);

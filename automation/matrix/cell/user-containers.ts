@@ -33,18 +33,21 @@ export function hasUserContainers({ containers }: ClusterPlan): boolean {
 /**
  * Starts the user's containers as the first part of the test. A scheduler among them is then the test's framework, and
  * a recording that has begun sees its subscription.
+ * @param afterFault resolves to true once a drill's fault, which may have hit a starting container, is undone
  */
 export async function startForTest(
   { change, test }: CellJob,
   signal: AbortSignal,
   say: (text: string) => void,
+  afterFault?: () => Promise<boolean>,
 ): Promise<Baseline> {
   const plan = located(change.after.plan);
   const earlier = await recordEarlier(change.after.plan, { isFresh: true, signal });
   const release = (): void => earlier[Symbol.dispose]();
   try {
     const contact = test.framework === false ? undefined : await observeContact(plan.readiness);
-    const failure = await startUserContainers(plan, signal, say);
+    let failure = await startUserContainers(plan, signal, say);
+    if ((await afterFault?.()) === true) failure = await startUserContainers(plan, signal, say);
     const forwarded = failure === undefined && test.record !== false ? await forwardedPorts(plan) : [];
     return { contact, failure, forwarded, [Symbol.dispose]: release };
   } catch (error) {

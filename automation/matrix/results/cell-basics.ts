@@ -34,6 +34,7 @@ export function unstarted(about: CellBasics, judged: Judged): CellResult {
  * reused only if this hash is unchanged.
  */
 export function fingerprint({ cluster, drill }: Pick<CellSpec, "cluster" | "drill">, test: TestSpec): string {
-  const text = JSON.stringify([{ ...cluster, name: "" }, test, ...(drill === undefined ? [] : [drill])]);
+  const settings = drill === undefined ? [] : [{ ...drill, learned: undefined }];
+  const text = JSON.stringify([{ ...cluster, name: "" }, test, ...settings]);
   return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
 import { amongKnownVersions } from "../../../config/axes/version-order";
 import { errorMessage } from "../../../engine/error-message";
 import { findVersion } from "../../../mesos/versions";
@@ -68,11 +69,13 @@ function causeBeside(difference: CellDifference, { cause }: CellResult): CellRes
 
 /**
  * Chooses the passing cell to compare a failed one with: the one that agrees on the most other axes, then the
- * closest in the order of Mesos' versions, then the older. A cell with another drill had other faults, and never counts.
+ * closest in the order of Mesos' versions, then the older. A cell with another drill or step had other faults, and never counts.
  */
 export function nearestPassing(failed: CellResult, cells: readonly CellResult[]): CellResult | undefined {
   if (failed.verdict !== "failed" || isMoot(failed)) return undefined;
-  const drilled = cells.filter(({ coordinates }) => coordinates.drill === failed.coordinates.drill);
+  const drilled = cells.filter(({ coordinates }) =>
+    [drillAxis, stepAxis].every((axis) => coordinates[axis] === failed.coordinates[axis]),
+  );
   return byDistance(failed, drilled)[0]?.cell;
 }
 

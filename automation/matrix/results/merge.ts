@@ -78,17 +78,20 @@ function foreign(first: Shard, folder: string, { matrix, total }: RunReport): Co
 }
 
 function twice(shards: readonly Shard[]): ConfigError["problems"] {
-  const owners = new Map<number, string>();
+  // Shards that found different steps for a sweep may give the same cell different indexes.
+  const owners = new Map<number | string, string>();
+  const ownerOf = ({ index, displayName }: RunReport["cells"][number]): string | undefined =>
+    owners.get(index) ?? owners.get(displayName);
   return shards.flatMap(({ folder, report }) => {
-    const again = report.cells.filter(({ index }) => owners.has(index));
-    const problems = again.map(({ index, displayName }) =>
+    const again = report.cells.filter((cell) => ownerOf(cell) !== undefined);
+    const problems = again.map((cell) =>
       problem(
         folder,
-        `has the cell ${printable(displayName)}, which is in ${owners.get(index) ?? ""} too`,
+        `has the cell ${printable(cell.displayName)}, which is in ${ownerOf(cell) ?? ""} too`,
         "leave one of the two folders out",
       ),
     );
-    for (const { index } of report.cells) owners.set(index, folder);
+    for (const { index, displayName } of report.cells) owners.set(index, folder).set(displayName, folder);
     return problems;
   });
 }

@@ -1,5 +1,6 @@
 import { readdirSync, statSync } from "node:fs";
 import * as path from "node:path";
+import { withoutStep } from "../../../config/axes/axis-names";
 import { ConfigError } from "../../../config/problems/problem";
 import { dataFile, readReport } from "./run-folder";
 import type { RunReport } from "../../report/run-report";
@@ -26,7 +27,12 @@ export function previousReport(where: {
       const report = readReport(folder);
       if (report.matrix !== where.matrix) continue;
       newest ??= report;
-      for (const cell of report.cells) if (!last.has(cell.displayName)) last.set(cell.displayName, cell);
+      // A sweep appears either as its steps, or as one cell if a run did not get that far. The newer form counts.
+      const newer = new Set([...last.keys()].map(withoutStep));
+      for (const cell of report.cells) {
+        const [name, sweep] = [cell.displayName, withoutStep(cell.displayName)];
+        if (!last.has(name) && !last.has(sweep) && !newer.has(name)) last.set(name, cell);
+      }
       if (++runs === maxRuns) break;
     } catch (error) {
       // Older runs that cannot be read are skipped.

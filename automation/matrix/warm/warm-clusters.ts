@@ -94,13 +94,13 @@ export class WarmClusters {
   /** Checks out the cell's warm cluster if a matching one exists, and otherwise plans a new cluster. */
   async checkOut(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const candidates = this.#all()
-      .filter((one) => one.folder === this.#folder && one.cell === cell.displayName)
+      .filter((one) => one.folder === this.#folder && one.cell === (cell.family ?? cell.displayName))
       .sort((a, b) => Number(b.state === "ready") - Number(a.state === "ready"));
     for (const candidate of candidates) {
       const checkout = await this.#reuse(candidate, cell, planAs, progress);
       if (checkout !== undefined) return checkout;
     }
-    const failure = takeFailure({ folder: this.#folder, cell: cell.displayName });
+    const failure = takeFailure({ folder: this.#folder, cell: cell.family ?? cell.displayName });
     if (failure !== undefined)
       this.options.onNote(`${cell.displayName} gets a new cluster, because ${failure}`);
     // Plan new clusters one at a time, or two cells could count on the same free memory or subnet.
@@ -162,7 +162,7 @@ export class WarmClusters {
 
   async #create(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const { matrix, test, idleTimeout } = this.options;
-    const { cluster, displayName } = cell;
+    const { cluster, family: displayName = cell.displayName } = cell;
     const needed = (): number => [...this.#running.values()].reduce((a, b) => a + b, cellMemory(cluster));
     const onEngine = (await engineMemory()) - containerMemory(cluster);
     while (needed() + memoryOf(this.#idle()) > this.memory || memoryOf(this.#all()) > onEngine) {

@@ -1,3 +1,4 @@
+import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
 import type { CellResult } from "../run-report";
 
 /** A two-dimensional grid of cells. The first axis defines the rows, and the second axis defines the columns. */
@@ -14,12 +15,19 @@ export function axesOf(cells: readonly CellResult[]): string[] {
   return [...new Set(cells.flatMap((cell) => Object.keys(cell.coordinates)))];
 }
 
+/** A sweep has many steps with long names, so they are the rows, and its drills are the columns. */
+function gridAxes(cells: readonly CellResult[]): string[] {
+  const axes = axesOf(cells);
+  const first = axes.includes(stepAxis) ? [stepAxis, drillAxis].filter((axis) => axes.includes(axis)) : [];
+  return [...new Set([...first, ...axes])];
+}
+
 /**
  * Arranges cells in two-dimensional grids, with one grid for each combination of values on the remaining
  * axes. Returns undefined if the cells do not fit into grids.
  */
 export function gridsOf(cells: readonly CellResult[]): { title: string; grid: Grid }[] | undefined {
-  const [row, column, ...others] = axesOf(cells);
+  const [row, column, ...others] = gridAxes(cells);
   if (row === undefined || column === undefined) return undefined;
   const groups = new Map<string, CellResult[]>();
   for (const cell of cells) {
@@ -37,7 +45,7 @@ export function gridsOf(cells: readonly CellResult[]): { title: string; grid: Gr
 
 /** Returns the grid if the cells have exactly two axes, and undefined otherwise. */
 export function gridOf(cells: readonly CellResult[]): Grid | undefined {
-  const [rowAxis, columnAxis, ...more] = axesOf(cells);
+  const [rowAxis, columnAxis, ...more] = gridAxes(cells);
   if (rowAxis === undefined || columnAxis === undefined || more.length > 0) return undefined;
   const places = new Map(
     cells.map((cell) => [place(cell.coordinates[rowAxis], cell.coordinates[columnAxis]), cell]),

@@ -366,3 +366,21 @@ describe("drillResult", () => {
     assert.deepEqual([lanes.length, omittedLanes, lanes.at(-1)?.name], [14, 88, "t99 on agent-1"]);
   });
 });
+
+describe("the subscription after scheduler-dies", () => {
+  it("fails if no framework noticed, because something else was killed", () => {
+    const steps = [baseline, { ...baseline, second: 6 }];
+    assert.match(
+      verdict("subscription", "scheduler-dies", steps),
+      /^failed: web stayed subscribed, so what was killed/,
+    );
+  });
+
+  it("says to save the id if the scheduler does not come back", () => {
+    const steps = [baseline, { second: 1, frameworks: [away] }];
+    assert.match(
+      verdict("subscription", "scheduler-dies", steps),
+      /^failed: web did not subscribe again; save the id/,
+    );
+  });
+});

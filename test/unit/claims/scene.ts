@@ -2,6 +2,7 @@ import type { Facts } from "../../../automation/claims/facts";
 import { type History, noHistory, withObservation, withNoResponse } from "../../../automation/claims/history";
 import { judgeClaims } from "../../../automation/claims/judge";
 import { Ledger } from "../../../automation/claims/ledger";
+import { TaskBook } from "../../../automation/claims/task-book";
 import type { Claim } from "../../../automation/report/run-report";
 import type { DrillName } from "../../../config/drills/drill-spec";
 import { nothingEarlier } from "../../../plan/drills/earlier";
@@ -84,7 +85,7 @@ export function scene(name: DrillName, steps: readonly Step[], options: Options 
   const now = options.after?.at ?? at(Math.max(seconds, last?.second ?? 0) + 1);
   const { missing, until = now } = options;
   return {
-    testimony: missing === undefined ? { ...ledger.duties(), until } : { missing },
+    testimony: missing === undefined ? { ...ledger.duties(), until, book: new TaskBook() } : { missing },
     drill: {
       name,
       targets: [name.startsWith("agent") ? "agent-1" : "master-1"],

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fingerprint } from "../../../automation/matrix/results/cell-basics";
-import { drillNames } from "../../../config/drills/drill-spec";
+import { clusterDrills } from "../../../config/drills/drill-spec";
 import { assertRefused, matrix, matrixFile } from "../config/problems";
 
 const apache = 'mesos: { version: "1.11.0", image: apache }';
@@ -23,11 +23,11 @@ describe("drill config in a matrix file", () => {
 
   it("combines the drill name from an axis with the timing from test.drill", () => {
     const { cells, test } = matrix(
-      withAxis(three, `{ drill: [${drillNames.join(", ")}, none] }`, ", drill: { after: 3s }"),
+      withAxis(three, `{ drill: [${clusterDrills.join(", ")}, none] }`, ", drill: { after: 3s }"),
     );
     assert.deepEqual(
       cells.map(({ displayName, drill }) => [displayName, drill?.name, drill?.after]),
-      [...drillNames.map((name) => [`drill=${name}`, name, 3]), ["drill=none", undefined, undefined]],
+      [...clusterDrills.map((name) => [`drill=${name}`, name, 3]), ["drill=none", undefined, undefined]],
     );
     assert.equal(new Set(cells.map((cell) => fingerprint(cell, test))).size, 8);
   });
@@ -116,7 +116,7 @@ describe("drill config in a matrix file", () => {
       "a waiver for an unknown claim",
       withKey(three, "drill: { name: agent-lost, waive: [tasks, «orphans] }"),
       /is not the id of a claim/,
-      /leader, subscription, tasks, updates, strays,? or whole/,
+      /leader, subscription, tasks, updates, strays, whole or outcome/,
     ],
     [
       "a waiver that is not a list",

@@ -4,10 +4,14 @@ import * as path from "node:path";
 import { readEarlier, saveEarlier } from "../../../automation/drills/earlier";
 import { viewOf } from "../../../automation/drills/leader-view";
 import { busiestAgent, isMomentReached } from "../../../automation/drills/moment";
+import { sightingsIn } from "../../../automation/drills/sightings";
+import type { Gap, Message } from "../../../automation/exchange/message";
+import type { Recording } from "../../../automation/exchange/recording";
 import { stackFolder } from "../../../automation/pulumi/stack-folder";
 import { PreconditionError } from "../../../engine/precondition";
 import { nothingEarlier } from "../../../plan/drills/earlier";
 import { scene } from "../claims/scene";
+import { exchangeOf, gap, type Sent, subscribe, update } from "../claims/wire";
 import { useStateFolder } from "./state-folder";
 
 const { nodes } = scene("agent-lost", []);
@@ -86,5 +90,36 @@ describe("the record of what existed before a test", () => {
   it("stops a fault if the master did not answer, instead of counting every framework", () => {
     using _ = saveEarlier("c", undefined);
     assert.throws(() => readEarlier("c"), PreconditionError);
+  });
+});
+
+describe("the record, as a drill waits for its moment", () => {
+  const subject = { earlier: { frameworks: ["marathon"], tasks: [] }, needsFramework: true };
+  async function shows(wire: readonly Sent[], gaps: readonly Gap[] = []): Promise<boolean[]> {
+    let listener: (line: Message) => void = () => undefined;
+    const recording = {
+      gaps,
+      listen: (one: typeof listener) => ((listener = one), { [Symbol.dispose]: () => undefined }),
+      catchUp: () => {
+        for (const message of exchangeOf(0, wire).messages) listener(message);
+        return Promise.resolve();
+      },
+    };
+    using sightings = sightingsIn(recording as unknown as Recording);
+    return [await sightings.mayHaveCome("framework", subject), await sightings.mayHaveCome("task", subject)];
+  }
+
+  it("spares the masters until the test's framework has subscribed, or its task has started", async () => {
+    const ofMarathon = [...subscribe(0), update(0, "a", "RUNNING")].map((one) => ({
+      ...one,
+      framework: "marathon",
+    }));
+    assert.deepEqual(await shows(ofMarathon), [false, false]);
+    assert.deepEqual(await shows(subscribe(0)), [true, false]);
+    assert.deepEqual(await shows([...subscribe(0), update(0, "a", "STARTING")]), [true, true]);
+  });
+
+  it("leaves the answer to the masters if it has a gap", async () => {
+    assert.deepEqual(await shows([], [gap]), [true, true]);
   });
 });

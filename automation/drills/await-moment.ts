@@ -1,0 +1,104 @@
+import { setTimeout as pause } from "node:timers/promises";
+import type { DrillMoment, MessageMoment } from "../../config/drills/drill-spec";
+import { stepText } from "../../config/drills/message-moment";
+import { aborted } from "../../engine/aborted";
+import type { HostLinks } from "../../engine/hosts";
+import { PreconditionError } from "../../engine/precondition";
+import type { ReadinessPlan } from "../../plan/types";
+import type { OpenGate } from "./gate/open";
+import { type LeaderView, leaderView } from "./leader-view";
+import { clusterNotReady, isMomentReached, momentTexts, type Subject } from "./moment";
+import { poll } from "./poll";
+import type { Sightings } from "./sightings";
+
+export interface Waiting {
+  readonly readiness: ReadinessPlan;
+  readonly links: HostLinks;
+  readonly signal: AbortSignal;
+  /** How many seconds to wait for the moment. */
+  readonly momentSeconds: number;
+  readonly onWaiting: (text: string) => void;
+}
+
+/**
+ * How many seconds to wait for a leading master. An election may be in progress when it is time to inject the
+ * fault.
+ */
+const leaderSeconds = 30;
+
+/**
+ * Waits for a task or a framework, and then for the drill's delay. The masters are asked only if the record shows
+ * that the moment has come, or cannot tell.
+ * @returns the state that the leading master reported at that time, or the reason why the moment never came
+ */
+export async function awaitMoment(
+  { when, after }: { readonly when: DrillMoment; readonly after: number },
+  subject: Subject,
+  sightings: Sightings | undefined,
+  waiting: Waiting,
+): Promise<LeaderView | string> {
+  const { signal, momentSeconds, onWaiting } = waiting;
+  let wasReady: boolean | undefined;
+  const look = async (moment: DrillMoment): Promise<LeaderView | undefined> => {
+    const view = await fullView(waiting);
+    wasReady = view !== undefined && isMomentReached("now", view, subject);
+    return view !== undefined && isMomentReached(moment, view, subject) ? view : undefined;
+  };
+  // A framework can neither subscribe nor run a task in a cluster that is not ready.
+  const because = (reason: string): string => (wasReady === false ? clusterNotReady : reason);
+  onWaiting(`waiting until ${momentTexts[when].awaited}`);
+  const first = await poll(
+    async () => ((await sightings?.mayHaveCome(when, subject)) === false ? undefined : look(when)),
+    momentSeconds,
+    signal,
+  );
+  if (first === undefined) {
+    if (wasReady === undefined && sightings !== undefined) await look("now");
+    return because(momentTexts[when].missed);
+  }
+  if (after === 0) return first;
+  onWaiting(`waiting ${after} s before the fault`);
+  await pause(after * 1000, undefined, { signal }).catch(() => undefined);
+  const later = await poll(() => look("now"), leaderSeconds, signal);
+  return later ?? because(`its delay of ${after} s had not passed`);
+}
+
+/** Waits until the gate holds the exchange at its message. Returns the same as `awaitMoment`. */
+export async function awaitMessage(
+  moment: MessageMoment,
+  { gate, master, ended }: OpenGate,
+  waiting: Waiting,
+): Promise<LeaderView | string> {
+  const { signal, momentSeconds, onWaiting } = waiting;
+  const number = moment.occurrence === 1 ? "" : ` number ${moment.occurrence}`;
+  const name = `the ${moment.kind} ${stepText(moment).replace(`${moment.kind} `, "")}${number}`;
+  onWaiting(`waiting for ${name}`);
+  const late = new AbortController();
+  const timer = Number.isFinite(momentSeconds)
+    ? setTimeout(() => late.abort(), momentSeconds * 1000)
+    : undefined;
+  const end = await Promise.race([
+    gate.reached.then(() => "reached" as const),
+    ended.then(() => "gone" as const),
+    aborted(AbortSignal.any([signal, late.signal])),
+  ]);
+  clearTimeout(timer);
+  late.abort();
+  if (end === "gone") return `${master.key}, whose messages were watched, stopped before ${name} came`;
+  if (end === "reached") {
+    const withAgent = async (): Promise<LeaderView | undefined> => {
+      const view = await fullView(waiting);
+      return view?.agents.length === 0 ? undefined : view;
+    };
+    const view = await poll(withAgent, leaderSeconds, signal);
+    return view ?? (signal.aborted ? `the test ended just as ${name} came` : clusterNotReady);
+  }
+  const others = [...gate.seen].map(([step, times]) => (times === 1 ? step : `${step} (${times})`));
+  return `${name} did not come\n${others.length === 0 ? "no call of the v1 HTTP API came from outside the cluster's nodes" : `these did: ${others.join(", ")}`}`;
+}
+
+function fullView({ readiness, links }: Waiting): Promise<LeaderView | undefined> {
+  return leaderView(readiness, links, (problem) => {
+    throw new PreconditionError(problem);
+  });
+}

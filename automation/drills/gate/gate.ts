@@ -1,0 +1,170 @@
+import type { MessageMoment } from "../../../config/drills/drill-spec";
+import { stepText } from "../../../config/drills/message-moment";
+import { SecretFilter } from "../../../plan/hidden/filter";
+import { StepReader } from "../../claims/steps";
+import { Connection, type Part, type Request } from "../../exchange/capture/connection";
+import type { Definitions } from "../../exchange/capture/protobuf";
+import { Translator } from "../../exchange/capture/translate";
+import type { SocketEvents, Sockets } from "./wire";
+
+/** A client's connection through the gate. */
+export interface Passage {
+  readonly address: string;
+  /** Whether it carries the message of the drill's moment. */
+  readonly hasMoment: boolean;
+}
+
+interface Link extends Passage {
+  readonly parser: Connection;
+  hasMoment: boolean;
+  /** Whether it has carried a scheduler's call. Other connections, such as our own queries, are never held. */
+  isScheduler: boolean;
+  /** What waits to be written, in order. Null is the end of the stream. */
+  readonly held: { readonly socket: number; readonly bytes: Buffer | null }[];
+  ends: number;
+}
+
+/** The parser counts the slice that ends a message toward its limit for the next one's head. */
+const longestSlice = 16 * 1024;
+
+/** The statuses with which a master asks for a call again: at the leader, with credentials, or later. */
+const askAgain = [307, 401, 503];
+
+/**
+ * Passes the exchange between frameworks and a master until one message, and then holds all of it until `release`.
+ *
+ * Bytes are parsed a line at a time. No line completes one message and also holds all of the next, so the exchange can
+ * stop exactly between two messages, whatever the packets were. Neither side can act on a message whose end is held.
+ */
+export class Gate implements SocketEvents {
+  readonly #moment: MessageMoment;
+  readonly #sockets: Sockets;
+  readonly #translator = new Translator(new SecretFilter());
+  readonly #steps = new StepReader();
+  /** By the number of the client's socket. */
+  readonly #links = new Map<number, Link>();
+  readonly #parts: Part[] = [];
+  #state: "passing" | "holding" | "open" = "passing";
+  #matches = 0;
+  /** The call that has been delivered, while Mesos has yet to answer it. */
+  #unanswered: Request | undefined;
+  #arrive: () => void = () => undefined;
+  /** Resolves when the exchange is held at the moment. */
+  readonly reached: Promise<void>;
+  /** How often each step has come before the moment. */
+  readonly seen = new Map<string, number>();
+  /** The framework ids that a scheduler knew at the moment. */
+  readonly knownIds = new Set<string>();
+  /** Whether a scheduler has closed a connection on which something was held. */
+  hasGivenUp = false;
+
+  /** @param definitions the definitions of the protobuf messages, or why there are none */
+  constructor(moment: MessageMoment, sockets: Sockets, definitions: Definitions | string) {
+    [this.#moment, this.#sockets, this.#translator.definitions] = [moment, sockets, definitions];
+    this.reached = new Promise<void>((resolve) => (this.#arrive = resolve)).then(() => sockets.catchUp());
+  }
+
+  opened(client: number, address: string): void {
+    const observer = {
+      place: { master: "" },
+      nodes: new Set<string>(),
+      onPart: (part: Part) => void this.#parts.push(part),
+      onProblem: () => undefined,
+    };
+    const parser = new Connection(observer, `${address}:0`, false, true);
+    this.#links.set(client, { address, parser, hasMoment: false, isScheduler: false, held: [], ends: 0 });
+  }
+
+  received(socket: number, bytes: Buffer): void {
+    const link = this.#links.get(socket & ~1);
+    if (link === undefined) return;
+    const reader = socket % 2 === 0 ? link.parser.requests : link.parser.responses;
+    let passing = this.#state === "open" ? bytes.length : 0;
+    let lastEnd = 0;
+    for (let at = passing; at < bytes.length;) {
+      const end = Math.min(bytes.indexOf(10, at) + 1 || bytes.length, at + longestSlice);
+      reader.data(bytes.subarray(at, end), Date.now());
+      const wasPassing = this.#state === "passing";
+      const parts = this.#parts.splice(0);
+      for (const part of parts) this.#notice(part, link);
+      if (this.#state === "passing" || !link.isScheduler) passing = end;
+      // Hold a message's beginning too if possible. With that, Go's client would not hand over the earlier events.
+      else if (wasPassing) passing = this.#moment.delivery === "after" ? end : lastEnd;
+      if (parts.length > 0) lastEnd = end;
+      at = end;
+    }
+    if (passing > 0) this.#sockets.write(socket ^ 1, bytes.subarray(0, passing));
+    if (passing < bytes.length) link.held.push({ socket: socket ^ 1, bytes: bytes.subarray(passing) });
+  }
+
+  ended(socket: number): void {
+    const link = this.#links.get(socket & ~1);
+    if (link === undefined) return;
+    link.ends++;
+    if (this.#state === "holding" && link.isScheduler) {
+      this.hasGivenUp ||= socket % 2 === 0 && (link.hasMoment || link.held.length > 0);
+      link.held.push({ socket: socket ^ 1, bytes: null });
+      // A master that hangs up will not answer.
+      if (link.hasMoment && socket % 2 === 1) this.#arrive();
+      return;
+    }
+    this.#sockets.end(socket ^ 1);
+    if (link.ends === 2) this.#links.delete(socket & ~1);
+  }
+
+  /** Lets everything pass from now on, apart from the schedulers' connections that are cut, with all that they hold. */
+  async release(isCut: (passage: Passage) => boolean = () => false): Promise<void> {
+    if (this.#state === "open") return;
+    await this.#sockets.catchUp();
+    this.#state = "open";
+    for (const [client, link] of this.#links) {
+      if (!link.isScheduler || !isCut(link)) continue;
+      this.#links.delete(client);
+      this.#sockets.reset(client);
+    }
+    this.#flush();
+    this.#sockets.leave();
+    await this.#sockets.catchUp();
+  }
+
+  #flush(): void {
+    for (const { socket, bytes } of [...this.#links.values()].flatMap(({ held }) => held.splice(0)))
+      if (bytes === null) this.#sockets.end(socket);
+      else this.#sockets.write(socket, bytes);
+  }
+
+  #answered({ head }: Part, link: Link): void {
+    this.#unanswered = undefined;
+    if (!askAgain.includes(head.status)) {
+      this.#arrive();
+      return;
+    }
+    [this.#state, link.hasMoment] = ["passing", false];
+    this.#matches--;
+    this.#flush();
+  }
+
+  #notice(part: Part, link: Link): void {
+    if (part.request.api !== "scheduler") return;
+    link.isScheduler = true;
+    if (part.role === "response" && part.request === this.#unanswered) this.#answered(part, link);
+    if (this.#state !== "passing") return;
+    const { message } = this.#translator.translate(part);
+    const step = this.#steps.stepOf(message);
+    if (step === undefined) return;
+    const { kind, type, state = step.state, occurrence, delivery } = this.#moment;
+    const isMoment =
+      step.kind === kind && step.type === type && step.state === state && ++this.#matches === occurrence;
+    // A call shows what its sender knows, but an event must arrive first.
+    if (message.framework !== undefined && (step.kind === "call" || !isMoment || delivery === "after"))
+      this.knownIds.add(message.framework);
+    if (!isMoment) {
+      this.seen.set(stepText(step), (this.seen.get(stepText(step)) ?? 0) + 1);
+      return;
+    }
+    [this.#state, link.hasMoment] = ["holding", true];
+    // Only its answer shows that Mesos has a call.
+    if (kind === "call" && delivery === "after") this.#unanswered = part.request;
+    else this.#arrive();
+  }
+}

@@ -1,0 +1,47 @@
+import type { MessageMoment } from "../../../config/drills/drill-spec";
+import { aborted } from "../../../engine/aborted";
+import { errorMessage } from "../../../engine/error-message";
+import { PreconditionError } from "../../../engine/precondition";
+import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
+import { messageDefinitions } from "../../images/message-definitions";
+import type { FaultSite } from "../network-tools";
+import { Gate } from "./gate";
+import { Wire } from "./wire";
+
+/** A gate in front of a master. Disposing of it ends the connections that still pass through it. */
+export interface OpenGate extends AsyncDisposable {
+  readonly gate: Gate;
+  readonly master: ReadinessNode;
+  /** Resolves when the gate is gone, as it is once its master has died. */
+  readonly ended: Promise<unknown>;
+}
+
+const startSeconds = 60;
+
+/**
+ * Puts a gate in front of the leading master. It sees only the connections that are made from now on.
+ * @throws PreconditionError if the engine does not allow that
+ */
+export async function openGate(
+  plan: ClusterPlan,
+  master: ReadinessNode,
+  moment: MessageMoment,
+  { tools, signal }: Pick<FaultSite, "tools"> & { readonly signal: AbortSignal },
+): Promise<OpenGate> {
+  const definitions = await messageDefinitions(plan).catch(errorMessage);
+  const wire = await Wire.start(plan, master, tools[master.host] ?? "");
+  const gate = new Gate(moment, wire, definitions);
+  wire.events = gate;
+  const close = (): Promise<void> => wire[Symbol.asyncDispose]();
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), startSeconds * 1000);
+  const hasStarted = await Promise.race([wire.started, aborted(AbortSignal.any([signal, late.signal]))]);
+  clearTimeout(timer);
+  late.abort();
+  if (hasStarted === true) return { gate, master, ended: wire.ended, [Symbol.asyncDispose]: close };
+  await close();
+  signal.throwIfAborted();
+  throw new PreconditionError(
+    `the messages of ${master.key} cannot be held: ${await wire.ended}\nsee docs/drills.md for what each fault needs`,
+  );
+}

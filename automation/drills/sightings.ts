@@ -1,0 +1,34 @@
+import type { DrillMoment } from "../../config/drills/drill-spec";
+import { isOwnFramework } from "../../plan/drills/earlier";
+import { statusIn } from "../claims/fields";
+import type { Recording } from "../exchange/recording";
+import type { Subject } from "./moment";
+
+/** What the record has shown of frameworks and their tasks. */
+export interface Sightings extends Disposable {
+  /** Whether the moment has come at some time. Also true if the record cannot tell. */
+  readonly mayHaveCome: (when: DrillMoment, subject: Subject) => Promise<boolean>;
+}
+
+/** @param recording must have begun before any of the test's frameworks subscribed */
+export function sightingsIn(recording: Recording): Sightings {
+  const frameworks = { framework: new Set<string | undefined>(), task: new Set<string | undefined>() };
+  const listening = recording.listen((line) => {
+    if (line.kind !== "event") return;
+    if (line.type === "SUBSCRIBED") frameworks.framework.add(line.framework);
+    // A framework that does not acknowledge TASK_STARTING never gets TASK_RUNNING, although its task runs.
+    if (/^TASK_(?:STARTING|RUNNING)$/.test(statusIn(line)?.state ?? "")) frameworks.task.add(line.framework);
+  });
+  return {
+    mayHaveCome: async (when, { earlier, needsFramework }) => {
+      // Without a framework of its own, a test's task is one of Marathon's that only the masters can tell apart.
+      if (when === "now" || (when === "task" && !needsFramework)) return true;
+      const shows = (): boolean =>
+        recording.gaps.some(({ minor }) => minor !== true) ||
+        [...frameworks[when]].some((id) => id === undefined || isOwnFramework(id, earlier));
+      if (!shows()) await recording.catchUp();
+      return shows();
+    },
+    [Symbol.dispose]: () => listening[Symbol.dispose](),
+  };
+}

@@ -1,0 +1,74 @@
+// Why a cell cannot take a drill that holds the exchange at a message, or that kills the scheduler.
+import { tlsMode } from "../../mesos/flags/ssl";
+import type { Finding } from "../problems/fault";
+import { oneOf, show } from "../problems/wording";
+import type { ClusterSpec } from "../spec";
+import { type DrillSpec, isAtMessage, schedulerContainer } from "./drill-spec";
+
+interface TestFacts {
+  readonly hasImage: boolean;
+  readonly records: boolean;
+}
+
+export function schedulerObstacles(drill: DrillSpec, cluster: ClusterSpec, test: TestFacts): Finding[] {
+  const holds = isAtMessage(drill.when) || drill.when === "every";
+  return [
+    ...(holds ? holdObstacles(drill, cluster, test) : []),
+    ...(drill.name === "message-lost" ? lossObstacles(drill, holds) : []),
+    ...(drill.name === "scheduler-dies" ? killObstacles(drill, cluster, test) : []),
+  ];
+}
+
+function holdObstacles({ after }: DrillSpec, cluster: ClusterSpec, { records }: TestFacts): Finding[] {
+  const { target, tls, masters, libmesos } = cluster;
+  const settings = Object.entries(masters.env).map(([name, value]) => [
+    name,
+    typeof value === "string" ? value : "",
+  ]);
+  const instead = "or write when: task";
+  const rows: readonly (readonly [applies: boolean, why: string, cure: string])[] = [
+    [target.kind !== "local", "it would have to change a host's firewall", `run locally, ${instead}`],
+    [
+      tls === true || tlsMode(Object.fromEntries(settings) as Record<string, string>) === "only",
+      "it cannot read messages that TLS encrypts",
+      `turn TLS off, ${instead}`,
+    ],
+    [
+      libmesos !== undefined,
+      "it holds only the v1 HTTP API, which libmesos does not use",
+      `remove libmesos:, ${instead}`,
+    ],
+    [!records, "it needs the record of the exchange", "remove record: false"],
+    [after > 0, "its moment is exact", "remove after:, or name a later message"],
+  ];
+  return rows.flatMap(([applies, why, cure]) =>
+    applies ? { message: `a drill at a message is not possible here, because ${why}`, cure } : [],
+  );
+}
+
+function lossObstacles({ when, for: lasts }: DrillSpec, holds: boolean): Finding[] {
+  if (!holds)
+    return [
+      { message: "message-lost has no message to lose", cure: "write when: { call: ACCEPT } or when: every" },
+    ];
+  if (isAtMessage(when) && when.kind === "event" && when.delivery === "after")
+    return [{ message: "an event cannot be lost after its delivery", cure: "write delivery: before" }];
+  return lasts === undefined ? [] : [{ message: "message-lost has no duration", cure: "remove for:" }];
+}
+
+function killObstacles(drill: DrillSpec, { containers = [] }: ClusterSpec, test: TestFacts): Finding[] {
+  const names = containers.map(({ name }) => name);
+  const wanted = drill.container ?? schedulerContainer;
+  if (names.includes(wanted)) return [];
+  const cure =
+    names.length === 0 ? "add the scheduler under containers:" : `write container: with ${oneOf(names)}`;
+  const missing = `the cluster has no container ${show(wanted)}`;
+  if (drill.container !== undefined) return [{ message: missing, cure }];
+  if (test.hasImage)
+    return [{ message: `${missing}, and scheduler-dies cannot kill a process inside test.image`, cure }];
+  if (drill.for !== undefined)
+    return [
+      { message: `${missing}, and only the test can keep a process down`, cure: `remove for:, or ${cure}` },
+    ];
+  return [];
+}
