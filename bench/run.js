@@ -9,6 +9,7 @@ const programs = new Map([
   ["record", "bench/record.js"],
   ["simulator", "packages/simulator/bench/main.js"],
   ["soak", "bench/soak.js"],
+  ["sweep", "bench/sweep.js"],
   ["tasks", "bench/tasks/main.js"],
 ]);
 

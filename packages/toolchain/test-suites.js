@@ -172,6 +172,12 @@ const release = {
     forExamples,
   ),
   drills: dockerSuite("every drill ten times, on 1.4.3, and on ssh hosts", "test/drills"),
+  sweeps: dockerSuite("faults at every step of the example scheduler, and their exactness", "test/sweeps"),
+  "framework-sweeps": scriptSuite(
+    "faults at every step of services on mesos-go and pymesos",
+    ["node", "test/releases/framework-sweeps.js"],
+    forExamples,
+  ),
   warm: scriptSuite(
     "50 tests in a row on the same warm clusters",
     ["node", "dist/test/warm/rounds.js"],

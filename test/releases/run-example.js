@@ -21,7 +21,7 @@ const preparations = {
 
 /**
  * @typedef {{claims: {id: string, outcome: string}[]}} Drill
- * @typedef {{name: string, coordinates: {mesos: string, drill?: string}, verdict: string, reason?: string, drill?: Drill}} Cell
+ * @typedef {{name: string, coordinates: {mesos: string, drill?: string, when?: string}, verdict: string, reason?: string, drill?: Drill}} Cell
  */
 
 /**

@@ -18,6 +18,8 @@ from mesos import Subscription
 
 LIVE = ("TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILLING")
 NEEDS = {"cpus": 0.1, "mem": 32}
+# Mistakes that can be switched on to see a sweep catch them. docs/drills.md lists them.
+MISTAKES = os.environ.get("MISTAKE", "").split()
 
 # libpq reads the address from PGHOST and PGPORT.
 database = psycopg2.connect("", cursor_factory=psycopg2.extras.RealDictCursor)
@@ -41,7 +43,7 @@ def on_subscribed(mesos, event):
 def reconcile(mesos, _heartbeat=None):
     """Asks about every launched task. One whose launch never arrived comes back as TASK_LOST."""
     tasks = sql("SELECT task_id, agent_id FROM tasks WHERE state IN %s", LIVE)
-    if tasks:
+    if tasks and "no-reconciliation" not in MISTAKES:
         asked = [{name: {"value": value} for name, value in task.items()} for task in tasks]
         mesos.call("RECONCILE", {"tasks": asked})
 
@@ -50,19 +52,31 @@ def on_offers(mesos, event):
     for offer in event.get("offers", []):
         offered = {one["name"]: one["scalar"]["value"] for one in offer["resources"] if "scalar" in one}
         room = min(int(offered.get(name, 0) / amount) for name, amount in NEEDS.items())
-        # Save before launching. Otherwise a crash in between would leave a task that the scheduler does not know.
         tasks = sql(
-            """UPDATE tasks SET state = 'TASK_STAGING', agent_id = %s, task_id = 'task-' || nextval('launches')
-               WHERE id IN (SELECT id FROM tasks WHERE state = 'WAITING' ORDER BY id LIMIT %s) RETURNING *""",
+            """SELECT id, command, 'task-' || nextval('launches') AS task_id, %s AS agent_id
+               FROM tasks WHERE state = 'WAITING' ORDER BY id LIMIT %s""",
             offer["agent_id"]["value"],
             room,
         )
         reply = {"offer_ids": [offer["id"]], "filters": {"refuse_seconds": 1}}
-        if tasks:
-            launch = {"type": "LAUNCH", "launch": {"task_infos": [task_info(task) for task in tasks]}}
-            mesos.call("ACCEPT", {**reply, "operations": [launch]})
-        else:
+        if not tasks:
             mesos.call("DECLINE", reply)
+            continue
+        launch = {"type": "LAUNCH", "launch": {"task_infos": [task_info(task) for task in tasks]}}
+        # Save before launching. Otherwise a crash in between would leave a task that the scheduler does not know.
+        steps = [lambda: save_launch(tasks), lambda: mesos.call("ACCEPT", {**reply, "operations": [launch]})]
+        in_order(steps, "launch-before-save")
+
+
+def save_launch(tasks):
+    for task in tasks:
+        values = (task["agent_id"], task["task_id"], task["id"])
+        sql("UPDATE tasks SET state = 'TASK_STAGING', agent_id = %s, task_id = %s WHERE id = %s", *values)
+
+
+def in_order(steps, mistake):
+    for step in reversed(steps) if mistake in MISTAKES else steps:
+        step()
 
 
 def task_info(task):
@@ -80,11 +94,12 @@ def on_update(mesos, event):
     status = event["status"]
     task_id, state = status["task_id"]["value"], status["state"]
     print(f"{task_id} is {state}")
-    # Save before acknowledging, because Mesos repeats an update only until it is acknowledged.
     saved = "WAITING" if state == "TASK_LOST" else state
-    sql("UPDATE tasks SET state = %s WHERE task_id = %s AND state IN %s", saved, task_id, LIVE)
+    # Save before acknowledging, because Mesos repeats an update only until it is acknowledged.
+    steps = [lambda: sql("UPDATE tasks SET state = %s WHERE task_id = %s AND state IN %s", saved, task_id, LIVE)]
     if "uuid" in status:
-        mesos.call("ACKNOWLEDGE", {name: status[name] for name in ("agent_id", "task_id", "uuid")})
+        steps.append(lambda: mesos.call("ACKNOWLEDGE", {name: status[name] for name in ("agent_id", "task_id", "uuid")}))
+    in_order(steps, "acknowledge-before-save")
 
 
 def on_error(_mesos, event):

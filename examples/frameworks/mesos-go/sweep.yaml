@@ -1,0 +1,15 @@
+# yaml-language-server: $schema=../../../schema/matrix.json
+# Loses each message of a service built on mesos-go, one per cell. Run in this folder: mesos-matrix run sweep.yaml --reuse
+apiVersion: mesos-matrix/v1
+kind: Matrix
+name: mesos-go-sweep
+cluster:
+  mesos: { version: "1.11.0", image: apache }
+  agents: [{ resources: "cpus:1;mem:512;disk:1024" }]
+axes:
+  drill: [message-lost]
+test:
+  build: [go, build, -o, target/service, ./service]
+  command: [target/service]
+  drill: { when: every, recovery: 30s }
+  timeout: 75s

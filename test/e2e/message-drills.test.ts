@@ -1,0 +1,106 @@
+import assert from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
+import * as path from "node:path";
+import { workerOf } from "../../automation/system/leftover-processes";
+import { docker } from "../../engine/docker";
+import { waitFor } from "../../readiness/wait";
+import { cli, labelled, patient, root, Scratch, start } from "./harness";
+import { matrixFile } from "./matrix-file";
+import { assertDiedAfterAccept, failuresIn, messagesOf, sweepFile, WarmFolder } from "./sweep-example";
+
+const framework = ["node", path.join(root, "examples/node-framework/main.js"), "1"];
+const cluster = { masters: { flags: patient } };
+
+describe("a drill at a message", function () {
+  this.timeout(900_000);
+
+  it("shows that a scheduler which saves too late survives a lost ACCEPT, but not a crash after it", async () => {
+    await using folder = new WarmFolder();
+    const axes = { drill: ["scheduler-dies", "message-lost"] };
+    const drill = { when: { call: "ACCEPT" }, recovery: "30s" };
+    const report = await folder.run(sweepFile({ axes, drill, mistake: "launch-before-save" }));
+    const [dies, lost] = report.cells;
+    assert.deepEqual(
+      [report.exitCode, dies?.verdict, lost?.verdict],
+      [5, "failed", "passed"],
+      failuresIn(report).join("\n"),
+    );
+    assert.match(dies!.reason, /^Mesos runs 2 tasks named like command-# .* but 1 without the fault/);
+    assert.match(dies!.reason, /write when: \{ call: ACCEPT, delivery: after \}$/);
+    assertDiedAfterAccept(messagesOf(report, dies!));
+
+    const messages = messagesOf(report, lost!);
+    const first = messages.find(({ type }) => type === "ACCEPT");
+    assert.ok(first !== undefined && !messages.some(({ inReplyTo }) => inReplyTo === first.id));
+    assert.ok(
+      !messages.some(({ kind, body }) => kind === "event" && JSON.stringify(body).includes('"task-1"')),
+    );
+    assert.equal(lost!.drill?.claims.at(-1)?.message, "1 live task, as without the fault");
+  });
+
+  it("kills a scheduler that is a process of the test @long", async () => {
+    await using folder = new WarmFolder();
+    const loop = `until sh -c 'echo $$ > "$MESOS_MATRIX_OUT/scheduler.pid"; exec ${framework.join(" ")}'; do echo "again after $?"; done`;
+    const drill = { name: "scheduler-dies", when: { call: "ACCEPT" }, recovery: "15s", waive: ["outcome"] };
+    const { cells } = await folder.run(matrixFile({ command: ["sh", "-c", loop], cluster, test: { drill } }));
+    // The sample framework saves nothing.
+    assert.match(cells[0]!.reason, /subscribed with a new id/);
+    assert.equal(cells[0]!.testTail.filter((line) => line.startsWith("again")).join(), "again after 137");
+  });
+
+  it("fails if its message never comes, and lists those that did @long", async () => {
+    await using folder = new WarmFolder();
+    const drill = { name: "message-lost", when: { call: "SUPPRESS" }, recovery: "15s" };
+    const { cells } = await folder.run(matrixFile({ command: framework, cluster, test: { drill } }));
+    assert.equal(cells[0]?.verdict, "failed");
+    assert.match(
+      cells[0].reason,
+      /never began: the call SUPPRESS did not come\nthese did: SUBSCRIBE, SUBSCRIBED, .*ACCEPT/,
+    );
+  });
+
+  for (const [signal, how] of [
+    ["SIGINT", "Ctrl-C"],
+    ["SIGKILL", "kill -9"],
+  ] as const)
+    it(`leaves nothing in front of the master after ${how} @long`, async () => {
+      using scratch = new Scratch();
+      const drill = { name: "message-lost", when: { call: "SUPPRESS" }, waive: ["outcome"] };
+      const tell = `echo "$MESOS_MATRIX_CLUSTER $MESOS_MATRIX_MASTER" > where.tmp; mv where.tmp where; exec ${framework.join(" ")}`;
+      const file = scratch.file(
+        "matrix.yaml",
+        matrixFile({ command: ["sh", "-c", tell], cluster, test: { drill } }),
+      );
+      const running = start(["bin/mesos-matrix", "run", file, "--out", "runs"], { cwd: scratch.path });
+      const until = async (holds: () => Promise<boolean> | boolean): Promise<void> => {
+        const look = async () => ({
+          state: (await holds()) ? ("ready" as const) : ("waiting" as const),
+          value: 0,
+        });
+        assert.equal((await waitFor(look, { timeoutSeconds: 200, pauseMilliseconds: 200 })).ended, "ready");
+      };
+      await until(() => existsSync(path.join(scratch.path, "where")));
+      const [name = "", master] = readFileSync(path.join(scratch.path, "where"), "utf8").trim().split(" ");
+      const listing = [
+        "ps",
+        "--no-trunc",
+        "--format",
+        "{{.Command}}",
+        "--filter",
+        `label=mesos-matrix.cluster=${name}`,
+      ];
+      const hasGate = async (): Promise<boolean> => (await docker(listing)).includes("gate.pl");
+      try {
+        assert.ok(await hasGate());
+        const worker = workerOf(name) ?? assert.fail("there is no worker");
+        running.child.kill(signal);
+        if (signal === "SIGKILL") process.kill(worker, signal);
+        await running.ended;
+        await until(async () => !(await hasGate()));
+        if (signal === "SIGKILL") assert.equal((await fetch(`http://${master}/health`)).status, 200);
+        else assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
+      } finally {
+        await cli(["gc", name]);
+      }
+    });
+});

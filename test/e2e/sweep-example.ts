@@ -1,0 +1,87 @@
+import assert from "node:assert/strict";
+import { realpathSync } from "node:fs";
+import * as path from "node:path";
+import { exchangeFile, type Message, readExchange } from "../../automation/exchange/message";
+import { allWarm } from "../../automation/inventory/warm-record";
+import type { CellResult, RunReport } from "../../automation/report/run-report";
+import { exampleContainers } from "./containers-example";
+import { cli, patient, root, Scratch } from "./harness";
+
+interface Settings {
+  readonly axes: object;
+  readonly drill: object;
+  readonly mistake?: string;
+  readonly cluster?: object;
+  readonly test?: object;
+}
+
+/** Returns a matrix file like examples/containers/sweep.yaml, which works from any folder and on a busy machine. */
+export function sweepFile({ axes, drill, mistake = "", cluster, test }: Settings): string {
+  const { db, scheduler } = exampleContainers();
+  const environment = { ...scheduler.environment, MISTAKE: mistake };
+  return JSON.stringify({
+    ...{ apiVersion: "mesos-matrix/v1", kind: "Matrix", axes },
+    cluster: {
+      ...{ mesos: { version: "1.11.0", image: "apache" }, timings: "fast", masters: { flags: patient } },
+      agents: [{ resources: "cpus:1;mem:512" }],
+      containers: { db, scheduler: { ...scheduler, environment } },
+      ...cluster,
+    },
+    test: {
+      command: ["node", path.join(root, "examples/containers/sweep.js")],
+      timeout: "5m",
+      drill,
+      ...test,
+    },
+  });
+}
+
+/** A folder whose runs share warm clusters. Disposing of it removes them. */
+export class WarmFolder implements AsyncDisposable {
+  readonly scratch = new Scratch();
+
+  async run(text: string, ...args: string[]): Promise<RunReport> {
+    const { scratch } = this;
+    const argv = ["run", scratch.file("matrix.yaml", text), "--json", "--strict", "--reuse", ...args];
+    const out = path.join(scratch.path, "runs");
+    const { stdout, stderr } = await cli([...argv, "--out", out], { cwd: scratch.path, seconds: 3600 });
+    assert.notEqual(stdout, "", stderr);
+    return JSON.parse(stdout) as RunReport;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const own = allWarm().filter(({ folder }) => folder === realpathSync(this.scratch.path));
+    await Promise.all(own.map(({ name }) => cli(["down", name])));
+    this.scratch[Symbol.dispose]();
+  }
+}
+
+/** Lists the cells that did not pass, each with its verdict and reason. */
+export function failuresIn({ cells }: RunReport): string[] {
+  return cells.flatMap(({ displayName, verdict, reason }) =>
+    verdict === "passed" ? [] : `${displayName}: ${verdict}: ${reason}`,
+  );
+}
+
+/** Returns the messages of a cell's record, which must be complete. */
+export function messagesOf({ out }: RunReport, { name }: CellResult): readonly Message[] {
+  const exchange = readExchange(path.join(out, name, exchangeFile)) ?? assert.fail("there is no record");
+  assert.deepEqual(exchange.gaps, []);
+  return exchange.messages;
+}
+
+/** Checks in the record that Mesos got the first ACCEPT, and that nothing reached the scheduler until it was back. */
+export function assertDiedAfterAccept(messages: readonly Message[]): void {
+  const scheduling = messages.filter(({ protocol }) => protocol === "json");
+  const at = scheduling.findIndex(({ type }) => type === "ACCEPT");
+  const [accept, next, ...later] = scheduling.slice(at);
+  assert.deepEqual([accept?.kind, next?.kind, next?.type], ["call", "call", "SUBSCRIBE"]);
+  const old = new Set(scheduling.slice(0, at + 1).map(({ connection }) => connection));
+  assert.deepEqual(
+    later.filter(({ connection }) => old.has(connection)),
+    [],
+  );
+  const [, task = ""] = /"task_id":(\{.*?\})/.exec(JSON.stringify(accept?.body)) ?? [];
+  const updates = later.filter(({ type }) => type === "UPDATE").map(({ body }) => JSON.stringify(body));
+  assert.ok(updates.some((text) => text.includes(`"task_id":${task}`) && text.includes("SOURCE_EXECUTOR")));
+}

@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { clusterDrills } from "../../config/drills/drill-spec";
+import { patient } from "../e2e/harness";
+import { failuresIn, sweepFile, WarmFolder } from "../e2e/sweep-example";
+
+const every = { when: "every", recovery: "45s" };
+const threeMasters = { masters: { count: 3, flags: { agent_ping_timeout: patient.agent_ping_timeout } } };
+/** A cell waits for Mesos most of the time. */
+const several = ["--concurrency", "3"];
+
+describe("the example scheduler", function () {
+  this.timeout(7_200_000);
+
+  for (const drill of ["scheduler-dies", "message-lost", "leader-dies"])
+    it(`passes a whole sweep of ${drill} three times in a row`, async () => {
+      await using folder = new WarmFolder();
+      const cluster = drill === "leader-dies" ? threeMasters : {};
+      for (let round = 0; round < 3; round++) {
+        const report = await folder.run(
+          sweepFile({ axes: { drill: [drill] }, drill: every, cluster }),
+          ...several,
+        );
+        assert.deepEqual(failuresIn(report), []);
+        assert.ok(report.cells.length >= 16, `there are only ${report.cells.length} steps`);
+        for (const { drill: result, displayName } of report.cells)
+          assert.equal(result?.claims.at(-1)?.outcome, "passed", displayName);
+      }
+    });
+
+  /** Whether a task runs by the time of another step depends on timing, and only then must the scheduler reconcile. */
+  const mistakes = [
+    ["launch-before-save", "after ACCEPT", /Mesos runs 2 tasks/, /^$/],
+    ["acknowledge-before-save", "after ACKNOWLEDGE TASK_FINISHED", /ran its work twice/, /^$/],
+    ["no-reconciliation", "before ACCEPT", /Mesos runs 0 tasks/, /has not asked about it/],
+  ] as const;
+  for (const [mistake, step, reason, otherwise] of mistakes)
+    it(`fails ${step} with the mistake ${mistake}`, async () => {
+      await using folder = new WarmFolder();
+      const text = sweepFile({
+        axes: { drill: ["scheduler-dies"] },
+        drill: { ...every, recovery: "30s" },
+        mistake,
+      });
+      const { cells } = await folder.run(text, ...several);
+      const right = cells.find(({ coordinates }) => coordinates.when === step);
+      assert.equal(right?.verdict, "failed");
+      assert.match(right.reason, reason);
+      for (const cell of cells)
+        if (cell !== right && cell.verdict !== "passed")
+          assert.match(cell.reason, otherwise, cell.displayName);
+    });
+
+  it("passes the seven drills that strike once a task runs, with all three mistakes", async () => {
+    await using folder = new WarmFolder();
+    const cluster = {
+      masters: { count: 3, flags: { agent_ping_timeout: "4secs" } },
+      agents: [{ count: 2, resources: "cpus:1;mem:512" }],
+    };
+    const mistake = mistakes.map(([name]) => name).join(" ");
+    const text = sweepFile({ axes: { drill: clusterDrills }, drill: {}, mistake, cluster });
+    assert.deepEqual(failuresIn(await folder.run(text, ...several)), []);
+  });
+});
