@@ -68,6 +68,7 @@ async function runChosen(
   } = options;
   const { signal = never(), giveUp = never(), superseded = never(), first } = options;
   const { total, run, out } = about;
+  options.onFolder?.(out);
   // Look at the project before `test.build` can change it.
   const origin = { run, project: await projectCommit(process.cwd()) };
   const abouts = about.cells.map(({ cell, index }) => basicsOf(cell, index, matrix, origin));
