@@ -7,6 +7,8 @@ export class DockerError extends Error {
 
 export class DockerTimeoutError extends DockerError {}
 
+export const noEngineText = "no Docker engine answers";
+
 /** Thrown if the docker client is not installed or cannot reach an engine. */
 export class NoEngineError extends DockerError {
   constructor(detail: string, options?: ErrorOptions) {
@@ -15,7 +17,7 @@ export class NoEngineError extends DockerError {
       : detail.includes("unable to resolve docker endpoint")
         ? "check DOCKER_HOST and docker context ls"
         : "start it, or run the set-up again";
-    super(`no Docker engine answers (${detail})\n${remedy}`, options);
+    super(`${noEngineText} (${detail})\n${remedy}`, options);
   }
 }
 

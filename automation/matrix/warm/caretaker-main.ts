@@ -1,7 +1,6 @@
 // The entry point of a warm cluster's background process (see caretaker.ts). It exits when the cluster is
 // gone.
 import { setTimeout as pause } from "node:timers/promises";
-import { failureMessage } from "../../../engine/failure";
 import { readRecord } from "../../inventory/cluster-record";
 import { ClusterHeldError, holdCluster, holdersOf } from "../../inventory/hold";
 import { readWarm } from "../../inventory/warm-record";
@@ -63,8 +62,7 @@ async function runDueMaintenance(name: string): Promise<void> {
   } catch (error) {
     if (error instanceof ClusterHeldError) return;
     const record = readWarm(name);
-    if (record !== undefined && chore === "reset")
-      saveFailure(record, `the reset of ${name} failed: ${failureMessage(error)}`);
+    if (record !== undefined && chore === "reset") saveFailure(record, name, error);
     throw error;
   } finally {
     slot.release();

@@ -3,13 +3,23 @@
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
+import { noEngineText } from "../../../engine/docker";
+import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { WarmRecord } from "../../inventory/warm-record";
 import { warmFolder } from "../../system/paths";
 
 type Cell = Pick<WarmRecord, "folder" | "cell">;
 
-export function saveFailure(cell: Cell, text: string): void {
-  writeFileSync(fileOf(cell), text);
+export function saveFailure(cell: Cell, cluster: string, error: unknown): void {
+  writeFileSync(fileOf(cell), `the reset of ${cluster} failed: ${lastingReason(error)}`);
+}
+
+/** Describes an error without advice about this machine, which may be out of date by the next run. */
+export function lastingReason(error: unknown): string {
+  const message = failureMessage(error);
+  // Search the text, because a failed removal quotes the error of each object.
+  if (message.includes(noEngineText)) return "Docker was not running";
+  return expectedFailure(error)?.kind === "precondition" ? message.replace(/\n.*/s, "") : message;
 }
 
 /** Returns the last error from the background process that resets the cell's cluster, and deletes the saved copy. */

@@ -1,0 +1,20 @@
+import assert from "node:assert/strict";
+import { lastingReason } from "../../../automation/matrix/warm/failures";
+import { NoEngineError } from "../../../engine/docker";
+
+describe("the saved reason why a reset failed", () => {
+  it("does not advise starting Docker, even if the error only quotes that advice", () => {
+    const stopped = new NoEngineError("connection refused");
+    for (const error of [stopped, new Error(`could not remove container a (${stopped.message})`)])
+      assert.equal(lastingReason(error), "Docker was not running");
+  });
+
+  it("leaves out other advice about this machine", () => {
+    const full = Object.assign(new Error("full"), { code: "ENOSPC", syscall: "write", path: "/a" });
+    assert.equal(lastingReason(full), "cannot use /a: the disk is full");
+  });
+
+  it("keeps advice about the test", () => {
+    assert.match(lastingReason(new Error("a framework subscribed again\nstop it")), /stop it/);
+  });
+});
