@@ -1,7 +1,7 @@
 import { warn } from "./messages";
 
 /**
- * Handles Ctrl-C and SIGTERM. The first interruption aborts `signal`, which tells the command to stop, clean up
+ * Handles Ctrl-C, SIGTERM and SIGHUP. The first interruption aborts `signal`, which tells the command to stop, clean up
  * and report. The second aborts `giveUp`, which tells it to exit at once and report what was not removed.
  */
 export class Interruption {
@@ -28,9 +28,15 @@ export class Interruption {
     } else if (now - this.#at > Interruption.#sameSeconds) this.#second.abort();
   };
 
+  /** A closing terminal may send SIGHUP several times, and none of them asks us to abandon the cleanup. */
+  readonly #onHangUp = (): void => {
+    if (!this.signal.aborted) this.#onSignal();
+  };
+
   constructor() {
     process.on("SIGINT", this.#onSignal);
     process.on("SIGTERM", this.#onSignal);
+    process.on("SIGHUP", this.#onHangUp);
   }
 
   /** Simulates Ctrl-C. This is needed because a terminal in raw mode does not send SIGINT. */
@@ -41,5 +47,6 @@ export class Interruption {
   close(): void {
     process.off("SIGINT", this.#onSignal);
     process.off("SIGTERM", this.#onSignal);
+    process.off("SIGHUP", this.#onHangUp);
   }
 }

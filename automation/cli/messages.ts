@@ -11,13 +11,13 @@ export function configureLogger(options: ViewOptions): void {
 }
 
 /**
- * Keeps the command running if its output pipe is closed, for example by `| head -1` or because Ctrl-C killed
- * `tee`. Without an error listener, the next write would crash the process and leave its resources behind.
+ * Keeps the command running if its terminal or output pipe is closed, for example by `| head -1` or because Ctrl-C
+ * killed `tee`. Without an error listener, the next write would crash the process and leave its resources behind.
  */
 export function ignoreBrokenPipes(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE") throw error;
+      if (error.code !== "EPIPE" && error.code !== "EIO") throw error;
     });
   }
 }

@@ -21,6 +21,8 @@ export function listenToKeys(terminal: ReadStream, onKey: (action: KeyAction) =>
     const action = data.length === 1 ? actions[data.toString().toLowerCase()] : undefined;
     if (action !== undefined) onKey(action);
   };
+  // Once the terminal is closed, reading and restoring its mode fail. SIGHUP then ends watch mode.
+  terminal.on("error", () => undefined);
   terminal.setRawMode(true).on("data", onData);
   return () => void terminal.setRawMode(false).off("data", onData).pause();
 }
