@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import { docker } from "../../engine/docker";
@@ -173,4 +173,65 @@ describe("the example fixtures", function () {
       assert.match(stdout, new RegExp(`${examples[name].exitCode.source}.*cluster\\.yaml.*agnets`), output);
     });
   }
+});
+
+describe("the example fixtures, with a script in place of lend", function () {
+  this.timeout(300_000);
+
+  /** The script numbers its loans, and logs how each one ends. */
+  function withScript(): { project: Project; log: () => string[] } {
+    const project = withExamples(new Project());
+    const log = project.scratch.file("loans", "");
+    const script = [
+      "#!/bin/sh",
+      `echo lent >>"${log}"`,
+      `echo "{\\"env\\": {\\"LOAN\\": \\"$(grep -c lent "${log}")\\"}}"`,
+      `head -n 1 >>"${log}"`,
+    ];
+    chmodSync(project.scratch.file("mesos-matrix", script.join("\n")), 0o755);
+    return { project, log: () => readFileSync(log, "utf8").trim().split("\n") };
+  }
+
+  async function run(project: Project, name: Example, command: readonly string[]): Promise<void> {
+    const line = ["sh", "-c", 'PATH="$0:$PATH" exec "$@"', project.scratch.path, ...command];
+    using test = new Borrower(project, line, path.join(project.scratch.path, name));
+    const { code, stdout, stderr } = await test.ended;
+    assert.equal(code, 0, stdout + stderr);
+  }
+
+  it("keeps Go from replaying a pass", async () => {
+    const { project, log } = withScript();
+    await using _ = project;
+    const test = 'package fixture\nimport "testing"\nfunc TestLoan(t *testing.T) { mesos(t) }\n';
+    project.scratch.file("go/task_test.go", test);
+    for (let i = 0; i < 2; i++) await run(project, "go", ["go", "test", "-vet=off", "./..."]);
+    assert.deepEqual(log(), ["lent", "passed", "lent", "passed"]);
+  });
+
+  it("gives a live cluster to nested classes, subclasses and instance fields in JUnit @long", async () => {
+    const { project, log } = withScript();
+    await using _ = project;
+    project.scratch.file(
+      "junit/src/test/java/example/TaskTest.java",
+      `package example;
+      import static org.junit.jupiter.api.Assertions.assertEquals;
+      import org.junit.jupiter.api.*;
+      import org.junit.jupiter.api.extension.RegisterExtension;
+      abstract class Base { @RegisterExtension static Mesos mesos = new Mesos(); }
+      class ATest extends Base {
+        @Nested class First { @Test void runs() { assertEquals("1", mesos.get("LOAN")); } }
+        @Nested class Second { @Test void runs() { assertEquals("1", mesos.get("LOAN")); } }
+      }
+      @TestInstance(TestInstance.Lifecycle.PER_CLASS) class BTest extends Base {
+        final String loan = mesos.get("LOAN");
+        @Test void runs() { assertEquals("2", loan); }
+      }
+      class CTest {
+        @RegisterExtension Mesos mesos = new Mesos();
+        @Test void runs() { assertEquals("3", mesos.get("LOAN")); }
+      }`,
+    );
+    await run(project, "junit", [...examples.junit.command, "-Dsurefire.runOrder=alphabetical"]);
+    assert.deepEqual(log(), ["lent", "passed", "lent", "passed", "lent", "passed"]);
+  });
 });
