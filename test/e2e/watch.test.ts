@@ -88,7 +88,7 @@ describe("run --watch", function () {
         "nothing was tested, so the verdicts above are out of date",
       ],
       ...["changed: matrix.yaml", "logs is a writable mount", "mesos=1.11.0"],
-      ...["changed: litter", ...littering, ...littering],
+      ...["changed: litter", ...littering, ...littering, ...littering, ...littering],
       ...["mesos=1.11.0", "the verdicts above may be out of date: log-N changed"],
     ]);
     const reports = stdout.split(/(?<=^\}\n)/m).map((text) => JSON.parse(text) as RunReport);
@@ -96,8 +96,12 @@ describe("run --watch", function () {
       ["passed on a new cluster", "failed on a warm cluster"],
       ["passed on a warm cluster", "passed on a warm cluster"],
       ["passed on a new cluster"],
-      ...Array<string[]>(3).fill(["passed on a warm cluster"]),
+      ...Array<string[]>(5).fill(["passed on a warm cluster"]),
     ]);
+    const kept = readdirSync(path.join(scratch.path, "runs")).filter((name) => !name.startsWith("."));
+    // The second of these rounds has the newest result of 1.8.1.
+    const expected = [...reports.slice(1, 2), ...reports.slice(-5)].map(({ run }) => run);
+    assert.deepEqual(kept.sort(), expected.sort());
     assert.equal(
       project.clusters().length,
       2,

@@ -6,7 +6,8 @@ import { expectedFailure } from "../../../engine/failure";
 import type { RunOptions } from "../../matrix/run";
 import { chooseCells } from "../../matrix/selection";
 import { type ProjectListeners, ProjectWatcher } from "../../matrix/watch/project-files";
-import { type Round, WatchSession } from "../../matrix/watch/session";
+import { RoundFolders } from "../../matrix/watch/round-folders";
+import { isJudged, type Round, WatchSession } from "../../matrix/watch/session";
 import type { CellResult } from "../../report/run-report";
 import type { Interruption } from "../interruption";
 import { say, warn } from "../messages";
@@ -41,6 +42,8 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
   );
   let { refreshImages = false } = command.work;
   const latest = new Map<string | undefined, CellResult>();
+  const folders = new RoundFolders();
+  const onFolder = (folder: string): void => folders.add(folder);
   const onBuilt = async (): Promise<void> => {
     await watcher.settle();
     session.isBuilding = false;
@@ -48,7 +51,7 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
   const attempt = async (round: Round): Promise<readonly CellResult[]> => {
     // Compare a round of only the failed cells with the others, to notice a pass without a framework.
     const earlier = round.cells === "all" ? [] : [...latest.values()];
-    const work = { ...command.work, earlier, refreshImages, onBuilt };
+    const work = { ...command.work, earlier, refreshImages, onFolder, onBuilt };
     refreshImages = false;
     blankLine(command.options);
     // Print this even with --quiet, because it marks the verdicts above as old.
@@ -63,6 +66,7 @@ export async function watchCommand(command: WatchCommand, interruption: Interrup
       const results = await attempt(round).catch(reportExpected);
       if (results === undefined && latest.size > 0) warn(notRunNote);
       for (const result of results ?? []) latest.set(result.cluster, result);
+      await folders.prune((results ?? []).filter(isJudged).map(({ displayName }) => displayName));
       await watcher.settle();
       return results;
     },

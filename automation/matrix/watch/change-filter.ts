@@ -16,50 +16,33 @@ export type Owner = "user" | "shared" | "unknown";
 /** How a round ended. `failed` means that it tested nothing, for example because the build failed. */
 export type RoundEnd = "complete" | "failed" | "cancelled";
 
-const limits = {
-  /** A file that changes in this many finished rounds in a row starts no further round. */
-  rounds: { user: 5, shared: 5, unknown: 3 },
-  /** A file may cancel this many rounds in a row. After that, the rounds finish. */
-  cancels: 5,
-  /** Rounds stop after this many have finished without a rest, even if each changed different files. */
-  chain: 10,
-  /** For this many milliseconds after a round, a pipe such as `tee` may still be writing our output to a file. */
-  pipeDelay: 1000,
-  /** For this many milliseconds after a round, the reset of its clusters may be writing to their mounts. */
-  resetDelay: 60_000,
-};
+/** If files change during this many rounds in a row, such changes start no further round. */
+const maxStreak = 5;
 
-/** What the rounds have done to a file, or to a folder's set of files, since a complete round last left it alone. */
-interface Streak {
-  rounds: number;
-  cancels: number;
-  /** The number of rounds in a row that changed the file and then restored its content. */
-  restored: number;
-}
+/** For this many milliseconds after a round, a pipe such as `tee` may still be writing our output to a file. */
+const pipeDelay = 1000;
 
-interface Touched {
-  readonly existed: boolean;
-  /** The content's hash when the round began, if it is known. */
-  readonly before: string | undefined;
-  last: Change;
-}
+/** For this many milliseconds after a round, the reset of its clusters may be writing to their mounts. */
+const resetDelay = 60_000;
 
 /**
  * Decides which changes need another round. The operating system does not report who wrote a file, so every change
- * counts as the user's until it has recurred in so many rounds that the test must be causing it. Such changes are
- * returned as `untested`, and never dropped.
+ * does, until files have changed during `maxStreak` rounds in a row. From then on, the changes during a round are
+ * returned as `untested`, until a round passes without any.
  */
 export class ChangeFilter {
   readonly #hashes = new Map<string, string | undefined>();
-  /** The files that the user is known to have edited. */
+  /** The files that changed during the current round. */
+  readonly #touched = new Map<string, { readonly existed: boolean; readonly exists: boolean }>();
+  /** The files that were saved between rounds. */
   readonly #saved: Set<string>;
-  readonly #streaks = new Map<string, Streak>();
-  /** For each shared file, the number of rests in a row in which it changed soon after the round. */
-  readonly #echoes = new Map<string, number>();
-  readonly #echoed = new Set<string>();
-  readonly #touched = new Map<string, Touched>();
   #untested = new Set<string>();
-  #chain = 0;
+  /** The number of rounds in a row during which files changed. */
+  #streak = 0;
+  /** What the streak becomes if the last round's reset turns out to change a file. */
+  #streakWithReset = 0;
+  /** The number of rounds in a row that were cancelled. */
+  #cancels = 0;
   #hasCompleteRound = false;
 
   /** @param saved files that the user is known to have edited */
@@ -73,107 +56,55 @@ export class ChangeFilter {
 
   /** @param rested the milliseconds since the last round ended */
   betweenRounds(change: Change, rested: number): "retest" | "untested" | "nothing" {
-    const { file, kind } = change;
+    const { file } = change;
     this.#rehash(change);
-    const isShared = this.ownerOf(file) === "shared";
-    if (isShared && this.#isEcho(file, rested)) {
-      const isNews = !this.#untested.has(file);
-      this.#untested.add(file);
-      return isNews ? "untested" : "nothing";
+    if (rested < pipeDelay && this.#untested.has(file)) return "nothing";
+    if (rested >= resetDelay || this.ownerOf(file) !== "shared") {
+      this.#saved.add(file);
+      return "retest";
     }
-    if (this.#untested.has(file) && rested < limits.pipeDelay) return "nothing";
-    if (kind === "deleted" || isShared) this.#saved.delete(file);
-    else this.#saved.add(file);
-    // Keep a part of the streak, or each `git checkout` of a generated file would cause the full number of rounds.
-    const streak = this.#streaks.get(file);
-    if (streak !== undefined) streak.rounds = Math.min(streak.rounds, 2);
-    return "retest";
+    this.#streak = this.#streakWithReset;
+    if (this.#streak < maxStreak) return "retest";
+    if (this.#untested.has(file)) return "nothing";
+    this.#untested.add(file);
+    return "untested";
   }
 
   /**
-   * Records a change. `cancel`: it is the user's. `unclear`: the round should finish, and will probably be followed by
-   * another. `nothing`: the content is the same, or the change is left to `endRound`.
+   * Records a change. `cancel`: the round should stop. `finish`: it should finish, and another will follow. `nothing`:
+   * the content is the same, or no round will follow.
    */
-  duringRound(change: Change): "cancel" | "unclear" | "nothing" {
+  duringRound(change: Change): "cancel" | "finish" | "nothing" {
     const { file, kind } = change;
     const before = this.#hashes.get(file);
     const now = this.#rehash(change);
     // Ignore a rewrite that leaves the content unchanged, as formatters and code generators often do.
     if (now !== undefined && now === before) return "nothing";
-    const touched = this.#touched.get(file) ?? { existed: kind !== "created", before, last: change };
-    touched.last = change;
-    this.#touched.set(file, touched);
-    if (this.#roundsLeft(touched) <= 1) return "nothing";
+    const existed = this.#touched.get(file)?.existed ?? kind !== "created";
+    this.#touched.set(file, { existed, exists: kind !== "deleted" });
+    if (this.#streak + 1 >= maxStreak) return "nothing";
     // Stopping a test while it writes a file could damage the file, so cancel only if tests are known to leave it alone.
-    const isSafe = this.#saved.has(file) || (this.#hasCompleteRound && this.#owner(file) !== "unknown");
-    const { rounds = 0, cancels = 0 } = this.#streaks.get(file) ?? {};
-    return isSafe && touched.existed && rounds === 0 && cancels < limits.cancels ? "cancel" : "unclear";
+    const isSource = this.#saved.has(file) || (this.#hasCompleteRound && this.ownerOf(file) !== "unknown");
+    return isSource && existed && this.#streak === 0 && this.#cancels < maxStreak ? "cancel" : "finish";
   }
 
-  /** Sorts the files that changed during the round into those that need another round and those that get none. */
+  /** Returns the files that changed during the round, which either all need another round or get none. */
   endRound(end: RoundEnd): { retest: string[]; untested: string[] } {
     // Skip temporary files, which were both created and deleted.
-    const touched = [...this.#touched.values()].filter(
-      ({ existed, last }) => existed || last.kind !== "deleted",
+    const changed = [...this.#touched].flatMap(([file, { existed, exists }]) =>
+      existed || exists ? [file] : [],
     );
     this.#touched.clear();
-    this.#count(touched, end);
-    const changed = touched.filter(({ last }) => (this.#streaks.get(last.file)?.restored ?? 0) < 2);
-    const isEndless = end !== "cancelled" && ++this.#chain >= limits.chain;
-    const retest: string[] = [];
-    const untested: string[] = [];
-    for (const one of changed)
-      (isEndless || this.#roundsLeft(one) <= 0 ? untested : retest).push(one.last.file);
-    if (retest.length === 0 && end !== "cancelled") this.#chain = 0;
-    this.#untested = new Set(untested);
-    return { retest, untested };
-  }
-
-  /** Call this when a rest ends. */
-  endRest(): void {
-    for (const file of this.#echoes.keys()) if (!this.#echoed.has(file)) this.#echoes.delete(file);
-    this.#echoed.clear();
-  }
-
-  #count(touched: readonly Touched[], end: RoundEnd): void {
-    const keys = new Set(touched.flatMap((one) => this.#keysOf(one)));
-    if (end === "complete") {
-      this.#hasCompleteRound = true;
-      for (const key of this.#streaks.keys()) if (!keys.has(key)) this.#streaks.delete(key);
-    }
-    for (const key of keys) {
-      const streak = this.#streaks.get(key) ?? { rounds: 0, cancels: 0, restored: 0 };
-      streak[end === "cancelled" ? "cancels" : "rounds"]++;
-      this.#streaks.set(key, streak);
-    }
-    for (const { before, last } of touched) {
-      const streak = this.#streaks.get(last.file);
-      const isRestored = before !== undefined && before === this.#hashes.get(last.file);
-      if (streak !== undefined) streak.restored = isRestored ? streak.restored + 1 : 0;
-    }
-  }
-
-  /** New and deleted files also count for their folder, because a test may use new file names in every round. */
-  #keysOf({ existed, last: { file, kind, area } }: Touched): string[] {
-    const isRewritten = existed && kind !== "deleted";
-    return isRewritten || this.#owner(file) !== "unknown" ? [file] : [file, `${area}/`];
-  }
-
-  #roundsLeft(touched: Touched): number {
-    const counts = this.#keysOf(touched).map((key) => this.#streaks.get(key)?.rounds ?? 0);
-    return limits.rounds[this.#owner(touched.last.file)] - Math.max(...counts);
-  }
-
-  #owner(file: string): Owner {
-    return this.#saved.has(file) ? "user" : this.ownerOf(file);
-  }
-
-  /** Whether a shared file has changed so regularly after the rounds that the cluster must be writing it. */
-  #isEcho(file: string, rested: number): boolean {
-    if (!this.#echoed.has(file))
-      this.#echoes.set(file, rested < limits.resetDelay ? (this.#echoes.get(file) ?? 0) + 1 : 0);
-    this.#echoed.add(file);
-    return (this.#echoes.get(file) ?? 0) >= limits.rounds.shared;
+    this.#untested = new Set();
+    this.#cancels = end === "cancelled" ? this.#cancels + 1 : 0;
+    if (end === "cancelled") return { retest: changed, untested: [] };
+    this.#hasCompleteRound ||= end === "complete";
+    this.#streakWithReset = this.#streak + 1;
+    if (changed.length > 0) this.#streak++;
+    else if (end === "complete") this.#streak = 0;
+    if (this.#streak < maxStreak) return { retest: changed, untested: [] };
+    this.#untested = new Set(changed);
+    return { retest: [], untested: changed };
   }
 
   #rehash({ file, kind }: Change): string | undefined {

@@ -7,8 +7,6 @@ export interface FileChange {
   /** An absolute path. */
   readonly file: string;
   readonly kind: "created" | "modified" | "deleted";
-  /** The nearest folder above the file that already existed when watching began. */
-  readonly area: string;
   /** Whether the ignore rules match the file or a folder above it. */
   readonly ignored: boolean;
 }
@@ -33,7 +31,6 @@ export interface WatcherOptions {
 interface Parent {
   readonly rules: IgnoreRules;
   readonly ignored: boolean;
-  readonly area: string;
   /** The paths of its watched entries, so that a rescan takes time only in proportion to the folder's size. */
   readonly entries: Set<string>;
 }
@@ -68,7 +65,6 @@ export class FileWatcher {
   readonly #dirty = new Set<string>();
   readonly #above: Parent;
   #treeWatcher: FSWatcher | undefined;
-  #isFirstScan = true;
   #events = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -77,14 +73,13 @@ export class FileWatcher {
     private readonly root: string,
     private readonly options: WatcherOptions,
   ) {
-    this.#above = { rules: options.rules, ignored: options.ignored === true, area: root, entries: new Set() };
+    this.#above = { rules: options.rules, ignored: options.ignored === true, entries: new Set() };
     try {
       this.rescanSilently(root);
     } catch (error) {
       this.close();
       throw error;
     }
-    this.#isFirstScan = false;
   }
 
   /** Schedules a rescan of a file or folder. */
@@ -147,7 +142,7 @@ export class FileWatcher {
     if (before === after) return;
     if (after === undefined) this.#files.delete(place);
     else this.#files.set(place, after);
-    changes.push({ file: place, kind: kindOfChange(before, after), area: parent.area, ignored });
+    changes.push({ file: place, kind: kindOfChange(before, after), ignored });
     const { maxFiles = 100_000 } = this.options;
     if (this.#files.size > maxFiles) {
       throw new PreconditionError(
@@ -166,7 +161,6 @@ export class FileWatcher {
     const folder: Parent = {
       rules: exists ? withOwnRules(parent.rules, place) : parent.rules,
       ignored: parent.ignored,
-      area: known?.area ?? (this.#isFirstScan ? place : parent.area),
       entries: new Set(),
     };
     if (watcher === undefined) this.#folders.delete(place);

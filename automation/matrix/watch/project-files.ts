@@ -178,7 +178,7 @@ export class ProjectWatcher {
     if (isFolder) this.#trees.get(file)?.mark(file);
     // Changes inside a folder are reported by a watcher.
     if (isFolder && kind === "modified") return;
-    this.listeners.onChanges([this.#described({ file, kind, area: file, ignored: true })]);
+    this.listeners.onChanges([this.#described({ file, kind, ignored: true })]);
   }
 
   async #askGit(): Promise<void> {

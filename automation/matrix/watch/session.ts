@@ -15,6 +15,11 @@ export interface Round {
 
 type Result = Pick<CellResult, "displayName" | "verdict">;
 
+/** Whether a cell ran to its end in a round. */
+export function isJudged({ verdict }: Result): boolean {
+  return verdict !== "skipped" && verdict !== "interrupted";
+}
+
 export interface SessionSteps {
   /**
    * Runs the matrix once and resolves with the results, or with undefined if an error kept it from running. Before
@@ -91,7 +96,6 @@ export class WatchSession {
     this.#idleSince = this.now();
     this.steps.onIdle();
     await woken;
-    this.#filter.endRest();
   }
 
   async #runRound(cells: Round["cells"]): Promise<void> {
@@ -109,9 +113,7 @@ export class WatchSession {
     this.#current = undefined;
     this.isBuilding = false;
     this.#isBehind = results === undefined;
-    const judged = (results ?? []).filter(
-      ({ verdict }) => verdict !== "skipped" && verdict !== "interrupted",
-    );
+    const judged = (results ?? []).filter(isJudged);
     for (const result of judged) {
       if (mayRunAgain(result)) this.#failed.add(result.displayName);
       else this.#failed.delete(result.displayName);
@@ -119,7 +121,7 @@ export class WatchSession {
     const end = judged.length > 0 ? "complete" : "failed";
     const { retest, untested } = this.#filter.endRound(stop.signal.aborted ? "cancelled" : end);
     this.#retest(retest);
-    if (untested.length > 0 && retest.length === 0 && !stop.signal.aborted) this.steps.onUntested(untested);
+    if (untested.length > 0) this.steps.onUntested(untested);
   }
 
   #changedBetweenRounds(changes: readonly Change[]): void {

@@ -142,27 +142,8 @@ describe("WatchSession", () => {
     it("tests the last save in a project without git", async () => {
       await using project = new Watched();
       project.save("source");
-      assert.equal(await project.start((n) => (n <= 2 ? project.save("source") : undefined)), 3);
+      assert.equal(await project.start((n) => (n <= 4 ? project.save("source") : undefined)), 5);
       assert.deepEqual(project.untested, []);
-    });
-
-    it("tests a new file, even if the test keeps creating files elsewhere", async () => {
-      await using project = new Watched();
-      project.save("src/old");
-      await project.start((n) => {
-        project.save(`run-${n}/log`);
-        if (n === 3) project.save("src/package/new");
-      });
-      assert.deepEqual([project.rounds.length, project.rounds[3]?.changed], [4, ["src/package/new"]]);
-    });
-
-    it("treats a file as the user's once it is added to git", async () => {
-      await using project = new Watched();
-      const rounds = await project.start((n) => {
-        if (n <= 4) project.save("source");
-        if (n === 3) project.commit("source");
-      });
-      assert.deepEqual([rounds, project.untested], [5, []]);
     });
 
     it("cancels the round when another branch is checked out", async () => {
@@ -215,10 +196,10 @@ describe("WatchSession", () => {
 
     it("stops rerunning if every round creates another file, and names it after every round", async () => {
       await using project = new Watched();
-      assert.equal(await project.start((n) => project.save(`log-${n}`)), 3);
-      assert.match(project.advice, /out of date: .*log-3 changed[^]*add it to \.gitignore/);
+      assert.equal(await project.start((n) => project.save(`log-${n}`)), 5);
+      assert.match(project.advice, /out of date: .*log-5 changed[^]*add it to \.gitignore/);
       project.save("source");
-      assert.deepEqual([await project.rest(), project.untested], [4, ["log-4"]]);
+      assert.deepEqual([await project.rest(), project.untested], [6, ["log-6"]]);
     });
 
     it("stops rerunning if a tracked file is rewritten, without cancelling or advising .gitignore", async () => {
@@ -241,15 +222,13 @@ describe("WatchSession", () => {
       assert.equal(rounds, 5);
     });
 
-    it("rests without a warning if a generator always ends with the same content", async () => {
+    it("rests without a warning if a generator always writes the same content", async () => {
       await using project = new Watched();
       project.commit("generated");
-      const rounds = await project.start(async () => {
-        project.write("generated", "");
-        await project.watcher.settle();
-        project.write("generated", "code");
-      });
-      assert.deepEqual([rounds, project.untested], [3, []]);
+      assert.deepEqual(
+        [await project.start(() => project.write("generated", "code")), project.untested],
+        [2, []],
+      );
     });
 
     it("stops rerunning if the test starts to change a file that the user has edited", async () => {
@@ -259,26 +238,29 @@ describe("WatchSession", () => {
       assert.deepEqual([await project.rest(), project.untested], [11, ["source"]]);
     });
 
-    it("stops rerunning if the rounds take turns in changing two files", async () => {
-      await using project = new Watched();
-      for (const name of ["0", "1"]) project.save(name);
-      assert.deepEqual([await project.start((n) => project.save(`${n % 2}`)), project.untested], [10, ["0"]]);
-    });
+    for (const count of [2, 7]) {
+      it(`stops rerunning if the rounds take turns in changing ${count} files`, async () => {
+        await using project = new Watched();
+        for (let i = 0; i < count; i++) project.save(`${i}`);
+        const rounds = await project.start((n) => project.save(`${n % count}`));
+        assert.deepEqual([rounds, project.untested], [5, [`${5 % count}`]]);
+      });
+    }
 
     it("ignores output that a pipe writes just after the round, but not a later save", async () => {
       await using project = new Watched();
-      assert.equal(await project.start((n) => (n <= 3 ? project.save("results") : undefined)), 3);
+      assert.equal(await project.start((n) => (n <= 5 ? project.save("results") : undefined)), 5);
       project.save("results");
-      assert.equal(await project.rest(), 3);
+      assert.equal(await project.rest(), 5);
       project.now += 1000;
       project.save("results");
-      assert.deepEqual([await project.rest(), project.untested], [4, []]);
+      assert.deepEqual([await project.rest(), project.untested], [6, []]);
     });
 
-    it("watches a file again once a round no longer modifies it", async () => {
+    it("reruns for changes during a round again once a round has passed without any", async () => {
       await using project = new Watched();
-      await project.start((n) => ([1, 2, 3, 5].includes(n) ? project.save("source") : undefined));
-      for (const rounds of [4, 6]) {
+      await project.start((n) => ([1, 2, 3, 4, 5, 7].includes(n) ? project.save("source") : undefined));
+      for (const rounds of [6, 8]) {
         project.session.request("all");
         assert.equal(await project.rest(), rounds);
       }
