@@ -214,7 +214,8 @@ export function loadSettings(settings: Settings): ClusterSpec {
   return withFiles(parseSettings(settings), diskFiles("settings"), settings.shown);
 }
 
-function withFiles(spec: ClusterSpec, { locate, read, inspect }: Files, shown: string): ClusterSpec {
+/** Resolves the paths in a cluster, and inlines its app and resource files. */
+export function withFiles(spec: ClusterSpec, { locate, read, inspect }: Files, shown: string): ClusterSpec {
   const located = withLocatedFiles(spec, locate);
   return withMountedPaths(withResourceFiles(withAppFiles(located, read), read), shown, inspect);
 }

@@ -7,7 +7,7 @@ import { UnreadableError } from "./files/file-tree";
 import type { MatrixFileChanges } from "./matrix";
 import { usesOfCluster, usesOfTest } from "./named-files";
 import { withoutHiddenValues } from "./problems";
-import { type LoadedSide, loadSide, shownPath } from "./side";
+import { checkFiles, hasBuild, type LoadedSide, loadSide, shownPath } from "./side";
 
 /** A config and its earlier version, each read from its own files. */
 export interface Versions {
@@ -27,7 +27,7 @@ export interface Versions {
 
 /**
  * Reads a config from the work tree and from a git revision or another file, and compares the files that it names.
- * @param config the config as loaded from disk, which shows that it is valid
+ * @param config the config as written, without the files that it names
  */
 export async function readVersions(
   file: string,
@@ -37,6 +37,7 @@ export async function readVersions(
 ): Promise<Versions> {
   const baseline = await openBaseline(against, file, config, signal);
   const { name, kind, before, after } = baseline;
+  await checkFiles(after, config, file);
   let now = await loadSide(after, file);
   const known = { against: name, kind, after: now.config, notCompared: [] };
   const absent = (what: string): Versions => ({
@@ -58,7 +59,7 @@ export async function readVersions(
 
   const files = new FileComparison(before, after, kind === "revision" ? "not in git" : "used by both sides");
   files.noteShared(old.inlined, now.inlined);
-  files.noteUnbuilt(old.unbuilt, now.unbuilt);
+  files.noteUnbuilt(old.unbuilt, now.unbuilt, hasBuild(config) ? "missing before test.build" : "not in git");
   const changes = await fileChanges(old.config, now.config, files);
   if (kind === "revision") await files.checkConversions();
   const hasMoved = kind !== "file" && earlierPath !== shownPath(after, after.file);

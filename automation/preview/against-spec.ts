@@ -129,8 +129,11 @@ function withFileChanges(changes: readonly Change[], files: readonly FileChange[
     const own = files.filter(({ owner }) => owner === change.subject);
     const distinct = new Map(own.map(({ what, key }) => [`${key} ${what}`, { what, key }]));
     const reasons = [...change.reasons, ...distinct.values()];
-    if (change.touched.length > 0 || own.every(({ kind }) => kind !== "mount")) return { ...change, reasons };
-    const text = "the containers stay, and their mounts show the new files";
+    const mounts = own.filter(({ kind }) => kind === "mount");
+    if (change.touched.length > 0 || mounts.length === 0) return { ...change, reasons };
+    const text = mounts.every(({ isInPlace }) => isInPlace)
+      ? "the containers stay, and their mounts show the new files"
+      : "the containers stay, and keep the old contents until they restart, because git replaces what they mount; mount its parent folder to avoid that";
     return { ...change, reasons, consequences: [...change.consequences, { about: "data", text }] };
   });
 }

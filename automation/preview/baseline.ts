@@ -7,7 +7,7 @@ import { CommitTree } from "./files/commit-tree";
 import { diskTree, isInside } from "./files/file-tree";
 import { checkoutOf, Git, GitError } from "./files/git";
 import { movedFrom } from "./files/moved-config";
-import { workTree } from "./files/work-tree";
+import { isIgnored, workTree } from "./files/work-tree";
 import type { Side } from "./side";
 
 /** The two sides that `--against` selects. */
@@ -40,7 +40,13 @@ export async function openBaseline(
     throw error;
   }
   const { git, commit } = revision;
-  const after = { tree: workTree(git), file: path.resolve(file), cwd: process.cwd(), top: git.folder };
+  const after = {
+    tree: workTree(git),
+    file: path.resolve(file),
+    cwd: process.cwd(),
+    top: git.folder,
+    ignores: (one: string) => isIgnored(git, one),
+  };
   const tree = new CommitTree(git, commit);
   const found = await tree.find(after.file);
   const old =

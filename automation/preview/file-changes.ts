@@ -9,6 +9,8 @@ import { absolutePath, shownPath, type Side } from "./side";
 export interface FileChange extends Pick<FileUse, "id" | "owner" | "key" | "kind"> {
   /** What differs, such as `conf: a.json changed`. It names files, and never shows their contents. */
   readonly what: string;
+  /** Whether only the inside of a folder changes. A bind mount does not follow a file or folder that is replaced. */
+  readonly isInPlace: boolean;
 }
 
 /** If a folder has more ignored paths than this, they are counted instead of named. */
@@ -21,6 +23,8 @@ export class FileComparison {
   readonly doubts = new Set<string>();
   /** The real paths that were compared. */
   readonly compared = new Set<string>();
+  /** The folders that a checkout changes without replacing them. */
+  readonly #lasting = new Set<string>();
   readonly #differences = new Map<string, string | undefined>();
 
   /** @param whyShared why a path can be the same file on both sides */
@@ -40,7 +44,8 @@ export class FileComparison {
       const converted =
         old.format === format ? undefined : "this Mesos needs the credentials in another format";
       const what = (await this.#difference(old.source, source, use.kind)) ?? converted;
-      if (what !== undefined) changes.push({ ...use, what });
+      const isInPlace = "path" in source && this.#lasting.has(source.path);
+      if (what !== undefined) changes.push({ ...use, what, isInPlace });
     }
     // Do not report a Dockerfile again if its context is already reported.
     return changes.filter(
@@ -57,10 +62,10 @@ export class FileComparison {
     }
   }
 
-  /** Records the app and resource files that the sides left out, because `test.build` may still write them. */
-  noteUnbuilt(old: ReadonlySet<string>, now: ReadonlySet<string>): void {
+  /** Records the app and resource files that the sides left out, because a build may still write them. */
+  noteUnbuilt(old: ReadonlySet<string>, now: ReadonlySet<string>, why: string): void {
     for (const name of new Set([...old, ...now])) {
-      this.notCompared.add(`${name} (missing before test.build)`);
+      this.notCompared.add(`${name} (${why})`);
       if (old.has(name) !== now.has(name)) this.doubts.add(`only one side names ${name}`);
     }
   }
@@ -103,7 +108,11 @@ export class FileComparison {
     this.compared.add(now.real);
     const listing = await after.tree.list(now);
     if (now.isFolder && !old.onDisk) this.#noteIgnored(is, unlisted(now.real, listing));
-    return summary(await before.tree.list(old), listing, withModes);
+    const earlier = await before.tree.list(old);
+    // git removes a folder along with its last file.
+    const keepsFile = [...earlier.keys()].some((name) => listing.has(name));
+    if (now.isFolder && keepsFile && (old.onDisk || old.real === now.real)) this.#lasting.add(is);
+    return summary(earlier, listing, withModes);
   }
 
   /** Docker sees the ignored files in a mount or build context, but no revision has them. */

@@ -1,4 +1,4 @@
-import { type AnyFile, parseAny, readConfigText } from "../../config/load";
+import { type AnyFile, diskFiles, parseWithoutFiles, readConfigText, withFiles } from "../../config/load";
 import { stemOf } from "../../config/cluster-file";
 import { noteLine } from "../../config/compatibility/review";
 import { ConfigError, formatProblem } from "../../config/problems/problem";
@@ -44,11 +44,11 @@ export async function preview(request: PreviewRequest): Promise<PreviewReport> {
   const { file } = request;
   try {
     const text = readConfigText(file);
-    const after = parseAny(text, file);
+    const written = parseWithoutFiles(text, file);
     const report =
-      after.kind === "Cluster" && (request.against ?? deployed) === deployed
-        ? await previewDeployed(after.cluster, request)
-        : await previewEarlier(after, request);
+      written.kind === "Cluster" && (request.against ?? deployed) === deployed
+        ? await previewDeployed(withFiles(written.cluster, diskFiles(file), file), request)
+        : await previewEarlier(written, request);
     const annotations = report.cluster === undefined ? [] : annotate(text, file, remarksOf(report.cluster));
     return withFileAnnotations({ ...report, annotations });
   } catch (error) {

@@ -79,11 +79,12 @@ export function isEmpty({ cluster, matrix, doubts, problems }: PreviewReport): b
 
 /**
  * Returns a preview's exit code: 2 for an invalid config, and otherwise 0. If `detailed` is set, returns 10
- * when there are changes and 11 when a risky change has not been confirmed, or cannot be ruled out.
+ * when there are changes and 11 when a risky change has not been confirmed, in both cases also if that cannot be
+ * ruled out.
  */
 export function previewExitCode(report: PreviewReport, detailed: boolean): number {
   if (report.problems.length > 0) return 2;
-  if (!detailed || isEmpty(report)) return 0;
+  if (!detailed || (isEmpty(report) && (report.notCompared ?? []).length === 0)) return 0;
   if (report.cluster !== undefined && report.unreadable?.confirmed === false) return 11;
   return report.cluster?.dangers.some(({ confirmed }) => !confirmed) === true ? 11 : 10;
 }

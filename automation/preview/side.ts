@@ -4,7 +4,15 @@ import { withHome } from "../../config/files-beside";
 import { withoutUnbuiltFiles } from "../../config/build-outputs";
 import { locatedMounts, locatedValues, type Locate, withLocatedFiles } from "../../config/files-beside";
 import { isResourceFile } from "../../config/fields/resources";
-import { type AnyFile, parseWithoutFiles, stackKey, stackOf, withNamedFiles } from "../../config/load";
+import {
+  type AnyFile,
+  diskFiles,
+  type Files,
+  parseWithoutFiles,
+  stackKey,
+  stackOf,
+  withNamedFiles,
+} from "../../config/load";
 import { isMapping, valueAt } from "../../config/problems/document-part";
 import type { ClusterSpec } from "../../config/spec";
 import { readSource } from "../../config/yaml/source";
@@ -18,6 +26,8 @@ export interface Side {
   readonly cwd: string;
   /** The top of the checkout. */
   readonly top: string;
+  /** Whether git ignores a path. Absent if the sides are not read through git. */
+  readonly ignores?: (file: string) => Promise<boolean>;
 }
 
 export interface LoadedSide {
@@ -56,13 +66,11 @@ export async function loadSide(
   withPaths(written, (file) => (places.set(file, file), file));
   for (const file of places.keys()) places.set(file, await placeOf(side, file));
   const locate: Locate = (file) => places.get(file) ?? file;
-  const hasBuild = written.kind === "Matrix" && written.matrix.test.build !== undefined;
   const texts = new Map<string, string>();
   const unbuilt = new Set<string>();
   for (const name of new Set(clustersOf(written).flatMap(inlinedFiles))) {
     const file = locate(name);
-    if (unbuiltElsewhere.has(name) || (hasBuild && (await side.tree.find(file)) === undefined))
-      unbuilt.add(name);
+    if (unbuiltElsewhere.has(name) || (await isUnbuilt(side, written, file))) unbuilt.add(name);
     else texts.set(file, await read(file));
   }
 
@@ -72,6 +80,30 @@ export async function loadSide(
     shown,
   );
   return { config: withPaths(config, (file) => shownPath(side, file)), inlined, unbuilt };
+}
+
+/**
+ * Checks the files on disk that a config names, as `up` would, but lets a mount or a build's output be missing. The
+ * job that previews a pull request has neither.
+ * @throws ConfigError listing every problem
+ */
+export async function checkFiles(side: Side, written: AnyFile, shown: string): Promise<void> {
+  const unbuilt = new Set<string>();
+  for (const name of new Set(clustersOf(written).flatMap(inlinedFiles)))
+    if (await isUnbuilt(side, written, await placeOf(side, name))) unbuilt.add(name);
+  const disk = diskFiles(shown);
+  const inspect: Files["inspect"] = (file) =>
+    disk.inspect(file) ?? { real: path.resolve(file), kind: "file" };
+  withNamedFiles(withoutFiles(written, unbuilt), { ...disk, inspect }, shown);
+}
+
+export function hasBuild(config: AnyFile): boolean {
+  return config.kind === "Matrix" && config.matrix.test.build !== undefined;
+}
+
+/** Whether a file is missing, but may be written by `test.build` or by a build whose output git ignores. */
+async function isUnbuilt({ tree, ignores }: Side, config: AnyFile, file: string): Promise<boolean> {
+  return (await tree.find(file)) === undefined && (hasBuild(config) || (await ignores?.(file)) === true);
 }
 
 /** Writes a path inside the checkout relative to the working directory, so that it is the same in every checkout. */
@@ -117,7 +149,8 @@ function inlinedFiles({ apps, agents }: ClusterSpec): string[] {
 }
 
 function withoutFiles(config: AnyFile, names: ReadonlySet<string>): AnyFile {
-  if (config.kind === "Cluster") return config;
+  if (config.kind === "Cluster")
+    return { ...config, cluster: withoutUnbuiltFiles(config.cluster, (name) => names.has(name)) };
   const cells = config.matrix.cells.map((cell) => ({
     ...cell,
     cluster: withoutUnbuiltFiles(cell.cluster, (name) => names.has(name)),

@@ -51,7 +51,7 @@ export function addClusterCommands(root: Command, act: Act): void {
     .addOption(new Option("--format <format>", "what to print").choices(previewFormats).default("text"))
     .option(
       "--detailed-exitcode",
-      "exit code 10 if there are changes, 11 if one is dangerous and not confirmed",
+      "exit code 10 if there are or may be changes, 11 if one is dangerous and not confirmed",
     )
     .option("--yes", "treat every danger as confirmed")
     .addOption(refresh)

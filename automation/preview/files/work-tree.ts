@@ -1,7 +1,7 @@
 import { lstatSync, type Stats } from "node:fs";
 import * as path from "node:path";
 import { diskTree, type Entry, fileMode, type FileTree, isInside, linkEntry, modes } from "./file-tree";
-import { checkoutOf, type Git, isCheckout } from "./git";
+import { checkoutOf, type Git, GitError, isCheckout } from "./git";
 
 /**
  * The work tree as `git add --all` would commit it: with untracked files, without ignored ones, and with line endings
@@ -23,6 +23,18 @@ export function workTree(top: Git): FileTree {
 export async function isVersioned(top: Git, file: string): Promise<boolean> {
   const git = gitFor(top, path.dirname(file));
   return (await git.bytes([...listFiles, "--", pathspec(git, file)])).length > 0;
+}
+
+/** Whether git's ignore rules match a path, which need not exist. */
+export async function isIgnored(top: Git, file: string): Promise<boolean> {
+  // This command refuses literal pathspecs. It also fails if the path is not ignored, or is outside the repository.
+  return top.bytes(["--no-literal-pathspecs", "check-ignore", "--quiet", "--", file]).then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof GitError) return false;
+      throw error;
+    },
+  );
 }
 
 const listFiles = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];

@@ -21,11 +21,11 @@ const reserve = 600;
  */
 export function markdownPreview(report: PreviewReport, limit = commentLimit): string {
   const head = [
-    `## mesos-matrix: ${word(headline(report))}`,
+    `## mesos-matrix: ${prose(headline(report))}`,
     "",
-    ...report.doubts.flatMap((doubt) => [`> ❓ incomplete information: ${word(doubt)}`, ""]),
+    ...report.doubts.flatMap((doubt) => [`> ❓ incomplete information: ${prose(doubt)}`, ""]),
     ...fit(
-      baselineNotes(report).map((note) => `> ${word(note)}\n`),
+      baselineNotes(report).map((note) => `> ${prose(note)}\n`),
       limit / 10,
     ),
   ].join("\n");
@@ -47,7 +47,7 @@ export function markdownPreview(report: PreviewReport, limit = commentLimit): st
 }
 
 function partsOf({ cluster, matrix, problems }: PreviewReport): { changes: string[]; tail: string[] } {
-  if (problems.length > 0) return { changes: problems.map((problem) => `- ${word(problem)}\n`), tail: [] };
+  if (problems.length > 0) return { changes: problems.map((problem) => `- ${prose(problem)}\n`), tail: [] };
   if (matrix !== undefined) return { changes: matrixItems(matrix), tail: [] };
   if (cluster === undefined) return { changes: [], tail: [] };
   return { changes: cluster.changes.map((change) => item(change, cluster)), tail: tailOf(cluster) };
@@ -80,8 +80,8 @@ function tailOf({ steps, notes, remarks, dangers, pulumi, changes }: ClusterPrev
       ? []
       : [
           `\n**Notes**\n\n${[
-            ...notes.map((note) => `- ${note.allowed ? "" : `${note.verdict}: `}${word(noteLine(note))}`),
-            ...remarks.map((remark) => `- ${word(remark)}`),
+            ...notes.map((note) => `- ${note.allowed ? "" : `${note.verdict}: `}${prose(noteLine(note))}`),
+            ...remarks.map((remark) => `- ${prose(remark)}`),
           ].join("\n")}\n`,
         ]),
     ...(pulumi === undefined || changes.length === 0
@@ -112,7 +112,24 @@ function word(text: string): string {
   return code(oneLine(joinRemedy(text), longestLine));
 }
 
-/** Formats trusted text, escaping only Markdown syntax. */
+/** Matches a word or number that means nothing to Markdown or GitHub, with the punctuation around it. */
+const plainWord = /^\(?(?:[a-z]+(?:['-][a-z]+)*'?\)?[,.:;]?|\d+[,:;]?)$/i;
+
+/**
+ * Formats a sentence that may contain user input. Plain words stay text, and everything else, such as a path, a flag or
+ * a mention, goes in a code span. Escaping would not do, because GitHub finds mentions and links after rendering.
+ */
 function prose(text: string): string {
-  return oneLine(text, longestLine).replace(/[\\`*_{}[\]<>|@#~]/g, (char) => `&#${char.charCodeAt(0)};`);
+  const parts: { text: string; isCode: boolean }[] = [];
+  for (const token of oneLine(joinRemedy(text), longestLine).match(/`[^`]+`[,.:;]?(?!\S)|\S+/g) ?? []) {
+    const [last, isCode] = [parts.at(-1), !plainWord.test(token)];
+    if (isCode && last?.isCode === true) last.text += ` ${token}`;
+    else parts.push({ text: token, isCode });
+  }
+  return parts.map((part) => (part.isCode ? codeWithPunctuation(part.text) : part.text)).join(" ");
+}
+
+function codeWithPunctuation(text: string): string {
+  const [, inner = text, punctuation = ""] = /^(.+?)([,.:;]?)$/.exec(text) ?? [];
+  return code(inner.replace(/^`([^`]+)`$/, "$1")) + punctuation;
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { textPreview } from "../../../automation/preview/formats/text";
-import { appText, configText, Repository } from "./repository";
+import { previewExitCode } from "../../../automation/preview/report";
+import { appText, configNames, configText, Repository } from "./repository";
 
 const keys = { apps: [{ file: "out/web.json" }], agents: [{ count: 1, resources: "file://out/resources" }] };
 const matrix = (cluster: object = keys): string =>
@@ -38,5 +39,27 @@ describe("preview of a matrix whose build writes its app and resource files", ()
   it("still refuses a missing file if there is no build", async () => {
     using repository = new Repository({ "matrix.yaml": configText("matrix", keys) }).commit();
     assert.match((await repository.preview("matrix.yaml")).problems.join(), /no such file/);
+  });
+});
+
+describe("preview in a checkout in which nothing was built", () => {
+  const mounts = [{ source: "out/executor.jar", target: "/opt/executor.jar" }];
+
+  for (const kind of ["cluster", "matrix", "stack"] as const) {
+    it(`compares a ${kind} without its mounts and its ignored app and resource files`, async () => {
+      const name = configNames[kind];
+      const config = (count: number): string => configText(kind, { ...keys, masters: { count, mounts } });
+      using repository = new Repository({ ".gitignore": "out/\n", [name]: config(1) }).commit();
+      const same = await repository.preview(name);
+      assert.deepEqual([same.problems, same.notCompared?.length, previewExitCode(same, true)], [[], 3, 10]);
+      repository.write(name, config(3));
+      assert.match(textPreview(await repository.preview(name)), /master-3|1 cell changed/);
+    });
+  }
+
+  it("still refuses a mount that up would refuse anywhere", async () => {
+    const config = configText("cluster", { masters: { mounts: [{ source: "/", target: "/host" }] } });
+    using repository = new Repository({ "cluster.yaml": config }).commit();
+    assert.match((await repository.preview("cluster.yaml")).problems.join(), /whole machine/);
   });
 });

@@ -71,6 +71,14 @@ describe("Markdown preview", () => {
     assert.match(text, /@everyone/);
   });
 
+  it("leaves the plain words of a sentence out of code spans", () => {
+    const remarks = ["`up` refuses addresses outside 10.0.0.0/24, such as @ann's: run `down` first"];
+    assert.match(
+      markdownPreview(report([change("masters", "a -> b")], { remarks })),
+      /^- `up` refuses addresses outside `10\.0\.0\.0\/24`, such as `@ann's`: run `down` first$/m,
+    );
+  });
+
   it("stays within the comment size limit even if there are hundreds of changes", () => {
     const many = Array.from({ length: 500 }, (_, i) =>
       change(`agents[${i}]`, `rack:a -> rack:${"b".repeat(200)}`),
@@ -104,7 +112,7 @@ describe("Markdown preview", () => {
 
   it("has only a headline when nothing changes", () => {
     const text = markdownPreview(report([], { steps: [], dangers: [] }));
-    assert.match(text, /: no change`$/m);
+    assert.match(text, /: no change$/m);
     assert.doesNotMatch(text, /details|order/);
   });
 });

@@ -181,7 +181,7 @@ describe("preview against a revision", function () {
       );
       repository.git("add", "--all");
       for (const output of everyFormat(await repository.preview("new.yaml"))) {
-        assert.match(output, /new\.yaml does not exist in HEAD/);
+        assert.match(output, /new\.yaml`? does not exist in HEAD/);
         assert.doesNotMatch(output, /no running task|no effect/);
       }
     });
@@ -236,9 +236,9 @@ describe("preview against a revision", function () {
         report.notCompared,
         paths.map((name) => `${name} (not in git)`),
       );
-      assert.equal(previewExitCode(report, true), 0);
+      assert.equal(previewExitCode(report, true), 10);
       for (const output of everyFormat(report)) {
-        assert.match(output, /conf\/acls\.json \(not in git\)/);
+        assert.match(output, /conf\/acls\.json`? \(not in git\)/);
         assert.doesNotMatch(output, /no change/);
       }
     });
@@ -263,7 +263,7 @@ describe("preview against a revision", function () {
         report.notCompared,
         paths.map((name) => `${name} (not in git)`),
       );
-      assert.equal(previewExitCode(report, true), 0);
+      assert.equal(previewExitCode(report, true), 10);
       for (const output of everyFormat(report)) assert.doesNotMatch(output, /no change/);
       for (let i = 0; i < 9; i++) repository.write(`image/${i}.tar`, "ignored");
       const { notCompared = [] } = await repository.preview("cluster.yaml");
