@@ -128,6 +128,13 @@ describe("mesos-matrix init for Maven and sbt", () => {
     );
   });
 
+  it("compiles the tests in the syntax of the project's sbt", () => {
+    const compile = (version: string): string | undefined =>
+      written({ "build.sbt": "", "project/build.properties": `sbt.version=${version}\n` }).build?.at(-1);
+    assert.deepEqual(["0.13.18", "1.0.4"].map(compile), ["test:compile", "test:compile"]);
+    assert.deepEqual(["1.1.0", "2.0.1"].map(compile), ["Test/compile", "Test/compile"]);
+  });
+
   it("runs all tests of sbt 2, without its server", () => {
     assert.match(
       command({ "build.sbt": "", "project/build.properties": "sbt.version = 2.0.1\n" }),
@@ -343,6 +350,14 @@ describe("mesos-matrix init for npm", () => {
     assert.equal(run.status, 1, run.stderr);
     for (const text of [run.stdout, readFileSync(path.join(project.home, test.junit ?? ""), "utf8")])
       assert.match(text, /launches the worker[^]*no offer/);
+  });
+
+  it("names the JUnit file with the option that Mocha 5 has too", () => {
+    assert.match(command(manifest("mocha")), / --reporter-options=output=/);
+  });
+
+  it("passes flags through pnpm run, because pnpm test refuses them before pnpm 10", () => {
+    assert.equal(command({ ...manifest("jest"), "pnpm-lock.yaml": "" }), "pnpm run test --forceExit");
   });
 
   it("gives Mocha no reporter if the script changes to another folder", () => {

@@ -39,9 +39,11 @@ export const node: Detector = (project) => {
   const hooks = ["pretest", "posttest"].some((name) => manifest.scripts?.[name] !== undefined);
   const onlyTests =
     runner !== undefined && last?.index === 0 && !hooks && !/\b(?:c8|nyc)\b|coverage/.test(script);
+  // pnpm 7 to 9 take the flags after `pnpm test` for their own, but pass on those after `pnpm run test`.
+  const test = program === "pnpm" ? ["run", "test"] : ["test"];
   return {
     file,
-    command: [program, "test", ...(program === "npm" && args.length > 0 ? ["--"] : []), ...args],
+    command: [program, ...test, ...(program === "npm" && args.length > 0 ? ["--"] : []), ...args],
     env: { ...runner?.env, ...uncached.find(([tool]) => tool.test(script))?.[1] },
     ...(runner?.junit === undefined ? {} : { junit: runner.junit }),
     ...(runner?.script === undefined ? {} : { script: runner.script }),
@@ -65,7 +67,8 @@ function runnerOf(
   if (name === "mocha") {
     const args = unlessGiven("--exit");
     if (ownReporter || elsewhere) return { args };
-    const report = [`--reporter=./${mochaReporter.file}`, `--reporter-option=output=${junitFile}`];
+    // Mocha 6 renamed the second option to --reporter-option, and still accepts the old name.
+    const report = [`--reporter=./${mochaReporter.file}`, `--reporter-options=output=${junitFile}`];
     return { args: [...args, ...report], junit, script: mochaReporter };
   }
   if (name === "jest") {
