@@ -6,6 +6,7 @@ import { engineInfo, engineVersion } from "../../engine/docker-queries";
 import { runProgram } from "../../engine/program";
 import { cgroupV1Boot } from "../../mesos/host-needs";
 import { firstAnswerSeconds } from "../cluster/engine-review";
+import { availableMemory } from "../system/available-memory";
 import { stateDir } from "../system/paths";
 
 /** Facts about this machine that matter to clusters. Undefined means that a value could not be determined. */
@@ -92,7 +93,7 @@ export async function inspectMachine(): Promise<Machine> {
     ssh,
     openssl,
     bootOptions: await bootOptions(),
-    memory: process.availableMemory(),
+    memory: availableMemory(),
     disks: folders.flatMap(({ what, folder }) => {
       const free = freeBytes(folder);
       return free === undefined ? [] : [{ what, folder, free }];

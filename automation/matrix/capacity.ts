@@ -5,6 +5,7 @@ import { NoEngineError } from "../../engine/docker";
 import { wantsDockerProxy } from "../../plan/containers/docker-tasks";
 import type { Role } from "../../plan/types";
 import { engineFacts } from "../cluster/engine-review";
+import { availableMemory } from "../system/available-memory";
 import type { Capacity } from "./next-step";
 
 const mebibyte = 1024 * 1024;
@@ -61,7 +62,7 @@ export function containerMemory(spec: ClusterSpec): number {
 export function machineCapacity(concurrency: number | "auto"): Capacity {
   return {
     slots: concurrency === "auto" ? os.availableParallelism() : concurrency,
-    memory: process.availableMemory(),
+    memory: availableMemory(),
   };
 }
 
