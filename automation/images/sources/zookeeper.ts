@@ -14,6 +14,12 @@ import { ownImage } from "./user-image";
 const packaged = "3.8.0";
 
 /**
+ * Recommends the release line, whose image is still rebuilt. The Java in the official image of 3.8.0 itself crashes under
+ * cgroup v2 on Linux 6.12 and later (https://github.com/thingsboard/thingsboard/issues/12773).
+ */
+export const zookeeperRemedy = `Debian has a package of ${defaultZookeeper}: write zookeeper: {version: "${defaultZookeeper}"}, or leave the version out`;
+
+/**
  * Finds the ZooKeeper image. The order of preference is the user's own image, the official image from the engine or a
  * registry, and an image built from Debian's package.
  */
@@ -28,12 +34,7 @@ export async function zookeeperImage(
   const packagedOne = { before: () => findExistingBuild(options), make: () => packagedZookeeper(options) };
   const answer = await publishedOrBuilt(references, buildable ? packagedOne : undefined, options);
   if (!isFailed(answer)) return answer;
-  throw await unavailable(
-    answer,
-    options,
-    `Debian's package is ${packaged}: ` +
-      `write zookeeper: {version: "${packaged}"}, or leave the version out`,
-  );
+  throw await unavailable(answer, options, zookeeperRemedy);
 }
 
 /** The name of the ZooKeeper image built from Debian's package, whether or not it exists yet. */
