@@ -3,7 +3,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { serviceAddress } from "../plan/cluster";
 import { asCreated } from "../plan/living-containers";
-import type { ContainerPlan, UploadPlan } from "../plan/types";
+import type { ContainerPlan, Role, UploadPlan } from "../plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
 import { settingsLabel, unreliableSettings, userArguments } from "./user-container";
@@ -18,10 +18,14 @@ const containerOptions: pulumi.CustomResourceOptions = {
 };
 
 /**
- * Java 8 allocates a table with an entry for every possible descriptor, so Marathon aborts on an engine that sets no
- * limit. The value is low because an engine in a container or without root cannot exceed its own limit.
+ * Java 8 allocates a table with an entry for every possible descriptor, and Python 2 closes each one, so old services
+ * and tasks abort or stall on an engine that sets no limit. The value is that of Mesosphere's systemd units. It is low
+ * enough for an engine in a container or without root, which cannot exceed its own limit.
  */
-const marathonLimits = [{ name: "nofile", soft: 16_384, hard: 16_384 }];
+const openFiles = [{ name: "nofile", soft: 16_384, hard: 16_384 }];
+
+/** The others keep the engine's default, because HAProxy or a user's database may need more. */
+const limitedRoles: readonly Role[] = ["zookeeper", "master", "agent", "marathon"];
 
 /**
  * If a volume's directory is bind-mounted, the volume itself is also mounted at this path. Otherwise `docker volume
@@ -43,6 +47,7 @@ export function planContainer(
   const plan = asCreated(planned);
   const host = infrastructure.host(plan.host);
   const turn = host.turn();
+  const isLimited = limitedRoles.includes(plan.role);
   const volumes = plan.mounts.map(({ volume, ...mount }) => ({
     made: infrastructure.volume(volume, turn),
     ...mount,
@@ -77,7 +82,7 @@ export function planContainer(
       ...(plan.publish.length === 0 ? {} : { ports: portsOf(plan) }),
       ...(plan.capabilities.length === 0 ? {} : { capabilities: { adds: [...plan.capabilities] } }),
       ...(plan.securityOptions === undefined ? {} : { securityOpts: [...plan.securityOptions] }),
-      ...(plan.role === "marathon" ? { ulimits: marathonLimits } : {}),
+      ...(isLimited ? { ulimits: openFiles } : {}),
       ...(plan.hostProcesses ? { pidMode: "host" } : {}),
       ...(plan.sharesMounts === true ? { mounts: volumes.map(({ path }) => sharedMount(path)) } : {}),
       volumes: [
@@ -106,8 +111,8 @@ export function planContainer(
     },
     host.names.options(host.key(plan.key), {
       ...containerOptions,
-      // Keep a Marathon that was created without the limit. It gets the limit when something else replaces it.
-      ...(plan.role === "marathon" ? { ignoreChanges: ["ulimits"] } : {}),
+      // Keep a container that was created without the limit. It gets the limit when something else replaces it.
+      ...(isLimited ? { ignoreChanges: ["ulimits"] } : {}),
       ...(plan.role === "user" ? { ignoreChanges: unreliableSettings } : {}),
       ...(plan.secretEnv === undefined ? {} : { additionalSecretOutputs: ["envs"] }),
       ...host.options,

@@ -212,12 +212,18 @@ describe("MesosCluster with Marathon", () => {
     }
   });
 
-  it("limits the open files of Marathon, and of no other container", () => {
+  it("limits the open files of ZooKeeper, Mesos and Marathon, without replacing their containers", () => {
     const limited = graph.filter(
       ({ type, inputs }) => type === containerType && inputs.ulimits !== undefined,
     );
-    assert.deepEqual(limited.map(({ name }) => name).sort(), ["marathon-1", "marathon-2"]);
-    assert.deepEqual(limited[0]?.inputs.ulimits, [{ name: "nofile", soft: 16_384, hard: 16_384 }]);
+    const roles = new Set(
+      limited.map(({ name }) => planned.containers.find(({ key }) => key === name)?.role),
+    );
+    assert.deepEqual(roles, new Set(["zookeeper", "master", "agent", "marathon"]));
+    for (const { inputs, options } of limited) {
+      assert.deepEqual(inputs.ulimits, [{ name: "nofile", soft: 16_384, hard: 16_384 }]);
+      assert.deepEqual((options as pulumi.CustomResourceOptions).ignoreChanges, ["ulimits"]);
+    }
   });
 
   it("deploys the apps only after Marathon is ready", () => {
