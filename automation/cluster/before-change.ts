@@ -9,10 +9,11 @@ import { handOver } from "../../readiness/hand-over";
 import { observe } from "../../readiness/observe";
 import { located } from "../inventory/host-addresses";
 import { removeAbandonedApps } from "./apps";
+import { killForgottenProcesses } from "./forgotten-processes";
 
 /**
- * Prepares a running cluster for a change. Checks that all ZooKeeper servers are up, removes apps that Pulumi
- * cannot delete, and moves leadership to a master that will remain.
+ * Prepares a running cluster for a change. Kills processes that the engine has lost, checks that all ZooKeeper servers
+ * are up, removes apps that Pulumi cannot delete, and moves leadership to a master that will remain.
  * @throws PreconditionError if the change cannot begin
  */
 export async function readyToChange(
@@ -20,6 +21,7 @@ export async function readyToChange(
   options: { readonly signal?: AbortSignal; readonly onProgress: (line: string) => void },
 ): Promise<void> {
   const [before, after] = [change.before?.plan, change.after.plan];
+  if (change.before !== undefined) await killForgottenProcesses(after.cluster);
   // Nothing of a local cluster runs any more if its network has to be created in another subnet.
   if (before === undefined || before.network?.subnet !== after.network?.subnet) return;
   const { readiness } = located(before);

@@ -5,6 +5,7 @@ import { PreconditionError } from "../../engine/precondition";
 import type { ClusterChange } from "../../plan/cluster-change";
 import { billingNotes, buildNotes } from "../../plan/notes";
 import { readDeployed, readRemains } from "../inventory/deployed";
+import { recordProgramPlan } from "../inventory/program-record";
 import { refuseDeadAgent } from "../pulumi/ssh-agent";
 import { readyToChange } from "./before-change";
 import { type ChangeOptions, planChange } from "./change";
@@ -57,7 +58,9 @@ export async function changeInProgram(spec: ClusterSpec, owner: ProgramOwner = {
   [...buildNotes(spec), ...billingNotes(spec)].forEach(say);
   const warning = dangerWarning(change);
   if (warning !== undefined) await pulumi.log.warn(warning);
-  if (!pulumi.runtime.isDryRun()) await readyToChange(change, { onProgress: say });
+  if (pulumi.runtime.isDryRun()) return change;
+  await readyToChange(change, { onProgress: say });
+  recordProgramPlan(change.after.plan);
   return change;
 }
 

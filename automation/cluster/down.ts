@@ -1,8 +1,10 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { isPool, readRecord } from "../inventory/cluster-record";
+import { lastUpdateFailed } from "../inventory/deployed";
 import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
 import { removeUnusedLoginFiles } from "../inventory/login-files";
 import { forgetWarm } from "../inventory/warm-record";
+import { forgetProgramPlan } from "../inventory/program-record";
 import { forgetHosts, removeEverywhere } from "./removal";
 import { lockFolder, project } from "../pulumi/backend";
 import { followMovedHelpers } from "../pulumi/moved-helpers";
@@ -45,7 +47,7 @@ export async function takeDown(
     readRecord(name)?.target === "gcp" || recordedHosts(name).some(({ made }) => made === true);
   if (!machines) {
     await detachOthers(name, removeAttached, onProgress);
-    await killForgottenProcesses(name);
+    if (lastUpdateFailed(name)) await killForgottenProcesses(name);
   }
   // If this fails, so does the destroy below, which reports the reason.
   if (stack !== undefined) await followMovedHelpers(stack).catch(() => undefined);
@@ -89,6 +91,7 @@ export function onlyContainers(name: string): boolean {
 /** Deletes everything that this machine stores about a cluster. */
 export async function forgetCluster(name: string, known: Stack | undefined): Promise<void> {
   forgetRecord(name);
+  forgetProgramPlan(name);
   releaseSubnet(name);
   // A stack in another kind of backend can be deleted only through Pulumi.
   const stack = known ?? (lockFolder(name) === undefined ? await readableStack(name) : undefined);

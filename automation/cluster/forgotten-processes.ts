@@ -3,7 +3,6 @@ import type { ClusterPlan } from "../../plan/types";
 import { docker, DockerError } from "../../engine/docker";
 import { type ContainerSummary, listContainers } from "../../engine/docker-queries";
 import { onEngines, onHosts } from "../inventory/all-engines";
-import { lastUpdateFailed } from "../inventory/deployed";
 
 /**
  * Matches the error from an engine that crashed while starting a container. The container's process still
@@ -26,11 +25,10 @@ const killScript = `for file in /proc/[0-9]*/cgroup; do
 done 2>/dev/null; true`;
 
 /**
- * Kills whatever still runs in a cluster's stopped nodes, if its last update failed. The engine may have crashed while
- * it started one. It would then remove that container without complaint, and the process would keep its ports.
+ * Kills whatever still runs in a cluster's stopped nodes. The engine may have crashed while it started one.
+ * It would then remove that container without complaint, and the process would keep its ports.
  */
 export async function killForgottenProcesses(cluster: string): Promise<void> {
-  if (!lastUpdateFailed(cluster)) return;
   await onEngines(cluster, async ({ engine }) => {
     try {
       const nodes = (await stoppedContainers(cluster, engine)).filter(({ labels }) => LABEL.node in labels);

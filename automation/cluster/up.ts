@@ -26,7 +26,7 @@ import type { UpOutcome } from "../worker/protocol";
 import { removeAbandonedApps } from "./apps";
 import { readyToChange } from "./before-change";
 import { forgetDeletedMachines } from "./deleted-machines";
-import { killForgottenProcesses, removeOrphanedContainers } from "./forgotten-processes";
+import { removeOrphanedContainers } from "./forgotten-processes";
 import { declareCluster, machinesOf } from "./program";
 import { notReady, proveAgain, readyWithApps, type Progress } from "./prove-again";
 import { inOtherSubnet, lostSubnet } from "./subnet-race";
@@ -84,7 +84,6 @@ async function applyChange(change: ClusterChange, options: Progress): Promise<Br
     stack = opened.stack;
     if (opened.existed) {
       await readyToChange(change, { signal, onProgress });
-      await killForgottenProcesses(spec.name);
       await followMovedHelpers(stack);
     }
     recordCluster(after, engine);

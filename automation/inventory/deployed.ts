@@ -16,6 +16,7 @@ import { isPool, readRecord, type RecordedPlan, recordedPlan } from "./cluster-r
 import { labelledClusters } from "./engine-labels";
 import { findOwnership, ownershipIn } from "./find-cluster";
 import { located } from "./host-addresses";
+import { findProgramCluster } from "./program-record";
 import { remainsIn } from "./remains";
 import { checkState } from "./state-check";
 
@@ -109,6 +110,20 @@ export async function deployedPlan(name: string): Promise<ClusterPlan> {
       ? `there is no cluster ${name}, nor any other, on this machine`
       : `there is no cluster ${name} on this machine; there ${known.length === 1 ? "is" : "are"} ${known.join(", ")}`,
   );
+}
+
+/**
+ * Like `deployedPlan`, but also finds a cluster of the user's own Pulumi program. Only for commands that change nothing.
+ * @throws PreconditionError if there is no such cluster
+ */
+export async function visiblePlan(name: string): Promise<ClusterPlan> {
+  try {
+    return await deployedPlan(name);
+  } catch (error) {
+    const found = error instanceof PreconditionError ? await findProgramCluster(name) : undefined;
+    if (found === undefined) throw error;
+    return located(found.plan);
+  }
 }
 
 /** Returns the resources in a stack's state, for callers that do not need the plan. */

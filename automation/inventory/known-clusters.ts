@@ -4,7 +4,9 @@ import { stackNames } from "../pulumi/stack-folder";
 import { isPool, readRecord, type ClusterRecord } from "./cluster-record";
 import { localPlan } from "./deployed";
 import { holdersOf } from "./hold";
+import { recordedHosts } from "./host-record";
 import { namesNoEngine, otherEngineOf, selectedEngine } from "./own-engine";
+import type { ProgramCluster } from "./program-record";
 import type { Holder } from "./purpose";
 import { warmStatus, type WarmStatus } from "./warm-record";
 
@@ -58,6 +60,20 @@ export async function inventory(): Promise<KnownCluster[]> {
     otherEngine: otherEngineOf(name, engine, labelled.get(name)),
     ...(!labelled.has(name) && namesNoEngine(name) ? { mayRunElsewhere: true as const } : {}),
   }));
+}
+
+/** Describes a cluster that a Pulumi program created on other machines. */
+export function knownOfProgram({ plan, seen }: ProgramCluster): KnownCluster {
+  const { cluster: name, containers, readiness } = plan;
+  return {
+    ...known(name, seen[0], undefined, false),
+    target: recordedHosts(name).some(({ made }) => made === true) ? "gcp" : "ssh",
+    mesos: readiness.nodes.find(({ role }) => role === "master")?.version ?? "",
+    kind: mesosKind(containers),
+    containers: containers.length,
+    running: seen.reduce((sum, { running }) => sum + running, 0),
+    here: false,
+  };
 }
 
 function known(

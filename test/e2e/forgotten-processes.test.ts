@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { MesosCluster } from "../../automation/library/program";
+import { openStack } from "../../automation/pulumi/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
@@ -40,4 +42,33 @@ needsLab.describe("a process that a crashed engine has lost track of @long", fun
       }
     });
   }
+
+  it("is killed when a Pulumi program replaces its container", async () => {
+    await using lab = await Lab.start([{ images: await clusterImages() }]);
+    const [host, name] = [lab.host(1), uniqueName("forgot")];
+    const hosts = [{ address: host.address, hostKey: host.hostKey }];
+    let cpus = 1;
+    const { stack } = await openStack(name, () => {
+      new MesosCluster("ci", {
+        name,
+        target: { kind: "ssh", identity: lab.identity, hosts },
+        mesos: { version: "1.11.0", image: "apache" },
+        agents: [{ resources: `cpus:${cpus};mem:512` }],
+      });
+      return Promise.resolve();
+    });
+    const oldAgent = async (): Promise<string> => (await host.exec(["pgrep", "-af", "[c]pus:1;"])).stdout;
+    try {
+      await stack.up();
+      await host.killEngine();
+      for (const node of ["agent-1", "master-1"]) await host.forgetProcess(`${name}-${node}`);
+      await host.startEngine();
+      assert.match(await oldAgent(), /mesos-agent/);
+      cpus = 2;
+      await stack.up({ refresh: true });
+      assert.equal(await oldAgent(), "");
+    } finally {
+      await cli(["down", name]);
+    }
+  });
 });

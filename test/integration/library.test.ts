@@ -4,10 +4,11 @@ import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
+import type { KnownCluster } from "../../automation/inventory/known-clusters";
 import { recordedHosts } from "../../automation/inventory/host-record";
 import { MesosCluster } from "../../automation/library/program";
 import { openStack } from "../../automation/pulumi/stack";
-import { labelled, uniqueName } from "../e2e/harness";
+import { cli, labelled, uniqueName } from "../e2e/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
@@ -82,7 +83,18 @@ needsLab.describe("MesosCluster with a remote machine", () => {
     await stack.preview({ expectNoChanges: true });
     const keys = names.map((own) => recordedHosts(own)[0]?.login.identity ?? "");
     assert.deepEqual(keys.map(existsSync), [true, true]);
+    const [first = ""] = names;
+    const listed = async (): Promise<string[]> =>
+      (JSON.parse((await cli(["ls", "--json"])).stdout) as KnownCluster[])
+        .filter((one) => one.name === first)
+        .map(({ target, mesos, running, containers }) => `${target} ${mesos} ${running}/${containers}`);
+    assert.deepEqual(await listed(), ["ssh 1.11.0 3/3"]);
+    assert.match((await cli(["status", first])).stdout, /is ready/);
+    const query = 'curl -sS --noproxy "*" "http://$MESOS_MATRIX_MASTER/state"';
+    const connected = await cli(["connect", first, "--", "sh", "-c", query]);
+    assert.match(connected.stdout, /"activated_slaves":1\b/, connected.stderr);
     await stack.destroy();
+    assert.deepEqual([await listed(), (await cli(["status", first])).code], [[], 3]);
     assert.equal(await lab.host(1).must("docker", "ps", "--all", "--quiet"), "");
     assert.deepEqual([keys.map(existsSync), names.flatMap(recordedHosts)], [[false, false], []]);
   });

@@ -4,11 +4,11 @@ import { runChild, shellCode } from "../../system/child-process";
 import { testEnvironment, urlOf, type Endpoints } from "../../cluster/endpoints";
 import { withoutLeader } from "../../cluster/stopped-nodes";
 import { testAccess } from "../../cluster/test-access";
-import { deployedPlan } from "../../inventory/deployed";
+import { visiblePlan } from "../../inventory/deployed";
+import { workFolder } from "../../inventory/program-record";
 import { aborted } from "../../../engine/aborted";
 import { PreconditionError } from "../../../engine/precondition";
 import { reachCluster } from "../../cluster/connect";
-import { stackFolder } from "../../pulumi/stack-folder";
 import type { Interruption } from "../interruption";
 import { print } from "../messages";
 import { libmesosOfRunning } from "./libmesos";
@@ -25,7 +25,7 @@ export async function connectCommand(
   interruption: Interruption,
 ): Promise<number> {
   const { signal } = interruption;
-  const plan = await deployedPlan(name);
+  const plan = await visiblePlan(name);
   return reachCluster(
     plan,
     async ({ endpoints, lost }) => {
@@ -45,7 +45,7 @@ export async function connectCommand(
         return 0;
       }
       const tag = plan.readiness.nodes.find((node) => node.role === "master")?.version ?? "";
-      const out = path.join(stackFolder(name), "out");
+      const out = path.join(workFolder(name), "out");
       mkdirSync(out, { recursive: true });
       const libmesos = await libmesosOfRunning(plan, endpoints, signal);
       using access = await testAccess(plan, endpoints);

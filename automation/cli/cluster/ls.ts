@@ -2,17 +2,22 @@ import * as os from "node:os";
 import { printable } from "../../../config/problems/wording";
 import { labelledClusters } from "../../inventory/engine-labels";
 import { onEngines } from "../../inventory/all-engines";
-import { inventory, type KnownCluster } from "../../inventory/known-clusters";
+import { recordedHosts } from "../../inventory/host-record";
+import { inventory, type KnownCluster, knownOfProgram } from "../../inventory/known-clusters";
+import { findProgramCluster, programClusterNames } from "../../inventory/program-record";
 import type { WarmStatus } from "../../inventory/warm-record";
 import { livenessOf, pidOf } from "../../system/process-name";
 import { answer, say } from "../messages";
+
+type Listed = Omit<KnownCluster, "running"> & { readonly running: number | undefined };
 
 /**
  * `mesos-matrix ls`: lists every cluster that has resources on the local Docker engine or was created from
  * this machine.
  */
 export async function lsCommand(options: { json?: boolean }): Promise<number> {
-  const clusters = await withRunningCounts(await inventory());
+  const own = await withRunningCounts(await inventory());
+  const clusters = [...own, ...(await onHostsOfPrograms(own))].sort((a, b) => (a.name < b.name ? -1 : 1));
   if (clusters.length === 0 && options.json !== true) {
     say("no clusters");
     return 0;
@@ -45,9 +50,7 @@ export async function lsCommand(options: { json?: boolean }): Promise<number> {
  * Counts each cluster's running containers. For a remote cluster this queries its hosts, and the count is unknown
  * if a host does not respond. A cluster that was removed by hand is omitted, even though its record still exists.
  */
-async function withRunningCounts(
-  clusters: readonly KnownCluster[],
-): Promise<(Omit<KnownCluster, "running"> & { running: number | undefined })[]> {
+async function withRunningCounts(clusters: readonly KnownCluster[]): Promise<Listed[]> {
   const all = await Promise.all(
     clusters.map(async (cluster) => {
       const listed = cluster.here || cluster.pool || cluster.worker !== undefined;
@@ -60,6 +63,19 @@ async function withRunningCounts(
     }),
   );
   return all.flat();
+}
+
+/** Lists the other clusters, which Pulumi programs created on other machines. */
+async function onHostsOfPrograms(listed: readonly Listed[]): Promise<Listed[]> {
+  const names = programClusterNames().filter(
+    (name) => recordedHosts(name).length > 0 && listed.every((cluster) => cluster.name !== name),
+  );
+  return (await Promise.all(names.map(findProgramCluster)))
+    .filter((found) => found !== undefined)
+    .map((found) => ({
+      ...knownOfProgram(found),
+      ...(found.hasUnreachableHost ? { running: undefined } : {}),
+    }));
 }
 
 function expiry({ expires }: Pick<KnownCluster, "expires">, now: number): string {

@@ -7,7 +7,7 @@ import { proveReady } from "../../../readiness/prove";
 import { failureLines, proveByTasks } from "../../../readiness/ready-task/prove";
 import { findDownNodes, downLines, downLinesNow } from "../../cluster/stopped-nodes";
 import { findEndpoints } from "../../cluster/endpoints";
-import { deployedPlan } from "../../inventory/deployed";
+import { visiblePlan } from "../../inventory/deployed";
 import { requireOwnEngine } from "../../inventory/own-engine";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
@@ -30,7 +30,7 @@ export async function statusCommand(
   { signal }: Interruption,
 ): Promise<number> {
   await requireOwnEngine(name);
-  const { readiness, containers } = await deployedPlan(name);
+  const { readiness, containers } = await visiblePlan(name);
   const mesos = mesosKind(containers);
   const { seen, failures } = await withHosts(readiness.hosts, async (links) => {
     const now = await observe(readiness, links);
@@ -99,7 +99,7 @@ export async function waitCommand(
   { signal }: Interruption,
 ): Promise<number> {
   await requireOwnEngine(name);
-  const plan = await deployedPlan(name);
+  const plan = await visiblePlan(name);
   const { readiness } = plan;
   const proof = await proveReady(
     // Skip the trial task that the readiness check normally launches, because a test may be running and must
