@@ -94,6 +94,7 @@ export function remarks(
       : []),
     ...allowed(cells),
     ...waivers(cells),
+    ...new Set(cells.flatMap((cell) => cell.warnings.filter((text) => text.startsWith(aboutSweep)))),
     ...unexplained(cells),
     ...doubtNotes(report),
     ...unreadFiles(cells),
@@ -104,6 +105,9 @@ export function remarks(
     ...warnings,
   ];
 }
+
+/** How the warnings about a sweep's missing steps begin. */
+export const aboutSweep = "the sweep leaves out";
 
 /**
  * Builds a note for each Mesos version that ran with another version's image. This happens if both versions'

@@ -74,7 +74,7 @@ export interface Learned {
   readonly seconds?: number;
   /** Why the drill cannot take place, which fails the cell. */
   readonly obstacle?: string;
-  /** What the sweep leaves out. Only its first cell has this. */
+  /** What the sweep leaves out. */
   readonly leftOut?: readonly string[];
 }
 

@@ -3,6 +3,7 @@ import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
 import { type DrillSpec, isAtMessage, type MessageMoment } from "../../../config/drills/drill-spec";
 import { momentText } from "../../../config/drills/message-moment";
 import type { CellSpec } from "../../../config/spec";
+import { aboutSweep } from "../../report/summary";
 import type { Lesson } from "./learn";
 
 /** The most cells that one cell's sweep turns into. */
@@ -61,10 +62,10 @@ export function cellsAfter(cell: CellSpec, { outcome, seconds, steps, leftOut }:
   const beyond = moments.slice(maxSteps).map(momentText).join(", ");
   const notes = [
     ...leftOut,
-    ...(beyond === "" ? [] : [`the sweep stops at ${maxSteps} cells, and leaves out: ${beyond}`]),
+    ...(beyond === "" ? [] : [`${aboutSweep} what exceeds its ${maxSteps} cells: ${beyond}`]),
   ];
-  return moments.slice(0, maxSteps).map((when, i) => ({
-    ...withDrill({ when, learned: i === 0 ? { ...learned, leftOut: notes } : learned }),
+  return moments.slice(0, maxSteps).map((when) => ({
+    ...withDrill({ when, learned: { ...learned, leftOut: notes } }),
     coordinates: { ...cell.coordinates, [stepAxis]: momentText(when) },
     displayName: `${cell.displayName} ${stepAxis}=${momentText(when)}`,
   }));

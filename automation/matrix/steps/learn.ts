@@ -6,6 +6,7 @@ import { launchedIn } from "../../claims/fields";
 import { StepReader } from "../../claims/steps";
 import { TaskBook } from "../../claims/task-book";
 import type { Exchange, Message } from "../../exchange/message";
+import { aboutSweep } from "../../report/summary";
 
 /** One run of the test without a fault. */
 export interface Rehearsal {
@@ -44,7 +45,7 @@ export function lessonOf(runs: readonly Rehearsal[]): Lesson {
     .filter((name) => !swept.has(name) && !unsteady.has(name));
   const leaves = (names: Iterable<string>, why: string): string[] => {
     const list = [...new Set(names)].sort().join(", ");
-    return list === "" ? [] : [`the sweep leaves out what ${why}: ${list}`];
+    return list === "" ? [] : [`${aboutSweep} what ${why}: ${list}`];
   };
   return {
     outcome: others.every((other) => isDeepStrictEqual(other, tally))

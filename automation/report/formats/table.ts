@@ -1,3 +1,4 @@
+import { stepAxis, withoutStep } from "../../../config/axes/axis-names";
 import { claimCounts, claimMarks } from "../claims";
 import { printableLines } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../run-report";
@@ -26,13 +27,17 @@ export function verdictTable(
 ): string {
   const { cells, out, started, ended } = report;
   const width = (of: (cell: CellResult) => string): number => Math.max(0, ...cells.map((c) => of(c).length));
-  const names = width((c) => c.displayName);
+  // The steps of a sweep have long names, so they appear under a heading with what they share.
+  const labelOf = ({ displayName, coordinates }: CellResult): string => coordinates[stepAxis] ?? displayName;
+  const headingOf = ({ displayName, coordinates }: CellResult): string =>
+    stepAxis in coordinates ? `${withoutStep(displayName)}:` : "";
+  const names = width(labelOf);
   const verdicts = width(standingOf);
   const rowOf = (cell: CellResult): string => {
     const time = `${cell.seconds.toFixed(1)} s`.padStart(8) + reuseMark(cell);
     const row = [
       marks[standingOf(cell)],
-      cell.displayName.padEnd(names),
+      labelOf(cell).padEnd(names),
       standingOf(cell).padEnd(verdicts),
       time,
     ];
@@ -59,7 +64,11 @@ export function verdictTable(
   const time = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
   const wasStopped = cells.some(({ verdict }) => verdict === "interrupted");
   return [
-    ...cells.map(rowOf),
+    ...cells.flatMap((cell, i) => {
+      const before = cells[i - 1];
+      const isNew = headingOf(cell) !== (before === undefined ? "" : headingOf(before));
+      return [...(isNew ? [headingOf(cell)] : []), rowOf(cell)];
+    }),
     ...reasons,
     "",
     cells.length === 0 ? headline(report) : `${headline(report)} ${wasStopped ? "after" : "in"} ${time}`,

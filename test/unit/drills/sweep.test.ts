@@ -6,6 +6,7 @@ import { chooseCells, type Selection } from "../../../automation/matrix/selectio
 import { cellsAfter, maxSteps, rehearsalsOf } from "../../../automation/matrix/steps/cells";
 import { lessonOf } from "../../../automation/matrix/steps/learn";
 import { fingerprint } from "../../../automation/matrix/results/cell-basics";
+import { verdictTable } from "../../../automation/report/formats/table";
 import type { RunReport } from "../../../automation/report/run-report";
 import { momentYaml } from "../../../config/drills/message-moment";
 import type { MessageMoment } from "../../../config/drills/drill-spec";
@@ -95,7 +96,7 @@ describe("a sweep", () => {
     const cells = cellsAfter(sweep, lesson(calls));
     assert.equal(cells.length, maxSteps);
     assert.deepEqual(cells[0]?.drill?.learned?.leftOut, [
-      "the sweep stops at 40 cells, and leaves out: before CALL_120, after CALL_120",
+      "the sweep leaves out what exceeds its 40 cells: before CALL_120, after CALL_120",
     ]);
   });
 
@@ -145,6 +146,17 @@ describe("a sweep", () => {
     const [one, other] = [2, 3].map((seconds) => cellsAfter(sweep, { ...lesson(usual), seconds }));
     assert.equal(fingerprint(one![0]!, test), fingerprint(other![0]!, test));
     assert.notEqual(fingerprint(one![0]!, test), fingerprint(one![1]!, test));
+  });
+
+  it("appears in the summary as its steps under one heading, with one note on what it left out", () => {
+    const cells = cellsAfter(sweep, lesson([...usual, call(0, "TEARDOWN")])).map(
+      ({ displayName, coordinates, drill }) =>
+        cellResult({ displayName, coordinates, reused: true, warnings: drill?.learned?.leftOut ?? [] }),
+    );
+    const lines = verdictTable(runReport(cells), 80, () => false).split("\n");
+    assert.equal(lines[0], "drill=message-lost:");
+    assert.match(lines[4] ?? "", /^✓ {2}after ACKNOWLEDGE TASK_RUNNING +passed/);
+    assert.equal(lines.filter((line) => line.endsWith("shut down: TEARDOWN")).length, 1);
   });
 
   describe("in a selection", () => {
