@@ -55,13 +55,12 @@ class CompileError extends Error {}
  * @param {() => void} [begins] called before a compilation starts, since compiling takes a while
  */
 function ensureBuilt(root = layout.root, begins = () => undefined) {
-  const stamp = path.join(root, "dist", ".built");
-  const upToDate = () => fs.existsSync(stamp) && fs.readFileSync(stamp, "utf8") === fingerprint(root);
-  if (upToDate()) return;
+  const stamp = stampFile(root);
+  if (isBuilt(root)) return;
   requirePackages(root);
   begins();
   withLock(lockFile(root), () => {
-    if (upToDate()) return;
+    if (isBuilt(root)) return;
     // Fingerprint the sources before compiling, so that edits made during the build trigger another build.
     const sources = fingerprint(root);
     fs.rmSync(stamp, { force: true });
@@ -70,6 +69,19 @@ function ensureBuilt(root = layout.root, begins = () => undefined) {
     fs.writeFileSync(stamp, sources);
   });
 }
+
+/** Whether dist/ was compiled from the present sources. */
+function isBuilt(root = layout.root) {
+  return fs.existsSync(stampFile(root)) && fs.readFileSync(stampFile(root), "utf8") === fingerprint(root);
+}
+
+/** Declares that dist/ was compiled from the present sources, if it comes from another clone of their commit. */
+function markBuilt(root = layout.root) {
+  fs.writeFileSync(stampFile(root), fingerprint(root));
+}
+
+/** @param {string} root */
+const stampFile = (root) => path.join(root, "dist", ".built");
 
 /** Compiles the product and the tests. */
 function buildTests(root = layout.root) {
@@ -162,4 +174,4 @@ function files(file, kind = fs.statSync(file, { throwIfNoEntry: false })) {
     .flatMap((entry) => files(`${file}/${entry.name}`, entry));
 }
 
-module.exports = { bundles, ensureBuilt, buildTests, CompileError };
+module.exports = { bundles, ensureBuilt, isBuilt, markBuilt, buildTests, CompileError };

@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import * as path from "node:path";
+import { findImage } from "../../automation/images/engine-images";
+import { docker } from "../../engine/docker";
+import { root, Scratch, uniqueName } from "../e2e/harness";
+import { pack } from "./image-archive";
+
+type Action = (folder: string, key: string, part: unknown) => Promise<string>;
+const toolchain = createRequire(path.join(root, "packages", "toolchain", "cache.js"));
+const { restorePart, savePart } = toolchain("./cache-archives") as Record<"restorePart" | "savePart", Action>;
+const { imagesPart } = toolchain("./cache-parts") as {
+  imagesPart: (isOfJob: (image: string) => boolean) => unknown;
+};
+
+describe("the images in a CI job's cache", () => {
+  it("come back with their ids, unless they could be stale, are the user's, or would replace one", async () => {
+    using content = new Scratch();
+    using cache = new Scratch();
+    const name = uniqueName("cached");
+    const [ours, moving, users] = [
+      `mesos-matrix/${name}:0123456789ab`,
+      `mesos-matrix/${name}:latest`,
+      `mesos-matrix/build:${name}-0123456789ab`,
+    ] as const;
+    const all = [ours, moving, users];
+    const ids = (): Promise<(string | undefined)[]> =>
+      Promise.all(all.map(async (image) => (await findImage(image))?.id));
+    const remove = async (): Promise<void> => {
+      for (const image of all) if ((await findImage(image)) !== undefined) await docker(["rmi", image]);
+    };
+    content.file("name", name);
+    const layer = await pack(content.path, path.join(cache.path, "layer"), ["name"]);
+    const part = imagesPart((image) => image.includes(name));
+    try {
+      await docker(["import", layer, ours]);
+      for (const image of [moving, users]) await docker(["tag", ours, image]);
+      const [id] = await ids();
+      assert.equal(await savePart(cache.path, "key", part), "saved");
+      assert.equal(await restorePart(cache.path, "key", part), "already there");
+      await remove();
+      assert.equal(await restorePart(cache.path, "key", part), "restored");
+      assert.deepEqual(await ids(), [id, undefined, undefined]);
+    } finally {
+      await remove();
+    }
+  });
+});

@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import { root, Scratch } from "../../e2e/harness";
+
+/** A small repository with the real scripts, and CI jobs that clone it. They have no Docker engine. */
+class Jobs implements Disposable {
+  readonly #scratch = new Scratch();
+  readonly #repository = path.join(this.#scratch.path, "repository");
+  readonly clone = path.join(this.#scratch.path, "clone");
+  readonly cache = path.join(this.#scratch.path, "cache");
+
+  /** Runs the first job, which fills the cache. */
+  constructor() {
+    const filter = (file: string): boolean => !/\.go$|node_modules/.test(path.relative(root, file));
+    for (const name of ["launch", "packages/toolchain"])
+      cpSync(path.join(root, name), path.join(this.#repository, name), { recursive: true, filter });
+    const lock = JSON.stringify({ packages: {} });
+    this.#scratch.file("repository/package-lock.json", lock);
+    this.#scratch.file("repository/.gitignore", "node_modules\ndist\n");
+    this.#git("init", "--quiet");
+    this.commit("first");
+    this.start();
+    this.write("node_modules/.package-lock.json", lock);
+    this.write("dist/index.js", "compiled");
+    this.#node("-e", 'require("./launch/build").markBuilt()');
+    assert.match(this.run("save"), /packages: saved/);
+  }
+
+  commit(source: string): void {
+    this.#scratch.file("repository/index.ts", source);
+    this.#git("add", "--all");
+    this.#git("commit", "--quiet", "--no-gpg-sign", "--message", source);
+  }
+
+  /** Starts a job in a new clone, and returns what restoring printed. */
+  start(change = (): void => undefined): string {
+    rmSync(this.clone, { recursive: true, force: true });
+    this.#git("clone", "--quiet", ".", this.clone);
+    change();
+    return this.run("restore");
+  }
+
+  run(action: string): string {
+    return this.#node("packages/toolchain/cache.js", action, this.cache);
+  }
+
+  write(name: string, text: string): void {
+    mkdirSync(path.dirname(path.join(this.clone, name)), { recursive: true });
+    writeFileSync(path.join(this.clone, name), text);
+  }
+
+  /** Whether the clone has its packages, and whether it would run without compiling. */
+  get state(): readonly [boolean, boolean] {
+    const isBuilt = this.#node("-e", 'console.error(require("./launch/build").isBuilt())');
+    return [existsSync(path.join(this.clone, "node_modules")), isBuilt.includes("true")];
+  }
+
+  [Symbol.dispose](): void {
+    this.#scratch[Symbol.dispose]();
+  }
+
+  #node(...args: string[]): string {
+    const { path: folder } = this.#scratch;
+    const env = { ...process.env, XDG_CACHE_HOME: folder, DOCKER_HOST: `unix://${folder}/no-engine` };
+    const { status, stderr } = spawnSync(process.execPath, args, { cwd: this.clone, env, encoding: "utf8" });
+    assert.equal(status, 0, stderr);
+    return stderr;
+  }
+
+  #git(...args: string[]): void {
+    const author = ["-c", "user.name=t", "-c", "user.email=t@localhost"];
+    execFileSync("git", [...author, ...args], { cwd: this.#repository });
+  }
+}
+
+describe("the cache of a CI job", function () {
+  this.timeout(120_000);
+
+  it("gives a new clone its packages and compiled code, but only for the same sources", () => {
+    using jobs = new Jobs();
+    jobs.start();
+    assert.deepEqual(jobs.state, [true, true]);
+    assert.equal(readFileSync(path.join(jobs.clone, "dist", "index.js"), "utf8"), "compiled");
+    assert.match(jobs.run("save"), /packages: unchanged/);
+
+    const edited = jobs.start(() => jobs.write("index.ts", "edited"));
+    assert.match(edited, /differs from its commit/);
+    assert.deepEqual(jobs.state, [false, false]);
+
+    jobs.commit("second");
+    assert.match(jobs.start(), /compiled: not used, because it is for [0-9a-f]{40} on /);
+    assert.deepEqual(jobs.state, [false, false]);
+  });
+
+  it("is not used if it is damaged, and is then saved anew", () => {
+    using jobs = new Jobs();
+    // tar itself does not notice a change in a file's content.
+    const archive = path.join(jobs.cache, "compiled.tar");
+    writeFileSync(archive, readFileSync(archive, "latin1").replace("compiled", "tampered"), "latin1");
+    truncateSync(path.join(jobs.cache, "packages.json"), 20);
+    assert.equal(jobs.start().match(/not used, because it is damaged/g)?.length, 2);
+    assert.deepEqual(jobs.state, [false, false]);
+    jobs.write("node_modules/.package-lock.json", JSON.stringify({ packages: {} }));
+    assert.match(jobs.run("save"), /packages: saved/);
+  });
+});
