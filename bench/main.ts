@@ -6,15 +6,18 @@ import { positive } from "../automation/cli/options";
 import { packageRoot } from "../automation/system/paths";
 import { engineVersion } from "../engine/docker-queries";
 import { startProgram } from "../engine/program";
+import { measureCiJob } from "./ci-job";
 import { measureCluster, measurePulumi } from "./cluster";
 import { progress } from "./common";
 import { measureFirstBuild } from "./first-build";
 import { measureLend } from "./lend";
-import { measureRun, measureScale, measureWarm } from "./matrix";
+import { measureRun, measureScale, measureWaiting, measureWarm } from "./matrix";
 import { Samples } from "./samples";
 import { table } from "./table";
 
 const parts = {
+  waiting: measureWaiting,
+  ci: measureCiJob,
   run: measureRun,
   cluster: measureCluster,
   pulumi: measurePulumi,
@@ -25,12 +28,13 @@ const parts = {
 };
 type Part = keyof typeof parts;
 const allParts = Object.keys(parts) as Part[];
-const usualParts: readonly Part[] = ["run", "cluster", "warm", "build", "scale"];
+const usualParts: readonly Part[] = ["waiting", "ci", "run", "cluster", "warm", "build", "scale"];
 
 interface Options {
   readonly only: readonly Part[];
   readonly onlyUp?: boolean;
   readonly cells: number;
+  readonly testSeconds: number;
   readonly replicatedLog?: boolean;
   readonly engine: "local" | "current" | "both";
 }
@@ -40,7 +44,7 @@ interface Options {
  * because a machine's speed varies over time. docs/performance.md describes the method.
  */
 async function main(rounds: number, options: Options): Promise<void> {
-  const { only, onlyUp, cells, replicatedLog, engine } = options;
+  const { only, onlyUp, cells, testSeconds, replicatedLog, engine } = options;
   const chosen: readonly Part[] = onlyUp === true ? ["cluster"] : only;
   if (engine !== "current") await measureHere(rounds, chosen, options);
   if (engine === "local") return;
@@ -51,7 +55,7 @@ async function main(rounds: number, options: Options): Promise<void> {
   // This benchmark runs on an emulated host from test/lab, so set that host up and compile the tests first.
   await node("packages/toolchain/setup.js", "--only", "lab-testing");
   await node("packages/toolchain/compile.js");
-  const flags = ["--only", chosen.join(","), "--cells", `${cells}`];
+  const flags = ["--only", chosen.join(","), "--cells", `${cells}`, "--test-seconds", `${testSeconds}`];
   if (replicatedLog === true) flags.push("--replicated-log");
   await node("dist/test/lab/current-bench.js", `${rounds}`, ...flags);
 }
@@ -64,12 +68,12 @@ async function node(script: string, ...args: string[]): Promise<void> {
 }
 
 async function measureHere(rounds: number, chosen: readonly Part[], options: Options): Promise<void> {
-  const { cells, replicatedLog = false } = options;
+  const { cells, testSeconds, replicatedLog = false } = options;
   const started = new Date().toISOString();
   const machine = `${os.availableParallelism()} processors (${os.cpus()[0]?.model ?? "unknown"})`;
   const heading =
     `Docker ${(await engineVersion()).Version}, ${machine}, ${started.slice(0, 10)}. ` +
-    `${cells} cells${replicatedLog ? ", replicated log" : ""}. Median and range of ${rounds} ${rounds === 1 ? "round" : "rounds"}:`;
+    `${cells} cells, waiting tests of ${testSeconds} s${replicatedLog ? ", replicated log" : ""}. Median and range of ${rounds} ${rounds === 1 ? "round" : "rounds"}:`;
   const results = (): string => `${heading}\n\n${table(samples, cells)}\n`;
   const saved = path.join(packageRoot, ".mesos-matrix", "bench", started.replace(/\D/g, "").slice(0, 14));
   mkdirSync(saved, { recursive: true });
@@ -84,7 +88,16 @@ async function measureHere(rounds: number, chosen: readonly Part[], options: Opt
   const { signal } = interrupted;
   process.once("SIGINT", () => interrupted.abort());
   const folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
-  const bench = { rounds, cells, replicatedLog, name: `bench-${process.pid}`, folder, samples, signal };
+  const bench = {
+    rounds,
+    cells,
+    testSeconds,
+    replicatedLog,
+    name: `bench-${process.pid}`,
+    folder,
+    samples,
+    signal,
+  };
   for (const part of chosen) {
     // Go on after a failure, so that only this part has to be repeated.
     if (!signal.aborted) await parts[part](bench).catch((error: unknown) => signal.aborted || fail(error));
@@ -110,6 +123,7 @@ void new Command("npm run bench --")
   .argument("[rounds]", "how often each command is measured", positive, 5)
   .option("--only <parts>", `a list from ${allParts.join(",")}`, partsOf, usualParts)
   .option("--cells <count>", "the size of the matrix; scale runs ten times as many", positive, 8)
+  .option("--test-seconds <count>", "how long each test of the part waiting takes", positive, 30)
   .option("--replicated-log", "include the random time that three masters take to initialise their log")
   .addOption(new Option("--only-up").hideHelp())
   .addOption(

@@ -10,31 +10,61 @@ import { waitFor } from "../readiness/wait";
 import { cli, cliProgram, execute, limits, progress, specOf, text } from "./common";
 import { bringUpByDocker, floorPlan, removeByDocker } from "./docker-baseline";
 import { watchMemory } from "./memory";
-import { alternate } from "./rounds";
+import { alternate, fewRounds } from "./rounds";
 import { median, timed, type Bench } from "./samples";
 
 const cluster = { mesos: { version: "1.11.0", image: "apache" }, timings: "fast" };
-const maxConcurrency = 2;
+
+/** A test, and how many of them run at once. */
+interface Tests {
+  readonly command: readonly [string, ...string[]];
+  readonly slots: number;
+}
 
 /**
  * Measures `mesos-matrix run`, with and without recording. Each round also times a baseline that creates the same
  * clusters with the plain docker client and runs the same test.
  */
 export async function measureRun(bench: Bench): Promise<void> {
+  const plans = await prepareBoth(bench);
+  const coldRun = async (suffix: string, record: boolean): Promise<void> => {
+    const report = await timeColdRun(bench, record, `run${suffix}`);
+    bench.samples.add(`a cell${suffix}`, median(report.cells.map(({ seconds }) => seconds)));
+  };
+  await alternate("run", bench, [
+    () => matrixByDocker(bench, plans, "docker client: matrix", quick),
+    () => coldRun("", false),
+    () => coldRun(", recorded", true),
+  ]);
+}
+
+/** Measures runs whose tests mostly wait, as real ones do, against the tests' own time and the docker client. */
+export async function measureWaiting(bench: Bench): Promise<void> {
+  const { cells, testSeconds, samples } = bench;
+  const plans = await prepareBoth(bench);
+  for (const [how, slots] of [
+    ["taking turns", 1],
+    ["two at once", 2],
+  ] as const) {
+    const tests = { command: ["sleep", `${testSeconds}`], slots } as const;
+    const ours = async (): Promise<void> => {
+      const { peak } = await timeRun(bench, runArguments(bench, true, tests), `waiting tests, ${how}`);
+      samples.add(`the tests alone, ${how}`, Math.ceil(cells / slots) * testSeconds);
+      samples.add(`waiting tests, ${how}: peak MB, all our processes`, peak.total);
+    };
+    const theirs = (): Promise<void> =>
+      matrixByDocker(bench, plans, `docker client: waiting tests, ${how}`, tests);
+    await alternate(`waiting, ${how}`, fewRounds(bench), [theirs, ours]);
+  }
+}
+
+/** Prepares the images of both sides, and returns the baseline's clusters. */
+async function prepareBoth(bench: Bench): Promise<ClusterPlan[]> {
   const recorder = await prepareRecorder(undefined, { say: progress, signal: bench.signal });
   if ("unavailable" in recorder) throw new Error(recorder.unavailable);
   const plans: ClusterPlan[] = [];
   for (const cell of cellsOf(bench)) plans.push(await floorPlan(specOf(`${bench.name}-${cell}`, cluster)));
-  const coldRun = async (suffix: string, record: boolean): Promise<void> => {
-    const report = await timeColdRun(bench, record, `run${suffix}`);
-    const seconds = report.cells.map(({ phases }) => phases.reduce((sum, phase) => sum + phase.seconds, 0));
-    bench.samples.add(`a cell${suffix}`, median(seconds));
-  };
-  await alternate("run", bench, [
-    () => matrixByDocker(bench, plans),
-    () => coldRun("", false),
-    () => coldRun(", recorded", true),
-  ]);
+  return plans;
 }
 
 /** Runs ten times as many cells, once. The runs of `measureRun` are its baseline. */
@@ -81,7 +111,7 @@ function reportOf({ stdout }: { readonly stdout: string }): RunReport {
  * The test logs its start time and then sleeps for a second. The log's path is not in the matrix, because watch mode
  * would rerun the test whenever it wrote to a file that the matrix names.
  */
-const testCommand = ["sh", "-c", 'date +%s.%N >>"$BENCH_TEST_STARTS"; sleep 1'] as const;
+const quick: Tests = { command: ["sh", "-c", 'date +%s.%N >>"$BENCH_TEST_STARTS"; sleep 1'], slots: 2 };
 
 function startsOf({ folder }: Bench): string {
   return path.join(folder, "test-starts");
@@ -103,46 +133,52 @@ function inProject(bench: Bench, args: readonly string[]): PromiseWithChild<{ st
     ...limits,
     cwd: projectOf(bench),
     env: environmentOf(bench),
-    timeout: limits.timeout + 20_000 * bench.cells,
+    timeout: limits.timeout + (20 + bench.testSeconds) * 1000 * bench.cells,
   });
 }
 
-function runArguments(bench: Bench, record = false): string[] {
+function runArguments(bench: Bench, record = false, { command, slots } = quick): string[] {
   const file = path.join(bench.folder, "matrix.yaml");
   const matrix = {
     name: bench.name,
     cluster,
     axes: { "masters.env.CELL": cellsOf(bench) },
-    test: { command: testCommand, record },
+    test: { command, record },
   };
   writeFileSync(file, text("Matrix", matrix));
-  return [
-    "run",
-    file,
-    "--concurrency",
-    `${maxConcurrency}`,
-    "--out",
-    path.join(bench.folder, "runs"),
-    "--json",
-  ];
+  return ["run", file, "--concurrency", `${slots}`, "--out", path.join(bench.folder, "runs"), "--json"];
+}
+
+async function timeRun(
+  bench: Bench,
+  args: readonly string[],
+  what: string,
+): Promise<{ report: RunReport; seconds: number; cpu: number; peak: { total: number; main: number } }> {
+  const running = inProject(bench, args);
+  const peak = watchMemory(running.child.pid ?? NaN);
+  const { result, seconds, cpu } = await timed(() => running).finally(peak);
+  bench.samples.add(what, seconds, cpu);
+  return { report: reportOf(result), seconds, cpu, peak: peak() };
 }
 
 async function timeColdRun(bench: Bench, record: boolean, what: string): Promise<RunReport> {
   const { cells, samples } = bench;
-  const running = inProject(bench, runArguments(bench, record));
-  const peak = watchMemory(running.child.pid ?? NaN);
-  const { result, seconds, cpu } = await timed(() => running).finally(peak);
-  samples.add(what, seconds, cpu);
+  const { report, seconds, cpu, peak } = await timeRun(bench, runArguments(bench, record), what);
   if (!record) {
     samples.add(`${cells} cells: per cell`, seconds / cells, cpu / cells);
-    samples.add(`${cells} cells: peak MB, all our processes`, peak().total);
-    samples.add(`${cells} cells: peak MB, main process`, peak().main);
+    samples.add(`${cells} cells: peak MB, all our processes`, peak.total);
+    samples.add(`${cells} cells: peak MB, main process`, peak.main);
   }
-  return reportOf(result);
+  return report;
 }
 
-async function matrixByDocker(bench: Bench, plans: readonly ClusterPlan[]): Promise<void> {
-  const [program, ...args] = testCommand;
+async function matrixByDocker(
+  bench: Bench,
+  plans: readonly ClusterPlan[],
+  what: string,
+  { command, slots }: Tests,
+): Promise<void> {
+  const [program, ...args] = command;
   const queue = plans.values();
   const work = async (): Promise<void> => {
     for (const plan of queue) {
@@ -155,9 +191,7 @@ async function matrixByDocker(bench: Bench, plans: readonly ClusterPlan[]): Prom
       }
     }
   };
-  await bench.samples.time("docker client: matrix", () =>
-    Promise.all(Array.from({ length: maxConcurrency }, work)),
-  );
+  await bench.samples.time(what, () => Promise.all(Array.from({ length: slots }, work)));
 }
 
 /**

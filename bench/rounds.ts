@@ -18,3 +18,8 @@ export async function alternate(
     }
   }
 }
+
+/** Limits a part to three rounds. Each of its rounds takes minutes, and varies less than a cluster's start does. */
+export function fewRounds(bench: Bench): Bench {
+  return { ...bench, rounds: Math.min(bench.rounds, 3) };
+}

@@ -65,6 +65,8 @@ export interface Bench {
   readonly rounds: number;
   /** The number of cells in the matrix. The part `scale` runs ten times as many. */
   readonly cells: number;
+  /** How long each test of the part `waiting` takes. */
+  readonly testSeconds: number;
   /** Whether three masters keep their registry in the replicated log, whose first start takes a random time. */
   readonly replicatedLog: boolean;
   /** The prefix for the names of the benchmark's clusters. */

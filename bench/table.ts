@@ -1,13 +1,16 @@
 import { row } from "./common";
 import { cpuOf, median, type Samples } from "./samples";
 
-/** The commit whose first build is the baseline. */
-export const earlierCommit = "8f4ca927";
-
 /** The rows of the table. Each names a measurement and, optionally, its baseline. */
 function rows(cells: number): (readonly [ours: string, baseline?: string])[] {
   const scaled = ["per cell", "peak MB, all our processes", "peak MB, main process"];
   return [
+    ...["taking turns", "two at once"].flatMap((how) => [
+      [`waiting tests, ${how}`, `the tests alone, ${how}`] as const,
+      [`waiting tests, ${how}`, `docker client: waiting tests, ${how}`] as const,
+    ]),
+    ["waiting tests, two at once: peak MB, all our processes", `${cells} cells: peak MB, all our processes`],
+    ["clone to verdict, cached", "clone to verdict, no cache"],
     ["run", "docker client: matrix"],
     ["run, recorded", "run"],
     ["a cell, recorded", "a cell"],
@@ -23,7 +26,7 @@ function rows(cells: number): (readonly [ours: string, baseline?: string])[] {
     ["down", "docker client: remove"],
     ["down", "Compose: down"],
     ...scaled.map((what) => [`${10 * cells} cells: ${what}`, `${cells} cells: ${what}`] as const),
-    ["first build", `first build at ${earlierCommit}`],
+    ["first build"],
     ["lend --reuse: warm", "lend: cold"],
     ["lend: gone after kill -9"],
     ["lend --reuse: warm after kill -9"],

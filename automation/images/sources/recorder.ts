@@ -6,7 +6,7 @@ import type { Recorder } from "../../exchange/recording";
 import { packageRoot } from "../../system/paths";
 import { packageFunctions } from "../build/package-functions";
 import { baseImage } from "../debian-base";
-import { buildOnce } from "../engine-images";
+import { buildOnce, type BuildContext } from "../engine-images";
 import type { Registry } from "../registry/login";
 import { registryOf } from "../registry/look-up";
 
@@ -22,21 +22,23 @@ export async function prepareRecorder(
 ): Promise<Recorder> {
   const timeout = AbortSignal.timeout(buildSeconds * 1000);
   const signal = AbortSignal.any([timeout, ...(options.signal === undefined ? [] : [options.signal])]);
-  const files = Object.fromEntries(
-    ["Dockerfile", "collect.sh", "record.pl"].map((name) => [name, path.join(folder, name)]),
-  );
   try {
     const limited = { say: options.say, signal, registry: options.registry ?? registryOf(registry) };
-    const args = { BASE: await baseImage(limited, options.platform) };
-    const { id, reference } = await buildOnce(
-      { name: "recorder", files: { ...files, ...packageFunctions }, args },
-      limited,
-    );
+    const base = await baseImage(limited, options.platform);
+    const { id, reference } = await buildOnce(recorderContext(base), limited);
     return { image: { id, reference } };
   } catch (error) {
     const why = timeout.aborted ? `timed out after ${buildSeconds} s` : errorMessage(error);
     return { unavailable: `the recorder image cannot be built (${mainLine(why)})` };
   }
+}
+
+/** @param base the id of the base image */
+export function recorderContext(base: string): BuildContext {
+  const files = Object.fromEntries(
+    ["Dockerfile", "collect.sh", "record.pl"].map((name) => [name, path.join(folder, name)]),
+  );
+  return { name: "recorder", files: { ...files, ...packageFunctions }, args: { BASE: base } };
 }
 
 /** Picks apt's error from a build's output, if there is one. */
