@@ -10,7 +10,8 @@ describe("examples/ci/github-clone.yml", () => {
   it("installs mesos-matrix with the lines in docs/ci.md", () => {
     const lines = codeBlocks(read("docs/ci.md"), "sh").find((block) => block.startsWith("git clone"));
     assert.ok(lines !== undefined);
-    assert.ok(read("examples/ci/github-clone.yml").replaceAll(/^ +/gm, "").includes(`run: |\n${lines}`));
+    const workflow = read("examples/ci/github-clone.yml").replaceAll(/^.*cache\.js.*\n|^ +/gm, "");
+    assert.ok(workflow.includes(`run: |\n${lines}`));
   });
 });
 
@@ -20,6 +21,13 @@ describe("the example CI jobs that run a matrix", () => {
 
     // Jest and Vitest search hidden folders too, and would run our tests.
     if (text.includes("git clone")) {
+      it(`${file} restores its cache before the set-up, and saves it after the run`, () => {
+        assert.match(
+          text,
+          /cache\.js" restore (\S+)\n.*setup\.js"\n[^]* run matrix\.yaml.*\n.*cache\.js" save \1\n/,
+        );
+      });
+
       it(`${file} clones mesos-matrix outside the project`, () => {
         assert.match(text, /git clone .* "\$RUNNER_TEMP\/[^"]+"$/m);
       });
@@ -31,7 +39,8 @@ describe("the example CI jobs that run a matrix", () => {
         ([, at = ""]) => at,
       );
       assert.notDeepEqual(folders, []);
-      for (const folder of folders) assert.match(folder, /^\.mesos-matrix\//);
+      // GitHub's cache is outside the project.
+      for (const folder of folders) assert.match(folder, /^(?:\.mesos-matrix\/|\$\{\{$)/);
     });
   }
 });
