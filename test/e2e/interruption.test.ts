@@ -114,7 +114,8 @@ describe("an interrupted mesos-matrix run", function () {
         const script = 'test "$MESOS_MATRIX_MESOS_VERSION" = 1.8.1 || yes "a long story" | head -c 5000000';
         const versions = ["1.8.1", "1.11.0"];
         const file = scratch.file("m.yaml", matrixFile({ command: ["sh", "-c", script], versions }));
-        const flags = ["--out", out, "--json", "--concurrency", "1"];
+        // The first cell's result must be written before the second test fills the disk.
+        const flags = ["--out", out, "--json", "--concurrency", "1", "--look-ahead", "never"];
         const { code, stdout, stderr } = await cli(["run", file, ...flags]);
         assert.equal(code, 1, stderr);
         const report = reportOf(stdout);

@@ -94,7 +94,8 @@ describe("the npm package installed in an empty project", function () {
       const { code, stdout, stderr } = await outside(project, shell, { GITHUB_STEP_SUMMARY: summary });
       assert.equal(code, 0, `${line}\n${stderr}\n${stdout}`);
     }
-    const whole = readReport(path.join(project, "whole"));
+    const merged = path.join(project, ".mesos-matrix", "merged");
+    const whole = readReport(merged);
     assert.deepEqual(
       whole.cells.map(({ displayName, verdict }) => [displayName, verdict]),
       [
@@ -103,7 +104,7 @@ describe("the npm package installed in an empty project", function () {
       ],
     );
     const [first] = whole.cells;
-    const log = readFileSync(path.join(project, "whole", first?.name ?? "", "test.log"), "utf8");
+    const log = readFileSync(path.join(merged, first?.name ?? "", "test.log"), "utf8");
     assert.doesNotMatch(
       log,
       /^PULUMI_BACKEND_URL=|^NODE_COMPILE_CACHE=/m,
