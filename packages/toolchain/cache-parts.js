@@ -36,15 +36,22 @@ function folderPart(name, folder, isComplete) {
 }
 
 /**
+ * The images that are made only from our files and public ones. Any other may hold secrets, because it has the user's
+ * files, script or addresses, or may be built on the user's image.
+ */
+const publicImages = [
+  ...["apache", "apache-compiler", "apache-programs", "cgroup-view", "docker-proxy", "drill"],
+  ...["load-balancer", "mesos-dns", "recorder", "relay", "simulator", "skopeo", "zookeeper"],
+];
+
+/**
  * Whether an image may be cached. One whose tag is a hash of its inputs cannot go stale, and the base image is part of
- * those inputs. The user's own builds are left out, because their layers may hold secrets.
+ * those inputs.
  * @param {string} image
  */
 function isCacheable(image) {
-  return (
-    image === baseImage ||
-    /^mesos-matrix\/(?!build:|container:|base:)[\w.-]+:(?:.*-)?[0-9a-f]{12}$/.test(image)
-  );
+  const [, name = ""] = /^mesos-matrix\/([\w.-]+):(?:.*-)?[0-9a-f]{12}$/.exec(image) ?? [];
+  return image === baseImage || publicImages.includes(name);
 }
 
 /** Lists the engine's images that may be cached. */
@@ -65,4 +72,4 @@ function imagesPart(isOfJob) {
   };
 }
 
-module.exports = { folderPart, imagesPart, cacheableImages };
+module.exports = { folderPart, imagesPart, cacheableImages, isCacheable };

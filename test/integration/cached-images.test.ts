@@ -19,8 +19,8 @@ describe("the images in a CI job's cache", () => {
     using cache = new Scratch();
     const name = uniqueName("cached");
     const [ours, moving, users] = [
-      `mesos-matrix/${name}:0123456789ab`,
-      `mesos-matrix/${name}:latest`,
+      `mesos-matrix/skopeo:${name}-0123456789ab`,
+      `mesos-matrix/skopeo:${name}-latest`,
       `mesos-matrix/build:${name}-0123456789ab`,
     ] as const;
     const all = [ours, moving, users];

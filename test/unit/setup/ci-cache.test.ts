@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import * as path from "node:path";
+import { softwareReference } from "../../../automation/images/sources/agent-software";
 import { root, Scratch } from "../../e2e/harness";
 
 /** A small repository with the real scripts, and CI jobs that clone it. They have no Docker engine. */
@@ -104,5 +106,15 @@ describe("the cache of a CI job", function () {
     assert.deepEqual(jobs.state, [false, false]);
     jobs.write("node_modules/.package-lock.json", JSON.stringify({ packages: {} }));
     assert.match(jobs.run("save"), /packages: saved/);
+  });
+
+  it("takes no image that may hold the user's files, script or base image", () => {
+    const { isCacheable } = createRequire(path.join(root, "packages", "toolchain", "cache.js"))(
+      "./cache-parts",
+    ) as { isCacheable: (image: string) => boolean };
+    const named = (name: string): string => `mesos-matrix/${name}:0123456789ab`;
+    const ours = [named("zookeeper"), "mesos-matrix/apache:1.11.0-0123456789ab"];
+    const users = ["archive", "base", "build", "clusterd", "container", "install-tree", "java"].map(named);
+    assert.deepEqual([...ours, ...users, softwareReference("base", "script")].filter(isCacheable), ours);
   });
 });
