@@ -1,3 +1,5 @@
+import { docker } from "../../../engine/docker";
+import type { ClusterPlan } from "../../../plan/types";
 import { removeCluster } from "../../cluster/remove";
 import type { BringUpResult } from "../../cluster/up";
 import { findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
@@ -43,7 +45,15 @@ export async function cleanUp(job: CellJob, context: CleanupContext): Promise<Cl
     recordCluster(job.change.after);
     changeRecord(name, { applied: true });
   }
+  await stopUserContainers(job.change.after.plan);
   return { kept: false, warm: true, left: [] };
+}
+
+/** The reset may be minutes away, and a scheduler and its health checks would slow down other tests until then. */
+async function stopUserContainers({ containers }: ClusterPlan): Promise<void> {
+  const names = containers.flatMap(({ role, name }) => (role === "user" ? name : []));
+  // Docker complains of those that have exited, but kills the others.
+  if (names.length > 0) await docker(["kill", ...names]).catch(() => undefined);
 }
 
 /**
