@@ -6,7 +6,7 @@ import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
 import { cli, labelled, patient, root, Scratch, start } from "./harness";
 import { matrixFile } from "./matrix-file";
-import { assertDiedAfterAccept, failuresIn, messagesOf, sweepFile, WarmFolder } from "./sweep-example";
+import { assertDiedAfterAccept, failuresIn, messagesOf, sweepFile, RunFolder } from "./sweep-example";
 
 const framework = ["node", path.join(root, "examples/node-framework/main.js"), "1"];
 const cluster = { masters: { flags: patient } };
@@ -15,7 +15,7 @@ describe("a drill at a message", function () {
   this.timeout(900_000);
 
   it("shows that a scheduler which saves too late survives a lost ACCEPT, but not a crash after it", async () => {
-    await using folder = new WarmFolder();
+    await using folder = new RunFolder();
     const axes = { drill: ["scheduler-dies", "message-lost"] };
     const drill = { when: { call: "ACCEPT" }, recovery: "30s" };
     const report = await folder.run(sweepFile({ axes, drill, mistake: "launch-before-save" }));
@@ -39,7 +39,7 @@ describe("a drill at a message", function () {
   });
 
   it("kills a scheduler that is a process of the test @long", async () => {
-    await using folder = new WarmFolder();
+    await using folder = new RunFolder();
     const loop = `until sh -c 'echo $$ > "$MESOS_MATRIX_OUT/scheduler.pid"; exec ${framework.join(" ")}'; do echo "again after $?"; done`;
     const drill = { name: "scheduler-dies", when: { call: "ACCEPT" }, recovery: "15s", waive: ["outcome"] };
     const { cells } = await folder.run(matrixFile({ command: ["sh", "-c", loop], cluster, test: { drill } }));
@@ -49,7 +49,7 @@ describe("a drill at a message", function () {
   });
 
   it("fails if its message never comes, and lists those that did @long", async () => {
-    await using folder = new WarmFolder();
+    await using folder = new RunFolder();
     const drill = { name: "message-lost", when: { call: "SUPPRESS" }, recovery: "15s" };
     const { cells } = await folder.run(matrixFile({ command: framework, cluster, test: { drill } }));
     assert.equal(cells[0]?.verdict, "failed");

@@ -36,13 +36,22 @@ export function sweepFile({ axes, drill, mistake = "", cluster, test }: Settings
   });
 }
 
-/** A folder whose runs share warm clusters. Disposing of it removes them. */
-export class WarmFolder implements AsyncDisposable {
+/** A folder whose runs share warm clusters, if they reuse any. Disposing of it removes them. */
+export class RunFolder implements AsyncDisposable {
   readonly scratch = new Scratch();
+
+  constructor(readonly reuses = true) {}
 
   async run(text: string, ...args: string[]): Promise<RunReport> {
     const { scratch } = this;
-    const argv = ["run", scratch.file("matrix.yaml", text), "--json", "--strict", "--reuse", ...args];
+    const argv = [
+      "run",
+      scratch.file("matrix.yaml", text),
+      "--json",
+      "--strict",
+      ...(this.reuses ? ["--reuse"] : []),
+      ...args,
+    ];
     const out = path.join(scratch.path, "runs");
     const { stdout, stderr } = await cli([...argv, "--out", out], { cwd: scratch.path, seconds: 3600 });
     assert.notEqual(stdout, "", stderr);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { availableParallelism } from "node:os";
-import { assertDiedAfterAccept, failuresIn, messagesOf, sweepFile, WarmFolder } from "../e2e/sweep-example";
+import { assertDiedAfterAccept, failuresIn, messagesOf, sweepFile, RunFolder } from "../e2e/sweep-example";
 
 const runs = 20;
 
@@ -10,7 +10,7 @@ describe("scheduler-dies after an ACCEPT", function () {
 
   for (const isBusy of [false, true])
     it(`is exact in ${runs} of ${runs} runs${isBusy ? " while every processor is busy" : ""}`, async () => {
-      await using folder = new WarmFolder();
+      await using folder = new RunFolder();
       using loops = new DisposableStack();
       for (let i = 0; isBusy && i < availableParallelism(); i++)
         loops.adopt(
@@ -21,8 +21,8 @@ describe("scheduler-dies after an ACCEPT", function () {
         axes: { drill: ["scheduler-dies"] },
         drill: { when: { call: "ACCEPT" }, waive: ["outcome"] },
       });
-      await using other = new WarmFolder();
-      const series = async (one: WarmFolder): Promise<void> => {
+      await using other = new RunFolder();
+      const series = async (one: RunFolder): Promise<void> => {
         for (let i = 0; i < runs / 2; i++) {
           const report = await one.run(text);
           assert.deepEqual(failuresIn(report), []);

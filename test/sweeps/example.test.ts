@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { clusterDrills } from "../../config/drills/drill-spec";
 import { patient } from "../e2e/harness";
-import { failuresIn, sweepFile, WarmFolder } from "../e2e/sweep-example";
+import { failuresIn, sweepFile, RunFolder } from "../e2e/sweep-example";
 
 const every = { when: "every", recovery: "45s" };
 const threeMasters = { masters: { count: 3, flags: { agent_ping_timeout: patient.agent_ping_timeout } } };
@@ -13,7 +13,7 @@ describe("the example scheduler", function () {
 
   for (const drill of ["scheduler-dies", "message-lost", "leader-dies"])
     it(`passes a whole sweep of ${drill} three times in a row`, async () => {
-      await using folder = new WarmFolder();
+      await using folder = new RunFolder();
       const cluster = drill === "leader-dies" ? threeMasters : {};
       for (let round = 0; round < 3; round++) {
         const report = await folder.run(
@@ -35,7 +35,7 @@ describe("the example scheduler", function () {
   ] as const;
   for (const [mistake, step, reason, otherwise] of mistakes)
     it(`fails ${step} with the mistake ${mistake}`, async () => {
-      await using folder = new WarmFolder();
+      await using folder = new RunFolder();
       const text = sweepFile({
         axes: { drill: ["scheduler-dies"] },
         drill: { ...every, recovery: "30s" },
@@ -51,13 +51,13 @@ describe("the example scheduler", function () {
     });
 
   it("passes the seven drills that strike once a task runs, with all three mistakes", async () => {
-    await using folder = new WarmFolder();
+    await using folder = new RunFolder(false);
     const cluster = {
-      masters: { count: 3, flags: { agent_ping_timeout: "4secs" } },
+      masters: { count: 3, flags: { ...patient, agent_ping_timeout: "4secs" } },
       agents: [{ count: 2, resources: "cpus:1;mem:512" }],
     };
     const mistake = mistakes.map(([name]) => name).join(" ");
     const text = sweepFile({ axes: { drill: clusterDrills }, drill: {}, mistake, cluster });
-    assert.deepEqual(failuresIn(await folder.run(text, ...several)), []);
+    assert.deepEqual(failuresIn(await folder.run(text)), []);
   });
 });
