@@ -1,23 +1,44 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { allWarm, type WarmRecord } from "../automation/inventory/warm-record";
 import type { RunReport } from "../automation/report/run-report";
-import { cli, progress, row } from "./common";
+import { cli, progress, row, text } from "./common";
 
 /**
- * Times a sweep of 20 steps of the example scheduler with `--reuse`, and the same cells on new clusters. Both include
- * their two runs without a fault. The argument is the concurrency of both.
+ * Times a sweep of 20 steps of the sample framework on clusters that an earlier sweep left warm, and the same cells on
+ * new clusters. Both include their two runs without a fault. The argument is the concurrency of both.
  */
-const steps = 20;
 const concurrency = process.argv[2] ?? "auto";
-const chosen = ["--only", "drill=scheduler-dies", "--only", "drill=message-lost when=* ACCEPT"];
+const name = `bench-sweep-${process.pid}`;
+const steps = 20;
+/** These match ten steps, for each of two drills. */
+const chosen = ["* SUBSCRIBE", "* ACCEPT", "* ACKNOWLEDGE *", "before UPDATE *"];
+const matrix = text("Matrix", {
+  name,
+  cluster: { mesos: { version: "1.11.0", image: "apache" }, agents: [{ resources: "cpus:1;mem:512" }] },
+  axes: { drill: ["message-lost", "agent-restarts"] },
+  test: { command: ["node", "examples/node-framework/main.js"], drill: { when: "every" } },
+});
+
+const ownWarm = (): WarmRecord[] => allWarm().filter((warm) => warm.matrix === name);
+
+async function removeWarm(): Promise<void> {
+  const queue = ownWarm().values();
+  const drain = async (): Promise<void> => {
+    for (const warm of queue) await cli("down", warm.name);
+  };
+  await Promise.all([drain(), drain(), drain()]);
+}
 
 async function main(): Promise<void> {
   const out = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-bench-"));
-  const warm = new Set<string>();
-  const timed = async (cells: number, ...options: string[]): Promise<number> => {
+  const file = path.join(out, "matrix.yaml");
+  writeFileSync(file, matrix);
+  const only = chosen.flatMap((when) => ["--only", `when=${when}`]);
+  const timed = async (reused: number, ...options: string[]): Promise<number> => {
     const began = performance.now();
-    const file = "examples/containers/sweep.yaml";
     const { stdout } = await cli(
       "run",
       file,
@@ -26,29 +47,30 @@ async function main(): Promise<void> {
       out,
       "--concurrency",
       concurrency,
+      ...only,
       ...options,
     );
-    const report = JSON.parse(stdout) as RunReport;
-    for (const { cluster } of report.cells) if (cluster !== undefined) warm.add(cluster);
-    if (report.cells.length !== cells)
-      throw new Error(`the sweep has ${report.cells.length} cells, not ${cells}`);
-    return (performance.now() - began) / 1000;
-  };
-  const removeWarm = async (): Promise<void> => {
-    for (const cluster of warm) await cli("down", cluster);
-    warm.clear();
+    const { cells } = JSON.parse(stdout) as RunReport;
+    const warm = cells.filter((cell) => cell.reused === true).length;
+    if (cells.length !== steps || warm !== reused)
+      throw new Error(`the sweep has ${cells.length} cells, and ${warm} of them were warm`);
+    const seconds = (performance.now() - began) / 1000;
+    progress(`  ${seconds.toFixed(0)} s`);
+    return seconds;
   };
   try {
-    progress("building the images and warming the clusters");
-    await timed(4, "--reuse", "--only", "masters.count=1 when=* ACCEPT");
+    progress("the sweep on new clusters");
+    const cold = await timed(0);
+    progress("a sweep that leaves its clusters warm");
+    await timed(0, "--reuse");
+    progress("waiting for their resets");
+    while (ownWarm().some(({ state }) => state !== "ready")) await pause(1000);
     progress("the sweep on warm clusters");
-    const reused = await timed(steps, "--reuse", ...chosen);
-    await removeWarm();
-    progress("the same cells on new clusters");
-    const cold = await timed(steps, ...chosen);
-    const figures = [`${reused.toFixed(0)} s`, `${cold.toFixed(0)} s`, (reused / cold).toFixed(2)];
-    const rows = [row("warm", "cold", "ratio"), row("---", "---", "---"), row(...figures)];
-    process.stdout.write(`${rows.join("\n")}\n`);
+    const warm = await timed(steps, "--reuse");
+    const figures = [`${warm.toFixed(0)} s`, `${cold.toFixed(0)} s`, (warm / cold).toFixed(2)];
+    process.stdout.write(
+      `${[row("warm", "cold", "ratio"), row("---", "---", "---"), row(...figures)].join("\n")}\n`,
+    );
   } finally {
     await removeWarm();
     rmSync(out, { recursive: true, force: true });

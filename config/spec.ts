@@ -380,7 +380,7 @@ export interface CellSpec {
   readonly cluster: ClusterSpec;
   /** The fault to inject while the test runs. */
   readonly drill?: DrillSpec;
-  /** Set by a run for cells that differ only in their drill at a message. They share their warm clusters. */
+  /** Set by a run for cells that share their warm clusters, which then go by this name. */
   readonly family?: string;
   /** The compatibility violations that prevent this cell from being started. Empty if the cell can run. */
   readonly refused: readonly RuleNote[];

@@ -11,7 +11,7 @@ const names =
   asked.length > 0
     ? asked
     : fs.readdirSync(folder).filter((name) => fs.existsSync(path.join(folder, name, "sweep.yaml")));
-const flags = ["--reuse", "--idle-timeout", "1m", "--concurrency", "3"];
+const flags = ["--concurrency", "3"];
 const found = names.map((name) => ({ name, cells: runExample(name, "sweep.yaml", flags) }));
 
 for (const { name, cells } of found)

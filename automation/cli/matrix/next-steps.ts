@@ -86,7 +86,7 @@ export function compareStep(
 
 /** Returns a note about the clusters that `--reuse` left running, including how to remove them. */
 export function warmNote(cells: readonly Pick<CellResult, "cluster">[]): string[] {
-  // The cells of a sweep share their clusters.
+  // The cells of a sweep may share their clusters.
   const clusters = new Set(cells.flatMap(({ cluster }) => cluster ?? []));
   const count = [...clusters].filter((cluster) => readWarm(cluster) !== undefined).length;
   if (count === 0) return [];

@@ -17,10 +17,19 @@ export function needsRehearsal({ drill, refused }: CellSpec): boolean {
   return drill.when === "every" || (isAtMessage(drill.when) && drill.waive?.includes("outcome") !== true);
 }
 
-/** Names a cell without its drill. The cells with the same such name share their rehearsals and their warm clusters. */
+/** Names a cell without its drill and step. The cells with the same such name share their rehearsals. */
 export function familyOf({ coordinates }: CellSpec): string {
-  const pairs = Object.entries(coordinates).filter(([axis]) => axis !== drillAxis);
+  const pairs = Object.entries(coordinates).filter(([axis]) => axis !== drillAxis && axis !== stepAxis);
   return [...pairs.map(([axis, value]) => `${axis}=${value}`), `${stepAxis}=*`].join(" ");
+}
+
+/**
+ * A warm cluster of its own spares a step the reset in the next run. But if the cluster has an image built from the
+ * user's sources, the next edit discards it, so those steps gain more by taking turns on a few clusters.
+ */
+function sharing(cell: CellSpec): Pick<CellSpec, "family"> {
+  const isBuilt = cell.cluster.containers?.some(({ image }) => image.kind === "build") === true;
+  return isBuilt ? { family: familyOf(cell) } : {};
 }
 
 /** Returns two cells without a fault for each family. */
@@ -29,7 +38,7 @@ export function rehearsalsOf(cells: readonly CellSpec[]): CellSpec[] {
   return [...families].flatMap(([family, cell]) =>
     ["never", "never again"].map((value) => ({
       ...cell,
-      family,
+      ...sharing(cell),
       coordinates: { ...cell.coordinates, [stepAxis]: value },
       displayName: family.replace(/\*$/, value),
       ...(cell.drill && { drill: { ...cell.drill, when: "never" as const } }),
@@ -44,7 +53,7 @@ export function cellsAfter(cell: CellSpec, { outcome, seconds, steps, leftOut }:
   const learned = { outcome, ...(seconds === undefined ? {} : { seconds }) };
   const withDrill = (changes: Partial<DrillSpec>): CellSpec => ({
     ...cell,
-    family: familyOf(cell),
+    ...sharing(cell),
     drill: { ...drill, learned, ...changes },
   });
   // Such a cell runs once more without a fault, so that the report has the evidence.

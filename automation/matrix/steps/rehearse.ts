@@ -59,9 +59,10 @@ export async function afterRehearsals(
     };
     return { ...matrix, notes: [], test: built, afterBuild: fail };
   }
+  const families = cells.map(familyOf);
   const lessons = new Map(
-    [...new Set(cells.map(({ family }) => family))].map((family) => {
-      const results = report.cells.filter(({ index }) => cells[index]?.family === family);
+    [...new Set(families)].map((family) => {
+      const results = report.cells.filter(({ index }) => families[index] === family);
       return [family, lessonOf(results.map((result) => rehearsalIn(report, result)))];
     }),
   );

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schema/matrix.json
-# Loses each message of a service built on mesos-go, one per cell. Run in this folder: mesos-matrix run sweep.yaml --reuse
+# Loses each message of a service built on mesos-go, one per cell. Run in this folder: mesos-matrix run sweep.yaml
 apiVersion: mesos-matrix/v1
 kind: Matrix
 name: mesos-go-sweep

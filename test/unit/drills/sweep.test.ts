@@ -130,6 +130,17 @@ describe("a sweep", () => {
     );
   });
 
+  it("shares warm clusters among its cells only if an edit would discard them", () => {
+    const families = (image: string) => {
+      const cluster = `mesos: "1.11.0"\ncontainers: { scheduler: { ${image} } }`;
+      const test = 'axes: { drill: [message-lost] }\ntest: { command: ["true"], drill: { when: every } }';
+      const { cells } = matrix(matrixFile(cluster, test));
+      const all = [...rehearsalsOf(cells), ...cellsAfter(cells[0]!, lesson(usual))];
+      return [...new Set(all.map(({ family }) => family))];
+    };
+    assert.deepEqual([families("build: ."), families("image: app")], [["when=*"], [undefined]]);
+  });
+
   it("needs no run without a fault at one message if the outcome is waived, or for another moment", () => {
     const rehearsals = (drill: string) =>
       rehearsalsOf(withDrill(drill, "drill: [scheduler-dies]").cells).length;
