@@ -111,7 +111,8 @@ export class FileComparison {
     const earlier = await before.tree.list(old);
     // git removes a folder along with its last file.
     const keepsFile = [...earlier.keys()].some((name) => listing.has(name));
-    if (now.isFolder && keepsFile && (old.onDisk || old.real === now.real)) this.#lasting.add(is);
+    const isSameFolder = shownPath(before, old.real) === shownPath(after, now.real);
+    if (now.isFolder && keepsFile && isSameFolder) this.#lasting.add(is);
     return summary(earlier, listing, withModes);
   }
 
