@@ -15,6 +15,10 @@ describe("a secured cluster's keys", function () {
     const [pem, tokenKey] = [await newKey(), "5f0c1a7e9b3d4c2a8e6f7d1b0a9c3e5d"];
     scratch.file("key.pem", pem);
     scratch.file("token-key", tokenKey);
+    scratch.file(
+      "credentials",
+      JSON.stringify({ credentials: [{ principal: "test", secret: "pw-of-test" }] }),
+    );
     using fake = new FakeDocker(`tar -c -f - -C '${scratch.path}' "$(basename "$3")"`);
     const masters = { ...clusterSpec().masters, image: { kind: "apache" } } as const;
     const plan = planCluster(clusterSpec({ tls: true, authentication: true, masters }), planInputs());
@@ -23,6 +27,7 @@ describe("a secured cluster's keys", function () {
     const [begin = "", ...rest] = pem.trim().split("\n");
     assert.equal(filter.known(pem), `${begin}\n[secret]\n${rest.at(-1) ?? ""}\n`);
     assert.equal(filter.known(`${rest[3] ?? ""} ${tokenKey}`), "[secret] [secret]");
+    assert.equal(filter.known(`pw-of-test ${btoa("test:pw-of-test")}`), "[secret] [secret]");
   });
 
   it("need openssl, whose absence stops a run before the test is built", async () => {
