@@ -15,8 +15,8 @@ export interface OutcomeFacts {
   readonly state: OperatorState | undefined;
   readonly testimony: Testimony;
   /**
-   * `recovering`: is there anything left to wait for? `overdue`: the recovery time is up, but the test may be at any
-   * point of its work, so what is wrong at every point? `ended`: is the result the same?
+   * While `recovering`, any difference is worth waiting for. When `overdue`, the recovery time is up, but the test may
+   * still be working, so only differences that it never has without the fault count. `ended` compares the results.
    */
   readonly stage: "recovering" | "overdue" | "ended";
 }

@@ -163,7 +163,7 @@ async function completeFault(
       `${when.delivery === "after" ? "the answer to " : ""}${stepText(when)} is lost with its connection`,
     );
   } else if (name !== "scheduler-dies") await gate?.release();
-  // What a dying scheduler has sent since the moment must never arrive.
+  // Calls that the dying scheduler sent after the moment must not reach Mesos.
   else if (scheduler !== undefined) await gate?.release(({ address }) => address === scheduler.address);
   else {
     await killScheduler(cell?.out ?? "", async () => gate?.release(() => true));

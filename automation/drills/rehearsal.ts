@@ -4,7 +4,7 @@ import { TaskBook } from "../claims/task-book";
 import type { Recording } from "../exchange/recording";
 import { poll } from "./poll";
 
-/** How many seconds without news show that a test has come to rest, once it has tasks and before that. */
+/** A test counts as idle after this many seconds without a change. It gets longer until it has launched a task. */
 const quietSeconds = { withTasks: 3, without: 15 };
 
 /** Follows the exchange of a test that runs without its fault. */

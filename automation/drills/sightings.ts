@@ -4,7 +4,7 @@ import { statusIn } from "../claims/fields";
 import type { Recording } from "../exchange/recording";
 import type { Subject } from "./moment";
 
-/** What the record has shown of frameworks and their tasks. */
+/** Tracks which frameworks have subscribed or started a task, according to the record. */
 export interface Sightings extends Disposable {
   /** Whether the moment has come at some time. Also true if the record cannot tell. */
   readonly mayHaveCome: (when: DrillMoment, subject: Subject) => Promise<boolean>;

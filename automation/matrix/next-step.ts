@@ -22,7 +22,7 @@ export interface Capacity extends Needs {
  */
 export type Overlap = "ahead" | "removal" | "none";
 
-/** What a cell is doing. It has a cluster from `starting` on. */
+/** A cell's current activity. It has a cluster from `starting` on. */
 export type Stage = "unprepared" | "preparing" | "queued" | "starting" | "waiting" | "testing" | "removing";
 
 /** A cell without a result. */

@@ -29,7 +29,7 @@ export interface ReadyCell extends ChosenCell {
   readonly about: CellBasics;
 }
 
-/** What a run has when its first cell can start. */
+/** Everything that a run prepares before its first cell starts. */
 export interface Setup {
   readonly test: TestSpec;
   /** In the order in which they should start. */

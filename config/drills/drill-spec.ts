@@ -66,7 +66,7 @@ export interface DrillSpec {
 /** The container that `scheduler-dies` kills by default. */
 export const schedulerContainer = "scheduler";
 
-/** What the runs of a test without a fault have shown. */
+/** The results of running a test without its fault. */
 export interface Learned {
   /** How the tasks ended up, or why that is not known. */
   readonly outcome: TaskTally | string;
@@ -74,7 +74,7 @@ export interface Learned {
   readonly seconds?: number;
   /** Why the drill cannot take place, which fails the cell. */
   readonly obstacle?: string;
-  /** What the sweep leaves out. */
+  /** Notes on the steps that the sweep leaves out. */
   readonly leftOut?: readonly string[];
 }
 

@@ -19,7 +19,7 @@ interface Link extends Passage {
   hasMoment: boolean;
   /** Whether it has carried a scheduler's call. Other connections, such as our own queries, are never held. */
   isScheduler: boolean;
-  /** What waits to be written, in order. Null is the end of the stream. */
+  /** The data that is held back, in order. Null is the end of the stream. */
   readonly held: { readonly socket: number; readonly bytes: Buffer | null }[];
   ends: number;
 }

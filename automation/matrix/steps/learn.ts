@@ -1,4 +1,4 @@
-// What two runs of a test without a fault say about its steps and its outcome. Pure.
+// Derives a test's steps and outcome from two runs without a fault. Pure.
 import { isDeepStrictEqual } from "node:util";
 import type { Learned, Step } from "../../../config/drills/drill-spec";
 import { stepText } from "../../../config/drills/message-moment";

@@ -89,7 +89,7 @@ function rehearsalIn({ out }: RunReport, result: CellResult): Rehearsal {
   };
 }
 
-/** To whoever follows the run, its rehearsals are part of its preparation. */
+/** The progress output shows the rehearsals as part of the run's preparation. */
 function asPreparation(event: RunEvent): RunEvent[] {
   if (event.kind === "note" || event.kind === "images") return [event];
   if (event.kind === "started") return [{ kind: "images", text: "running the test twice without a fault" }];
