@@ -8,18 +8,22 @@ import { cli, progress, row, text } from "./common";
 
 /**
  * Times a sweep of 20 steps of the sample framework on clusters that an earlier sweep left warm, and the same cells on
- * new clusters. Both include their two runs without a fault. The argument is the concurrency of both.
+ * new clusters. Both include their runs without a fault. The argument is the concurrency of both.
  */
-const concurrency = process.argv[2] ?? "auto";
+// A cell mostly waits for Mesos, so two of them fit on each processor.
+const concurrency = process.argv[2] ?? String(2 * os.availableParallelism());
 const name = `bench-sweep-${process.pid}`;
 const steps = 20;
-/** These match ten steps, for each of two drills. */
+/** These match ten steps, for each of two versions. */
 const chosen = ["* SUBSCRIBE", "* ACCEPT", "* ACKNOWLEDGE *", "before UPDATE *"];
 const matrix = text("Matrix", {
   name,
-  cluster: { mesos: { version: "1.11.0", image: "apache" }, agents: [{ resources: "cpus:1;mem:512" }] },
-  axes: { drill: ["message-lost", "agent-restarts"] },
-  test: { command: ["node", "examples/node-framework/main.js"], drill: { when: "every" } },
+  cluster: { mesos: { image: "apache" }, agents: [{ resources: "cpus:1;mem:512" }] },
+  axes: { mesos: ["1.8.1", "1.11.0"] },
+  test: {
+    command: ["node", "examples/node-framework/main.js"],
+    drill: { name: "message-lost", when: "every" },
+  },
 });
 
 const ownWarm = (): WarmRecord[] => allWarm().filter((warm) => warm.matrix === name);
