@@ -94,6 +94,11 @@ def on_update(mesos, event):
     status = event["status"]
     task_id, state = status["task_id"]["value"], status["state"]
     print(f"{task_id} is {state}")
+    if state == "TASK_LOST":
+        sql("INSERT INTO lost VALUES (%s) ON CONFLICT DO NOTHING", task_id)
+    elif state in LIVE and sql("SELECT 1 FROM lost WHERE task_id = %s", task_id):
+        # Its agent is back, but the command has been given to another task.
+        mesos.call("KILL", {"task_id": status["task_id"]})
     saved = "WAITING" if state == "TASK_LOST" else state
     # Save before acknowledging, because Mesos repeats an update only until it is acknowledged.
     steps = [lambda: sql("UPDATE tasks SET state = %s WHERE task_id = %s AND state IN %s", saved, task_id, LIVE)]
@@ -147,6 +152,7 @@ def framework_info():
 def main():
     sql(
         """CREATE TABLE IF NOT EXISTS framework (id text PRIMARY KEY);
+           CREATE TABLE IF NOT EXISTS lost (task_id text PRIMARY KEY);
            CREATE SEQUENCE IF NOT EXISTS launches;
            CREATE TABLE IF NOT EXISTS tasks (
              id serial, command text, state text DEFAULT 'WAITING', task_id text, agent_id text)"""
