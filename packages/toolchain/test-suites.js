@@ -268,6 +268,8 @@ const minutes = {
   differences: 5,
   explanations: 8,
   "framework-drills": 19,
+  "framework-sweeps": 10,
+  sweeps: 110,
   drills: 40,
   warm: 33,
   "build-tools": 8,
