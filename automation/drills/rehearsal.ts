@@ -4,7 +4,7 @@ import { TaskBook } from "../claims/task-book";
 import type { Recording } from "../exchange/recording";
 import { poll } from "./poll";
 
-/** A test counts as idle after this many seconds without a change. It gets longer until it has launched a task. */
+/** A test counts as idle after this many seconds without a change. The limit is longer until it launches a task. */
 const quietSeconds = { withTasks: 3, without: 15 };
 
 /** Follows the exchange of a test that runs without its fault. */

@@ -14,7 +14,7 @@ import { type LabelledCluster, labelledClusters } from "./engine-labels";
 /** A cluster of a Pulumi program that exists, or whose hosts cannot all be reached. */
 export interface ProgramCluster {
   readonly plan: ClusterPlan;
-  /** What each engine has of it. */
+  /** The parts of the cluster that were found on each engine. */
   readonly seen: readonly LabelledCluster[];
   readonly hasUnreachableHost: boolean;
 }

@@ -39,6 +39,7 @@ export type { RunOptions };
  */
 export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
   setPulumiEnvironment();
+  // Refuse a bad selection before the output folder is created.
   chooseCells(matrix, options.select ?? {});
   const run = newRunId();
   const folder = path.resolve(options.out ?? defaultOut);

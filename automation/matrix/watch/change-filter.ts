@@ -39,7 +39,7 @@ export class ChangeFilter {
   #untested = new Set<string>();
   /** The number of rounds in a row during which files changed. */
   #streak = 0;
-  /** What the streak becomes if the last round's reset turns out to change a file. */
+  /** The value of the streak if the last round's reset later changes a file. */
   #streakWithReset = 0;
   /** The number of rounds in a row that were cancelled. */
   #cancels = 0;
