@@ -102,7 +102,9 @@ export class Gate implements SocketEvents {
     if (link === undefined) return;
     link.ends++;
     if (this.#state === "holding" && link.isScheduler) {
-      this.hasGivenUp ||= socket % 2 === 0 && (link.hasMoment || link.held.length > 0);
+      // A client that has its whole answer does not wait for the master's end of the stream.
+      const isWaiting = link.hasMoment || link.held.some(({ bytes }) => bytes !== null);
+      this.hasGivenUp ||= socket % 2 === 0 && isWaiting;
       link.held.push({ socket: socket ^ 1, bytes: null });
       // A master that hangs up will not answer.
       if (link.hasMoment && socket % 2 === 1) this.#arrive();

@@ -88,6 +88,16 @@ describe("a drill's gate", () => {
     assert.equal(gate.hasGivenUp, true);
   });
 
+  it("lets a scheduler close an answered connection that the master closed during the hold", () => {
+    const { gate, send } = gateAt({ delivery: "before" });
+    send(0, call("RECONCILE"));
+    send(1, accepted);
+    send(2, call("ACCEPT"));
+    gate.ended(1);
+    gate.ended(0);
+    assert.equal(gate.hasGivenUp, false);
+  });
+
   it("keeps a call from Mesos before its delivery", async () => {
     const { send, got, isReached } = gateAt({ delivery: "before" });
     send(2, call("DECLINE") + call("ACCEPT") + call("KILL"));
