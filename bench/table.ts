@@ -1,15 +1,15 @@
 import { row } from "./common";
 import { cpuOf, median, type Samples } from "./samples";
 
-/** The rows of the table. Each names a measurement and, optionally, its baseline. */
-function rows(cells: number): (readonly [ours: string, baseline?: string])[] {
-  const scaled = ["per cell", "peak MB, all our processes", "peak MB, main process"];
+/** Names a measurement and, optionally, its baseline. */
+type Row = readonly [ours: string, baseline?: string];
+
+function timeRows(cells: number): Row[] {
   return [
     ...["taking turns", "two at once"].flatMap((how) => [
       [`waiting tests, ${how}`, `the tests alone, ${how}`] as const,
       [`waiting tests, ${how}`, `docker client: waiting tests, ${how}`] as const,
     ]),
-    ["waiting tests, two at once: peak MB, all our processes", `${cells} cells: peak MB, all our processes`],
     ["clone to verdict, cached", "clone to verdict, no cache"],
     ["run", "docker client: matrix"],
     ["run, recorded", "run"],
@@ -25,7 +25,7 @@ function rows(cells: number): (readonly [ours: string, baseline?: string])[] {
     ["pulumi up: no change", "Compose: no change"],
     ["down", "docker client: remove"],
     ["down", "Compose: down"],
-    ...scaled.map((what) => [`${10 * cells} cells: ${what}`, `${cells} cells: ${what}`] as const),
+    [`${10 * cells} cells: per cell`, `${cells} cells: per cell`],
     ["first build"],
     ["lend --reuse: warm", "lend: cold"],
     ["lend: gone after kill -9"],
@@ -33,26 +33,40 @@ function rows(cells: number): (readonly [ours: string, baseline?: string])[] {
   ];
 }
 
-/** Formats the results as a Markdown table. A measurement without values has no row. */
+function memoryRows(cells: number): Row[] {
+  const [all, main] = ["peak MB, all our processes", "peak MB, main process"];
+  return [
+    [`waiting tests, two at once: ${all}`, `${cells} cells: ${all}`],
+    ...[all, main].map((what): Row => [`${10 * cells} cells: ${what}`, `${cells} cells: ${what}`]),
+  ];
+}
+
+/** Formats the results as Markdown tables, of times and of memory. A measurement without values has no row. */
 export function table(samples: Samples, cells: number): string {
+  const times = ["Measurement", "Seconds", "CPU", "Baseline", "Seconds", "CPU", "Ratio", "CPU ratio"];
+  const memory = ["Measurement", "MB", "Baseline", "MB", "Ratio"];
+  return [tableOf(samples, times, timeRows(cells)), tableOf(samples, memory, memoryRows(cells))]
+    .filter((text) => text !== "")
+    .join("\n\n");
+}
+
+function tableOf(samples: Samples, head: readonly string[], all: readonly Row[]): string {
   const has = (name: string): boolean => samples.of(name).length > 0;
+  const ifTimed = (cell: string): string[] => (head.includes("CPU") ? [cell] : []);
   const side = (name: string): string[] => [
     name,
     spread(samples.of(name), amount),
-    has(cpuOf(name)) ? amount(median(samples.of(cpuOf(name)))) : "",
+    ...ifTimed(has(cpuOf(name)) ? amount(median(samples.of(cpuOf(name)))) : ""),
   ];
   const ratio = (ours: string, baseline: string): string =>
     spread(ratios(samples.of(ours), samples.of(baseline)), (value) => value.toFixed(2));
-  const all = rows(cells);
   const lines = all.flatMap(([ours, baseline = ""], i) => {
-    if (!has(ours)) return [];
-    if (!has(baseline)) return all[i - 1]?.[0] === ours ? [] : [row(...side(ours), "", "", "", "", "")];
-    return [
-      row(...side(ours), ...side(baseline), ratio(ours, baseline), ratio(cpuOf(ours), cpuOf(baseline))),
-    ];
+    if (!has(ours) || (!has(baseline) && all[i - 1]?.[0] === ours)) return [];
+    const other = has(baseline) ? baseline : "";
+    const compared = [ratio(ours, other), ...ifTimed(ratio(cpuOf(ours), cpuOf(other)))];
+    return [row(...side(ours), ...side(other), ...compared)];
   });
-  const head = ["Measurement", "Seconds", "CPU", "Baseline", "Seconds", "CPU", "Ratio", "CPU ratio"];
-  return [row(...head), row(...head.map(() => "---")), ...lines].join("\n");
+  return lines.length === 0 ? "" : [row(...head), row(...head.map(() => "---")), ...lines].join("\n");
 }
 
 /** Divides round by round. A value that was measured only once is divided by each round of the baseline. */

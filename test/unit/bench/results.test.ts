@@ -34,7 +34,17 @@ describe("the benchmark", () => {
       "80 cells: peak MB, main process": [[120]],
       "8 cells: peak MB, main process": [[100], [120], [150]],
     });
-    assert.match(row ?? "", /\| 1\.00 \(0\.80–1\.20\) \| {2}\|$/);
+    assert.match(row ?? "", /\| 1\.00 \(0\.80–1\.20\) \|$/);
+  });
+
+  it("shows memory in a table of its own", () => {
+    const rows = rowsOf({ down: [[5]], "80 cells: peak MB, main process": [[120]] });
+    assert.deepEqual(rows.slice(1), [
+      "",
+      "| Measurement | MB | Baseline | MB | Ratio |",
+      "| --- | --- | --- | --- | --- |",
+      "| 80 cells: peak MB, main process | 120 |  |  |  |",
+    ]);
   });
 
   it("leaves an unfinished round out of the ratio, and shows a measurement whose baseline is missing", () => {
