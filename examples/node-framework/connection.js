@@ -44,11 +44,11 @@ class Connection extends EventEmitter {
   }
 
   /**
-   * Sends a call to the master, and only logs any failure. A lost call is harmless, because agents resend their updates
+   * Sends a call to the master, and logs any failure. Most lost calls are harmless, because agents resend their updates
    * and the scheduler reconciles its tasks.
-   * @param {string} type @param {object} [contents]
+   * @param {string} type @param {object} [contents] @param {() => void} [onLost] called if the master does not answer
    */
-  async call(type, contents) {
+  async call(type, contents, onLost) {
     if (!this.#session) return;
     const { streamId, ...leader } = this.#session;
     const call = { type, framework_id: this.#frameworkId, [type.toLowerCase()]: contents };
@@ -58,6 +58,7 @@ class Connection extends EventEmitter {
       if (response.statusCode !== 202) console.log(`${type}: status ${response.statusCode}`);
     } catch (error) {
       console.log(`${type}: ${/** @type {Error} */ (error).message}`);
+      onLost?.();
     }
   }
 

@@ -43,14 +43,19 @@ class Scheduler extends EventEmitter {
     for (const [i, offer] of offers.entries()) {
       const share = Math.min(room(offer), Math.ceil(empty.length / (offers.length - i)));
       const task_infos = empty.splice(0, share).map((slot) => this.#launch(slot, offer));
-      const answer = { offer_ids: [offer.id], filters: { refuse_seconds: 1 } };
-      if (task_infos.length === 0) void this.connection.call("DECLINE", answer);
-      else
-        void this.connection.call("ACCEPT", {
-          ...answer,
-          operations: [{ type: "LAUNCH", launch: { task_infos } }],
-        });
+      if (task_infos.length === 0) this.#answer(offer, "DECLINE");
+      else this.#answer(offer, "ACCEPT", [{ type: "LAUNCH", launch: { task_infos } }]);
     }
+  }
+
+  /**
+   * If the answer is lost, the master never offers these resources again, so decline them. That does no harm if the
+   * answer did arrive.
+   * @param {Offer} offer @param {string} type @param {object[]} [operations]
+   */
+  #answer(offer, type, operations) {
+    const answer = { offer_ids: [offer.id], filters: { refuse_seconds: 1 }, operations };
+    void this.connection.call(type, answer, () => setTimeout(() => this.#answer(offer, "DECLINE"), 1000));
   }
 
   /** @param {Slot} slot @param {Offer} offer */
