@@ -15,7 +15,13 @@ const concurrency = process.argv[2] ?? String(2 * os.availableParallelism());
 const name = `bench-sweep-${process.pid}`;
 const steps = 20;
 /** These match ten steps, for each of two versions. */
-const chosen = ["* SUBSCRIBE", "* ACCEPT", "* ACKNOWLEDGE *", "before UPDATE *"];
+const chosen = [
+  "* SUBSCRIBE",
+  "* ACCEPT",
+  "* ACKNOWLEDGE *",
+  "before UPDATE TASK_STARTING",
+  "before UPDATE TASK_RUNNING",
+];
 const matrix = text("Matrix", {
   name,
   cluster: { mesos: { image: "apache" }, agents: [{ resources: "cpus:1;mem:512" }] },
@@ -23,6 +29,7 @@ const matrix = text("Matrix", {
   test: {
     command: ["node", "examples/node-framework/main.js"],
     drill: { name: "message-lost", when: "every" },
+    timeout: "2m",
   },
 });
 

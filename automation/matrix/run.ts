@@ -25,6 +25,7 @@ import { chooseCells } from "./selection";
 import { projectCommit } from "./project-commit";
 import { afterRehearsals } from "./steps/rehearse";
 import { sweepRun } from "./sweep";
+import type { WarmClusters } from "./warm/warm-clusters";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import { defaultOut } from "../system/paths";
 import { WorkerPool } from "../worker/pool";
@@ -39,6 +40,23 @@ export type { RunOptions };
  */
 export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
   setPulumiEnvironment();
+  const shared: Shared = { workers: new WorkerPool(), warm: [] };
+  try {
+    return await runInFolder(matrix, options, shared);
+  } finally {
+    for (const warm of shared.warm) warm.close();
+    await shared.workers.close();
+  }
+}
+
+/** What a run takes over from its rehearsals, which are a run of their own. */
+interface Shared {
+  readonly workers: WorkerPool;
+  /** Closing these starts resets, which must not happen beside the drills that follow a rehearsal. */
+  readonly warm: WarmClusters[];
+}
+
+async function runInFolder(matrix: MatrixSpec, options: RunOptions, shared: Shared): Promise<RunReport> {
   // Refuse a bad selection before the output folder is created.
   chooseCells(matrix, options.select ?? {});
   const run = newRunId();
@@ -47,9 +65,10 @@ export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): P
   const lock = lockFolder(folder, `run ${run} of ${matrix.name}`);
   try {
     const rehearsed = await afterRehearsals(matrix, { ...options, out }, (cells, own) =>
-      runMatrix(cells, { ...options, ...own }),
+      runInFolder(cells, { ...options, ...own }, shared),
     );
-    return await runChosen(rehearsed, options, { ...chooseCells(rehearsed, options.select ?? {}), run, out });
+    const chosen = chooseCells(rehearsed, options.select ?? {});
+    return await runChosen(rehearsed, options, { ...chosen, run, out }, shared);
   } finally {
     lock?.release();
   }
@@ -59,6 +78,7 @@ async function runChosen(
   matrix: MatrixSpec,
   options: RunOptions,
   about: ReturnType<typeof chooseCells> & { readonly run: string; readonly out: string },
+  shared: Shared,
 ): Promise<RunReport> {
   const {
     retries = 0,
@@ -103,6 +123,7 @@ async function runChosen(
     },
   );
   const { test, cells, prepared, warm, subnets } = setup;
+  if (warm !== undefined) shared.warm.push(warm);
   record.imagesReady();
   const queued = cells.map((one) => queuedCell(one, prepared.images.get(one.index), { strict, lookAhead }));
   const startable = queued.flatMap(({ decided, cell }) => (decided === undefined ? [cell] : []));
@@ -118,7 +139,7 @@ async function runChosen(
   onEvent({ kind: "started", run, total: cells.length, slots });
   // Do not assign machines after an interruption. No cell will start, so missing machines are not an error.
   const turns = signal.aborted ? queued : queued.map((one) => assignToPool(one, pools));
-  const workers = new WorkerPool();
+  const { workers } = shared;
   const engine = listenToEngine(`${LABEL.run}=${run}`, out);
   const finished: string[] = [];
   const results: CellResult[] = [];
@@ -152,10 +173,8 @@ async function runChosen(
     await runCells(turns, { room, retries, failFast, strict, signal, superseded }, work);
   } finally {
     engine.stop();
-    warm?.close();
     await prepared.close();
     for (const changed of sweepRun(out, results, filter, test.junit)) record.add(changed);
-    await workers.close();
     const kept = results.some((result) => result.kept);
     record.leave(await removePools(pools, kept, { say: note, giveUp }));
   }

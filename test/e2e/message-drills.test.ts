@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import * as path from "node:path";
+import { allWarm } from "../../automation/inventory/warm-record";
 import { workerOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
@@ -46,6 +47,33 @@ describe("a drill at a message", function () {
     // The sample framework saves nothing.
     assert.match(cells[0]!.reason, /subscribed with a new id/);
     assert.equal(cells[0]!.testTail.filter((line) => line.startsWith("again")).join(), "again after 137");
+  });
+
+  it("is survived by the sample framework if its ACCEPT is lost @long", async () => {
+    await using folder = new RunFolder();
+    const drill = { name: "message-lost", when: { call: "ACCEPT", delivery: "before" }, waive: ["outcome"] };
+    const report = await folder.run(
+      matrixFile({ command: framework, cluster, test: { drill, timeout: "2m" } }),
+    );
+    assert.equal(report.cells[0]?.verdict, "passed", failuresIn(report).join("\n"));
+  });
+
+  it("does not run beside the resets of its rehearsals' clusters @long", async () => {
+    await using folder = new RunFolder();
+    const list = `${path.join(root, "bin/mesos-matrix")} ls --json > listed.json; exec ${framework.join(" ")}`;
+    const drill = { name: "message-lost", when: { call: "ACCEPT" } };
+    const file = matrixFile({ command: ["sh", "-c", list], cluster, test: { drill } });
+    const report = await folder.run(file, "--concurrency", "1");
+    assert.deepEqual(failuresIn(report), []);
+    const own = allWarm().filter((warm) => warm.folder === realpathSync(folder.scratch.path));
+    const listed = JSON.parse(readFileSync(path.join(folder.scratch.path, "listed.json"), "utf8"));
+    const states = own.map(
+      ({ name }) => listed.find((one: { name: string }) => one.name === name).warm.state,
+    );
+    assert.deepEqual(states.sort(), ["in-use", "used", "used"]);
+    assert.ok(
+      own.every(({ state, resetAt = "" }) => state !== "used" || resetAt <= new Date().toISOString()),
+    );
   });
 
   it("fails if its message never comes, and lists those that did @long", async () => {
