@@ -1,5 +1,5 @@
-# Runs a matrix in one GitHub Actions job, for a project in any language. Copy this file to .github/workflows/, and
-# replace <repository> and <commit> with the URL of mesos-matrix and the commit that you use.
+# Runs a matrix in one GitHub Actions job, for a project in any language. Save it as
+# .github/workflows/mesos-matrix.yml, and replace <repository> and <commit> with the URL and the commit of mesos-matrix.
 name: mesos-matrix
 on: [push, pull_request]
 permissions: { contents: read }
