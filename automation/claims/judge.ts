@@ -25,7 +25,7 @@ export function judgeClaims(facts: Facts): Claim[] {
     { id: "tasks", title: "no task that should have survived is lost", ...fromState(tasksClaim) },
     { id: "updates", title: "every status update is acknowledged", ...fromState(updatesClaim) },
     { id: "strays", title: "no task runs without an owner", ...fromState(straysClaim) },
-    { id: "whole", title: "the cluster is whole again", ...wholeClaim(facts) },
+    { id: "whole", title: "the cluster is ready again", ...wholeClaim(facts) },
   ];
   return [
     ...claims.map((claim) => (waive.includes(claim.id) ? waived(claim) : claim)),

@@ -11,7 +11,7 @@ const groups: Readonly<
     bisect: ["find the version that broke a test", "bisect matrix.yaml --good 1.4.3 --bad 1.11.0"],
     compare: ["show what Mesos did differently in two cells", "compare mesos=1.11.0 mesos=1.4.3"],
     report: ["print the report of a run again", "report .mesos-matrix/runs/48e3b501 --format markdown"],
-    merge: ["merge the reports of workers that shared a matrix", "merge shard-1 shard-2 --out whole"],
+    merge: ["merge the reports of workers that shared a matrix", "merge shard-1 shard-2 --out merged"],
   },
   "One cluster:": {
     up: ["start a cluster, and wait until it is ready", "up --mesos 1.11.0 --name try"],

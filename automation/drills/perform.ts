@@ -142,7 +142,7 @@ async function momentOf(
   }
   const view = await awaitMessage(when, cell.gate, waiting);
   if (typeof view === "string") return view;
-  onStep(`the exchange is held ${momentText(when)}`);
+  onStep(`traffic is paused ${momentText(when)}`);
   // A scheduler cannot come back with an id that it never got, so the claims ignore such a framework.
   const { knownIds } = cell.gate.gate;
   const earlier = readEarlier(cluster);

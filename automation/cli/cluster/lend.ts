@@ -41,7 +41,7 @@ export async function lendCommand(
   const interrupted = new Promise<void>((resolve) => addAbortListener(signal, () => resolve()));
   const use = async ({ endpoints, env, reused, saveEvidence }: Loan): Promise<void> => {
     rest();
-    say(`${endpoints.cluster} is ready, and is held until standard input closes`);
+    say(`${endpoints.cluster} is ready, and stays up until standard input closes`);
     answer({ cluster: endpoints.cluster, reused, env, endpoints });
     const end = await Promise.race([borrower.ended, interrupted]);
     if (end !== "passed" && !signal.aborted) await saveEvidence();

@@ -42,6 +42,6 @@ export async function openGate(
   await close();
   signal.throwIfAborted();
   throw new PreconditionError(
-    `the messages of ${master.key} cannot be held: ${await wire.ended}\nsee docs/drills.md for what each fault needs`,
+    `the messages of ${master.key} cannot be intercepted: ${await wire.ended}\nsee docs/drills.md for what each fault needs`,
   );
 }

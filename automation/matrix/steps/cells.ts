@@ -9,7 +9,7 @@ import type { Lesson } from "./learn";
 /** The most cells that one cell's sweep turns into. */
 export const maxSteps = 40;
 
-const noHttpCall = "the test sent no call of the v1 HTTP API, and libmesos' messages cannot be held";
+const noHttpCall = "the test sent no call of the v1 HTTP API, and libmesos' messages cannot be intercepted";
 
 /** Whether a cell's test must first run without its fault. */
 export function needsRehearsal({ drill, refused }: CellSpec): boolean {

@@ -49,7 +49,7 @@ async function runDueMaintenance(name: string): Promise<void> {
   const slot = caretakerSlot();
   if (slot === undefined) return;
   try {
-    using _hold = holdCluster(name, chore, { work: "its caretaker" });
+    using _hold = holdCluster(name, chore, { work: "in the background" });
     // Check again that the reset or removal is still due, because a run may have used the cluster before this
     // process held it.
     if (pendingMaintenance(name) !== chore) return;

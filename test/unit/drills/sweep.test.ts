@@ -118,7 +118,7 @@ describe("a sweep", () => {
     assert.deepEqual(obstacles, [
       "the test did not pass without a fault: it exited with 1",
       "the record of a run without a fault is incomplete: some packets were not captured",
-      "the test sent no call of the v1 HTTP API, and libmesos' messages cannot be held",
+      "the test sent no call of the v1 HTTP API, and libmesos' messages cannot be intercepted",
     ]);
   });
 
