@@ -8,10 +8,10 @@ import { cli, progress, row, text } from "./common";
 
 /**
  * Times a sweep of 20 steps of the sample framework on clusters that an earlier sweep left warm, and the same cells on
- * new clusters. Both include their runs without a fault. The argument is the concurrency of both.
+ * new clusters. Both include their runs without a fault. An argument sets the concurrency of both.
  */
-// A cell mostly waits for Mesos, so two of them fit on each processor.
-const concurrency = process.argv[2] ?? String(2 * os.availableParallelism());
+// Each side runs as many cells as keep the processors busy. More would only slow the cold side down.
+const [coldSlots, warmSlots] = [2, 3].map((each) => process.argv[2] ?? each * os.availableParallelism());
 const name = `bench-sweep-${process.pid}`;
 const steps = 20;
 /** These match ten steps, for each of two versions. */
@@ -57,7 +57,7 @@ async function main(): Promise<void> {
       "--out",
       out,
       "--concurrency",
-      concurrency,
+      `${reused > 0 ? warmSlots : coldSlots}`,
       ...only,
       ...options,
     );
