@@ -1,15 +1,23 @@
+import { mountedClient } from "./containers/docker-tasks";
+import { dockerWrapper } from "./containers/docker-wrapper";
 import { logToStderr } from "./containers/mesos-dns";
 import { retainedContainers } from "./var-run";
-import type { ClusterPlan, ContainerPlan } from "./types";
+import type { PlanInputs } from "./inputs";
+import type { ClusterPlan, ContainerPlan, UploadPlan } from "./types";
 
 // Some container settings are outside the user's control, because they come from a newer mesos-matrix release or a
 // host's /etc/hosts. Changes to these settings are applied only when a container is replaced for another reason.
 
 /** Returns a copy of the plan in which all settings outside the user's control keep their deployed values. */
-export function withEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
+export function withEarlierSettings(
+  plan: ClusterPlan,
+  deployed: ClusterPlan,
+  { newWrappers }: Pick<PlanInputs, "newWrappers">,
+): ClusterPlan {
   const containers = plan.containers.map((container) => {
     const old = deployed.containers.find(({ key }) => key === container.key);
-    return old === undefined ? container : withPreviousDefaults(container, old);
+    if (old === undefined) return container;
+    return withPreviousDefaults(newWrappers === true ? container : withPreviousWrapper(container, old), old);
   });
   return { ...plan, containers };
 }
@@ -18,13 +26,45 @@ export function withEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): C
  * Defers changes to settings outside the user's control. A container gets the new values only if it is being replaced
  * anyway.
  */
-export function keepingEarlierSettings(plan: ClusterPlan, deployed: ClusterPlan): ClusterPlan {
-  const earlier = withEarlierSettings(plan, deployed);
+export function keepingEarlierSettings(
+  plan: ClusterPlan,
+  deployed: ClusterPlan,
+  inputs: Pick<PlanInputs, "newWrappers">,
+): ClusterPlan {
+  const earlier = withEarlierSettings(plan, deployed, inputs);
   const staying = retainedContainers(earlier, deployed);
   const containers = plan.containers.map((container, i) =>
     staying.includes(container.key) ? (earlier.containers[i] ?? container) : container,
   );
   return { ...plan, containers };
+}
+
+/** Warns about agents that have neither a proxy nor a wrapper between them and the engine, and says how to add one. */
+export function unwrappedAgentNotes({ cluster, containers }: ClusterPlan): string[] {
+  const keys = containers
+    .filter((one) => one.hostProcesses && one.networkOf === undefined && wrapperOf(one) === undefined)
+    .map(({ key }) => key);
+  if (keys.length === 0) return [];
+  return [
+    `warning: an earlier release created ${keys.length === 1 ? keys.join("") : `${keys.length} agents`} of ${cluster}: Docker tasks may fail there with Engine 26 or later\n` +
+      "up --refresh-images fixes that; it recreates the agents, which ends their tasks",
+  ];
+}
+
+/** Gives an agent the Docker client wrapper that it was created with, or none if it had none. */
+function withPreviousWrapper(container: ContainerPlan, old: ContainerPlan): ContainerPlan {
+  const previous = wrapperOf(old);
+  const uploads = container.uploads.flatMap((upload) =>
+    upload.path === dockerWrapper ? (previous ?? []) : upload,
+  );
+  if (previous !== undefined) return { ...container, uploads };
+  const earlierFlag = old.argv.filter((arg) => arg === `--docker=${mountedClient}`);
+  const argv = container.argv.flatMap((arg) => (arg === `--docker=${dockerWrapper}` ? earlierFlag : arg));
+  return { ...container, uploads, argv };
+}
+
+function wrapperOf({ uploads }: ContainerPlan): UploadPlan | undefined {
+  return uploads.find(({ path }) => path === dockerWrapper);
 }
 
 function withPreviousDefaults(container: ContainerPlan, old: ContainerPlan): ContainerPlan {

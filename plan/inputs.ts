@@ -52,6 +52,8 @@ export interface PlanInputs {
    * plan/earlier-agents.ts determines them.
    */
   readonly earlierAgents?: readonly string[];
+  /** Whether running agents get the current Docker client wrapper, even if that replaces them. Defaults to false. */
+  readonly newWrappers?: boolean;
   /** Container privileges that this machine's engine cannot grant. Defaults to none. */
   readonly unavailableRights?: readonly Right[];
   /** The addresses that the user's containers already have, by key. Defaults to none. */

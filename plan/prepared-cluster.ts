@@ -47,8 +47,10 @@ function planUpdate(deployed: ClusterPlan, spec: ClusterSpec, inputs: PlanInputs
   const planWith = (earlier: readonly string[]): ClusterPlan => {
     const planned = (keepVarRun: readonly string[]): ClusterPlan =>
       planCluster(spec, { ...inputs, ...asDeployed, keepVarRun, earlierAgents: earlier });
-    const keepVarRun = keepingVarRun(deployed, (keys) => withEarlierSettings(planned(keys), deployed));
-    return keepingEarlierSettings(planned(keepVarRun), deployed);
+    const keepVarRun = keepingVarRun(deployed, (keys) =>
+      withEarlierSettings(planned(keys), deployed, inputs),
+    );
+    return keepingEarlierSettings(planned(keepVarRun), deployed, inputs);
   };
   const plan = planWith(inputs.earlierAgents ?? earlierAgents(deployed, planWith));
   if (!spec.agents.some((group) => usesDocker(spec, group))) return plan;

@@ -4,6 +4,7 @@ import type { ClusterSpec } from "../../config/spec";
 import type { PlanInputs, Ownership } from "../../plan/inputs";
 import { preparedCluster, type PreparedCluster } from "../../plan/prepared-cluster";
 import { earlierAgentNotes } from "../../plan/earlier-agents";
+import { unwrappedAgentNotes } from "../../plan/earlier-settings";
 import { hasFixedPorts, withFixedPorts } from "../../plan/fixed-ports";
 import { changingPrograms, withLivingContainers } from "../../plan/living-containers";
 import type { ClusterPlan } from "../../plan/types";
@@ -56,8 +57,10 @@ export async function prepareCluster(
     libmesos: await libmesosForContainers(spec, work),
     unavailableRights: await unavailableRights(spec, { images, docker }, work),
   };
-  const prepared = preparedCluster(spec, work.refresh ? { ...inputs, earlierAgents: [] } : inputs, before);
-  for (const note of earlierAgentNotes(prepared, inputs)) work.say(note);
+  const renewed = work.refresh ? { earlierAgents: [], newWrappers: true } : {};
+  const prepared = preparedCluster(spec, { ...inputs, ...renewed }, before);
+  for (const note of [...earlierAgentNotes(prepared, inputs), ...unwrappedAgentNotes(prepared.plan)])
+    work.say(note);
   const fixed = work.fixedPorts ?? (before !== undefined && hasFixedPorts(before));
   const plan = fixed ? withFixedPorts(prepared.plan) : prepared.plan;
   if (before === undefined || work.refresh) return { ...prepared, plan };

@@ -1,6 +1,7 @@
 import type { AgentGroupSpec, ClusterSpec } from "../../config/spec";
 import { agentSetting, usesDocker } from "../../config/compatibility/settings";
 import { passesDockerSocket, wantsCniFolders, wantsOldDockerCli } from "../../mesos/host-needs";
+import { dockerWrapper, wrapperScript } from "./docker-wrapper";
 import type { Flag } from "./user-flags";
 import { nodeKey } from "../addresses-and-ports";
 import type { CgroupViewInputs, PlanInputs } from "../inputs";
@@ -28,8 +29,8 @@ export const engineSocket = "/var/run/docker.sock";
 /** The folder in which an agent finds its Docker proxy's socket. */
 export const proxyFolder = "/run/mesos-matrix";
 const proxySocket = `${proxyFolder}/docker.sock`;
-const client = "/usr/bin/docker";
-const wrapper = "/etc/mesos-matrix/docker";
+/** Where the host's docker client is mounted, if the agent's image has none. */
+export const mountedClient = "/usr/bin/docker";
 
 /** Docker's default data directory, which Debian's package and most other installations use. */
 const defaultDataRoot = "/var/lib/docker";
@@ -78,18 +79,26 @@ export function dockerTasks(
   const { roots = {}, clients = {}, cgroupV2Hosts = [], cgroupViews = {} } = inputs.docker ?? {};
   const mounted = clients[place.owner];
   const proxied = inputs.images.dockerProxy !== undefined && wantsDockerProxy(spec, group);
-  const old = wantsOldDockerCli(group.version);
   const engine = engineSocketMount(place.key, inputs);
   // Pass the socket's path explicitly, because some images do not link /var/run to /run.
   const socket = proxied ? proxySocket : engine.path === engineSocket ? undefined : engine.path;
-  const wrapped = old || (socket !== undefined && !passesDockerSocket(group.version));
+  const passesSocket = passesDockerSocket(group.version);
+  // A proxy does the wrapper's work too, but only for a recent client. Other people's images may have an older one.
+  const recentClient =
+    mounted !== undefined || ["apache", "clusterd", "simulator"].includes(group.image.kind);
+  const wrapped = !(proxied && passesSocket && recentClient);
+  const script = wrapperScript({
+    client: mounted === undefined ? "docker" : mountedClient,
+    socket: passesSocket ? undefined : socket,
+    oldVersion: wantsOldDockerCli(group.version),
+  });
   return {
     proxied,
     cgroupView: cgroupV2Hosts.includes(place.host) ? cgroupViews[place.owner] : undefined,
     workDir: `${roots[place.host] ?? defaultDataRoot}/volumes/${place.volume}/_data`,
     socket: engine,
     hostMounts: [
-      ...(mounted === undefined ? [] : [{ source: mounted, path: client, readOnly: true }]),
+      ...(mounted === undefined ? [] : [{ source: mounted, path: mountedClient, readOnly: true }]),
       ...(proxied
         ? [
             {
@@ -100,7 +109,7 @@ export function dockerTasks(
           ]
         : []),
     ],
-    uploads: wrapped ? [{ path: wrapper, content: wrapperText(old, socket), executable: true }] : [],
+    uploads: wrapped ? [{ path: dockerWrapper, content: script, executable: true }] : [],
     flags: [
       // Disable docker_kill_orphans. Otherwise a restarted agent kills tasks even if their containerized executors
       // survived the restart (observed in Mesos 1.11.0).
@@ -111,26 +120,9 @@ export function dockerTasks(
             ["network_cni_config_dir", "/etc/cni/net.d"],
           ] as const)
         : []),
-      ...(socket !== undefined && !wrapped ? [["docker_socket", socket] as const] : []),
-      ...(wrapped ? [["docker", wrapper] as const] : []),
-      ...(mounted !== undefined && !wrapped ? [["docker", client] as const] : []),
+      ...(socket !== undefined && passesSocket ? [["docker_socket", socket] as const] : []),
+      ...(wrapped ? [["docker", dockerWrapper] as const] : []),
+      ...(mounted !== undefined && !wrapped ? [["docker", mountedClient] as const] : []),
     ],
   };
-}
-
-/**
- * Generates a docker client wrapper for agents before 0.25, which have no flag for the Docker socket. If `old` is set,
- * the wrapper also imitates the `docker version` output of clients before 1.8, which the oldest agents require. Source:
- * apache/mesos src/docker/docker.cpp at 0.22.1.
- */
-function wrapperText(old: boolean, socket: string | undefined): string {
-  const version = `if [ "$1" = version ]; then
-  echo "Client version: 1.7.1"
-  exit 0
-fi
-`;
-  const host = socket === undefined ? "" : ` --host=unix://${socket}`;
-  return `#!/bin/sh
-${old ? version : ""}exec docker${host} "$@"
-`;
 }

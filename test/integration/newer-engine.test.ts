@@ -40,7 +40,8 @@ describe("the Docker proxy with an emulated Docker Engine 29", function () {
       agents: [
         {
           ...{ containerizers: "docker,mesos", resources: "cpus:1;mem:256" },
-          flags: { docker_socket: path.join(folder, "docker.sock") },
+          // Name the client, because its wrapper would do the proxy's work.
+          flags: { docker: "/usr/bin/docker", docker_socket: path.join(folder, "docker.sock") },
           mounts: [{ source: folder, target: folder, readOnly: false }],
         },
       ],

@@ -76,7 +76,29 @@ describe("planning agents that run Docker tasks", () => {
     assert.equal(flag(found, "docker"), wrapper.path);
     const output = execFileSync("sh", ["-c", wrapper.content, "docker", "version"]).toString();
     assert.match(output, /^Client version: 1\.7/);
-    assert.deepEqual(agent({ version: "0.22.2" }, before).uploads, []);
+    assert.doesNotMatch(JSON.stringify(agent({ version: "0.22.2" }).uploads), /Client version/);
+  });
+
+  it("wraps the Docker client of every agent that has no proxy", () => {
+    const ownSocket = agent({ flags: { docker_socket: "/run/docker.sock" } });
+    const direct = agent({}, { ...before, keepVarRun: [] });
+    for (const found of [ownSocket, direct]) {
+      assert.deepEqual(
+        found.uploads.map(({ path }) => path),
+        [flag(found, "docker")],
+      );
+      assert.equal(flag(found, "docker_socket"), "/run/docker.sock");
+    }
+    assert.deepEqual(agent({}).uploads, []);
+  });
+
+  it("wraps the client behind a proxy only if it may be too old for the proxy", () => {
+    const ownClient = { ...inputs, docker: { roots: {}, clients: {} } };
+    assert.equal(
+      flag(agent({ image: { kind: "mesosphere" } }, ownClient), "docker"),
+      "/etc/mesos-matrix/docker",
+    );
+    assert.equal(flag(agent({ image: { kind: "apache" } }, ownClient), "docker"), undefined);
   });
 
   it("routes the agent's Docker calls through the Docker API proxy in every Mesos version", () => {
@@ -87,7 +109,7 @@ describe("planning agents that run Docker tasks", () => {
     const [wrapper] = old.uploads;
     assert.ok(wrapper !== undefined && "content" in wrapper);
     assert.equal(flag(old, "docker"), wrapper.path);
-    assert.equal(wrapper.content, `#!/bin/sh\nexec docker --host=unix://${socket} "$@"\n`);
+    assert.ok(wrapper.content.includes(`export DOCKER_HOST=unix://${socket}\n`));
     const proxy = container("agent-1-docker", plan({}));
     const [settings] = proxy.uploads;
     assert.ok(settings !== undefined && "content" in settings);
