@@ -56,7 +56,7 @@ export interface RunOptions {
   readonly hostsProgram?: string;
   readonly onEvent?: (event: RunEvent) => void;
   /** Called with the run's own folder, before anything is written to it. */
-  readonly onFolder?: (folder: string) => void;
+  readonly onFolder?: ((folder: string) => void) | undefined;
   /** Called when `test.build` has succeeded. The run waits for it before reading the files that the matrix names. */
   readonly onBuilt?: () => Promise<void>;
   /** When this signal aborts, the run stops starting cells, cleans up and reports. */

@@ -64,8 +64,9 @@ async function runInFolder(matrix: MatrixSpec, options: RunOptions, shared: Shar
   const out = path.join(folder, run);
   const lock = lockFolder(folder, `run ${run} of ${matrix.name}`);
   try {
+    options.onFolder?.(out);
     const rehearsed = await afterRehearsals(matrix, { ...options, out }, (cells, own) =>
-      runInFolder(cells, { ...options, ...own }, shared),
+      runInFolder(cells, { ...options, ...own, onFolder: undefined }, shared),
     );
     const chosen = chooseCells(rehearsed, options.select ?? {});
     return await runChosen(rehearsed, options, { ...chosen, run, out }, shared);
@@ -89,7 +90,6 @@ async function runChosen(
   } = options;
   const { signal = never(), giveUp = never(), superseded = never(), first } = options;
   const { total, run, out } = about;
-  options.onFolder?.(out);
   // Look at the project before `test.build` can change it.
   const origin = { run, project: await projectCommit(process.cwd()) };
   const abouts = about.cells.map(({ cell, index }) => basicsOf(cell, index, matrix, origin));

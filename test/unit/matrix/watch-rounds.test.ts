@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
+import * as path from "node:path";
+import { runMatrix } from "../../../automation/matrix/run";
 import { RoundFolders } from "../../../automation/matrix/watch/round-folders";
+import { matrix, matrixFile } from "../config/problems";
 import { WatchedFolder } from "./watched-folder";
 
 describe("RoundFolders", () => {
@@ -31,5 +34,22 @@ describe("RoundFolders", () => {
   it("keeps an older round that has a cell's newest result", async () => {
     const left = await remaining([["a", "b"], ...Array<string[]>(7).fill(["a"])]);
     assert.deepEqual(left.slice(1, 3), ["r1", "r4"]);
+  });
+});
+
+describe("a run with a sweep", () => {
+  it("reports its own folder as a round, but not that of its rehearsals", async () => {
+    using out = new WatchedFolder();
+    const sweep = matrixFile(
+      'mesos: { version: "1.11.0", image: apache }',
+      'axes: { drill: [message-lost] }\ntest: { build: ["false"], command: ["true"], drill: { when: every } }',
+    );
+    const folders: string[] = [];
+    const onFolder = (folder: string): void => void folders.push(folder);
+    await assert.rejects(runMatrix(matrix(sweep), { out: out.path, onFolder }), /the build of the test/);
+    assert.deepEqual(
+      folders.map((folder) => [path.dirname(folder), readdirSync(folder).includes("without-fault")]),
+      [[out.path, true]],
+    );
   });
 });
