@@ -31,8 +31,8 @@ done 2>/dev/null; true`;
 export async function killForgottenProcesses(cluster: string): Promise<void> {
   await onEngines(cluster, async ({ engine }) => {
     try {
-      const nodes = (await stoppedContainers(cluster, engine)).filter(({ labels }) => LABEL.node in labels);
-      await killProcessesOf(nodes, engine);
+      const nodes = (await containersOf(cluster, engine)).filter(({ labels }) => LABEL.node in labels);
+      await killProcessesOf(nodes.filter(isStopped), nodes, engine);
     } catch (error) {
       // Not every engine allows the host's PID namespace. If the engine is down, the caller's next step reports that.
       if (!(error instanceof DockerError)) throw error;
@@ -66,19 +66,18 @@ export async function removeOrphanedContainers(
 /** Removes the affected containers from one engine. @returns whether any of them belonged to the cluster */
 async function removeLost(cluster: string, ids: ReadonlySet<string>, engine?: string): Promise<boolean> {
   if (ids.size === 0) return false;
-  const own = await listContainers({ label: [`${LABEL.cluster}=${cluster}`] }, { engine });
-  const found = own.map(({ id }) => id).filter((id) => ids.has(id));
+  const found = (await containersOf(cluster, engine)).map(({ id }) => id).filter((id) => ids.has(id));
   if (found.length > 0) await docker(["container", "rm", "--force", ...found], { engine });
   return found.length > 0;
 }
 
 async function removeOrphansOn(cluster: string, engine: string | undefined): Promise<boolean> {
-  const stopped = await stoppedContainers(cluster, engine);
+  const all = await containersOf(cluster, engine);
   const ended = await Promise.all(
-    stopped.map(async (container) => {
+    all.filter(isStopped).map(async (container) => {
       const { id } = container;
       if (!(await cannotStart(id, engine))) return false;
-      await killProcessesOf([container], engine);
+      await killProcessesOf([container], all, engine);
       await docker(["container", "rm", "--force", id], { engine });
       return true;
     }),
@@ -86,20 +85,25 @@ async function removeOrphansOn(cluster: string, engine: string | undefined): Pro
   return ended.includes(true);
 }
 
-function stoppedContainers(cluster: string, engine: string | undefined): Promise<ContainerSummary[]> {
-  return listContainers(
-    { label: [`${LABEL.cluster}=${cluster}`], status: ["created", "exited"] },
-    { engine },
-  );
+function containersOf(cluster: string, engine: string | undefined): Promise<ContainerSummary[]> {
+  return listContainers({ label: [`${LABEL.cluster}=${cluster}`] }, { engine });
 }
 
+function isStopped({ state }: ContainerSummary): boolean {
+  return state === "created" || state === "exited";
+}
+
+/** @param all the cluster's containers on that engine, one of whose images runs the script */
 async function killProcessesOf(
   containers: readonly ContainerSummary[],
+  all: readonly ContainerSummary[],
   engine: string | undefined,
 ): Promise<void> {
-  // The script needs only a shell, so any node's image will do.
-  const image = containers[0]?.imageId;
-  if (image === undefined) return;
+  const [first] = containers;
+  if (first === undefined) return;
+  // ZooKeeper and Mesos need a shell themselves, but other images may have none.
+  const withShell = all.find(({ labels }) => ["zookeeper", "master", "agent"].includes(labels[LABEL.role] ?? ""));
+  const image = (withShell ?? first).imageId;
   const ids = containers.map(({ id }) => id);
   const reach = ["--rm", "--user", "0", "--pid", "host", "--network", "none"];
   await docker(["run", ...reach, "--entrypoint", "sh", image, "-c", killScript, "sh", ...ids], { engine });

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { packageRoot } from "../../automation/system/paths";
+import { LABEL } from "../../plan/labels";
 
 /** A Docker socket that does not exist, so that a test cannot reach a real engine by accident. */
 const nowhere = "unix:///nowhere/docker.sock";
@@ -34,6 +35,32 @@ export function inspected(labels: Readonly<Record<string, string>> = {}): string
   const all = `shift 2; echo "[$(for name; do printf "$format\\n" "$name" "$name"; done | paste -sd, -)]"`;
   return `"container inspect"*) format='${container}'; ${all} ;;
   "network inspect"*) format='${network}'; ${all} ;;`;
+}
+
+/** A container of the cluster `c`. Its image is named after it. */
+export interface FakeNode {
+  readonly key: string;
+  readonly role: string;
+  /** Set if it has exited. */
+  readonly exitCode?: number;
+  /** The ports on 127.0.0.1, by the container's own. */
+  readonly ports?: Readonly<Record<number, number>>;
+}
+
+/** Returns branches for the `case "$*"` statement of a fake docker client whose engine has only these containers. */
+export function engineWith(nodes: readonly FakeNode[]): string {
+  const all = nodes.map(({ key, role, exitCode, ports = {} }) => ({
+    ...{ Id: `c-${key}`, Name: `/c-${key}`, Image: `image-of-${key}`, Created: "2026-01-31T12:00:00Z" },
+    State: { Status: exitCode === undefined ? "running" : "exited", ExitCode: exitCode ?? 0 },
+    Config: { Labels: { [LABEL.cluster]: "c", [LABEL.node]: key, [LABEL.role]: role } },
+    HostConfig: {},
+    NetworkSettings: {
+      Ports: Object.fromEntries(Object.entries(ports).map(([own, at]) => [`${own}/tcp`, [{ HostPort: `${at}` }]])),
+    },
+  }));
+  return `*name=*) ;;
+  "container ls"*) printf '%s\\n' ${all.map(({ Id }) => Id).join(" ")} ;;
+  "container inspect"*) echo '${JSON.stringify(all)}' ;;`;
 }
 
 /** A fake docker client written in shell, with helpers that run mesos-matrix against it. */
