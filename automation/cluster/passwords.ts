@@ -5,7 +5,7 @@ import { parseCredentials } from "../../mesos/flags/credentials";
 import { flagFilePath } from "../../plan/containers/user-flags";
 import { principals } from "../../plan/generated";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
-import type { ClusterPlan } from "../../plan/types";
+import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import { located } from "../inventory/host-addresses";
 
 type Passwords = Readonly<Record<string, string>>;
@@ -27,7 +27,8 @@ export async function withClusterPasswords(
 ): Promise<PreparedCluster> {
   const { spec, plan } = prepared;
   if (spec.authentication !== true || spec.passwords !== undefined) return prepared;
-  const running = isKnown ? await mastersFile(plan, flagFilePath("credentials")).catch(() => "") : "";
+  const master = plan.containers.find(({ role }) => role === "master");
+  const running = isKnown ? await fileOfNode(plan, master, flagFilePath("credentials")).catch(() => "") : "";
   // The file may be the user's own, from before they turned on `authentication`.
   const found = isGenerated(passwordsIn(running)) ? passwordsIn(running) : {};
   const passwords = Object.fromEntries(principals.map((name) => [name, found[name] ?? newPassword()]));
@@ -44,10 +45,18 @@ function isGenerated(passwords: Passwords): boolean {
   return Object.keys(passwords).join() === principals.join();
 }
 
-/** Reads a file from the container of the cluster's first master, even if it is stopped. */
-function mastersFile(plan: ClusterPlan, file: string): Promise<string> {
-  const { hosts, containers } = located(plan);
-  const { name = "", host = "" } = containers.find(({ role }) => role === "master") ?? {};
-  const own = hosts.filter(({ key }) => key === host);
-  return withHosts(own, (links) => fileText(name, file, linkOf(links, host).engine));
+/** Whether a container's credentials file is the one that `authentication: true` generates. */
+export function hasGeneratedLogins({ uploads }: ContainerPlan): boolean {
+  return uploads.some((one) => one.path === flagFilePath("credentials") && "generated" in one);
+}
+
+/** Reads a file from one of a cluster's containers, even if it is stopped. Returns "" if either is undefined. */
+export async function fileOfNode(
+  plan: ClusterPlan,
+  from: ContainerPlan | undefined,
+  file: string | undefined,
+): Promise<string> {
+  if (from === undefined || file === undefined) return "";
+  const hosts = located(plan).hosts.filter(({ key }) => key === from.host);
+  return withHosts(hosts, (links) => fileText(from.name, file, linkOf(links, from.host).engine));
 }

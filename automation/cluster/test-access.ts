@@ -11,7 +11,7 @@ import { located } from "../inventory/host-addresses";
 import { workFolder } from "../inventory/program-record";
 import { removeTempFolder, tempFolder } from "../system/temp-folders";
 import type { Endpoints } from "./endpoints";
-import { passwordsIn } from "./passwords";
+import { hasGeneratedLogins, passwordsIn } from "./passwords";
 
 type Variables = Readonly<Record<string, string>>;
 type Reader = (file: string) => Promise<string>;
@@ -69,15 +69,14 @@ async function accessVariables(
   withKey: boolean,
 ): Promise<Variables> {
   const master = plan.containers.find(({ key }) => key === leader);
-  const credentials = flagFilePath("credentials");
-  const hasLogin = master?.uploads.some((one) => one.path === credentials && "generated" in one) === true;
+  const hasLogin = master !== undefined && hasGeneratedLogins(master);
   if (master === undefined || !(hasLogin || usesTls(plan))) return unsecured;
   const hosts = located(plan).hosts.filter(({ key }) => key === master.host);
   return withHosts(hosts, async (links) => {
     const read: Reader = (file) => fileText(master.name, file, linkOf(links, master.host).engine);
     const [tls, passwords] = await Promise.all([
       usesTls(plan) ? tlsAccess(master, read, folder, withKey) : {},
-      hasLogin ? read(credentials).then(passwordsIn) : undefined,
+      hasLogin ? read(flagFilePath("credentials")).then(passwordsIn) : undefined,
     ]);
     const login = passwords && { MESOS_MATRIX_PRINCIPAL: "test", [passwordVariable]: passwords.test ?? "" };
     return { ...unsecured, ...tls, ...login };
