@@ -1,14 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { DrillMoment, MessageMoment } from "../../config/drills/drill-spec";
 import { stepText } from "../../config/drills/message-moment";
-import { aborted } from "../../engine/aborted";
 import type { HostLinks } from "../../engine/hosts";
 import { PreconditionError } from "../../engine/precondition";
 import type { ReadinessPlan } from "../../plan/types";
 import type { OpenGate } from "./gate/open";
 import { type LeaderView, leaderView } from "./leader-view";
 import { clusterNotReady, isMomentReached, momentTexts, type Subject } from "./moment";
-import { poll } from "./poll";
+import { poll, within } from "./poll";
 import type { Sightings } from "./sightings";
 
 export interface Waiting {
@@ -73,17 +72,8 @@ export async function awaitMessage(
   const number = moment.occurrence === 1 ? "" : ` number ${moment.occurrence}`;
   const name = `the ${moment.kind} ${stepText(moment).replace(`${moment.kind} `, "")}${number}`;
   onWaiting(`waiting for ${name}`);
-  const late = new AbortController();
-  const timer = Number.isFinite(momentSeconds)
-    ? setTimeout(() => late.abort(), momentSeconds * 1000)
-    : undefined;
-  const end = await Promise.race([
-    gate.reached.then(() => "reached" as const),
-    ended.then(() => "gone" as const),
-    aborted(AbortSignal.any([signal, late.signal])),
-  ]);
-  clearTimeout(timer);
-  late.abort();
+  const event = Promise.race([gate.reached.then(() => "reached" as const), ended.then(() => "gone" as const)]);
+  const end = await within(event, momentSeconds, signal);
   if (end === "gone") return `${master.key}, whose messages were watched, stopped before ${name} came`;
   if (end === "reached") {
     const withAgent = async (): Promise<LeaderView | undefined> => {

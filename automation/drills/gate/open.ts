@@ -1,10 +1,10 @@
 import type { MessageMoment } from "../../../config/drills/drill-spec";
-import { aborted } from "../../../engine/aborted";
 import { errorMessage } from "../../../engine/error-message";
 import { PreconditionError } from "../../../engine/precondition";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { messageDefinitions } from "../../images/message-definitions";
 import type { FaultSite } from "../network-tools";
+import { within } from "../poll";
 import { Gate } from "./gate";
 import { Wire } from "./wire";
 
@@ -33,11 +33,7 @@ export async function openGate(
   const gate = new Gate(moment, wire, definitions);
   wire.events = gate;
   const close = (): Promise<void> => wire[Symbol.asyncDispose]();
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), startSeconds * 1000);
-  const hasStarted = await Promise.race([wire.started, aborted(AbortSignal.any([signal, late.signal]))]);
-  clearTimeout(timer);
-  late.abort();
+  const hasStarted = await within(wire.started, startSeconds, signal);
   if (hasStarted === true) return { gate, master, ended: wire.ended, [Symbol.asyncDispose]: close };
   await close();
   signal.throwIfAborted();

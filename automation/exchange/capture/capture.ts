@@ -1,7 +1,6 @@
-import { checkedApiVariable, dockerArgs, dockerFailure } from "../../../engine/docker";
-import { startProgram, type StartedProgram } from "../../../engine/program";
-import { LABEL } from "../../../plan/labels";
+import { checkedApiVariable } from "../../../engine/docker";
 import type { PacketSink } from "./decoder";
+import { PipedContainer } from "./piped-container";
 
 /** An engine that runs some of a cluster's nodes, and the id of the recorder image on it. */
 export interface CaptureSite {
@@ -24,20 +23,12 @@ export interface Mark {
   readonly accepted: number;
 }
 
-/** How long a container may take to exit after its input has closed. */
-const exitMilliseconds = 10_000;
-
-/**
- * One run of images/recorder/record.pl in a network namespace. The container exits when its input closes, so
- * it does not outlive this process. The packets exist only in pipes.
- */
+/** One run of images/recorder/record.pl in a network namespace. The packets exist only in pipes. */
 export class Capture {
-  readonly #program: StartedProgram;
+  readonly #container: PipedContainer;
   readonly #sink: PacketSink;
-  readonly #kill = new AbortController();
   readonly #waiting = new Map<number, { readonly since: number; readonly resolve: (mark?: Mark) => void }>();
   #requests = 0;
-  #rest: Buffer = Buffer.alloc(0);
   /** The milliseconds by which this machine's clock is ahead of the host's. */
   #offset = 0;
   #over = false;
@@ -55,29 +46,21 @@ export class Capture {
   private constructor(site: CaptureSite & CaptureTarget, sink: PacketSink, env: object) {
     const { cluster, engine, image, network } = site;
     const args = [
-      ...["run", "--rm", "--interactive", "--pull", "never", "--network", network],
+      ...["--network", network],
       // An engine that remaps user ids refuses the host's network without this.
       ...(network === "host" ? ["--userns", "host"] : []),
-      // Without this, the engine would write the packets, and the credentials in them, to its log.
-      ...["--log-driver", "none"],
-      ...["--label", `${LABEL.cluster}=${cluster}`, "--label", `${LABEL.role}=recorder`],
-      ...["--cap-drop", "ALL", "--cap-add", "NET_RAW", "--cap-add", "SETUID", "--cap-add", "SETGID"],
+      ...["--cap-add", "NET_RAW", "--cap-add", "SETUID", "--cap-add", "SETGID"],
       ...[image, ...site.args],
     ];
     this.#sink = sink;
     this.started = this.#nextMark();
-    this.#program = startProgram("docker", dockerArgs(args, { engine }), {
-      stdio: "pipe",
-      env: { ...env },
-      detached: true,
-      signal: this.#kill.signal,
-    });
-    this.#program.child.stdout?.on("data", (chunk: Buffer) => this.#read(chunk));
-    this.ended = this.#program.ended.then((end) => {
+    const onFrames = (frames: readonly Buffer[]): void => this.#read(frames);
+    this.#container = new PipedContainer({ cluster, engine, args, env, onFrames });
+    this.ended = this.#container.ended.then(({ failed, why }) => {
       this.#over = true;
       sink.end();
       for (const { resolve } of this.#waiting.values()) resolve();
-      return end.code === 0 ? undefined : dockerFailure(args, end, 0).message;
+      return failed ? why : undefined;
     });
   }
 
@@ -89,34 +72,28 @@ export class Capture {
   /** Replaces the expression of a capture that was started with `--filter`, unless it is empty, and catches up. */
   async refilter(expression: string): Promise<Mark | undefined> {
     if (this.#over) return undefined;
-    this.#program.child.stdin?.write(`${expression}\n`);
+    this.#container.write(`${expression}\n`);
     return this.#nextMark();
   }
 
   close(): void {
-    this.#program.child.stdin?.end();
-    setTimeout(() => this.#kill.abort(), exitMilliseconds).unref();
+    this.#container.close();
   }
 
   #nextMark(): Promise<Mark | undefined> {
     return new Promise((resolve) => this.#waiting.set(++this.#requests, { since: Date.now(), resolve }));
   }
 
-  #read(chunk: Buffer): void {
-    const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
-    let at = 0;
-    while (at + 4 <= bytes.length && at + 4 + bytes.readUInt32BE(at) <= bytes.length) {
-      const frame = bytes.subarray(at + 4, at + 4 + bytes.readUInt32BE(at));
-      at += 4 + frame.length;
+  #read(frames: readonly Buffer[]): void {
+    for (const frame of frames) {
       if (frame.length < 21) {
-        this.#kill.abort();
+        this.#container.kill();
         return;
       }
       const time = frame.readUInt32BE(1) * 1000 + frame.readUInt32BE(5) / 1000;
       if (frame[0] === "P".charCodeAt(0)) this.#sink.add(frame.subarray(9), time + this.#offset);
       else this.#marked(frame, time);
     }
-    this.#rest = bytes.subarray(at);
     this.#sink.pause();
   }
 
