@@ -1,6 +1,7 @@
 import type { Condition } from "../config/containers/container-spec";
 import type { ContainerState } from "../engine/container-state";
 import type { ReadinessNode } from "../plan/types";
+import { withDependencies } from "../plan/user-dependencies";
 import type { Missing, NodeObservation } from "./observation";
 
 /** Whether one of the user's containers is ready. Without a health check, it only has to run. */
@@ -38,16 +39,15 @@ export function unmetUserConditions(seen: readonly NodeObservation[]): Missing[]
  * created after it ran.
  */
 export function withOutdatedJobs(seen: readonly NodeObservation[]): NodeObservation[] {
+  const nodes = seen.map(({ node }) => node);
   return seen.map((one) => {
     const { container } = one;
     if (container?.times === undefined || !hasFinished(one)) return one;
-    const needed = new Set([one]);
-    for (const {
-      node: { user },
-    } of needed)
-      for (const other of seen) if (Object.hasOwn(user?.after ?? {}, other.node.key)) needed.add(other);
+    const needed = withDependencies(one.node.key, nodes);
     const { started } = container.times;
-    const isOutdated = [...needed].some((other) => (other.container?.times?.created ?? 0) > started);
+    const isOutdated = seen.some(
+      (other) => needed.has(other.node.key) && (other.container?.times?.created ?? 0) > started,
+    );
     return isOutdated ? { ...one, healthy: false, container: { ...container, status: "created" } } : one;
   });
 }

@@ -6,7 +6,7 @@ import { effectOnAgents } from "./effects/agents";
 import { appChanges } from "./apps";
 import { effectOnMasters } from "./effects/masters";
 import { operationsBetween, renewedHosts } from "./operations";
-import { effectOnService, effectOnUserContainer } from "./effects/services";
+import { effectOnService, effectOnUserContainer, rerunJobs } from "./effects/services";
 import { ownersOf, type Owner } from "./owners";
 import { reasonsOf } from "./reasons";
 import { same } from "./same";
@@ -25,7 +25,10 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
   for (const { env } of [...before.containers, ...after.containers]) learnVariables(env, filter);
   const changes = shared(
     owners,
-    owners.flatMap((owner) => changeOf(owner, operations, renewed, onMarathon(owner, owners), filter)),
+    owners.flatMap((owner) => {
+      const sideEffects = [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)];
+      return changeOf(owner, operations, renewed, sideEffects, filter);
+    }),
   );
   return {
     changes: [

@@ -1,4 +1,6 @@
-import type { Role } from "../../types";
+import { sectionOf } from "../../containers/user-containers";
+import type { ClusterPlan, Role } from "../../types";
+import { withDependencies } from "../../user-dependencies";
 import type { Owner } from "../owners";
 import type { Consequence, Effect } from "../types";
 import { list } from "../wording";
@@ -45,4 +47,17 @@ export function effectOnUserContainer(owner: Owner): Effect {
       ? `${now.key} restarts with what is in its volumes, and loses its other files`
       : `${now.key} restarts, and loses the files that it wrote`;
   return { consequences: [{ about: "data", text }], dangers: [] };
+}
+
+/** Names the migrations and other one-off containers that run again, because they or their dependencies are new. */
+export function rerunJobs(
+  { name, created, replaced }: Owner,
+  before: ClusterPlan,
+  { readiness: { nodes } }: ClusterPlan,
+): Consequence[] {
+  if (created.length + replaced.length === 0) return [];
+  return nodes
+    .filter(({ key, user }) => user?.finishes === true && before.containers.some((old) => old.key === key))
+    .filter(({ key }) => [...withDependencies(key, nodes)].map(sectionOf).includes(name))
+    .map(({ key }) => ({ about: "data", text: `${key} runs again` }));
 }

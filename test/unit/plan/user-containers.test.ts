@@ -62,6 +62,26 @@ describe("the plan of the user's containers", () => {
     );
   });
 
+  it("says that a migration runs again if it or a container that it depends on is replaced", () => {
+    const changing = (key: string): ClusterPlan => {
+      const all = {
+        db,
+        proxy: { image: "p", depends_on: ["db"] },
+        migrate: { image: "m", depends_on: ["proxy"] },
+        app: { ...app, depends_on: { migrate: { condition: "service_completed_successfully" } } },
+      };
+      const entries = Object.entries(all).map(([name, own]) => [name, name === key ? { ...own, user: "u" } : own]);
+      return planOf(Object.fromEntries(entries) as object);
+    };
+    const reruns = (before: ClusterPlan, after: ClusterPlan): boolean =>
+      JSON.stringify(changesBetween(before, after).changes).includes("migrate runs again");
+    assert.deepEqual(
+      ["db", "migrate", "app"].map((key) => reruns(changing(""), changing(key))),
+      [true, true, false],
+    );
+    assert.ok(!reruns(planOf(undefined), changing("")));
+  });
+
   it("has secrets and the test's password by name only", () => {
     const environment = { A: { secret: { env: "X" } }, URL: "u:${MESOS_MATRIX_SECRET}@h" };
     const {
