@@ -9,14 +9,14 @@ import { generatedType } from "../../plan/generated";
 import type { Ownership } from "../../plan/inputs";
 import { COMMAND, ownerOf, typeAndName } from "../../plan/logical-names";
 import type { Remains } from "../../plan/recovered-plan";
-import type { ClusterPlan } from "../../plan/types";
+import type { ClusterPlan, ReadinessNode } from "../../plan/types";
 import { isKnown, readStateFile } from "../pulumi/backend";
 import type { StackState, StateResource } from "../pulumi/state";
 import { isPool, readRecord, type RecordedPlan, recordedPlan } from "./cluster-record";
 import { labelledClusters } from "./engine-labels";
 import { findOwnership, ownershipIn } from "./find-cluster";
 import { located } from "./host-addresses";
-import { findProgramCluster } from "./program-record";
+import { findProgramCluster, programPlan } from "./program-record";
 import { remainsIn } from "./remains";
 import { checkState } from "./state-check";
 
@@ -84,6 +84,11 @@ export function lastUpdateFailed(name: string): boolean {
 /** Returns the newest plan of a cluster that the CLI created, reading only local files. */
 export function localPlan(name: string): ClusterPlan | undefined {
   return reconcile(readStateFile(name), recordedPlan(name)).plan;
+}
+
+/** Lists the nodes of a cluster that the CLI or a program on this machine created, reading only local files. */
+export function knownNodes(name: string): readonly ReadinessNode[] {
+  return (readRecord(name) === undefined ? programPlan(name) : localPlan(name))?.readiness.nodes ?? [];
 }
 
 /**

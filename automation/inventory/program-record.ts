@@ -37,7 +37,7 @@ export function programClusterNames(): string[] {
 
 /** Looks for a program's cluster on its engines. */
 export async function findProgramCluster(name: string): Promise<ProgramCluster | undefined> {
-  const plan = readPlan(name);
+  const plan = programPlan(name);
   if (plan === undefined) return undefined;
   const { found, unreachable } = await onEngines(name, ({ engine }) => labelledClusters(engine));
   const seen = found.flat().filter((one) => one.name === name && one.run === plan.labels[LABEL.run]);
@@ -58,7 +58,7 @@ function programFolder(name: string): string {
   return path.join(stateDir(), "programs", name);
 }
 
-function readPlan(name: string): ClusterPlan | undefined {
+export function programPlan(name: string): ClusterPlan | undefined {
   if (nameRule(name) !== undefined) return undefined;
   try {
     const plan = JSON.parse(readFileSync(fileOf(name), "utf8")) as ClusterPlan;

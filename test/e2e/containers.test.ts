@@ -318,6 +318,7 @@ describe("a database, its migration and an application in a cluster from up @lon
 
   it("shows the migration as finished", async () => {
     assert.match(await must("status", name), /^migrate +exited {2}finished$/m);
+    assert.match(await must("ls"), new RegExp(`^${name} .* 5/5 `, "m"));
   });
 
   it("does not run the migration again for kill or start", async () => {

@@ -72,7 +72,7 @@ export class FakeDocker {
   }
 
   /** Writes a cluster's local metadata file, as `up` does. */
-  record(name: string): void {
+  record(name: string, plan: object = { containers: [], readiness: { nodes: [] } }): void {
     const folder = path.join(this.folder, "mesos-matrix", "stacks", name);
     mkdirSync(folder, { recursive: true });
     const record = {
@@ -82,7 +82,7 @@ export class FakeDocker {
       engine: nowhere,
       mesos: "1.11.0",
       ownership: { run: "0a1b2c3d" },
-      plan: { containers: [] },
+      plan,
     };
     writeFileSync(path.join(folder, "cluster.json"), JSON.stringify(record));
   }

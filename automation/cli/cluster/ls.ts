@@ -1,5 +1,8 @@
 import * as os from "node:os";
 import { printable } from "../../../config/problems/wording";
+import { containerStates } from "../../../engine/container-state";
+import { isUserReady } from "../../../readiness/judge-user";
+import { knownNodes } from "../../inventory/deployed";
 import { labelledClusters } from "../../inventory/engine-labels";
 import { onEngines } from "../../inventory/all-engines";
 import { recordedHosts } from "../../inventory/host-record";
@@ -17,7 +20,8 @@ type Listed = Omit<KnownCluster, "running"> & { readonly running: number | undef
  */
 export async function lsCommand(options: { json?: boolean }): Promise<number> {
   const own = await withRunningCounts(await inventory());
-  const clusters = [...own, ...(await onHostsOfPrograms(own))].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const all = await Promise.all([...own, ...(await onHostsOfPrograms(own))].map(withoutFinishedJobs));
+  const clusters = all.sort((a, b) => (a.name < b.name ? -1 : 1));
   if (clusters.length === 0 && options.json !== true) {
     say("no clusters");
     return 0;
@@ -76,6 +80,18 @@ async function onHostsOfPrograms(listed: readonly Listed[]): Promise<Listed[]> {
       ...knownOfProgram(found),
       ...(found.hasUnreachableHost ? { running: undefined } : {}),
     }));
+}
+
+/** Leaves a migration that has finished out of the count, so that the cluster does not look partly down. */
+async function withoutFinishedJobs(cluster: Listed): Promise<Listed> {
+  const { name, running, containers } = cluster;
+  if (running === undefined || running === containers) return cluster;
+  const jobs = knownNodes(name).filter(({ user }) => user?.finishes === true);
+  if (jobs.length === 0) return cluster;
+  const names = jobs.map(({ container }) => container);
+  const { found } = await onEngines(name, ({ engine }) => containerStates(names, { engine }));
+  const finished = jobs.filter((job) => found.some((states) => isUserReady(job, states.get(job.container))));
+  return { ...cluster, containers: containers - finished.length };
 }
 
 function expiry({ expires }: Pick<KnownCluster, "expires">, now: number): string {

@@ -6,6 +6,7 @@ import { observe } from "../../../readiness/observe";
 import { proveReady } from "../../../readiness/prove";
 import { failureLines, proveByTasks } from "../../../readiness/ready-task/prove";
 import { findDownNodes, downLines, downLinesNow } from "../../cluster/stopped-nodes";
+import { containerEndpoints } from "../../cluster/container-endpoints";
 import { findEndpoints } from "../../cluster/endpoints";
 import { visiblePlan } from "../../inventory/deployed";
 import { requireOwnEngine } from "../../inventory/own-engine";
@@ -40,6 +41,7 @@ export async function statusCommand(
   });
   const { missing: ofMesos, leader } = judge(seen);
   const missing = [...ofMesos, ...unmetUserConditions(seen)];
+  const { containers: users = [] } = containerEndpoints(seen);
   const nodes = seen.map(({ node, container, healthy, version }) => ({
     node: node.key,
     container: node.container,
@@ -49,20 +51,21 @@ export async function statusCommand(
     version: version ?? null,
     leads: node.key === leader?.key,
     published: (node.user && node.host !== localHost ? undefined : container?.published[node.port]) ?? null,
+    ports: users.find(({ key }) => key === node.key)?.ports,
   }));
   const conditions = [...missing, ...failures].map(({ condition }) => condition);
   const finished = seen.filter(hasFinished).map(({ node }) => node.key);
   const width = Math.max(...nodes.map(({ node }) => node.length));
-  const rows = nodes.map(({ node, status, restarts, version, leads, published }, i) =>
+  const rows = nodes.map(({ node, status, restarts, version, leads, published, ports }, i) =>
     [
       node.padEnd(width),
       status,
       finished.includes(node) ? "finished" : "",
       version ?? "",
       seen[i]?.container?.status === "running" ? seen[i].container.health?.status : "",
-      published === null
-        ? ""
-        : `${seen[i]?.node.user ? "" : `${schemeOf(seen[i]?.node)}://`}127.0.0.1:${published}`,
+      ports
+        ?.flatMap((one) => (one.published === undefined ? [] : `${one.published} (its port ${one.port})`))
+        .join(", ") ?? (published === null ? "" : `${schemeOf(seen[i]?.node)}://127.0.0.1:${published}`),
       leads ? "leads" : "",
       restarts > 0 ? `${restarts} restarts` : "",
     ]
