@@ -1,10 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { byTime, DockerError, stamp, timedLines } from "../../../engine/docker";
+import { fileText } from "../../../engine/container-log";
 import { dockerStream } from "../../../engine/docker-stream";
+import { SecretFilter } from "../../../plan/hidden/filter";
+import type { ReadinessNode } from "../../../plan/types";
 import { leaderOf, unknownNode } from "../../cluster/leader";
 import { downLinesNow } from "../../cluster/stopped-nodes";
 import { readRecord } from "../../inventory/cluster-record";
-import { deployedPlan } from "../../inventory/deployed";
+import { deployedPlan, knownNodes } from "../../inventory/deployed";
 import { leftoversOf } from "../../inventory/engine-labels";
 import { PreconditionError } from "../../../engine/precondition";
 import { type AllEnginesResult, onEngines } from "../../inventory/all-engines";
@@ -55,15 +58,20 @@ export async function logsCommand(
     throw new PreconditionError(unknownNode(name, key ?? "", nodes));
   }
   const nodeOf = (container: string): string => container.slice(name.length + 1);
-  const { found, unreachable } = await forSelectedContainers(name, wanted, async (container, engine) => ({
-    container,
-    lines: await timedLines(container, options.tail ?? maxLines, engine, options.since),
-  }));
-  const logs = found.toSorted((a, b) => (a.container < b.container ? -1 : 1));
+  const known = knownNodes(name);
+  const filter = new SecretFilter();
+  const { found, unreachable } = await forSelectedContainers(name, wanted, async (container, engine) => {
+    const secrets = await secretsOf(known.find((one) => one.container === container), engine);
+    if (secrets === undefined) return [];
+    filter.declare(secrets);
+    return [{ container, lines: await timedLines(container, options.tail ?? maxLines, engine, options.since) }];
+  });
+  const textOf = (line: string): string => filter.known(line.slice(stamp(line).length + 1));
+  const logs = found.flat().sort((a, b) => (a.container < b.container ? -1 : 1));
   const show = (some: readonly Log[]): void => {
     const all = some.flatMap(({ container, lines }) => lines.map((line) => ({ container, line })));
     for (const { container, line } of all.sort((a, b) => byTime(a.line, b.line))) {
-      const text = withoutTime(line);
+      const text = textOf(line);
       const prefix = wanted.length > 1 ? `${nodeOf(container)} | ` : "";
       if (options.json === true)
         process.stdout.write(`${JSON.stringify({ node: nodeOf(container), at: stamp(line), line: text })}\n`);
@@ -73,7 +81,7 @@ export async function logsCommand(
   if (options.json === true && options.follow !== true) {
     const nodes = logs.map(({ container, lines }) => ({
       node: nodeOf(container),
-      lines: lines.map(withoutTime),
+      lines: lines.map(textOf),
     }));
     process.stdout.write(`${JSON.stringify(nodes, null, 2)}\n`);
   } else show(logs);
@@ -81,6 +89,19 @@ export async function logsCommand(
   if (unreachable.length === 0) await warnIfDown(name, wanted);
   if (options.follow === true) await follow(name, logs, options, interruption, show);
   return unreachable.length > 0 ? 3 : 0;
+}
+
+/** Reads the secrets that a node was given. If that fails, warns that its log is left out and returns undefined. */
+async function secretsOf(node: ReadinessNode | undefined, engine: string | undefined): Promise<string[] | undefined> {
+  if (node === undefined) return [];
+  const { key, container, secretFiles = [] } = node;
+  try {
+    return await Promise.all(secretFiles.map((file) => fileText(container, file, engine)));
+  } catch (error) {
+    if (!(error instanceof DockerError)) throw error;
+    warn(`the log of ${key} is left out, because its secrets cannot be hidden\nsee docker logs ${container}`);
+    return undefined;
+  }
 }
 
 /**
@@ -164,8 +185,4 @@ async function forSelectedContainers<T>(
     return Promise.all(wanted.filter((name) => here.has(name)).map((name) => work(name, engine)));
   });
   return { found: found.flat(), unreachable };
-}
-
-function withoutTime(line: string): string {
-  return line.slice(stamp(line).length + 1);
 }

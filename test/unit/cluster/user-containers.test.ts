@@ -38,4 +38,19 @@ describe("a cluster with the user's containers", () => {
       /^db +running {2}127\.0\.0\.1:32768 \(its port 5432\), 127\.0\.0\.1:32769 \(its port 9187\)$/m,
     );
   });
+
+  const logs = 'logs*) echo "2026-01-31T12:00:00.000000000Z cannot log in with hunter2" ;;';
+
+  it("has its secrets hidden in logs", async () => {
+    const file = 'cp*) printf hunter2 >"$0.file"; tar -c -f - -C "${0%/*}" docker.file ;;';
+    using docker = machineWith({}, `${logs} ${file}`);
+    assert.equal((await docker.run("logs", "c", "db")).stdout, "cannot log in with [secret]\n");
+    assert.match((await docker.run("logs", "c", "db", "--json")).stdout, /"cannot log in with \[secret\]"/);
+  });
+
+  it("has a log left out if its secrets cannot be read", async () => {
+    using docker = machineWith({}, `${logs} cp*) exit 1 ;;`);
+    const { stdout, stderr } = await docker.run("logs", "c", "db");
+    assert.deepEqual([stdout, /the log of db is left out/.test(stderr)], ["", true]);
+  });
 });
