@@ -10,9 +10,9 @@ import { readContents } from "../system/secrets";
 import { connections } from "../hosts/provider-connections";
 import { withKeyRemoval } from "../hosts/key-removal";
 import { withRemoteCommands } from "../hosts/remote-commands";
-import { usesCopiedKey } from "../inventory/login-files";
 import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
 import { contentsOf } from "../../plan/contents";
+import { usesTls } from "../../plan/scheme";
 import { earlierCredentials, generatedInProgram } from "./generated";
 
 /** A stack's outputs once its cluster is ready. */
@@ -56,14 +56,14 @@ export async function clusterArgs(
   const generated = await generatedInProgram(prepared);
   const reached = made === undefined ? await connections(plan) : gcpConnections(spec.name, made);
   const hosts = spec.target.kind === "local" ? reached : await withRemoteCommands(spec.name, reached);
-  const hasKeys =
-    made !== undefined || plan.hosts.some((host) => host.kind === "ssh" && usesCopiedKey(host.login));
+  // Any other cluster leaves only its plan, which has no secret and makes no command wait for a host.
+  const leavesFiles = spec.target.kind !== "local" || usesTls(plan);
   return {
     plan,
     files,
     secrets: { ...secrets, ...(await earlierCredentials(prepared, secrets)), ...generated?.secrets },
     generated: generated?.values,
-    hosts: own !== undefined && hasKeys ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
+    hosts: own !== undefined && leavesFiles ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
     delivery: {
       program: path.join(__dirname, "..", "images", "deliver-main.js"),
       registry: registryOf(spec.registry),

@@ -8,7 +8,7 @@ import { flagFilePath } from "../../plan/containers/user-flags";
 import { usesTls } from "../../plan/scheme";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import { located } from "../inventory/host-addresses";
-import { workFolder } from "../inventory/program-record";
+import { accessFolder } from "../inventory/program-record";
 import { removeTempFolder, tempFolder } from "../system/temp-folders";
 import type { Endpoints } from "./endpoints";
 import { hasGeneratedLogins, passwordsIn } from "./passwords";
@@ -55,7 +55,7 @@ export async function testAccess(plan: ClusterPlan, { leader }: Endpoints): Prom
 
 /** Prepares the access for a shell. Its files stay until the cluster is removed, so it gets a key only if it needs one. */
 export function shellAccess(plan: ClusterPlan, { leader }: Endpoints): Promise<Variables> {
-  const parent = path.join(workFolder(plan.cluster), "access");
+  const parent = accessFolder(plan.cluster);
   if (usesTls(plan)) mkdirSync(parent, { recursive: true, mode: 0o700 });
   const needsKey =
     plan.libmesos !== undefined || plan.readiness.nodes.some(({ tls }) => tls?.key !== undefined);

@@ -6,8 +6,8 @@ import { scopedName } from "../../plan/logical-names";
 import { stateDir } from "../system/paths";
 
 /**
- * Declares a resource whose deletion removes our copies of a cluster's private keys, because `pulumi destroy` runs
- * none of our other code.
+ * Declares a resource whose deletion removes our copies of a cluster's private keys, and our records of it,
+ * because `pulumi destroy` runs none of our other code.
  * @returns connections that depend on it, so that it is deleted after everything that needs the keys
  */
 export function withKeyRemoval(

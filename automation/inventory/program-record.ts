@@ -1,5 +1,5 @@
 // The CLI cannot read the stack of a user's Pulumi program, so the program leaves a copy of each cluster's plan.
-// `pulumi destroy` does not run the program, so a copy does not prove that its cluster still exists.
+// A copy can outlive its cluster (see hosts/key-removal.ts), so it does not prove that the cluster still exists.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { nameRule } from "../../config/fields/name";
@@ -52,6 +52,11 @@ export async function findProgramCluster(name: string): Promise<ProgramCluster |
 export function workFolder(name: string): string {
   const isProgram = !existsSync(stackFolder(name)) && existsSync(programFolder(name));
   return isProgram ? programFolder(name) : stackFolder(name);
+}
+
+/** The folder for the certificates and the key that `env` gives to a shell. */
+export function accessFolder(name: string): string {
+  return path.join(workFolder(name), "access");
 }
 
 function programFolder(name: string): string {

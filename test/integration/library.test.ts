@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
 import type { KnownCluster } from "../../automation/inventory/known-clusters";
 import { recordedHosts } from "../../automation/inventory/host-record";
+import { programPlan } from "../../automation/inventory/program-record";
 import { MesosCluster } from "../../automation/library/program";
 import { openStack } from "../../automation/pulumi/stack";
 import { cli, labelled, uniqueName } from "../e2e/harness";
@@ -56,10 +57,11 @@ needsLab.describe("MesosCluster with a remote machine", () => {
     const privateKey = readFileSync(lab.identity, "utf8");
     ({ stack } = await openStack(name, () => {
       const machine = new command.local.Command("machine", { create: `echo ${address}` });
-      const hosts = [{ address: machine.stdout, hostKey, privateKey }];
-      const clusters = names.map(
-        (own) => new MesosCluster(own, { ...settings, name: own, target: { kind: "ssh", hosts } }),
-      );
+      const clusters = names.map((own, i) => {
+        const login = i === 0 ? { privateKey } : { identity: lab.identity };
+        const hosts = [{ address: machine.stdout, hostKey, ...login }];
+        return new MesosCluster(own, { ...settings, name: own, target: { kind: "ssh", hosts } });
+      });
       return Promise.resolve({
         masters: pulumi.all(clusters.map(({ masterUrls }) => masterUrls["master-1"])),
       });
@@ -96,6 +98,8 @@ needsLab.describe("MesosCluster with a remote machine", () => {
     await stack.destroy();
     assert.deepEqual([await listed(), (await cli(["status", first])).code], [[], 3]);
     assert.equal(await lab.host(1).must("docker", "ps", "--all", "--quiet"), "");
-    assert.deepEqual([keys.map(existsSync), names.flatMap(recordedHosts)], [[false, false], []]);
+    // The second key is the user's own file.
+    assert.deepEqual([keys.map(existsSync), names.flatMap(recordedHosts)], [[false, true], []]);
+    assert.deepEqual(names.map(programPlan), [undefined, undefined]);
   });
 });

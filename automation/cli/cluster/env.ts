@@ -9,7 +9,7 @@ import { deployedPlan } from "../../inventory/deployed";
 import { withVariables } from "../../matrix/cell/test-variables";
 import { shellQuoted } from "../../../plan/hosts/shell";
 import { PreconditionError } from "../../../engine/precondition";
-import { stackFolder } from "../../pulumi/stack-folder";
+import { workFolder } from "../../inventory/program-record";
 import { libmesosOfRunning } from "./libmesos";
 
 /** `mesos-matrix env NAME`: prints lines for a shell to eval, or JSON. */
@@ -35,7 +35,7 @@ export async function clusterEnvironment(name: string): Promise<Record<string, s
       `${name} is on a network that this shell cannot reach\nrun your command through a relay: mesos-matrix connect ${name} -- CMD`,
     );
   }
-  const out = path.join(stackFolder(name), "out");
+  const out = path.join(workFolder(name), "out");
   mkdirSync(out, { recursive: true });
   const tag = plan.readiness.nodes.find((node) => node.role === "master")?.version ?? "";
   const record = readRecord(name);
