@@ -19,10 +19,9 @@ const containerOptions: pulumi.CustomResourceOptions = {
 
 /**
  * Java 8 allocates a table with an entry for every possible descriptor, and Python 2 closes each one, so old services
- * and tasks abort or stall on an engine that sets no limit. The value is that of Mesosphere's systemd units. It is low
- * enough for an engine in a container or without root, which cannot exceed its own limit.
+ * and tasks abort or stall on an engine that sets no limit. The value is that of Mesosphere's systemd units.
  */
-const openFiles = [{ name: "nofile", soft: 16_384, hard: 16_384 }];
+const mostOpenFiles = 16_384;
 
 /** The others keep the engine's default, because HAProxy or a user's database may need more. */
 const limitedRoles: readonly Role[] = ["zookeeper", "master", "agent", "marathon"];
@@ -48,6 +47,7 @@ export function planContainer(
   const host = infrastructure.host(plan.host);
   const turn = host.turn();
   const isLimited = limitedRoles.includes(plan.role);
+  const openFiles = Math.min(mostOpenFiles, host.connection.openFiles ?? Infinity);
   const volumes = plan.mounts.map(({ volume, ...mount }) => ({
     made: infrastructure.volume(volume, turn),
     ...mount,
@@ -82,7 +82,7 @@ export function planContainer(
       ...(plan.publish.length === 0 ? {} : { ports: portsOf(plan) }),
       ...(plan.capabilities.length === 0 ? {} : { capabilities: { adds: [...plan.capabilities] } }),
       ...(plan.securityOptions === undefined ? {} : { securityOpts: [...plan.securityOptions] }),
-      ...(isLimited ? { ulimits: openFiles } : {}),
+      ...(isLimited ? { ulimits: [{ name: "nofile", soft: openFiles, hard: openFiles }] } : {}),
       ...(plan.hostProcesses ? { pidMode: "host" } : {}),
       ...(plan.sharesMounts === true ? { mounts: volumes.map(({ path }) => sharedMount(path)) } : {}),
       volumes: [

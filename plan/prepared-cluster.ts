@@ -21,6 +21,8 @@ export interface PreparedCluster {
   readonly spec: ClusterSpec;
   readonly ownership: Ownership;
   readonly plan: ClusterPlan;
+  /** The local engine's limit on open files, if known. It is not in the plan, because it changes no existing container. */
+  readonly openFiles?: number | undefined;
 }
 
 /**

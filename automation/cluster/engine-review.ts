@@ -56,6 +56,7 @@ async function queryEngine(): Promise<HostFacts> {
     withoutCgroups: about.CgroupDriver === "none",
     oldestApi: server.MinAPIVersion,
     coveringRoute: coveringRoute(),
+    rootless: (about as { SecurityOptions?: string[] | null }).SecurityOptions?.includes("name=rootless"),
   };
 }
 

@@ -1,7 +1,7 @@
 import { inspectPath } from "../../config/load";
 import { withMountedPaths } from "../../config/mounted-paths";
 import type { ClusterSpec } from "../../config/spec";
-import type { PlanInputs, Ownership } from "../../plan/inputs";
+import { imageOf, type PlanInputs, type Ownership } from "../../plan/inputs";
 import { preparedCluster, type PreparedCluster } from "../../plan/prepared-cluster";
 import { earlierAgentNotes } from "../../plan/earlier-agents";
 import { unwrappedAgentNotes } from "../../plan/earlier-settings";
@@ -15,6 +15,7 @@ import { prepareRemote } from "../hosts/prepare";
 import { prepareAccess } from "./engine-access";
 import { unavailableRights } from "./engine-rights";
 import { failingNodes } from "./failing-nodes";
+import { openFilesLimit } from "./open-files";
 import { chooseSubnet } from "./subnet";
 import { dockerInputs, keepsEngineSocket } from "./docker-client";
 import { resolveImages, type ResolveOptions } from "../images/resolve";
@@ -63,8 +64,9 @@ export async function prepareCluster(
     work.say(note);
   const fixed = work.fixedPorts ?? (before !== undefined && hasFixedPorts(before));
   const plan = fixed ? withFixedPorts(prepared.plan) : prepared.plan;
-  if (before === undefined || work.refresh) return { ...prepared, plan };
-  return { ...prepared, plan: await reuseResponsiveContainers(plan, before) };
+  const openFiles = await openFilesLimit(spec, imageOf(images, "masters").id, work.signal);
+  if (before === undefined || work.refresh) return { ...prepared, openFiles, plan };
+  return { ...prepared, openFiles, plan: await reuseResponsiveContainers(plan, before) };
 }
 
 /**

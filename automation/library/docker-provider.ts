@@ -33,7 +33,7 @@ export function withDockerProvider(args: MesosClusterArgs, cluster: pulumi.Resou
     return unchanged;
   }
   return {
-    args: { ...args, hosts: { [localHost]: { engine: undefined, provider } } },
+    args: { ...args, hosts: { [localHost]: { ...args.hosts[localHost], engine: undefined, provider } } },
     checked: requireSameEngine(provider),
   };
 }

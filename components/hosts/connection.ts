@@ -14,6 +14,8 @@ export interface HostConnection {
   readonly engine: pulumi.Input<string> | undefined;
   /** An existing provider for this engine, used instead of creating a new one. */
   readonly provider?: docker.Provider;
+  /** The most files that the engine can let a container open, if known. */
+  readonly openFiles?: number | undefined;
   /** Extra arguments for every `ssh` process that the Docker provider starts. */
   readonly sshOptions?: pulumi.Input<string[]>;
   /** Overrides the SSH login in the plan. Used when the login is not known until the host has been created. */

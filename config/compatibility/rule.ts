@@ -59,6 +59,7 @@ export interface HostFacts {
    * only if no private address range was free of routes.
    */
   readonly coveringRoute?: string | undefined;
+  readonly rootless?: boolean | undefined;
 }
 
 /** The prefix that a report puts before a finding that the user has waived under `allow`. */

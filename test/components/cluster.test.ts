@@ -226,6 +226,17 @@ describe("MesosCluster with Marathon", () => {
     }
   });
 
+  it("asks for no more open files than the engine can grant", async () => {
+    const limitsOn = async (openFiles: number): Promise<unknown> => {
+      const args = { plan: planCluster(clusterSpec(), planInputs()), secrets: {}, files: {} };
+      const hosts = { local: { engine: undefined, openFiles } };
+      const made = await graphOf(() => void new MesosCluster("test", { ...args, hosts }));
+      return made.find(({ type }) => type === containerType)?.inputs.ulimits;
+    };
+    assert.deepEqual(await limitsOn(4096), [{ name: "nofile", soft: 4096, hard: 4096 }]);
+    assert.deepEqual(await limitsOn(524_288), [{ name: "nofile", soft: 16_384, hard: 16_384 }]);
+  });
+
   it("deploys the apps only after Marathon is ready", () => {
     const commands = graph.filter(({ type }) => type === commandType);
     const apps = commands.filter(({ name }) => name.endsWith("-applied"));
