@@ -4,6 +4,7 @@ import type { ReadinessNode } from "./types";
 export function withDependencies(key: string, nodes: readonly ReadinessNode[]): Set<string> {
   const needed = new Set([key]);
   for (const one of needed)
-    for (const other of Object.keys(nodes.find((node) => node.key === one)?.user?.after ?? {})) needed.add(other);
+    for (const other of Object.keys(nodes.find((node) => node.key === one)?.user?.after ?? {}))
+      needed.add(other);
   return needed;
 }

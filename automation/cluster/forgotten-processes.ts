@@ -102,7 +102,9 @@ async function killProcessesOf(
   const [first] = containers;
   if (first === undefined) return;
   // ZooKeeper and Mesos need a shell themselves, but other images may have none.
-  const withShell = all.find(({ labels }) => ["zookeeper", "master", "agent"].includes(labels[LABEL.role] ?? ""));
+  const withShell = all.find(({ labels }) =>
+    ["zookeeper", "master", "agent"].includes(labels[LABEL.role] ?? ""),
+  );
   const image = (withShell ?? first).imageId;
   const ids = containers.map(({ id }) => id);
   const reach = ["--rm", "--user", "0", "--pid", "host", "--network", "none"];

@@ -72,7 +72,10 @@ export async function awaitMessage(
   const number = moment.occurrence === 1 ? "" : ` number ${moment.occurrence}`;
   const name = `the ${moment.kind} ${stepText(moment).replace(`${moment.kind} `, "")}${number}`;
   onWaiting(`waiting for ${name}`);
-  const event = Promise.race([gate.reached.then(() => "reached" as const), ended.then(() => "gone" as const)]);
+  const event = Promise.race([
+    gate.reached.then(() => "reached" as const),
+    ended.then(() => "gone" as const),
+  ]);
   const end = await within(event, momentSeconds, signal);
   if (end === "gone") return `${master.key}, whose messages were watched, stopped before ${name} came`;
   if (end === "reached") {

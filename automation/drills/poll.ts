@@ -18,7 +18,11 @@ export async function poll<T>(
 }
 
 /** Waits for a promise. Returns undefined if the signal aborts, or after `seconds`, which may be infinite. */
-export async function within<T>(event: Promise<T>, seconds: number, signal: AbortSignal): Promise<T | undefined> {
+export async function within<T>(
+  event: Promise<T>,
+  seconds: number,
+  signal: AbortSignal,
+): Promise<T | undefined> {
   const late = new AbortController();
   const timer = Number.isFinite(seconds) ? setTimeout(() => late.abort(), seconds * 1000) : undefined;
   try {

@@ -15,7 +15,10 @@ import { collect, startProgram } from "../../engine/program";
 const idleSeconds = 60;
 
 /** Builds Pulumi's connection to each host's Docker engine, keyed by host. */
-export async function connections(plan: ClusterPlan, openFiles?: number): Promise<Record<string, HostConnection>> {
+export async function connections(
+  plan: ClusterPlan,
+  openFiles?: number,
+): Promise<Record<string, HostConnection>> {
   const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
   if (remote.length === 0) return { [localHost]: { engine: await engineAddress(), openFiles } };
   const prepared = new Set(plan.setups.filter(({ prepare }) => prepare).map(({ host }) => host));

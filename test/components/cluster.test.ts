@@ -230,7 +230,9 @@ describe("MesosCluster with Marathon", () => {
     const limitsOn = async (openFiles: number): Promise<unknown> => {
       const args = { plan: planCluster(clusterSpec(), planInputs()), secrets: {}, files: {} };
       const hosts = { local: { engine: undefined, openFiles } };
-      const made = await graphOf(() => void new MesosCluster("test", { ...args, hosts }));
+      const made = await graphOf(() => {
+        new MesosCluster("test", { ...args, hosts });
+      });
       return made.find(({ type }) => type === containerType)?.inputs.ulimits;
     };
     assert.deepEqual(await limitsOn(4096), [{ name: "nofile", soft: 4096, hard: 4096 }]);

@@ -55,7 +55,9 @@ export function engineWith(nodes: readonly FakeNode[]): string {
     Config: { Labels: { [LABEL.cluster]: "c", [LABEL.node]: key, [LABEL.role]: role } },
     HostConfig: {},
     NetworkSettings: {
-      Ports: Object.fromEntries(Object.entries(ports).map(([own, at]) => [`${own}/tcp`, [{ HostPort: `${at}` }]])),
+      Ports: Object.fromEntries(
+        Object.entries(ports).map(([own, at]) => [`${own}/tcp`, [{ HostPort: `${at}` }]]),
+      ),
     },
   }));
   return `*name=*) ;;

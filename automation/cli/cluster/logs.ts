@@ -61,10 +61,15 @@ export async function logsCommand(
   const known = knownNodes(name);
   const filter = new SecretFilter();
   const { found, unreachable } = await forSelectedContainers(name, wanted, async (container, engine) => {
-    const secrets = await secretsOf(known.find((one) => one.container === container), engine);
+    const secrets = await secretsOf(
+      known.find((one) => one.container === container),
+      engine,
+    );
     if (secrets === undefined) return [];
     filter.declare(secrets);
-    return [{ container, lines: await timedLines(container, options.tail ?? maxLines, engine, options.since) }];
+    return [
+      { container, lines: await timedLines(container, options.tail ?? maxLines, engine, options.since) },
+    ];
   });
   const textOf = (line: string): string => filter.known(line.slice(stamp(line).length + 1));
   const logs = found.flat().sort((a, b) => (a.container < b.container ? -1 : 1));
@@ -92,7 +97,10 @@ export async function logsCommand(
 }
 
 /** Reads the secrets that a node was given. If that fails, warns that its log is left out and returns undefined. */
-async function secretsOf(node: ReadinessNode | undefined, engine: string | undefined): Promise<string[] | undefined> {
+async function secretsOf(
+  node: ReadinessNode | undefined,
+  engine: string | undefined,
+): Promise<string[] | undefined> {
   if (node === undefined) return [];
   const { key, container, secretFiles = [] } = node;
   try {

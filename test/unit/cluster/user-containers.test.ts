@@ -51,6 +51,6 @@ describe("a cluster with the user's containers", () => {
   it("has a log left out if its secrets cannot be read", async () => {
     using docker = machineWith({}, `${logs} cp*) exit 1 ;;`);
     const { stdout, stderr } = await docker.run("logs", "c", "db");
-    assert.deepEqual([stdout, /the log of db is left out/.test(stderr)], ["", true]);
+    assert.deepEqual([stdout, stderr.includes("the log of db is left out")], ["", true]);
   });
 });

@@ -70,7 +70,10 @@ describe("the plan of the user's containers", () => {
         migrate: { image: "m", depends_on: ["proxy"] },
         app: { ...app, depends_on: { migrate: { condition: "service_completed_successfully" } } },
       };
-      const entries = Object.entries(all).map(([name, own]) => [name, name === key ? { ...own, user: "u" } : own]);
+      const entries = Object.entries(all).map(([name, own]) => [
+        name,
+        name === key ? { ...own, user: "u" } : own,
+      ]);
       return planOf(Object.fromEntries(entries) as object);
     };
     const reruns = (before: ClusterPlan, after: ClusterPlan): boolean =>
