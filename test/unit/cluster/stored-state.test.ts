@@ -1,7 +1,8 @@
 // test/stored/8f4ca927/state is a state folder of that release, with a cluster whose drill was killed and a warm
-// cluster. A fake docker client stands in for the engine that they ran on.
+// cluster. That of e4756e95 has a warm cluster, and in `locks` the hold of its test. Paths and the machine's name and
+// boot id were replaced. A fake docker client stands in for the engine that they ran on.
 import assert from "node:assert/strict";
-import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { readRecord } from "../../../automation/inventory/cluster-record";
 import type { KnownCluster } from "../../../automation/inventory/known-clusters";
@@ -16,8 +17,8 @@ const drilled = "stored-drilled";
 const warm = "mesos-1-11-0-2eac874f";
 
 /** Copies the stored state folder to a machine whose engine has one container of the given cluster. */
-function machineWith(cluster: string): FakeDocker {
-  const stored = storedFile("8f4ca927", "state");
+function machineWith(cluster: string, release = "8f4ca927"): FakeDocker {
+  const stored = storedFile(release, "state");
   const record = readFileSync(path.join(stored, "stacks", cluster, "cluster.json"), "utf8");
   const { run } = (JSON.parse(record) as { ownership: { run: string } }).ownership;
   const docker = new FakeDocker(`echo "$*" >>"$0.calls"
@@ -92,5 +93,28 @@ describe("a warm cluster written at commit 8f4ca927", () => {
     assert.match((await docker.run("gc", warm)).stdout, /: removed: it expired/);
     assert.ok(existsSync(path.join(docker.folder, "docker.gone")));
     assert.deepEqual(filesOf(docker, warm), []);
+  });
+});
+
+describe("a warm cluster written at commit e4756e95", () => {
+  const [name = ""] = readdirSync(storedFile("e4756e95", "state", "stacks"));
+
+  it("is protected by the hold of that release's test", async () => {
+    using docker = machineWith(name, "e4756e95");
+    assert.equal((await listed(docker, name))?.warm?.state, "in-use");
+    const { code, stderr } = await docker.run("down", name);
+    assert.equal(code, 3);
+    assert.match(stderr, /is in use: process \d+ on laptop, .*\(a test/);
+  });
+
+  it("is ready without that hold, and is removed by gc with all of its files once idle for too long", async () => {
+    using docker = machineWith(name, "e4756e95");
+    using _state = withEnv({ XDG_STATE_HOME: docker.folder });
+    rmSync(path.join(docker.folder, "mesos-matrix", "locks"), { recursive: true });
+    assert.equal((await listed(docker, name))?.warm?.state, "ready");
+    assert.equal(Object.keys(readBlueprint(name).containers).length, 3);
+    changeWarm(name, { idleUntil: new Date(0).toISOString() });
+    assert.match((await docker.run("gc", name)).stdout, /: removed: it expired/);
+    assert.deepEqual(filesOf(docker, name), []);
   });
 });
