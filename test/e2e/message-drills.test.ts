@@ -66,10 +66,11 @@ describe("a drill at a message", function () {
     const report = await folder.run(file, "--concurrency", "1");
     assert.deepEqual(failuresIn(report), []);
     const own = allWarm().filter((warm) => warm.folder === realpathSync(folder.scratch.path));
-    const listed = JSON.parse(readFileSync(path.join(folder.scratch.path, "listed.json"), "utf8"));
-    const states = own.map(
-      ({ name }) => listed.find((one: { name: string }) => one.name === name).warm.state,
-    );
+    const listed = JSON.parse(readFileSync(path.join(folder.scratch.path, "listed.json"), "utf8")) as {
+      name: string;
+      warm: { state: string };
+    }[];
+    const states = own.map(({ name }) => listed.find((one) => one.name === name)?.warm.state ?? "");
     assert.deepEqual(states.sort(), ["in-use", "used", "used"]);
     assert.ok(
       own.every(({ state, resetAt = "" }) => state !== "used" || resetAt <= new Date().toISOString()),
