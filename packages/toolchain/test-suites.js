@@ -197,7 +197,10 @@ const release = {
     ...forTests,
     ...only("lab-stable,lab-testing"),
   ]),
-  install: dockerSuite("installing from git with npm 11 and 12", "test/install", product),
+  install: dockerSuite("installing from git, and the guide's CI job", "test/install", [
+    ...product,
+    ...only("pytest"),
+  ]),
   "released-stacks": dockerSuite("updating real clusters that a released commit created", "test/releases"),
   current: scriptSuite(
     "a fresh clone on the newest Docker, without root",

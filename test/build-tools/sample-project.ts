@@ -6,7 +6,7 @@ import * as path from "node:path";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { cli, root, Scratch } from "../e2e/harness";
 
-const { toolPrograms } = createRequire(path.join(root, "package.json"))(
+export const { toolPrograms } = createRequire(path.join(root, "package.json"))(
   "./packages/toolchain/build-tools.js",
 ) as {
   toolPrograms: (name: string) => string;

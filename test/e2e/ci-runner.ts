@@ -39,6 +39,11 @@ export class CiRunner implements Disposable {
     const section = read("docs/ci.md").split(`### ${heading}\n`)[1] ?? "";
     const [, lines] = /```sh\n(.*?)```/s.exec(section) ?? [];
     assert.ok(lines !== undefined, heading);
+    return this.filledIn(lines);
+  }
+
+  /** Replaces the docs' placeholders with a repository and a commit that have this working tree. */
+  filledIn(lines: string): string {
     return lines
       .replaceAll("<repository>", pathToFileURL(this.#repository).href)
       .replaceAll("<commit>", this.#git("rev-parse", "HEAD"));

@@ -32,7 +32,7 @@ describe("docs/getting-started.md", () => {
     );
 
     edit("test_scheduler.py", '["TASK_STAGING"]', '["TASK_STAGING", "TASK_STARTING"]');
-    // A link stands in for the job's clone. ci-install.test.ts runs the lines that create and set up a real one.
+    // A link stands in for the job's clone. test/install/guide-workflow.test.ts creates and sets up a real one.
     project.env.RUNNER_TEMP = project.home;
     project.shell("ln", "-s", root, path.join(project.home, "mesos-matrix"));
     // The job starts from a fresh checkout, without the earlier runs.
