@@ -9,9 +9,14 @@ const { must } = require("../../launch/run");
 const debian = require("./debian");
 const { installInto, requireRoot, serverPackages } = require("./lab-base");
 
-/** @typedef {"stable" | "testing"} Release */
+/** @typedef {"stable" | "testing" | "podman"} Release */
 
 const docker = ["docker.io", "docker-cli", "docker-buildx", "iptables"];
+// buildx is there because it must not be used.
+const podman = [
+  ...["podman", "crun", "netavark", "aardvark-dns", "nftables", "passt", "uidmap"],
+  ...["docker-cli", "docker-buildx"],
+];
 const week = 7 * 24 * 3600 * 1000;
 
 /**
@@ -28,6 +33,7 @@ const recipes = {
     // The week number is part of the cache key, so that the cached copy is at most a week old.
     week: Math.floor(Date.now() / week),
   },
+  podman: { suite: "testing", packages: [...serverPackages, ...podman], week: Math.floor(Date.now() / week) },
 };
 
 const home = path.join(cacheDir, "lab");
@@ -49,7 +55,7 @@ async function provideCurrentSystem(release, say) {
   fs.mkdirSync(home, { recursive: true });
   const draft = fs.mkdtempSync(path.join(home, "draft-"));
   try {
-    say(`Debian ${suite} with Docker and buildx`);
+    say(`Debian ${suite} with ${release === "podman" ? "Podman" : "Docker"} and buildx`);
     fs.chmodSync(draft, 0o755);
     await debian.bootstrap(suite, draft);
     await installInto(draft, packages);

@@ -155,6 +155,13 @@ const steps = [
     byNameOnly: true,
   },
   {
+    name: "lab-podman",
+    why: "the file system of the machine with Podman",
+    present: () => currentSystemPresent("podman"),
+    provide: (say) => provideCurrentSystem("podman", say),
+    byNameOnly: true,
+  },
+  {
     name: "gcp-provider",
     group: "builds",
     why: "Google's provider and discovery documents, for tests against a local API",

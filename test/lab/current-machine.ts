@@ -4,6 +4,7 @@ import { localBase } from "../../automation/images/debian-base";
 import { docker } from "../../engine/docker";
 import type { HostOptions, LabHost, Release } from "./host";
 import { Lab } from "./lab";
+import { startPodman } from "./podman";
 import { copyPulumi } from "./pulumi-copy";
 import { finish, run, type Finished } from "./run";
 
@@ -35,9 +36,11 @@ export class CurrentMachine {
   }
 
   static async start(release: Release, shared?: HostOptions["shared"]): Promise<CurrentMachine> {
-    const machine = new CurrentMachine(await Lab.start([{ current: release, user, shared: shared ?? {} }]));
+    const host = { current: release, docker: release !== "podman", user, shared: shared ?? {} };
+    const machine = new CurrentMachine(await Lab.start([host]));
     try {
-      await machine.host.must("usermod", "--append", "--groups", "docker", user);
+      if (host.docker) await machine.host.must("usermod", "--append", "--groups", "docker", user);
+      else await startPodman(machine.host, user);
       machine.#copyMirrorSettings();
       copyPulumi(machine.file(".cache"));
       await machine.load({ [localBase]: "debian:bookworm-slim" });

@@ -18,7 +18,8 @@ import { imageStore, stock } from "./images";
 import type { LabNetwork } from "./network";
 import { finish, run, tolerant, type Finished } from "./run";
 
-export type Release = "stable" | "testing";
+/** `podman` is Debian testing with Podman instead of Docker Engine. */
+export type Release = "stable" | "testing" | "podman";
 
 export interface HostOptions {
   /** Whether Docker is installed and running. Defaults to true. */

@@ -1,0 +1,46 @@
+#!/bin/bash
+# Does on a lab host what systemd's podman.socket does, for root and for the user $1.
+set -euo pipefail
+user=$1
+runtime=/run/user/$(id -u "$user")
+
+# Only /var/lib/docker is not on an overlay file system.
+install -d -o "$user" "/var/lib/docker/$user"
+install -d -o "$user" "/home/$user/.config" "/home/$user/.config/containers"
+storage() { printf '[storage]\ndriver = "overlay"\ngraphroot = "/var/lib/docker/%s"\nrunroot = "%s"\n' "$@"; }
+storage root /run/containers/storage >/etc/containers/storage.conf
+storage "$user" "$runtime/containers" >"/home/$user/.config/containers/storage.conf"
+
+# The lab has no systemd. It may also lack cgroup controllers, and the right to raise a limit.
+cat >/etc/containers/containers.conf <<END
+[containers]
+log_driver = "k8s-file"
+pids_limit = 0
+default_ulimits = ["nofile=$(ulimit -Hn):$(ulimit -Hn)", "nproc=$(ulimit -Hu):$(ulimit -Hu)"]
+[engine]
+cgroup_manager = "cgroupfs"
+events_logger = "file"
+END
+
+# Keep pulls on this host, where they fail at once.
+cat >/etc/containers/registries.conf <<'END'
+[[registry]]
+prefix = "docker.io"
+location = "127.0.0.1:9"
+END
+
+# A command enters the host's namespaces but not its cgroup, and Podman reads its own cgroup.
+echo $$ >/sys/fs/cgroup/init/cgroup.procs
+install -d /run/podman /run/user
+install -d -o "$user" -m 700 "$runtime" "$runtime/podman"
+serve="setsid podman system service --time 0"
+$serve </dev/null >/var/log/podman.log 2>&1 &
+su --login "$user" --command "XDG_RUNTIME_DIR=$runtime $serve </dev/null >/tmp/podman.log 2>&1 &"
+for socket in /run/podman/podman.sock "$runtime/podman/podman.sock"; do
+  until docker --host "unix://$socket" version >/dev/null 2>&1; do
+    if ((SECONDS > 100)); then cat /var/log/podman.log /tmp/podman.log >&2 && exit 1; fi
+    sleep 0.5
+  done
+done
+chown "$user" /run/podman/podman.sock
+ln -s /run/podman/podman.sock /run/docker.sock

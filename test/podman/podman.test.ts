@@ -1,0 +1,205 @@
+import assert from "node:assert/strict";
+import { chownSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import type { Finding } from "../../automation/doctor/finding";
+import { localBase } from "../../automation/images/debian-base";
+import type { CellResult, RunReport } from "../../automation/report/run-report";
+import { drillCluster } from "../drills/scenes";
+import { matrixFile } from "../e2e/matrix-file";
+import type { CurrentMachine } from "../lab/current-machine";
+import { podmanHosts } from "../lab/podman";
+import { inProject, loadSlowImages, startWithClone } from "../lab/project";
+import type { Finished } from "../lab/run";
+import { needsLab } from "../needs-root";
+
+const version = "1.11.0";
+const framework = ["node", "examples/node-framework/main.js"];
+
+const drills: readonly ({ readonly name: string } & Record<string, unknown>)[] = [
+  { name: "leader-dies" },
+  { name: "leader-freezes" },
+  { name: "agent-restarts" },
+  { name: "agent-lost" },
+  { name: "agent-partitioned" },
+  { name: "zookeeper-quorum-lost" },
+  { name: "connection-cut" },
+  { name: "message-lost", when: { call: "ACCEPT" }, waive: ["outcome"] },
+];
+
+needsLab.describe("Podman", function () {
+  this.timeout(1_800_000);
+  let machine: CurrentMachine;
+
+  before(async () => {
+    machine = await startWithClone("podman");
+    await machine.must(`${inProject} node -e 'require("./launch/build").markBuilt()'`);
+    // Only the rootless Podman builds Mesos and ZooKeeper. It builds the smaller images too, and so does root's.
+    await loadSlowImages(machine, version);
+    await machine.must(`docker save ${localBase} | docker --host ${podmanHosts.rootless} load`, 600);
+  });
+  after(() => (machine as CurrentMachine | undefined)?.[Symbol.asyncDispose]());
+
+  function write(name: string, text: string): void {
+    const file = machine.file(`project/${name}`);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, text, { mode: 0o755 });
+    const { uid, gid } = statSync(machine.file("project"));
+    chownSync(file, uid, gid);
+  }
+
+  for (const [mode, host] of Object.entries(podmanHosts)) {
+    const rootless = mode === "rootless";
+    const prefix = `export DOCKER_HOST=${host}; ${inProject} PATH=$PWD/bin:$PATH &&`;
+    const shell = (script: string): Promise<Finished> => machine.shell(`${prefix} ${script}`, 1500);
+    const must = (script: string): Promise<string> => machine.must(`${prefix} ${script}`, 1500);
+
+    const run = (matrix: Parameters<typeof matrixFile>[0], flags = ""): Promise<Finished> => {
+      write(`${mode}.json`, matrixFile({ ...matrix, test: { timeout: "5m", ...matrix.test } }));
+      return shell(`mesos-matrix run ${mode}.json ${flags}`);
+    };
+
+    /** Runs a matrix, all of whose cells must pass with complete evidence. */
+    const passed = async (
+      matrix: Parameters<typeof matrixFile>[0],
+      flags = "",
+    ): Promise<readonly CellResult[]> => {
+      const { code, stdout, stderr } = await run(matrix, `--strict --json ${flags}`);
+      assert.notEqual(stdout, "", stderr);
+      const { cells } = JSON.parse(stdout) as RunReport;
+      assert.equal(code, 0, `${cells.map(({ reason }) => reason).join("\n")}\n${stderr}`);
+      return cells;
+    };
+
+    const objects = (): Promise<string> =>
+      must(
+        "docker ps --all --quiet; docker volume ls --quiet; docker network ls -q -f label=mesos-matrix.cluster",
+      );
+
+    describe(mode, () => {
+      afterEach("nothing is left", async () => {
+        await must("mesos-matrix down --warm");
+        assert.equal(await objects(), "");
+      });
+
+      it("passes doctor, which builds the images", async () => {
+        const findings = JSON.parse(await must("mesos-matrix doctor --json")) as Finding[];
+        const of = (check: string): Finding | undefined => findings.find((one) => one.check === check);
+        assert.match(of("docker-engine")?.what ?? "", rootless ? /^rootless Podman \d/ : /^Podman \d/);
+        assert.equal(of("podman")?.level, "warn");
+        assert.equal(of("default-images")?.level, "ok", of("default-images")?.why);
+        assert.match(of("container-addresses")?.what ?? "", rootless ? /a relay/ : /its own address/);
+        assert.equal((await must("docker image ls --quiet mesos-matrix/relay")) !== "", rootless);
+      });
+
+      it("runs a matrix of two cells at once", async () => {
+        const cells = await passed(
+          { versions: [version, `${version}-rc1`], command: framework },
+          "--concurrency 2",
+        );
+        assert.deepEqual(
+          cells.map(({ verdict }) => verdict),
+          ["passed", "passed"],
+        );
+      });
+
+      it("changes a stack in place with pulumi up", async () => {
+        const configure = (count: number, flags: object): void => {
+          const cluster = {
+            ...{ mesos: { version, image: "apache" }, masters: { flags } },
+            agents: [{ count, resources: "cpus:1;mem:256" }],
+            containers: { db: { image: localBase, command: ["sleep", "3600"], ports: ["5432"] } },
+          };
+          write(`Pulumi.${mode}.yaml`, JSON.stringify({ config: { "mesos-matrix:cluster": cluster } }));
+        };
+        const pulumi = (words: string): Promise<string> => must(`pulumi ${words} --stack ${mode}`);
+        const containers = async (): Promise<string[]> =>
+          (await must("docker ps --format '{{.Names}} {{.ID}}'")).split("\n").sort();
+        configure(1, {});
+        await must(`pulumi stack select --create ${mode}`);
+        try {
+          await pulumi("up --yes --skip-preview");
+          await pulumi("preview --refresh --expect-no-changes");
+          const before = await containers();
+          configure(2, { max_completed_frameworks: 7 });
+          await pulumi("up --yes --skip-preview");
+          const after = await containers();
+          assert.deepEqual(
+            after.filter((line) => !line.includes("agent-2")),
+            before,
+          );
+          const { masters } = JSON.parse(await pulumi("stack output --json")) as {
+            masters: Record<string, string>;
+          };
+          const fetched = `fetch("${masters["master-1"] ?? ""}/state").then((a) => a.text()).then(console.log)`;
+          const state = JSON.parse(await must(`node -e '${fetched}'`)) as {
+            flags: Record<string, string>;
+            activated_slaves: number;
+          };
+          assert.deepEqual([state.flags.max_completed_frameworks, state.activated_slaves], ["7", 2]);
+        } finally {
+          await pulumi("destroy --yes --skip-preview");
+        }
+      });
+
+      it("resets a warm cluster for the next run", async () => {
+        const [first] = await passed({ command: framework }, "--reuse");
+        const [second] = await passed({ command: framework }, "--reuse");
+        assert.deepEqual([first?.reused, second?.reused, second?.cluster], [false, true, first?.cluster]);
+      });
+
+      it("runs a test in an image that it builds", async () => {
+        write("tester/Dockerfile", `FROM ${localBase}\nRUN touch /built\n`);
+        const ask = String.raw`exec 3<>/dev/tcp/master-1/5050; printf 'GET /version HTTP/1.1\r\nHost: a\r\n\r\n' >&3`;
+        const command = [
+          "bash",
+          "-ec",
+          `test -e /built; test -e package.json; ${ask}; head -1 <&3 | grep 200`,
+        ];
+        await passed({ command, test: { image: { build: "tester" }, framework: false } });
+      });
+
+      it("names the step at which a build fails", async () => {
+        write("broken/Dockerfile", `FROM ${localBase}\nRUN echo no luck && exit 7\n`);
+        const { stdout, stderr } = await run({ command: ["true"], test: { image: { build: "broken" } } });
+        assert.match(stdout + stderr, /step 2\/2 failed with exit code 7: RUN echo .*\n +no luck/);
+      });
+
+      for (const drill of drills.filter(({ name }) => !rootless || name !== "leader-freezes")) {
+        it(`passes the drill ${drill.name}`, async () => {
+          const cluster = { ...drillCluster(version, 1), mesos: { image: "apache" } };
+          const masters = drill.name.startsWith("leader") ? {} : { axes: { "masters.count": [1] } };
+          const [cell] = await passed({ cluster, ...masters, command: [...framework, "1"], test: { drill } });
+          assert.ok(cell?.drill?.claims.some(({ outcome }) => outcome === "passed"));
+        });
+      }
+
+      it("refuses what this Podman cannot do", async () => {
+        const refusal = async (
+          matrix: Omit<Parameters<typeof matrixFile>[0], "command">,
+        ): Promise<string> => {
+          const { code, stdout, stderr } = await run({ ...matrix, command: ["true"] });
+          assert.notEqual(code, 0);
+          return stdout + stderr;
+        };
+        const agents = [{ containerizers: "docker,mesos" }];
+        assert.match(await refusal({ cluster: { agents } }), /containerizers docker needs privileges/);
+        const containers = { db: { image: localBase, healthcheck: { test: "true" } } };
+        assert.match(await refusal({ cluster: { containers } }), /never runs a health check/);
+        const freeze = { cluster: { masters: { count: 3 } }, test: { drill: "leader-freezes" } };
+        if (rootless) assert.match(await refusal(freeze), /rootless engine without cgroups/);
+      });
+    });
+  }
+
+  it("refuses Podman's own client as the docker command", async () => {
+    write("shim/docker", '#!/bin/sh\nexec podman --remote "$@"\n');
+    for (const command of ["doctor", "up"]) {
+      const shim = "XDG_RUNTIME_DIR=/run/user/1000 PATH=$PWD/shim:$PATH";
+      const { code, stdout, stderr } = await machine.shell(
+        `${inProject} ${shim} bin/mesos-matrix ${command}`,
+      );
+      assert.match(stdout + stderr, /the docker command is Podman's own client/);
+      assert.equal(code, 3);
+    }
+  });
+});
