@@ -216,7 +216,12 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
         ipamConfigs: [{ subnet: network.subnet, gateway: network.gateway }],
         labels: labelList(labels),
       },
-      this.names.options("network", { parent: this, ...this.host(host.key).options }),
+      // Podman reports options that we never set, and a difference in them would replace the network.
+      this.names.options("network", {
+        parent: this,
+        ...this.host(host.key).options,
+        ignoreChanges: ["ipamOptions"],
+      }),
     );
   }
 }

@@ -12,6 +12,7 @@ import type {
   Labels,
 } from "./docker-types";
 import { httpGet } from "./http-get";
+import { dockerState, PodmanClientError, withShortNames } from "./podman";
 
 export type QueryOptions = Pick<DockerOptions, "engine" | "signal" | "timeout">;
 
@@ -40,13 +41,20 @@ export interface ContainerSummary {
 export const liveStates = ["running", "restarting", "paused"];
 
 /** Lists containers, including stopped ones, newest first. */
-export function listContainers(filters: Filters, options: QueryOptions = {}): Promise<ContainerSummary[]> {
-  return query(
+export async function listContainers(
+  { status, ...filters }: Filters,
+  options: QueryOptions = {},
+): Promise<ContainerSummary[]> {
+  const rows = await query(
     options,
-    async (get) =>
-      ((await get(listPath("/containers/json", filters) + "&all=1")) as DockerContainerRow[]).map(summaryOf),
-    async () => (await listByClient("container", filters, options)).map((one) => summaryOf(rowOf(one))),
+    async (get) => (await get(listPath("/containers/json", filters) + "&all=1")) as DockerContainerRow[],
+    async () => (await listByClient("container", filters, options)).map(rowOf),
   );
+  // Engines differ in their order, and refuse to filter by a state that they do not have.
+  return rows
+    .toSorted((a, b) => b.Created - a.Created)
+    .map(summaryOf)
+    .filter(({ state }) => status?.includes(state) ?? true);
 }
 
 export async function listNetworks(filters: Filters, options: QueryOptions = {}): Promise<DockerNetwork[]> {
@@ -69,15 +77,44 @@ export async function listVolumes(filters: Filters, options: QueryOptions = {}):
 }
 
 /** Inspects containers by name or id, and skips any that do not exist. */
-export function inspectContainers(
+export async function inspectContainers(
   names: readonly string[],
   options: QueryOptions = {},
 ): Promise<DockerContainer[]> {
-  return inspect("container", names, options);
+  const containers = await inspect("container", names, options);
+  return Promise.all(
+    containers.map(async (one) => {
+      const Status = (await awaitsRestart(one, options)) ? "restarting" : dockerState(one.State.Status);
+      return { ...one, State: { ...one.State, Status } };
+    }),
+  );
 }
 
-export function inspectImages(names: readonly string[], options: QueryOptions = {}): Promise<DockerImage[]> {
-  return inspect("image", names, options);
+/**
+ * Podman has no state `restarting`, and says `exited` until its cleanup has restarted the container. Only its own API
+ * shows that the cleanup is still to come, and whether a deliberate kill has cancelled the restart.
+ */
+async function awaitsRestart(
+  { Id, State, HostConfig }: DockerContainer,
+  options: QueryOptions,
+): Promise<boolean> {
+  // Podman calls every runtime `oci`.
+  if (HostConfig.Runtime !== "oci" || dockerState(State.Status) !== "exited" || State.ExitCode === 0)
+    return false;
+  if (HostConfig.RestartPolicy?.Name !== "on-failure") return false;
+  const own = (await query(
+    options,
+    (get) => get(`/v4.0.0/libpod/containers/${Id}/json`),
+    () => Promise.resolve(undefined),
+  )) as { readonly State: { readonly Status: string; readonly StoppedByUser?: boolean } } | undefined;
+  return own !== undefined && own.State.Status !== "exited" && own.State.StoppedByUser !== true;
+}
+
+export async function inspectImages(
+  names: readonly string[],
+  options: QueryOptions = {},
+): Promise<DockerImage[]> {
+  return (await inspect("image", names, options)).map(withShortNames);
 }
 
 export function inspectNetworks(
@@ -96,12 +133,27 @@ export function engineVersion(options: QueryOptions = {}): Promise<DockerVersion
   );
 }
 
+/** Whether the local engine's socket answers a ping. Podman needs much longer for its version, as it asks dpkg or rpm. */
+export async function answersPing(signal: AbortSignal): Promise<boolean> {
+  try {
+    const socketPath = await clientSocket();
+    return (
+      socketPath !== undefined && (await httpGet({ socketPath }, "/_ping", userAgent, signal)).status === 200
+    );
+  } catch {
+    return false;
+  }
+}
+
 /**
  * Runs `docker info`. This always uses the docker client rather than the socket, so that a broken client is noticed
  * before a cluster is changed.
+ * @throws PodmanClientError
  */
 export async function engineInfo(options: QueryOptions = {}): Promise<DockerInfo> {
-  return JSON.parse(await docker(["info", "--format", "{{json .}}"], options)) as DockerInfo;
+  const info = JSON.parse(await docker(["info", "--format", "{{json .}}"], options)) as DockerInfo;
+  if (info.host?.buildahVersion !== undefined) throw new PodmanClientError();
+  return info;
 }
 
 /** Sends a GET to the Docker Engine API. Resolves to undefined on 404. */
@@ -181,7 +233,7 @@ async function listByClient<Kind extends Exclude<keyof Kinds, "image">>(
   options: QueryOptions,
 ): Promise<Kinds[Kind][]> {
   const flags = { container: ["--all", "--no-trunc"], network: ["--no-trunc"], volume: [] }[kind];
-  const filterArgs = (["label", "name", "status"] as const).flatMap((key) =>
+  const filterArgs = (["label", "name"] as const).flatMap((key) =>
     (filters[key] ?? []).flatMap((value) => ["--filter", `${key}=${value}`]),
   );
   const listed = await docker([kind, "ls", "--quiet", ...flags, ...filterArgs], options);
@@ -219,7 +271,7 @@ function summaryOf(row: DockerContainerRow): ContainerSummary {
     // Pick the container's own name. A container that is the target of a `--link` also has names like /other/alias.
     name: row.Names.find((name) => name.lastIndexOf("/") === 0)?.slice(1) ?? row.Id,
     imageId: row.ImageID,
-    state: row.State,
+    state: dockerState(row.State),
     created: new Date(row.Created * 1000).toISOString(),
     labels: row.Labels ?? {},
     networks: Object.keys(row.NetworkSettings?.Networks ?? {}),

@@ -30,6 +30,8 @@ export interface DockerContainer {
   readonly HostConfig: {
     readonly NetworkMode: string;
     readonly PidMode?: string;
+    readonly Runtime?: string;
+    readonly RestartPolicy?: { readonly Name: string };
     readonly SecurityOpt?: readonly string[] | null;
   };
   readonly Mounts: readonly {
@@ -119,6 +121,8 @@ export interface DockerInfo {
   readonly CgroupDriver?: string;
   readonly Driver?: string;
   readonly DockerRootDir?: string;
+  /** Entries such as `name=rootless` or `name=seccomp,profile=builtin`. */
+  readonly SecurityOptions?: readonly string[] | null;
   readonly IPv4Forwarding?: boolean;
   readonly HttpProxy?: string;
   readonly HttpsProxy?: string;

@@ -1,14 +1,15 @@
-import { engineVersion, inspectNetworks } from "./docker-queries";
+import { inspectNetworks } from "./docker-queries";
+import type { DockerVersion } from "./docker-types";
+import { isPodman } from "./podman";
 
 /**
  * Whether the engine has a bug that miscounts a network's containers when several exit at once. The engine then refuses
  * to remove the empty network until Docker is restarted. The bug was fixed in Docker 28.1. Source: moby/moby
  * libnetwork/endpoint_cnt.go, libnetwork/network.go.
  */
-export async function hasEndpointCountBug(engine?: string): Promise<boolean> {
-  const { Version } = await engineVersion({ engine });
-  const [major = 0, minor = 0] = Version.split(".").map(Number);
-  return !(major > 28 || (major === 28 && minor >= 1));
+export function hasEndpointCountBug(version: DockerVersion): boolean {
+  const [major = 0, minor = 0] = version.Version.split(".").map(Number);
+  return !isPodman(version) && !(major > 28 || (major === 28 && minor >= 1));
 }
 
 /** Returns the names of the running containers that are attached to a network. */

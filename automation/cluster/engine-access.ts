@@ -1,14 +1,18 @@
+import { PassThrough } from "node:stream";
 import type { ClusterSpec } from "../../config/spec";
 import { bindMountArgs, isMissingBindSource } from "../../engine/bind-mount";
 import { docker } from "../../engine/docker";
 import { engineAddress } from "../../engine/docker-address";
 import { inspectNetworks } from "../../engine/docker-queries";
-import type { WorkOptions } from "../../engine/docker-stream";
+import { dockerStream, type WorkOptions } from "../../engine/docker-stream";
 import { PreconditionError } from "../../engine/precondition";
 import { isRouted } from "../../engine/routed";
 import { ipNumber, ipText } from "../../plan/subnet";
+import { baseImage } from "../images/debian-base";
 import { registryOf } from "../images/registry/look-up";
+import type { PullOptions } from "../images/registry/pull";
 import { provideRelayImage } from "../images/sources/relay";
+import { engineFacts } from "./engine-review";
 
 /** Caches the mount sources that have already been verified as accessible to the engine. */
 const visible = new Set<string>();
@@ -25,7 +29,7 @@ export async function prepareAccess(
   work: WorkOptions,
 ): Promise<void> {
   const remote = /^(tcp|ssh):/.test((await engineAddress()) ?? process.env.DOCKER_HOST ?? "");
-  const routed = await isDefaultBridgeRouted();
+  const routed = await isDefaultBridgeRouted(spec, work);
   // Skip the relay container only if the engine is both local and reachable. Reachability alone is not enough: a
   // remote engine can appear reachable if an engine on this machine uses the same bridge addresses.
   if (routed && !remote) return;
@@ -71,7 +75,40 @@ async function requireVisibleToEngine(sources: readonly string[], image: string)
  * Whether this process can reach the engine's default bridge. The bridge is tested because the cluster's own
  * network does not exist yet.
  */
-export async function isDefaultBridgeRouted(): Promise<boolean> {
+export async function isDefaultBridgeRouted(
+  { registry }: Pick<ClusterSpec, "registry">,
+  { say, signal }: WorkOptions,
+): Promise<boolean> {
+  const { podman } = await engineFacts();
+  if (podman === undefined) return hasRouteToBridge();
+  // A rootless Podman has its own network namespace, so a bridge that we can reach would be that of root's Podman.
+  if (podman.rootless) return false;
+  routedToPodman ??= await hasRouteToBridgeInUse({ say, signal, registry: registryOf(registry) });
+  return routedToPodman;
+}
+
+let routedToPodman: boolean | undefined;
+
+/** Podman creates a bridge only while a container uses it, so this starts one. */
+async function hasRouteToBridgeInUse(options: PullOptions): Promise<boolean> {
+  const stdin = new PassThrough();
+  let routed: Promise<boolean> | undefined;
+  const onLine = (): void => {
+    routed = hasRouteToBridge()
+      .catch(() => false)
+      .finally(() => stdin.end());
+  };
+  const run = ["run", "--rm", "--interactive", "--network", "bridge", await baseImage(options)];
+  await dockerStream([...run, "sh", "-c", "echo up; cat"], {
+    timeout: 60,
+    signal: options.signal,
+    stdin,
+    onLine,
+  });
+  return routed ?? false;
+}
+
+async function hasRouteToBridge(): Promise<boolean> {
   const [bridge] = await inspectNetworks(["bridge"]);
   const config = bridge?.IPAM.Config?.find(({ Subnet }) => Subnet?.includes("."));
   if (config?.Subnet === undefined) return false;

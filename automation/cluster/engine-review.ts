@@ -1,22 +1,24 @@
 import { noteLine, reviewCluster, type Review } from "../../config/compatibility/review";
 import type { HostFacts } from "../../config/compatibility/rule";
 import { usesDocker } from "../../config/compatibility/settings";
+import type { DrillSpec } from "../../config/drills/drill-spec";
 import type { CellSpec, ClusterSpec } from "../../config/spec";
 import { NoEngineError } from "../../engine/docker";
-import { engineInfo, engineVersion } from "../../engine/docker-queries";
-import type { DockerInfo, DockerVersion } from "../../engine/docker-types";
+import { answersPing, engineInfo, engineVersion } from "../../engine/docker-queries";
+import type { DockerInfo } from "../../engine/docker-types";
+import { hasSecurityOption, podmanFacts } from "../../engine/podman";
 import { PreconditionError } from "../../engine/precondition";
 import { rememberPlatform } from "../images/platform";
 import { coveringRoute } from "./subnet";
 
-/** The timeout for the engine's version request. A healthy engine responds in well under a second, even under load. */
+/** The timeout for the engine's first answer. A healthy engine responds in well under a second, even under load. */
 export const firstAnswerSeconds = 8;
 
 let known: Promise<HostFacts> | undefined;
 
 /**
  * Returns facts about the local engine, queried once per process.
- * @throws PreconditionError if the engine is Podman or does not respond
+ * @throws PreconditionError if the engine does not respond, or the docker command is Podman's
  */
 export function engineFacts(): Promise<HostFacts> {
   known ??= queryEngine().catch((error: unknown) => {
@@ -31,43 +33,30 @@ async function queryEngine(): Promise<HostFacts> {
   const hung = new AbortController();
   const timer = setTimeout(() => hung.abort(), firstAnswerSeconds * 1000);
   const info = engineInfo({ signal: hung.signal });
-  // Only the version call gets the short timeout. `docker info` is slower, because it runs every client
-  // plugin.
+  void answersPing(hung.signal).then((answers) => answers && clearTimeout(timer));
+  // Only the ping and the version call get the short timeout. `docker info` is slower, because it runs every
+  // client plugin.
   const version = engineVersion({ signal: hung.signal }).finally(() => clearTimeout(timer));
   // Wait for both calls even if one fails. If `docker` is really Podman's CLI, the version call may fail, and
   // only `docker info` identifies Podman.
-  const answers = await Promise.allSettled([info, version]);
+  await Promise.allSettled([info, version]);
   if (hung.signal.aborted) {
     throw new PreconditionError(
       `the Docker engine did not answer within ${firstAnswerSeconds} s\nrestart it, or check DOCKER_HOST and your Docker context`,
     );
   }
-  if (answers.some((answer) => answer.status === "fulfilled" && isPodman(answer.value))) {
-    throw new PreconditionError(
-      "the engine is Podman, which is not supported, because a running cluster cannot be changed on it\n" +
-        "use Docker, which also runs rootless: point DOCKER_HOST or your Docker context at it",
-    );
-  }
-  const [server, about] = [await version, await info];
+  const [about, server] = [await info, await version];
+  const podman = podmanFacts(server, about);
   await rememberPlatform(server);
   return {
     ...factsOf(about),
     kernel: about.KernelVersion,
-    withoutCgroups: about.CgroupDriver === "none",
+    withoutCgroups: about.CgroupDriver === "none" || (podman?.rootless === true && !podman.systemd),
+    podman,
     oldestApi: server.MinAPIVersion,
     coveringRoute: coveringRoute(),
-    rootless: (about as { SecurityOptions?: string[] | null }).SecurityOptions?.includes("name=rootless"),
+    rootless: hasSecurityOption(about, "rootless"),
   };
-}
-
-/**
- * Detects Podman, which is unsupported: with Podman 5.8, an update tries to create the cluster's network
- * again and fails.
- */
-function isPodman({ Components, host }: Pick<DockerVersion, "Components"> & DockerInfo): boolean {
-  return (
-    host?.buildahVersion !== undefined || (Components ?? []).some(({ Name }) => Name === "Podman Engine")
-  );
 }
 
 /**
@@ -105,6 +94,8 @@ export function factsOf({
  */
 export async function reviewForLocalEngine(spec: ClusterSpec): Promise<Review> {
   const facts = spec.target.kind === "local" ? await engineFacts() : {};
+  const review = reviewCluster(spec, facts);
+  if (review.refused.length > 0) return review;
   // On an engine without cgroups, `docker rm --force` cannot stop agents that run Docker tasks (seen with
   // rootless Docker 28.5).
   if (facts.withoutCgroups === true && spec.agents.some((group) => usesDocker(spec, group))) {
@@ -113,7 +104,16 @@ export async function reviewForLocalEngine(spec: ClusterSpec): Promise<Review> {
         "remove docker from containerizers, or use an engine that runs as root",
     );
   }
-  return reviewCluster(spec, facts);
+  return review;
+}
+
+/** @throws PreconditionError if the drill pauses a container of the local engine, and that engine cannot do so */
+export async function requirePausable({ name }: DrillSpec): Promise<void> {
+  if (name !== "leader-freezes" || (await engineFacts()).withoutCgroups !== true) return;
+  throw new PreconditionError(
+    `the drill ${name} pauses a container, which a rootless engine without cgroups cannot do\n` +
+      "start the engine in a systemd user session, use one that runs as root, or leave out that drill",
+  );
 }
 
 /**
@@ -141,6 +141,8 @@ export async function reviewCellsForLocalEngine<Chosen extends { readonly cell: 
     if (error instanceof NoEngineError) return chosen;
     throw error;
   }
+  for (const { cell } of chosen)
+    if (cell.drill !== undefined && cell.cluster.target.kind === "local") await requirePausable(cell.drill);
   return Promise.all(
     chosen.map(async (one) =>
       one.cell.refused.length > 0

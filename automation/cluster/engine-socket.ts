@@ -5,6 +5,7 @@ import { docker, DockerError, NoEngineError } from "../../engine/docker";
 import { clientSocket, defaultSocket } from "../../engine/docker-address";
 import { PreconditionError } from "../../engine/precondition";
 import { packageRoot } from "../system/paths";
+import { engineFacts } from "./engine-review";
 
 /** Caches the socket path, because the engine does not change while this process runs. */
 let known: string | undefined;
@@ -22,7 +23,9 @@ export async function findEngineSocket(nodeImage: string, signal?: AbortSignal):
   const tried = new Set<string>();
   // Try the standard path first. Running clusters already mount it, and switching to another path would
   // recreate their agents.
-  for (const candidates of [() => [defaultSocket], clientSockets, () => daemonSockets(nodeImage, run)]) {
+  // Podman would create a folder at that path if the socket is elsewhere.
+  const standard = (await engineFacts()).podman === undefined ? [defaultSocket] : [];
+  for (const candidates of [() => standard, clientSockets, () => daemonSockets(nodeImage, run)]) {
     for (const socket of await candidates()) {
       if (tried.has(socket)) continue;
       tried.add(socket);

@@ -44,7 +44,7 @@ export async function prepareLibmesos(
   if (version === undefined) return undefined;
   const own = setByUser(env);
   const setsAddress = !own.address;
-  if (setsAddress) await requireRouteToScheduler(cluster, image);
+  if (setsAddress) await requireRouteToScheduler(cluster, image, { say, signal });
   if (own.library) {
     say(
       `MESOS_NATIVE_JAVA_LIBRARY is already set, so the test uses that library and not libmesos ${version}`,
@@ -116,8 +116,9 @@ export function relayOnlyError(): LibmesosError {
 }
 
 async function requireRouteToScheduler(
-  { target }: LibmesosCluster,
+  { target, registry }: LibmesosCluster,
   image: string | undefined,
+  work: WorkOptions,
 ): Promise<void> {
   if (target.kind !== "local") {
     throw new LibmesosError(
@@ -125,5 +126,5 @@ async function requireRouteToScheduler(
         "use target: local, or set LIBPROCESS_IP yourself if the hosts and this machine can reach each other directly",
     );
   }
-  if (image === undefined && !(await isDefaultBridgeRouted())) throw relayOnlyError();
+  if (image === undefined && !(await isDefaultBridgeRouted({ registry }, work))) throw relayOnlyError();
 }

@@ -9,7 +9,9 @@ import { avoidSubnet } from "./subnet";
 
 /** Whether the engine refused a network because its subnet is in use. @param errors Pulumi's error messages */
 export function lostSubnet(errors: readonly string[]): boolean {
-  return errors.some((text) => /Pool overlaps with other one|networks have overlapping IPv4/.test(text));
+  return errors.some((text) =>
+    /Pool overlaps with other one|networks have overlapping IPv4|subnet \S+ is already used/.test(text),
+  );
 }
 
 /**

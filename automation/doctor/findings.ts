@@ -1,7 +1,9 @@
 import { gte, valid } from "semver";
+import { PodmanClientError } from "../../engine/podman";
 import { cgroupV1Boot, hostNeeds, refusesOldClients } from "../../mesos/host-needs";
 import { block, good, warn, type Finding } from "./finding";
 import type { Engine, Machine } from "./machine";
+import { podmanFindings } from "./podman";
 
 const GIB = 2 ** 30;
 const oldestNode = "22.12.0";
@@ -96,6 +98,8 @@ function dockerFindings(machine: Machine): Finding[] {
       ),
     ];
   }
+  if (machine.podmanClient === true)
+    return [block("docker-client", PodmanClientError.problem, PodmanClientError.remedy, "")];
   const clientIsThere = good("docker-client", `docker client ${client}`);
   if (engine === undefined) {
     const mend = platform === "darwin" ? "open -a Docker" : setUp;
@@ -109,7 +113,7 @@ function dockerFindings(machine: Machine): Finding[] {
     engine.os === "linux"
       ? good(
           "docker-engine",
-          `Docker Engine ${engine.version}, API ${engine.oldestApi ?? "?"} to ${engine.api}, ${engine.storage}`,
+          `${engineName(engine)} ${engine.version}, API ${engine.oldestApi ?? "?"} to ${engine.api}, ${engine.storage}`,
         )
       : block(
           "docker-engine",
@@ -118,7 +122,8 @@ function dockerFindings(machine: Machine): Finding[] {
           "docker context ls   # choose a Linux engine with: docker context use NAME",
         ),
     oldImages(engine.version),
-    oldClients(engine),
+    ...(engine.podman === undefined ? [oldClients(engine)] : podmanFindings(engine.podman, engine.version)),
+    ...selinux(engine),
     cgroup(engine.cgroup, machine),
     // Whether another processor can emulate x86-64 is tried later, with a container.
     good("architecture", engine.architecture),
@@ -132,6 +137,18 @@ function dockerFindings(machine: Machine): Finding[] {
           "sysctl -w net.ipv4.ip_forward=1",
         ),
   ];
+}
+
+function engineName({ podman }: Engine): string {
+  return podman === undefined ? "Docker Engine" : podman.rootless ? "rootless Podman" : "Podman";
+}
+
+function selinux(engine: Engine): Finding[] {
+  if (engine.selinux !== true) return [];
+  const why =
+    "mesos-matrix was never run with it, and does not relabel your folders\n" +
+    "if it is enforcing, containers can read the folders of mounts, test.image and libmesos only with this label";
+  return [warn("selinux", "the engine uses SELinux", why, "chcon -R -t container_file_t FOLDER")];
 }
 
 function engineSize({ cpus, memory: bytes }: Engine): Finding[] {
@@ -164,8 +181,10 @@ function oldClients({ version, oldestApi }: Engine): Finding {
   );
 }
 
-function cgroup(version: Engine["cgroup"], { bootOptions }: Machine): Finding {
-  if (version !== "v2") return good("cgroup", `cgroup ${version ?? "of an unknown version"}`);
+function cgroup(version: Engine["cgroup"], { bootOptions, engine }: Machine): Finding {
+  // On Podman, all that needs cgroup v1 is refused anyway.
+  if (version !== "v2" || engine?.podman !== undefined)
+    return good("cgroup", `cgroup ${version ?? "of an unknown version"}`);
   const { options, goneSince } = cgroupV1Boot;
   const mend = {
     grubby: `grubby --update-kernel=ALL --args="${options}"   # then reboot`,

@@ -2,7 +2,8 @@ import { existsSync, readFileSync, statfsSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { errorMessage } from "../../engine/error-message";
-import { engineInfo, engineVersion } from "../../engine/docker-queries";
+import { answersPing, engineInfo, engineVersion } from "../../engine/docker-queries";
+import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../engine/podman";
 import { runProgram } from "../../engine/program";
 import { cgroupV1Boot } from "../../mesos/host-needs";
 import { firstAnswerSeconds } from "../cluster/engine-review";
@@ -15,6 +16,8 @@ export interface Machine {
   readonly node: string;
   /** The Docker client's version, or undefined if it is not on PATH. */
   readonly client: string | undefined;
+  /** Whether the docker command is really Podman's client. */
+  readonly podmanClient?: boolean;
   readonly engine: Engine | undefined;
   /** The Docker client's error, if no engine responds. */
   readonly noEngine: string | undefined;
@@ -55,6 +58,9 @@ export interface Engine {
   readonly storage: string;
   readonly root: string;
   readonly forwarding: boolean;
+  readonly podman?: PodmanFacts | undefined;
+  /** Whether the engine confines containers with SELinux. */
+  readonly selinux?: boolean;
 }
 
 /** Kernel limits that several clusters on one machine may hit. */
@@ -68,7 +74,7 @@ export const kernelLimits = [
 /** Inspects this machine. Every probe has a timeout, and leaves its value undefined if it fails. */
 export async function inspectMachine(): Promise<Machine> {
   const [client, found, pulumi, ssh, openssl] = await Promise.all([
-    clientVersion(),
+    outputOf("docker", ["--version"]),
     engine(),
     pulumiVersion(),
     outputOf("ssh", ["-V"]).then((output) => output !== undefined),
@@ -84,7 +90,8 @@ export async function inspectMachine(): Promise<Machine> {
   return {
     platform: process.platform,
     node: process.versions.node,
-    client,
+    client: client?.match(/version (\S+?),?\s/)?.[1],
+    podmanClient: client?.startsWith("podman") === true,
     engine: typeof found === "string" ? undefined : found,
     noEngine: typeof found === "string" ? found : undefined,
     pulumi,
@@ -111,7 +118,8 @@ export async function inspectMachine(): Promise<Machine> {
 /** Describes the Docker engine, or returns the client's error message if no engine responds. */
 async function engine(): Promise<Engine | string> {
   try {
-    const version = await engineVersion({ timeout: firstAnswerSeconds });
+    const isAlive = await answersPing(AbortSignal.timeout(2000));
+    const version = await engineVersion({ timeout: isAlive ? 20 : firstAnswerSeconds });
     const info = await engineInfo({ timeout: 20 });
     const cgroup = info.CgroupVersion;
     return {
@@ -126,14 +134,12 @@ async function engine(): Promise<Engine | string> {
       storage: info.Driver ?? "",
       root: info.DockerRootDir ?? "",
       forwarding: info.IPv4Forwarding !== false,
+      podman: podmanFacts(version, info),
+      selinux: hasSecurityOption(info, "selinux"),
     };
   } catch (error) {
     return errorMessage(error);
   }
-}
-
-async function clientVersion(): Promise<string | undefined> {
-  return (await outputOf("docker", ["--version"]))?.match(/version (\S+?),?\s/)?.[1];
 }
 
 async function pulumiVersion(): Promise<string | undefined> {

@@ -5,6 +5,7 @@ import { PreconditionError } from "../../engine/precondition";
 import { factsOfPlan } from "../../plan/drills/facts";
 import { needsNetworkTools } from "../../plan/drills/faults";
 import type { ClusterPlan } from "../../plan/types";
+import { requirePausable } from "../cluster/engine-review";
 import { downLines, downNodes } from "../cluster/stopped-nodes";
 import { deliver } from "../images/deliver";
 import type { ImageOptions } from "../images/registry/look-up";
@@ -26,6 +27,7 @@ export async function prepareSite(
   const { cluster } = plan;
   const obstacle = drillObstacle(drill, factsOfPlan(plan));
   if (obstacle !== undefined) throw new PreconditionError(`${obstacle.message}\n${obstacle.cure}`);
+  if (plan.network !== undefined) await requirePausable(drill);
   for (const line of await clearDrills(cluster)) options.say(`after a drill was killed, ${line}`);
   // A cell starts the user's containers as the first part of its test.
   const nodes = plan.readiness.nodes.filter(({ role }) => role !== "user" || options.beforeTest !== true);

@@ -2,9 +2,16 @@ import { setTimeout } from "node:timers/promises";
 import { errorMessage } from "../../engine/error-message";
 import { LABEL } from "../../plan/labels";
 import { docker } from "../../engine/docker";
-import { listContainers, listNetworks, listVolumes, liveStates } from "../../engine/docker-queries";
+import {
+  engineVersion,
+  listContainers,
+  listNetworks,
+  listVolumes,
+  liveStates,
+} from "../../engine/docker-queries";
 import type { Labels } from "../../engine/docker-types";
 import { hasEndpointCountBug, networkRemovalFailure } from "../../engine/networks";
+import { isPodman } from "../../engine/podman";
 import { type AgentObjects, cleanAfterAgents } from "../../engine/host-cleanup";
 import { taskContainers } from "../../engine/task-containers";
 import type { ClusterPlan } from "../../plan/types";
@@ -121,7 +128,8 @@ async function removeOne(kind: Leftover["kind"], name: string, engine: string | 
       });
       return;
     } catch (error) {
-      const removing = String(error).includes("already in progress");
+      // Podman keeps a container until those that share its network, such as a recorder, are gone.
+      const removing = /already in progress|has dependent containers/.test(String(error));
       if (!removing || performance.now() - started > removalTimeoutSeconds * 1000) throw error;
     }
     await setTimeout(200);
@@ -154,7 +162,11 @@ async function removeByKind(
       // Ignore the error. The caller retries each remaining object, and reports any that still cannot be removed.
     }
   };
-  await remove("container", own.container, own.network.length > 0 && (await hasEndpointCountBug(engine)));
+  const version = own.network.length > 0 ? await engineVersion({ engine }) : undefined;
+  // Podman's forced removal sends SIGTERM first, and waits ten seconds for a process that ignores it.
+  if (version !== undefined && isPodman(version) && own.container.length > 0)
+    await docker(["kill", ...own.container], { engine }).catch(() => undefined);
+  await remove("container", own.container, version !== undefined && hasEndpointCountBug(version));
   await remove("container", await taskContainers(cluster, engine));
   await Promise.all([remove("network", keepNetwork ? [] : own.network), remove("volume", own.volume)]);
 }

@@ -41,18 +41,17 @@ export function withDockerProvider(args: MesosClusterArgs, cluster: pulumi.Resou
 /**
  * Checks that the provider uses the same engine as the docker client, because the client builds the images and
  * checks readiness. Engine addresses cannot be compared reliably, so this function compares the random id of each
- * engine's built-in `none` network.
+ * engine's built-in `none` network. Podman has only `bridge`, whose id tells it from Docker, but not from another Podman.
  */
 async function requireSameEngine(provider: docker.Provider): Promise<void> {
-  const [[ours], theirs] = await Promise.all([
-    inspectNetworks(["none"]),
-    docker.getNetwork({ name: "none" }, { provider }).catch((error: unknown) => {
-      const why = errorMessage(error).trim();
-      throw new PreconditionError(`the Docker provider in the cluster's options reaches no engine: ${why}`, {
-        cause: error,
-      });
-    }),
-  ]);
+  const [ours] = await inspectNetworks(["none", "bridge"]);
+  const name = ours?.Name === "none" ? "none" : "bridge";
+  const theirs = await docker.getNetwork({ name }, { provider }).catch((error: unknown) => {
+    const why = errorMessage(error).trim();
+    throw new PreconditionError(`the Docker provider in the cluster's options reaches no engine: ${why}`, {
+      cause: error,
+    });
+  });
   // In a preview, a provider whose settings are still unknown returns no id.
   const { id } = (theirs as Partial<docker.GetNetworkResult> | undefined) ?? {};
   if (id === undefined || id === ours?.Id) return;

@@ -54,6 +54,8 @@ export interface HostFacts {
   readonly memory?: number | undefined;
   /** Whether the engine is rootless and has no cgroups to put containers in. */
   readonly withoutCgroups?: boolean | undefined;
+  /** Set if the engine is Podman. */
+  readonly podman?: { readonly rootless: boolean; readonly systemd: boolean } | undefined;
   /**
    * A description of the existing route that overlaps the cluster's subnet, such as `the route 10.0.0.0/8`. It is set
    * only if no private address range was free of routes.

@@ -12,6 +12,7 @@ import { libmesosRules } from "./libmesos";
 import { imageRules, retiredImageRules } from "./images";
 import { networkRules } from "./network";
 import { pairRules } from "./pairs";
+import { podmanRules } from "./podman";
 import { quorumRules } from "./quorum";
 import { readyTaskRules } from "./ready-task";
 import type { ClusterRule, RuleInfo } from "./rule";
@@ -31,6 +32,7 @@ export const clusterRules: readonly ClusterRule[] = [
   ...libmesosRules,
   ...clusterdRules,
   ...hostRules,
+  ...podmanRules,
   ...isolatorRules,
   ...networkRules,
   ...readyTaskRules,

@@ -29,6 +29,7 @@ async function engineVersion() {
 async function startEngine(say) {
   await refuseExternalEngine();
   if (!(await installed())) {
+    if (!debian.canInstall()) await offerPodman();
     say("installing Debian's docker.io (no Docker engine is installed)");
     // Since Debian 13 the client is a separate package.
     const client = Number(debian.debianVersion()) >= 13 ? ["docker-cli"] : [];
@@ -75,6 +76,17 @@ async function refuseExternalEngine() {
       "unset DOCKER_CONTEXT; docker context use default   # to use this machine's own engine",
     ]);
   }
+}
+
+/** Throws if Podman is installed, because its users need no second engine. */
+async function offerPodman() {
+  if ((await run(["podman", "--version"])).code !== 0) return;
+  const [scope, folder] = debian.isRoot() ? ["", "/run"] : ["--user ", "$XDG_RUNTIME_DIR"];
+  throw new Precondition("no Docker engine answers, but Podman can serve Docker's client", [
+    "sudo dnf install docker-cli   # or docker-ce-cli, or your system's equivalent; not podman-docker",
+    `systemctl ${scope}enable --now podman.socket`,
+    `export DOCKER_HOST=unix://${folder}/podman/podman.sock`,
+  ]);
 }
 
 const installed = async () =>

@@ -36,6 +36,11 @@ describe("MesosCluster", () => {
     });
   });
 
+  it("keeps its network if the engine reports options of its own for it", () => {
+    const [network] = of("docker:index/network:Network");
+    assert.deepEqual((network!.options as pulumi.CustomResourceOptions).ignoreChanges, ["ipamOptions"]);
+  });
+
   it("creates exactly the network, volumes and containers that the plan lists", () => {
     assert.equal(of("docker:index/network:Network").length, 1);
     assert.deepEqual(

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { byTime, DockerError, stamp, timedLines } from "../../../engine/docker";
+import { LogPosition } from "../../../engine/log-position";
 import { fileText } from "../../../engine/container-log";
 import { dockerStream } from "../../../engine/docker-stream";
 import { SecretFilter } from "../../../plan/hidden/filter";
@@ -137,13 +138,14 @@ async function follow(
   const flush = (): void => show(waiting.splice(0));
   const timer = setInterval(flush, sortBufferMilliseconds);
   const began = new Date().toISOString();
-  const newest = new Map(logs.map(({ container, lines }) => [container, stamp(lines.at(-1) ?? "")]));
+  const positions = new Map(logs.map(({ container, lines }) => [container, new LogPosition(lines)]));
   try {
-    await forSelectedContainers(name, [...newest.keys()], async (container, engine) => {
+    await forSelectedContainers(name, [...positions.keys()], async (container, engine) => {
+      const position = positions.get(container) ?? new LogPosition([]);
       // Keep reattaching to the log, because an exited container may restart (for example, a leader that a test
       // killed). The loop only fails if the container has been removed.
       for (;;) {
-        const seen = newest.get(container) ?? "";
+        const seen = position.rewind();
         const since = seen === "" ? (options.tail === 0 ? began : options.since) : seen;
         const words = [
           "logs",
@@ -154,9 +156,7 @@ async function follow(
         const onLine = (line: string): void => {
           // Skip lines that were already printed, and the docker client's own messages, which have no
           // timestamp.
-          if (stamp(line) <= seen || !/^\d{4}-/.test(line)) return;
-          newest.set(container, stamp(line));
-          waiting.push({ container, lines: [line] });
+          if (/^\d{4}-/.test(line) && position.isNew(line)) waiting.push({ container, lines: [line] });
         };
         try {
           await dockerStream([...words, container], { engine, signal, both: true, timeout: forever, onLine });

@@ -32,12 +32,12 @@ interface Section {
 
 const keptLines = 20;
 const legacyNoise =
-  /^ ---> |^Removing intermediate container |^Successfully (?:built|tagged) |^Sending build/;
+  /^ ---> |^Removing intermediate container |^Successfully (?:built|tagged) |^Sending build|^--> |^(?:\[\d+\/\d+\] )?COMMIT /;
 const clientNoise =
   /^DEPRECATED: The legacy|^\s+(?:Install the buildx|BuildKit is currently|environment-variable|https:\/\/docs)|^View build details|^-+$/;
-const commandFailed = /(?:returned a non-zero code|exit code): (\d+)$/;
+const commandFailed = /(?:returned a non-zero code:|exit code:|exit status) (\d+)$/;
 
-/** Parses the output of `docker build`, from either the legacy builder or BuildKit's plain progress mode. */
+/** Parses the output of `docker build`, from the legacy builder, Podman or BuildKit's plain progress mode. */
 export class BuildLog {
   /** The build steps, keyed by BuildKit's vertex number, because BuildKit interleaves the output of parallel stages. */
   readonly #vertices = new Map<string, Section>();
@@ -75,7 +75,8 @@ export class BuildLog {
   }
 
   #legacy(line: string): BuildEvent | undefined {
-    const [, position, instruction = ""] = /^Step (\d+\/\d+) : (.*)$/.exec(line) ?? [];
+    const [, position, instruction = ""] =
+      /^(?:\[\d+\/\d+\] )?(?:Step|STEP) (\d+\/\d+) ?: (.*)$/.exec(line) ?? [];
     if (position !== undefined) {
       const step = { position, instruction: collapseWhitespace(instruction) };
       this.#legacyStep = { step, lines: [] };

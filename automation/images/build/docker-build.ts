@@ -3,7 +3,8 @@ import * as path from "node:path";
 import { docker, DockerError, DockerTimeoutError, NoEngineError } from "../../../engine/docker";
 import { dockerStream, type WorkOptions } from "../../../engine/docker-stream";
 import { currentContext } from "../../../engine/docker-address";
-import { inspectImages } from "../../../engine/docker-queries";
+import { engineVersion, inspectImages } from "../../../engine/docker-queries";
+import { isPodman } from "../../../engine/podman";
 import { installEmulator, requireRunnable } from "../emulation";
 import { enginePlatform, samePlatform } from "../platform";
 import { containerProxy } from "../proxy/container-proxy";
@@ -80,6 +81,8 @@ export async function dockerBuild(build: DockerBuild, options: WorkOptions): Pro
     // Use the engine's own builder, because other builders can neither see the engine's images nor store new ones
     // there.
     BUILDX_BUILDER: await engineBuilderName(),
+    // Podman has no BuildKit, so buildx would pull one and build in a container. Its own builder serves the legacy API.
+    ...((await engineVersion().then(isPodman, () => false)) ? { DOCKER_BUILDKIT: "0" } : {}),
   };
   try {
     await run({ args, env }, build, proxy, options);

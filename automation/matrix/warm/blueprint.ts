@@ -107,11 +107,17 @@ export async function buildFrom(
 
 /** Builds the body of a container creation request. Source: moby/moby api/swagger.yaml, ContainerCreate. */
 function creationBody(
-  { Config, HostConfig }: ContainerSettings,
-  { key, hostname = key, address }: ContainerPlan,
+  { Config, HostConfig: reported }: ContainerSettings,
+  { key, hostname = key, address, publish }: ContainerPlan,
   network: string,
   networkOwner: string | undefined,
 ): object {
+  // Podman reports the ports that it chose, which may be taken by now, and a swappiness that it refuses on cgroup v2.
+  const bindings = publish.map(({ port, protocol, at = "", on = "127.0.0.1" }): [string, object[]] => [
+    `${port}/${protocol}`,
+    [{ HostIp: on, HostPort: String(at) }],
+  ]);
+  const HostConfig = { ...reported, PortBindings: Object.fromEntries(bindings), MemorySwappiness: undefined };
   // Omit the host name and exposed ports if the container shares another container's network. Docker reports these
   // settings for such a container, but rejects them in a creation request.
   if (networkOwner !== undefined)

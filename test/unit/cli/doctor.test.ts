@@ -25,6 +25,8 @@ const engine: Engine = {
   forwarding: true,
 };
 
+const podman = { version: "5.8.6", podman: { rootless: false, systemd: true } };
+
 const machine: Machine = {
   platform: "linux",
   node: "24.21.0",
@@ -118,6 +120,23 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
     /at least 2 GiB/,
     findingsForEngine({ cpus: 2, memory: 1.9 * 2 ** 30 }),
   ],
+  ["docker-client", "block", findingsFor({ podmanClient: true }), /docker-cli.*DOCKER_HOST/, []],
+  ["podman", "warn", findingsForEngine(podman), /Docker tasks.* refused/, findingsForEngine({})],
+  [
+    "podman-systemd",
+    "warn",
+    findingsForEngine({ ...podman, podman: { rootless: true, systemd: false } }),
+    /health checks.*leader-freezes.* --user enable/,
+    findingsForEngine(podman),
+  ],
+  [
+    "podman-version",
+    "warn",
+    findingsForEngine({ ...podman, version: "4.9.4-rhel" }),
+    /5\.8/,
+    findingsForEngine(podman),
+  ],
+  ["selinux", "warn", findingsForEngine({ selinux: true }), /never run.*chcon/s, findingsForEngine({})],
   ["ip-forwarding", "warn", findingsForEngine({ forwarding: false }), /sysctl/, []],
   ["ssh", "warn", findingsFor({ ssh: false }), /openssh-client/, []],
   ["openssl", "warn", findingsFor({ openssl: false }), /install openssl/, []],

@@ -8,6 +8,7 @@ import { dockerSource } from "../../../engine/docker-source";
 import { dockerStream } from "../../../engine/docker-stream";
 import { expectedFailure } from "../../../engine/failure";
 import type { ReadinessNode } from "../../../plan/types";
+import { matrixFile } from "../../e2e/matrix-file";
 import { FakeDocker } from "../fake-docker";
 
 const failing = (errorText: string, code = 1): FakeDocker =>
@@ -84,19 +85,28 @@ describe("docker command error handling", () => {
   });
 });
 
-describe("Podman detection", () => {
-  const engines = {
-    "reached through its Docker-compatible socket": `[ "$1" = info ] && exec echo '{"Architecture":"amd64"}'
-echo '{"Components":[{"Name":"Podman Engine","Version":"5.8.6"}],"MinAPIVersion":"1.24"}'`,
-    "installed as the docker command": `[ "$1" = info ] && echo '{"host":{"buildahVersion":"1.43.0"}}'`,
-  };
-  for (const [how, script] of Object.entries(engines)) {
-    it(`refuses Podman when it is ${how}`, async () => {
-      using fake = new FakeDocker(`[ "$2" = ls ] && exit\n${script}`);
-      const { stderr } = await fake.run("up", "--mesos", "1.11.0", "--image", "apache");
-      assert.match(stderr, /^the engine is Podman, which is not supported.*\nuse Docker.*\n$/m);
-    });
-  }
+describe("the engine check for Podman", () => {
+  it("refuses Podman's own client as the docker command", async () => {
+    using fake = new FakeDocker(
+      `[ "$2" = ls ] && exit\n[ "$1" = info ] && echo '{"host":{"buildahVersion":"1.43.0"}}'`,
+    );
+    const { stderr } = await fake.run("up", "--mesos", "1.11.0", "--image", "apache");
+    assert.match(stderr, /^the docker command is Podman's own client.*\nput Docker's client first on PATH/m);
+  });
+
+  it("refuses a matrix with leader-freezes if a rootless Podman has no cgroups", async () => {
+    const answer = {
+      ...{ Components: [{ Name: "Podman Engine" }], Os: "linux", Arch: "amd64" },
+      ...{ SecurityOptions: ["name=rootless"], CgroupDriver: "cgroupfs" },
+    };
+    using fake = new FakeDocker(`[ "$2" = ls ] || echo '${JSON.stringify(answer)}'`);
+    const file = `${fake.folder}/m.yaml`;
+    const drill = { test: { drill: "leader-freezes", timeout: "5m" }, cluster: { masters: { count: 3 } } };
+    writeFileSync(file, matrixFile({ command: ["true"], ...drill }));
+    const { code, stderr } = await fake.run("run", file);
+    assert.match(stderr, /^the drill leader-freezes pauses a container, .*\nstart the engine in a systemd/m);
+    assert.equal(code, 3);
+  });
 });
 
 describe("the engine check for rootless Docker without cgroups", () => {

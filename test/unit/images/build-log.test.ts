@@ -34,6 +34,17 @@ one
     assert.deepEqual(read(stdout, stderr), { steps: ["1/2", "2/2"], message: expected });
   });
 
+  it("shows the failed step and its output if Podman builds", () => {
+    const stdout = `Sending build context to Docker daemon  2.048kB
+[2/2] STEP 1/2: FROM base
+--> 0d21e641997a
+[2/2] STEP 2/2: RUN ./install.sh   && true
+one
+two`;
+    const stderr = `building at STEP "RUN ./install.sh   && true": while running runtime: exit status 7`;
+    assert.deepEqual(read(stdout, stderr), { steps: ["1/2", "2/2"], message: expected });
+  });
+
   it("shows the failed BuildKit step and omits the output of parallel stages", () => {
     const stderr = `#0 building with "default" instance using docker driver
 

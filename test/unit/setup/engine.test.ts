@@ -65,6 +65,12 @@ describe("Docker engine setup", () => {
     assert.ok(process.kill(pid, "SIGKILL"), "the engine outlives the set-up");
   });
 
+  it("points to Podman's socket if Podman is the only engine", async () => {
+    machine.program("podman", "");
+    precondition(/export DOCKER_HOST=unix:\/\/\/run\/podman\/podman\.sock/, await engine(fedoraRoot));
+    precondition(/systemctl --user enable --now podman\.socket/, await engine(debianUser));
+  });
+
   it("installs the separate docker-cli package on Debian 13 and newer", async () => {
     machine.program("apt-get", '[ "$1" = update ]');
     await engine({ ...debianRoot, release: 'ID=debian\nVERSION_ID="13"\n' });

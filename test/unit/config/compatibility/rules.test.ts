@@ -41,6 +41,13 @@ const oneGroup = (group: Partial<AgentGroupSpec>, host: HostFacts = {}): Scene =
   return { spec: clusterSpec({ masters: masters({ version }), agents: [agentGroup(group)] }), host };
 };
 
+const podman = (systemd: boolean): HostFacts => ({ podman: { rootless: true, systemd } });
+
+const withHealthCheck = (test: readonly string[], host: HostFacts): Scene => {
+  const healthcheck = { test, interval: 1000, timeout: 1000, startPeriod: 0, retries: 3 };
+  return { spec: clusterSpec({ containers: containers.map((one) => ({ ...one, healthcheck })) }), host };
+};
+
 const images = (version: string, image: ImageSource, host: HostFacts = {}, flags = {}): Scene => ({
   spec: clusterSpec({
     masters: masters({ version, image }),
@@ -343,6 +350,23 @@ const scenes: Readonly<
       oneGroup({ flags: { isolation: "cgroups/mem" }, version: "master" }, { cgroup: "v2" }),
       oneGroup({ flags: { isolation: "cgroups/mem" }, version: "1.11.0-0.5.1" }, { cgroup: "v2" }),
       oneGroup({ flags: { isolation: "posix/cpu,posix/mem" } }, { cgroup: "v2" }),
+    ],
+  },
+  "podman-agent-privileges": {
+    speaks: oneGroup({ flags: docker }, podman(true)),
+    at: "agents[0]",
+    cure: /use Docker Engine/,
+    silent: [oneGroup({ flags: docker }), oneGroup({ flags: { isolation: "posix/disk" } }, podman(true))],
+  },
+  "podman-health-checks": {
+    speaks: withHealthCheck(["CMD", "true"], podman(false)),
+    at: "containers.db.healthcheck",
+    cure: /systemctl/,
+    silent: [
+      withHealthCheck(["CMD", "true"], podman(true)),
+      withHealthCheck(["CMD", "true"], {}),
+      withHealthCheck(["NONE"], podman(false)),
+      { spec: clusterSpec({ containers }), host: podman(false) },
     ],
   },
   "cgroups-read-only": {

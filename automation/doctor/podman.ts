@@ -1,0 +1,29 @@
+import { coerce, lt } from "semver";
+import type { PodmanFacts } from "../../engine/podman";
+import { warn, type Finding } from "./finding";
+
+const tested = "5.8";
+
+/** Lists what is refused or untested on this Podman. */
+export function podmanFindings({ rootless, systemd }: PodmanFacts, version: string): Finding[] {
+  const privileges = warn(
+    "podman",
+    "Docker tasks, and isolators that need privileges, are refused on Podman",
+    "the Mesos containerizer works; for the others, use Docker Engine",
+    "mesos-matrix explain podman-agent-privileges",
+  );
+  const withoutSystemd = warn(
+    "podman-systemd",
+    "Podman does not use systemd",
+    `health checks of your containers${rootless ? " and the drill leader-freezes" : ""} need it, and are refused`,
+    `systemctl ${rootless ? "--user " : ""}enable --now podman.socket`,
+  );
+  const old = warn(
+    "podman-version",
+    `Podman ${version} is older than ${tested}`,
+    `mesos-matrix was only run on Podman ${tested}, and older versions imitate Docker less closely`,
+    "",
+  );
+  const isOld = lt(coerce(version) ?? "0.0.0", `${tested}.0`);
+  return [privileges, ...(systemd ? [] : [withoutSystemd]), ...(isOld ? [old] : [])];
+}

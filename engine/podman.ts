@@ -1,0 +1,53 @@
+// Podman serves Docker's API, but not always in Docker's terms. These functions recognise it, and translate its answers.
+import type { DockerImage, DockerInfo, DockerVersion } from "./docker-types";
+import { PreconditionError } from "./precondition";
+
+export interface PodmanFacts {
+  readonly rootless: boolean;
+  /** Whether it works with systemd, which runs its health checks, and gives a rootless Podman its cgroups. */
+  readonly systemd: boolean;
+}
+
+export function isPodman({ Components }: Pick<DockerVersion, "Components">): boolean {
+  return (Components ?? []).some(({ Name }) => Name === "Podman Engine");
+}
+
+/** Returns undefined for any other engine. */
+export function podmanFacts(version: DockerVersion, info: DockerInfo): PodmanFacts | undefined {
+  if (!isPodman(version)) return undefined;
+  return { rootless: hasSecurityOption(info, "rootless"), systemd: info.CgroupDriver === "systemd" };
+}
+
+export function hasSecurityOption({ SecurityOptions }: DockerInfo, name: "rootless" | "selinux"): boolean {
+  return (SecurityOptions ?? []).some((option) => option.split(",").includes(`name=${name}`));
+}
+
+/** Thrown if `docker` runs Podman's own client, as with the package podman-docker. Its flags and output differ. */
+export class PodmanClientError extends PreconditionError {
+  static readonly problem = "the docker command is Podman's own client, which we cannot use";
+  static readonly remedy =
+    "put Docker's client first on PATH (package docker-cli or docker-ce-cli), and point DOCKER_HOST at Podman's socket";
+
+  constructor() {
+    super(`${PodmanClientError.problem}\n${PodmanClientError.remedy}`);
+  }
+}
+
+const dockerStates: Readonly<Record<string, string>> = {
+  configured: "created",
+  initialized: "created",
+  stopping: "running",
+  stopped: "exited",
+};
+
+/** Returns Docker's name for a container's state. Source: containers/podman libpod/define/containerstate.go. */
+export function dockerState(state: string): string {
+  return dockerStates[state] ?? state;
+}
+
+/** Shortens an image's names as Docker does: Podman says `docker.io/library/debian` for `debian`. */
+export function withShortNames(image: DockerImage): DockerImage {
+  const short = (names: readonly string[] | null): string[] | null =>
+    names?.map((name) => name.replace(/^docker\.io\/(?:library\/)?/, "")) ?? null;
+  return { ...image, RepoTags: short(image.RepoTags), RepoDigests: short(image.RepoDigests) };
+}
