@@ -207,6 +207,10 @@ const release = {
     ["node", "dist/test/lab/current-run.js"],
     only("engine,pulumi,base-image,mesos-dns,lab-testing"),
   ),
+  podman: dockerSuite("Podman's Docker socket, as root and without", "test/podman", [
+    ...product,
+    ...only("lab-podman"),
+  ]),
   gcp: scriptSuite(
     "Google Cloud, against a local API",
     gcp("project", "clusters", "programs"),
