@@ -26,11 +26,11 @@ const unreachable =
   /cannot connect to the docker daemon|failed to connect to the docker API|error during connect|permission denied while trying to connect|unable to resolve docker endpoint/i;
 
 /**
- * Matches the error for an engine whose API is too old for the docker client. For example, clients 29.0 to 29.2
+ * Matches the error for an engine whose API is too old or too new for the docker client. For example, clients 29.0 to 29.2
  * require API version 1.44 or later, but Debian 12's engine supports only 1.41.
  */
-const tooNew =
-  /client version [\d.]+ is too new\. Maximum supported API version is (1\.\d+)|API version (1\.\d+) is not supported by this client/;
+const otherApi =
+  /client version [\d.]+ is too (?:new|old)\. M(?:ax|in)imum supported API version is (1\.\d+)|API version (1\.\d+) is not supported by this client/;
 
 /**
  * The DOCKER_API_VERSION to use for each engine that rejected the client's default API version, keyed by engine
@@ -68,7 +68,7 @@ export async function docker(args: readonly string[], options: DockerOptions = {
   const result = await runProgram("docker", dockerArgs(args, options), { timeout, signal, env, detached });
   const { code, stdout, stderr } = result;
   // `docker info --format` exits with 0 even if the engine rejects the API version, so always check its stderr.
-  const refused = code !== 0 || args[0] === "info" ? tooNew.exec(stderr) : null;
+  const refused = code !== 0 || args[0] === "info" ? otherApi.exec(stderr) : null;
   if (refused !== null && !pinned) {
     pinnedApis.set(engine, refused[1] ?? refused[2] ?? "");
     return docker(args, options);
