@@ -36,7 +36,9 @@ describe("Docker API version fallback", () => {
 [ "$DOCKER_API_VERSION" = 1.44 ] && exec echo "$3 worked"
 echo "Error response from daemon: client version 1.41 is too old. Minimum supported API version is 1.44" >&2
 false`);
-    await fake.here(async () => assert.equal(await docker(["ps"], { engine: "unix:///new/1" }), "ps worked\n"));
+    await fake.here(async () =>
+      assert.equal(await docker(["ps"], { engine: "unix:///new/1" }), "ps worked\n"),
+    );
   });
 
   it("does not apply the fallback to other engines", async () => {
