@@ -49,7 +49,7 @@ export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): P
   }
 }
 
-/** What a run takes over from its rehearsals, which are a run of their own. */
+/** The resources that a run shares with its rehearsals. */
 interface Shared {
   readonly workers: WorkerPool;
   /** Closing these starts resets, which must not happen beside the drills that follow a rehearsal. */
