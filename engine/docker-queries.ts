@@ -98,10 +98,9 @@ async function awaitsRestart(
   { Id, State, HostConfig }: DockerContainer,
   options: QueryOptions,
 ): Promise<boolean> {
+  if (dockerState(State.Status) !== "exited" || State.ExitCode === 0) return false;
   // Podman calls every runtime `oci`.
-  if (HostConfig.Runtime !== "oci" || dockerState(State.Status) !== "exited" || State.ExitCode === 0)
-    return false;
-  if (HostConfig.RestartPolicy?.Name !== "on-failure") return false;
+  if (HostConfig.Runtime !== "oci" || HostConfig.RestartPolicy?.Name !== "on-failure") return false;
   const own = (await query(
     options,
     (get) => get(`/v4.0.0/libpod/containers/${Id}/json`),
