@@ -95,12 +95,12 @@ export async function inspectContainers(
  * shows that the cleanup is still to come, and whether a deliberate kill has cancelled the restart.
  */
 async function awaitsRestart(
-  { Id, State, HostConfig }: DockerContainer,
+  { Id, State, HostConfig }: Pick<DockerContainer, "Id" | "State"> & Partial<DockerContainer>,
   options: QueryOptions,
 ): Promise<boolean> {
   if (dockerState(State.Status) !== "exited" || State.ExitCode === 0) return false;
   // Podman calls every runtime `oci`.
-  if (HostConfig.Runtime !== "oci" || HostConfig.RestartPolicy?.Name !== "on-failure") return false;
+  if (HostConfig?.Runtime !== "oci" || HostConfig.RestartPolicy?.Name !== "on-failure") return false;
   const own = (await query(
     options,
     (get) => get(`/v4.0.0/libpod/containers/${Id}/json`),
