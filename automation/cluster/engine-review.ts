@@ -33,10 +33,16 @@ async function queryEngine(): Promise<HostFacts> {
   const hung = new AbortController();
   const timer = setTimeout(() => hung.abort(), firstAnswerSeconds * 1000);
   const info = engineInfo({ signal: hung.signal });
-  void answersPing(hung.signal).then((answers) => answers && clearTimeout(timer));
+  // An engine that is slow to tell its version may still be alive.
+  const ping = setTimeout(() => {
+    void answersPing(hung.signal).then((answers) => answers && clearTimeout(timer));
+  }, firstAnswerSeconds * 500);
   // Only the ping and the version call get the short timeout. `docker info` is slower, because it runs every
   // client plugin.
-  const version = engineVersion({ signal: hung.signal }).finally(() => clearTimeout(timer));
+  const version = engineVersion({ signal: hung.signal }).finally(() => {
+    clearTimeout(timer);
+    clearTimeout(ping);
+  });
   // Wait for both calls even if one fails. If `docker` is really Podman's CLI, the version call may fail, and
   // only `docker info` identifies Podman.
   await Promise.allSettled([info, version]);
