@@ -33,7 +33,7 @@ async function queryEngine(): Promise<HostFacts> {
   const hung = new AbortController();
   const timer = setTimeout(() => hung.abort(), firstAnswerSeconds * 1000);
   const info = engineInfo({ signal: hung.signal });
-  // An engine that is slow to tell its version may still be alive.
+  // An engine that is slow to report its version may still be alive, so ping it after half the timeout.
   const ping = setTimeout(() => {
     void answersPing(hung.signal).then((answers) => answers && clearTimeout(timer));
   }, firstAnswerSeconds * 500);

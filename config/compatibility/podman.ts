@@ -3,7 +3,7 @@ import { judgedGroups } from "./agent-groups";
 import type { ClusterRule, Hit } from "./rule";
 import { agentFlags, usesDocker } from "./settings";
 
-/** What a cluster cannot have if the local engine is Podman. */
+/** Rules that refuse the settings that Podman does not support. */
 export const podmanRules: readonly ClusterRule[] = [
   {
     id: "podman-agent-privileges",

@@ -12,7 +12,7 @@ const { installInto, requireRoot, serverPackages } = require("./lab-base");
 /** @typedef {"stable" | "testing" | "podman"} Release */
 
 const docker = ["docker.io", "docker-cli", "docker-buildx", "iptables"];
-// buildx is there because it must not be used.
+// Install buildx too, so that the tests show that builds on Podman bypass it.
 const podman = [
   ...["podman", "crun", "netavark", "aardvark-dns", "nftables", "passt", "uidmap"],
   ...["docker-cli", "docker-buildx"],

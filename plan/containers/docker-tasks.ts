@@ -29,7 +29,7 @@ export const engineSocket = "/var/run/docker.sock";
 /** The folder in which an agent finds its Docker proxy's socket. */
 export const proxyFolder = "/run/mesos-matrix";
 const proxySocket = `${proxyFolder}/docker.sock`;
-/** Where the host's docker client is mounted, if the agent's image has none. */
+/** The mount path of the host's docker client, for agent images that lack one. */
 export const mountedClient = "/usr/bin/docker";
 
 /** Docker's default data directory, which Debian's package and most other installations use. */
