@@ -113,7 +113,7 @@ function creationBody(
   networkOwner: string | undefined,
 ): object {
   // Podman reports the ports that it chose, which may be taken by now, and a swappiness that it refuses on cgroup v2.
-  const bindings = publish.map(({ port, protocol, at = "", on = "127.0.0.1" }): [string, object[]] => [
+  const bindings = publish.map(({ port, protocol, at = 0, on = "127.0.0.1" }): [string, object[]] => [
     `${port}/${protocol}`,
     [{ HostIp: on, HostPort: String(at) }],
   ]);
