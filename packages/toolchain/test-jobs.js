@@ -26,6 +26,7 @@ const { slowUnits } = require("./test-files");
  * @property {boolean} [long] selects the tests that are tagged as long, instead of all others
  * @property {boolean} [random] selects only the files with property-based tests
  * @property {Record<string, string>} [env]
+ * @property {number} [hours] how long one Mocha process may run; the default is 1
  */
 
 /** Cap the parallelism, because too many clusters at once would exhaust a small machine's networks and ports. */
@@ -146,7 +147,7 @@ function testFiles({ file = "" }, places, { long, random }) {
 }
 
 /** @param {Context} context @param {string[]} files @param {MochaSettings} settings @returns {Promise<Result>} */
-async function mocha({ run, grep, stream }, files, { long = false, env }) {
+async function mocha({ run, grep, stream }, files, { long = false, env, hours = 1 }) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-counts-"));
   const counts = path.join(folder, "counts.json");
   const argv = tool(
@@ -167,7 +168,7 @@ async function mocha({ run, grep, stream }, files, { long = false, env }) {
   try {
     const ended = await run(argv, {
       tee: stream,
-      timeout: 3600,
+      timeout: hours * 3600,
       env: { ...env, MESOS_MATRIX_COUNTS: counts },
     });
     const output = stream ? "" : `${ended.stdout}\n${ended.stderr}`;

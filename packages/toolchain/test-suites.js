@@ -172,7 +172,12 @@ const release = {
     forExamples,
   ),
   drills: dockerSuite("every drill ten times, on 1.4.3, and on ssh hosts", "test/drills"),
-  sweeps: dockerSuite("faults at every step of the example scheduler, and their exactness", "test/sweeps"),
+  sweeps: {
+    about: "faults at every step of the example scheduler, and their exactness",
+    mocha: true,
+    setUp: forTests,
+    jobs: (context) => fileByFile(context, ["test/sweeps"], { hours: 4 }),
+  },
   "framework-sweeps": scriptSuite(
     "faults at every step of services on mesos-go and pymesos",
     ["node", "test/releases/framework-sweeps.js"],
