@@ -11,7 +11,7 @@ const lost = /^TASK_(LOST|DROPPED|UNREACHABLE|GONE|GONE_BY_OPERATOR|UNKNOWN)$/;
 /** @typedef {{value: string}} Id */
 /** @typedef {{id: Id, agent_id: Id, resources: {name: string, scalar?: {value: number}}[]}} Offer */
 /** @typedef {{task_id: Id, agent_id?: Id, state: string, uuid?: string, message?: string}} Status */
-/** @typedef {{name: string, launches: number, task?: {id: string, state: string, launched: number} | undefined}} Slot */
+/** @typedef {{name: string, launches: number, task?: {id: string, state: string, offer: Id, launched: number} | undefined}} Slot */
 
 /** Emits `lost` and `failed` with a description of the task, and `change` after every update. */
 class Scheduler extends EventEmitter {
@@ -43,25 +43,32 @@ class Scheduler extends EventEmitter {
     for (const [i, offer] of offers.entries()) {
       const share = Math.min(room(offer), Math.ceil(empty.length / (offers.length - i)));
       const task_infos = empty.splice(0, share).map((slot) => this.#launch(slot, offer));
-      if (task_infos.length === 0) this.#answer(offer, "DECLINE");
-      else this.#answer(offer, "ACCEPT", [{ type: "LAUNCH", launch: { task_infos } }]);
+      if (task_infos.length === 0) void this.#answer(offer, "DECLINE");
+      else void this.#answer(offer, "ACCEPT", [{ type: "LAUNCH", launch: { task_infos } }]);
     }
   }
 
-  /**
-   * If the answer is lost, the master never offers these resources again, so decline them. That does no harm if the
-   * answer did arrive.
-   * @param {Offer} offer @param {string} type @param {object[]} [operations]
-   */
+  /** @param {Offer} offer @param {string} type @param {object[]} [operations] */
   #answer(offer, type, operations) {
     const answer = { offer_ids: [offer.id], filters: { refuse_seconds: 1 }, operations };
-    void this.connection.call(type, answer, () => setTimeout(() => this.#answer(offer, "DECLINE"), 1000));
+    return this.connection.call(type, answer, () => setTimeout(() => void this.#giveUp(offer), 1000));
+  }
+
+  /**
+   * If the answer to an offer is lost, the master never offers these resources again, so decline them. That does no harm
+   * if the answer did arrive. It cannot arrive afterwards, so the master can now say what became of the tasks.
+   * @param {Offer} offer
+   */
+  async #giveUp(offer) {
+    await this.#answer(offer, "DECLINE");
+    for (const { task } of this.slots) if (task?.offer === offer.id) task.launched = 0;
+    this.#reconcile();
   }
 
   /** @param {Slot} slot @param {Offer} offer */
-  #launch(slot, { agent_id }) {
+  #launch(slot, { id: offer, agent_id }) {
     const id = `${slot.name}.${++slot.launches}`;
-    slot.task = { id, state: "TASK_STAGING", launched: Date.now() };
+    slot.task = { id, state: "TASK_STAGING", offer, launched: Date.now() };
     return {
       name: slot.name,
       task_id: { value: id },
