@@ -5,14 +5,14 @@ import { readRecord } from "../../inventory/cluster-record";
 import { ClusterHeldError, holdCluster, holdersOf } from "../../inventory/hold";
 import { readWarm } from "../../inventory/warm-record";
 import { freeLock } from "../../system/lock-file";
-import { caretakerLock } from "./caretaker";
+import { caretakerLock, wakeSignal } from "./caretaker";
 import { saveFailure } from "./failures";
-import { dueMaintenance } from "./policy";
+import { dueMaintenance, secondsUntilCheck } from "./policy";
 import { removeWarm } from "./remove-warm";
 import { resetCluster } from "./reset";
 import { caretakerSlot } from "./slots";
 
-const pollMilliseconds = 250;
+const retryMilliseconds = 250;
 
 /**
  * This background process gives up after this many failures, for example if Docker is not running. The next
@@ -25,10 +25,15 @@ async function main(name: string): Promise<void> {
   process.chdir("/");
   const own = freeLock(caretakerLock(name), "caretaker");
   if (own === undefined) return;
+  let woken = new AbortController();
+  process.on(wakeSignal, () => woken.abort());
   try {
     for (let failures = 0; readWarm(name) !== undefined && failures < maxFailures;) {
-      await runDueMaintenance(name).catch(() => pause(pollMilliseconds * 2 ** ++failures));
-      await pause(pollMilliseconds);
+      await runDueMaintenance(name).catch(() => pause(retryMilliseconds * 2 ** ++failures));
+      woken = new AbortController();
+      const record = readWarm(name);
+      const seconds = record === undefined ? 0 : secondsUntilCheck(record, new Date());
+      await pause(seconds * 1000, undefined, { signal: woken.signal }).catch(() => undefined);
     }
   } finally {
     own.release();

@@ -1,6 +1,7 @@
 // Each warm cluster has a background process that outlives the run and resets the cluster after each test. The
 // process removes the cluster if it has been idle for too long, or if a killed process left it in a dirty
 // state.
+import { hostname } from "node:os";
 import * as path from "node:path";
 import { startProgram } from "../../../engine/program";
 import type { WarmRecord } from "../../inventory/warm-record";
@@ -20,6 +21,19 @@ export function ensureCaretaker({ name, engine }: WarmRecord): void {
   // If a cell's test borrowed the cluster, keep the caretaker from being killed with that test's leftover processes.
   const env = { ...pinned, [workerVariable]: undefined };
   startProgram(process.execPath, args, { env, detached: true, stdio: "ignore" }).child.unref();
+}
+
+/** A process that does not expect this signal ignores it, as the caretaker of an earlier release does. */
+export const wakeSignal = "SIGURG";
+
+/** Makes a warm cluster's caretaker read the cluster's record now. It would otherwise do so within a few seconds. */
+export function wakeCaretaker(name: string): void {
+  const holder = lockHolderOf(caretakerLock(name));
+  try {
+    if (holder?.host === hostname()) process.kill(holder.pid, wakeSignal);
+  } catch {
+    // It has just exited, or belongs to another user.
+  }
 }
 
 /** The path of the lock file that a warm cluster's background process holds for as long as it runs. */

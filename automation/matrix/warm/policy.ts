@@ -19,6 +19,19 @@ export function dueMaintenance(
 }
 
 /**
+ * How long a caretaker may sleep. A sweep leaves dozens of them, and their polling would slow down its tests. A run wakes
+ * the caretaker when it asks for a reset.
+ */
+export function secondsUntilCheck(
+  { state, resetAt = "" }: Pick<WarmRecord, "state" | "resetAt">,
+  now: Date,
+): number {
+  const [shortest, longest] = [0.25, 3];
+  const untilReset = state === "used" ? (Date.parse(resetAt) - now.getTime()) / 1000 || 0 : longest;
+  return Math.min(Math.max(untilReset, shortest), longest);
+}
+
+/**
  * Whether another reset can start without slowing down the running tests. Each reset keeps about one processor busy.
  * @param idleProcessors how many were idle, on average, during the test that has just ended
  */

@@ -22,7 +22,7 @@ import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { cellName } from "../../system/names";
 import type { CellOutcome } from "../../worker/protocol";
 import { cellMemory, containerMemory, engineMemory, measureIdleProcessors } from "../capacity";
-import { ensureCaretaker } from "./caretaker";
+import { ensureCaretaker, wakeCaretaker } from "./caretaker";
 import { takeFailure } from "./failures";
 import { evictionOrder, hasRoomForReset, resetWaits } from "./policy";
 import { removeWarm } from "./remove-warm";
@@ -119,6 +119,7 @@ export class WarmClusters {
       } catch (error) {
         ignoreHeld(error);
       }
+      wakeCaretaker(name);
     }
   }
 
@@ -229,6 +230,7 @@ export class WarmClusters {
       // reset, because no later cell will reuse such a cluster.
       this.#running.delete(name);
       hold.release();
+      wakeCaretaker(name);
     };
     return { change, leader, end };
   }

@@ -10,7 +10,11 @@ import {
   evictionOrder,
   hasRoomForReset,
   resetWaits,
+  secondsUntilCheck,
 } from "../../../automation/matrix/warm/policy";
+import { caretakerLock, wakeCaretaker, wakeSignal } from "../../../automation/matrix/warm/caretaker";
+import { takeLock } from "../../../automation/system/lock-file";
+import { until } from "../../integration/until";
 import { soonestReady } from "../../../automation/matrix/order";
 import { simulate } from "./simulated-run";
 import { uploadArchives } from "../../../automation/matrix/warm/uploads";
@@ -32,6 +36,12 @@ describe("maintenance of reusable clusters", () => {
     assert.equal(dueMaintenance({ state: "used", idleUntil: future, resetAt: future }, now), undefined);
     assert.equal(dueMaintenance({ state: "used", idleUntil: future, resetAt: past }, now), "reset");
     assert.equal(dueMaintenance({ state: "ready", idleUntil: future, resetAt: past }, now), undefined);
+  });
+
+  it("lets a caretaker sleep for three seconds, unless a reset is due before then", () => {
+    const seconds = (state: WarmState, resetAt: string): number => secondsUntilCheck({ state, resetAt }, now);
+    assert.deepEqual([seconds("ready", past), seconds("in-use", past), seconds("used", "2999")], [3, 3, 3]);
+    assert.deepEqual([seconds("used", future), seconds("used", past), seconds("used", "")], [1, 0.25, 0.25]);
   });
 
   it("resets a cluster at once only if a processor is idle, besides one for each reset that is due or running", () => {
@@ -116,6 +126,15 @@ describe("locking of reusable clusters", () => {
     const place = { engine: "", folder, matrix: "m", cell: "c" };
     writeWarm({ schema: 1, name: "a", ...place, memory: 1, state, lastUsed: past, idleUntil: future });
   };
+
+  it("wakes the process that holds the caretaker's lock", async () => {
+    const lock = takeLock(caretakerLock("a"), "caretaker");
+    let isWoken: true | undefined;
+    process.once(wakeSignal, () => (isWoken = true));
+    wakeCaretaker("a");
+    await until("the signal", () => isWoken, 10);
+    lock.release();
+  });
 
   it("marks a cluster as dirty if its lock is released during a test or a reset", () => {
     for (const [state, work] of [
