@@ -18,6 +18,7 @@ const { baseImagePresent, provideBaseImage } = require("./base-image");
 const { mesosDnsPresent, provideMesosDns } = require("./mesos-dns-program");
 const { labBasePresent, provideLabBase } = require("./lab-base");
 const { currentSystemPresent, provideCurrentSystem } = require("./lab-current");
+const { docker29Present, provideDocker29 } = require("./lab-docker-29");
 const { arm64RigPresent, provideArm64Rig } = require("./arm64-rig");
 const gcpRig = require("./gcp-rig");
 const { foreignClientsPresent, provideForeignClients } = require("./foreign-clients");
@@ -159,6 +160,14 @@ const steps = [
     why: "the file system of the machine with Podman",
     present: () => currentSystemPresent("podman"),
     provide: (say) => provideCurrentSystem("podman", say),
+    byNameOnly: true,
+  },
+  {
+    name: "lab-docker-29",
+    group: "builds",
+    why: "Docker Engine 29 and its client, for the lab's machines",
+    present: docker29Present,
+    provide: provideDocker29,
     byNameOnly: true,
   },
   {

@@ -216,6 +216,10 @@ const release = {
     ...product,
     ...only("lab-podman"),
   ]),
+  "docker-29": dockerSuite("Docker Engine 29, locally and as an ssh host", "test/docker-29", [
+    ...product,
+    ...only("lab-testing,lab-docker-29"),
+  ]),
   gcp: scriptSuite(
     "Google Cloud, against a local API",
     gcp("project", "clusters", "programs"),
