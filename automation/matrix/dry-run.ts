@@ -17,6 +17,8 @@ export interface PlannedRun {
   readonly slots: number;
   /** The free memory in bytes. */
   readonly memory: number;
+  /** What the run would say about the file, such as the versions that a range skips. */
+  readonly notes: readonly string[];
   /** The cells, in the order in which they would start. */
   readonly cells: readonly {
     readonly index: number;
@@ -51,11 +53,12 @@ export function plannedRun(matrix: MatrixSpec, options: RunOptions): PlannedRun 
     seconds: timings.get(cell.displayName) ?? null,
     ...(cell.drill?.when === "every" ? { sweep: true as const } : {}),
   }));
-  return { matrix: matrix.name, total, ...room, cells: longestFirst(all, timings) };
+  const { name, notes = [] } = matrix;
+  return { matrix: name, total, ...room, notes, cells: longestFirst(all, timings) };
 }
 
 /** Formats a planned run as text. */
-export function plannedRunText({ matrix, total, slots, memory, cells }: PlannedRun): string {
+export function plannedRunText({ matrix, total, slots, memory, notes, cells }: PlannedRun): string {
   const starting = cells.filter(({ refused }) => refused.length === 0);
   const largest = Math.max(1, ...starting.map((cell) => cell.memory));
   const fitting = Math.max(1, Math.min(slots, starting.length, Math.floor(memory / largest)));
@@ -67,6 +70,7 @@ export function plannedRunText({ matrix, total, slots, memory, cells }: PlannedR
       const before = sweep === true ? "  becomes one cell per step, which shards then divide" : last;
       return refused.length > 0 ? refusedCell(displayName, refused) : `  ${displayName}${before}`;
     }),
+    ...notes,
     "",
   ]
     .map(printableLines)

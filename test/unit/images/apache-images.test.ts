@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { plannedRun, plannedRunText } from "../../../automation/matrix/dry-run";
 import { pipSettings, type PipMachine } from "../../../automation/images/sources/apache/pip-settings";
 import { apacheLibrary, apacheVersions } from "../../../mesos/images/apache";
 import { nearestOf, realSources, sourceHas, defaultSource } from "../../../mesos/images/availability";
@@ -66,6 +67,11 @@ describe("version range filtering by image source", () => {
     assert.deepEqual(spec.notes, [
       "mesos: the range skips versions that image: apache does not have: 1.4.0, 1.4.1, 1.4.2, 1.5.0, 1.5.1",
     ]);
+  });
+
+  it("names the skipped versions in a dry run", () => {
+    const spec = parseMatrix(matrix('">=1.4 <1.6"', "mesos: { image: apache }"), "m.yaml");
+    assert.match(plannedRunText(plannedRun(spec, {})), /^mesos: the range skips .*: 1\.4\.0, /m);
   });
 
   it("selects the newest patch release that the image source provides", () => {
