@@ -33,7 +33,7 @@ export function straysClaim(facts: Facts): Finding {
       ...silent.map(({ key }) => skipped(`${key} did not answer GET_STATE`)),
     ],
     passed(
-      `the agents run ${running.length} ${running.length === 1 ? "task" : "tasks"} of the test, and none is orphaned or duplicated`,
+      `the agents run ${running.length} ${running.length === 1 ? "task" : "tasks"} of the test, and none is orphaned or already replaced`,
     ),
   );
 }

@@ -60,7 +60,7 @@ describe("a drill in a cell with Marathon @long", function () {
         "passed: steady stayed subscribed",
         "passed: 1 of 1 running task lost, as expected: steady is not PARTITION_AWARE",
         "skipped: waived; it held: no missing acknowledgement holds up a task",
-        "passed: the agents run 1 task of the test, and none is orphaned or duplicated",
+        "passed: the agents run 1 task of the test, and none is orphaned or already replaced",
         "passed: every node is ready",
       ],
     );

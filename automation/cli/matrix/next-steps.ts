@@ -90,6 +90,6 @@ export function warmNote(cells: readonly Pick<CellResult, "cluster">[]): string[
   const clusters = new Set(cells.flatMap(({ cluster }) => cluster ?? []));
   const count = [...clusters].filter((cluster) => readWarm(cluster) !== undefined).length;
   if (count === 0) return [];
-  const [what, them] = count === 1 ? ["1 cluster stays", "it"] : [`${count} clusters stay`, "them"];
-  return [`${what} warm; to remove ${them} now: mesos-matrix down --warm`];
+  const what = count === 1 ? "1 cluster stays" : `${count} clusters stay`;
+  return [`${what} warm; to remove all warm clusters: mesos-matrix down --warm`];
 }
