@@ -3,7 +3,6 @@ import type { DockerImage, DockerInfo, DockerVersion } from "./docker-types";
 import { PreconditionError } from "./precondition";
 
 export interface PodmanFacts {
-  readonly rootless: boolean;
   /** Whether it works with systemd, which runs its health checks, and gives a rootless Podman its cgroups. */
   readonly systemd: boolean;
 }
@@ -14,8 +13,7 @@ export function isPodman({ Components }: Pick<DockerVersion, "Components">): boo
 
 /** Returns undefined for any other engine. */
 export function podmanFacts(version: DockerVersion, info: DockerInfo): PodmanFacts | undefined {
-  if (!isPodman(version)) return undefined;
-  return { rootless: hasSecurityOption(info, "rootless"), systemd: info.CgroupDriver === "systemd" };
+  return isPodman(version) ? { systemd: info.CgroupDriver === "systemd" } : undefined;
 }
 
 export function hasSecurityOption({ SecurityOptions }: DockerInfo, name: "rootless" | "selinux"): boolean {

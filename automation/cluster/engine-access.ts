@@ -79,10 +79,10 @@ export async function isDefaultBridgeRouted(
   { registry }: Pick<ClusterSpec, "registry">,
   { say, signal }: WorkOptions,
 ): Promise<boolean> {
-  const { podman } = await engineFacts();
+  const { podman, rootless } = await engineFacts();
   if (podman === undefined) return hasRouteToBridge();
   // A rootless Podman has its own network namespace, so a bridge that we can reach would be that of root's Podman.
-  if (podman.rootless) return false;
+  if (rootless === true) return false;
   routedToPodman ??= await hasRouteToBridgeInUse({ say, signal, registry: registryOf(registry) });
   return routedToPodman;
 }

@@ -53,15 +53,16 @@ async function queryEngine(): Promise<HostFacts> {
   }
   const [about, server] = [await info, await version];
   const podman = podmanFacts(server, about);
+  const rootless = hasSecurityOption(about, "rootless");
   await rememberPlatform(server);
   return {
     ...factsOf(about),
     kernel: about.KernelVersion,
-    withoutCgroups: about.CgroupDriver === "none" || (podman?.rootless === true && !podman.systemd),
+    withoutCgroups: about.CgroupDriver === "none" || (rootless && podman?.systemd === false),
     podman,
     oldestApi: server.MinAPIVersion,
     coveringRoute: coveringRoute(),
-    rootless: hasSecurityOption(about, "rootless"),
+    rootless,
   };
 }
 

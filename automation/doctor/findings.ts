@@ -122,7 +122,7 @@ function dockerFindings(machine: Machine): Finding[] {
           "docker context ls   # choose a Linux engine with: docker context use NAME",
         ),
     oldImages(engine.version),
-    ...(engine.podman === undefined ? [oldClients(engine)] : podmanFindings(engine.podman, engine.version)),
+    ...(engine.podman === undefined ? [oldClients(engine)] : podmanFindings(engine.podman, engine)),
     ...selinux(engine),
     cgroup(engine.cgroup, machine),
     // Whether another processor can emulate x86-64 is tried later, with a container.
@@ -139,8 +139,8 @@ function dockerFindings(machine: Machine): Finding[] {
   ];
 }
 
-function engineName({ podman }: Engine): string {
-  return podman === undefined ? "Docker Engine" : podman.rootless ? "rootless Podman" : "Podman";
+function engineName({ podman, rootless = false }: Engine): string {
+  return podman === undefined ? "Docker Engine" : rootless ? "rootless Podman" : "Podman";
 }
 
 function selinux(engine: Engine): Finding[] {

@@ -58,6 +58,7 @@ export interface Engine {
   readonly storage: string;
   readonly root: string;
   readonly forwarding: boolean;
+  readonly rootless?: boolean;
   readonly podman?: PodmanFacts | undefined;
   /** Whether the engine confines containers with SELinux. */
   readonly selinux?: boolean;
@@ -134,6 +135,7 @@ async function engine(): Promise<Engine | string> {
       storage: info.Driver ?? "",
       root: info.DockerRootDir ?? "",
       forwarding: info.IPv4Forwarding !== false,
+      rootless: hasSecurityOption(info, "rootless"),
       podman: podmanFacts(version, info),
       selinux: hasSecurityOption(info, "selinux"),
     };

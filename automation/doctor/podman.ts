@@ -1,11 +1,12 @@
 import { coerce, lt } from "semver";
 import type { PodmanFacts } from "../../engine/podman";
 import { warn, type Finding } from "./finding";
+import type { Engine } from "./machine";
 
 const tested = "5.8";
 
 /** Lists what is refused or untested on this Podman. */
-export function podmanFindings({ rootless, systemd }: PodmanFacts, version: string): Finding[] {
+export function podmanFindings({ systemd }: PodmanFacts, { rootless = false, version }: Engine): Finding[] {
   const privileges = warn(
     "podman",
     "Docker tasks, and isolators that need privileges, are refused on Podman",

@@ -52,16 +52,16 @@ export interface HostFacts {
   readonly cpus?: number | undefined;
   /** The machine's memory in megabytes. */
   readonly memory?: number | undefined;
+  readonly rootless?: boolean | undefined;
   /** Whether the engine is rootless and has no cgroups to put containers in. */
   readonly withoutCgroups?: boolean | undefined;
   /** Set if the engine is Podman. */
-  readonly podman?: { readonly rootless: boolean; readonly systemd: boolean } | undefined;
+  readonly podman?: { readonly systemd: boolean } | undefined;
   /**
    * A description of the existing route that overlaps the cluster's subnet, such as `the route 10.0.0.0/8`. It is set
    * only if no private address range was free of routes.
    */
   readonly coveringRoute?: string | undefined;
-  readonly rootless?: boolean | undefined;
 }
 
 /** The prefix that a report puts before a finding that the user has waived under `allow`. */

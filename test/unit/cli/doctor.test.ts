@@ -25,7 +25,7 @@ const engine: Engine = {
   forwarding: true,
 };
 
-const podman = { version: "5.8.6", podman: { rootless: false, systemd: true } };
+const podman = { version: "5.8.6", podman: { systemd: true } };
 
 const machine: Machine = {
   platform: "linux",
@@ -125,7 +125,7 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
   [
     "podman-systemd",
     "warn",
-    findingsForEngine({ ...podman, podman: { rootless: true, systemd: false } }),
+    findingsForEngine({ ...podman, rootless: true, podman: { systemd: false } }),
     /health checks.*leader-freezes.* --user enable/,
     findingsForEngine(podman),
   ],

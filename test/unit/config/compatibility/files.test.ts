@@ -120,11 +120,11 @@ const files: Readonly<Record<string, Written>> = {
   },
   "podman-agent-privileges": {
     keys: `${real("1.7.1")}\nagents: [{ ${docker} }]`,
-    host: { podman: { rootless: false, systemd: true } },
+    host: { podman: { systemd: true } },
   },
   "podman-health-checks": {
     keys: `${real("1.7.1")}\ncontainers: { db: { image: pg, healthcheck: { test: pg_isready } } }`,
-    host: { podman: { rootless: false, systemd: false } },
+    host: { podman: { systemd: false } },
   },
   "ports-overlap": {
     keys: `${real("1.7.1")}\ntarget: { kind: ssh, hosts: [${host}] }\nagents: [{ count: 2, resources: "ports:[31000-31099]" }]`,

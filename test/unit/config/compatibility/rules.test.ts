@@ -41,7 +41,7 @@ const oneGroup = (group: Partial<AgentGroupSpec>, host: HostFacts = {}): Scene =
   return { spec: clusterSpec({ masters: masters({ version }), agents: [agentGroup(group)] }), host };
 };
 
-const podman = (systemd: boolean): HostFacts => ({ podman: { rootless: true, systemd } });
+const podman = (systemd: boolean): HostFacts => ({ podman: { systemd } });
 
 const withHealthCheck = (test: readonly string[], host: HostFacts): Scene => {
   const healthcheck = { test, interval: 1000, timeout: 1000, startPeriod: 0, retries: 3 };
