@@ -6,6 +6,7 @@ import { asCreated } from "../plan/living-containers";
 import type { ContainerPlan, Role, UploadPlan } from "../plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
+import { podmanPrivileges } from "./podman-privileges";
 import { settingsLabel, unreliableSettings, userArguments } from "./user-container";
 
 /**
@@ -48,6 +49,13 @@ export function planContainer(
   const turn = host.turn();
   const isLimited = limitedRoles.includes(plan.role);
   const openFiles = Math.min(mostOpenFiles, host.connection.openFiles ?? Infinity);
+  const privileges = host.connection.onPodman === true ? podmanPrivileges(plan) : undefined;
+  const ignoreChanges = [
+    // Keep a container that was created without the limit. It gets the limit when something else replaces it.
+    ...(isLimited ? ["ulimits"] : []),
+    ...(plan.role === "user" ? unreliableSettings : []),
+    ...(privileges?.ignoreChanges ?? []),
+  ];
   const volumes = plan.mounts.map(({ volume, ...mount }) => ({
     made: infrastructure.volume(volume, turn),
     ...mount,
@@ -62,6 +70,7 @@ export function planContainer(
     ...infrastructure.tasks(
       plan,
       volumes.map(({ made }) => made),
+      sharing,
     ),
   ];
   const container = new docker.Container(
@@ -72,7 +81,11 @@ export function planContainer(
       ...(plan.entrypoint.length > 0 ? { entrypoints: [...plan.entrypoint] } : {}),
       ...(plan.argv.length > 0 ? { command: [...plan.argv] } : {}),
       envs: variablesOf(plan, infrastructure),
-      labels: labelList({ ...plan.labels, ...(plan.role === "user" ? settingsLabel(plan) : {}) }),
+      labels: labelList({
+        ...plan.labels,
+        ...(plan.role === "user" ? settingsLabel(plan) : {}),
+        ...privileges?.labels,
+      }),
       ...(sharing === undefined
         ? { hostname: plan.hostname ?? plan.key, ...networkOf(plan, infrastructure) }
         : { networkMode: pulumi.interpolate`container:${sharing.id}` }),
@@ -111,9 +124,7 @@ export function planContainer(
     },
     host.names.options(host.key(plan.key), {
       ...containerOptions,
-      // Keep a container that was created without the limit. It gets the limit when something else replaces it.
-      ...(isLimited ? { ignoreChanges: ["ulimits"] } : {}),
-      ...(plan.role === "user" ? { ignoreChanges: unreliableSettings } : {}),
+      ...(ignoreChanges.length === 0 ? {} : { ignoreChanges }),
       ...(plan.secretEnv === undefined ? {} : { additionalSecretOutputs: ["envs"] }),
       ...host.options,
       parent,

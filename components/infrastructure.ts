@@ -153,14 +153,21 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
    * Declares the resource that cleans up an agent's Docker tasks when the agent is deleted. The cleanup runs after the
    * agent's container is removed, but before its volumes are removed. Returns an empty list if the agent runs no Docker
    * tasks.
+   * @param proxy the container whose network the agent and its HOST tasks share, if any
    */
-  tasks(container: ContainerPlan, volumes: readonly pulumi.Resource[]): pulumi.Resource[] {
+  tasks(
+    container: ContainerPlan,
+    volumes: readonly pulumi.Resource[],
+    proxy?: docker.Container,
+  ): pulumi.Resource[] {
     const plan = taskRemovalPlan(this.#plan, container);
     if (plan === undefined) return [];
     const host = this.host(container.host);
     const key = host.key(COMMAND.tasks(container.key));
     const options = this.names.options(key, { parent: this, dependsOn: [...volumes] });
-    return [taskRemoval(this.names.name(key), plan, host.connection, options)];
+    // Podman refuses to remove a container whose network others share, so the tasks must go before the proxy does.
+    const triggers = host.connection.onPodman === true && proxy !== undefined ? [proxy.name] : [];
+    return [taskRemoval(this.names.name(key), plan, host.connection, options, triggers)];
   }
 
   /** Looks up the content of a user-supplied file. The plan contains only the file's name. */

@@ -23,6 +23,8 @@ export interface PreparedCluster {
   readonly plan: ClusterPlan;
   /** The local engine's limit on open files, if known. It is not in the plan, because it changes no existing container. */
   readonly openFiles?: number | undefined;
+  /** Whether the cluster is on a local Podman. */
+  readonly onPodman?: boolean | undefined;
 }
 
 /**

@@ -104,10 +104,10 @@ export async function reviewForLocalEngine(spec: ClusterSpec): Promise<Review> {
   const review = reviewCluster(spec, facts);
   if (review.refused.length > 0) return review;
   // On an engine without cgroups, `docker rm --force` cannot stop agents that run Docker tasks (seen with
-  // rootless Docker 28.5).
+  // rootless Docker 28.5). Podman 5.8 removes such a container, but leaves its child processes running.
   if (facts.withoutCgroups === true && spec.agents.some((group) => usesDocker(spec, group))) {
     throw new PreconditionError(
-      "agents with Docker tasks cannot be removed from a rootless Docker without cgroups\n" +
+      "agents with Docker tasks cannot be removed from a rootless engine without cgroups\n" +
         "remove docker from containerizers, or use an engine that runs as root",
     );
   }

@@ -13,6 +13,7 @@ import type { WorkOptions } from "../../engine/docker-stream";
 import { targetPlatform } from "../hosts/platform";
 import { prepareRemote } from "../hosts/prepare";
 import { prepareAccess } from "./engine-access";
+import { engineFacts } from "./engine-review";
 import { unavailableRights } from "./engine-rights";
 import { failingNodes } from "./failing-nodes";
 import { openFilesLimit } from "./open-files";
@@ -65,8 +66,9 @@ export async function prepareCluster(
   const fixed = work.fixedPorts ?? (before !== undefined && hasFixedPorts(before));
   const plan = fixed ? withFixedPorts(prepared.plan) : prepared.plan;
   const openFiles = await openFilesLimit(spec, imageOf(images, "masters").id, work.signal);
-  if (before === undefined || work.refresh) return { ...prepared, openFiles, plan };
-  return { ...prepared, openFiles, plan: await reuseResponsiveContainers(plan, before) };
+  const onPodman = spec.target.kind === "local" && (await engineFacts()).podman !== undefined;
+  if (before === undefined || work.refresh) return { ...prepared, openFiles, onPodman, plan };
+  return { ...prepared, openFiles, onPodman, plan: await reuseResponsiveContainers(plan, before) };
 }
 
 /**

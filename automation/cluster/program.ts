@@ -54,8 +54,7 @@ export async function clusterArgs(
   else if (spec.target.kind !== "gcp") recordHosts(plan);
   const { secrets, files } = readContents(contentsOf(spec));
   const generated = await generatedInProgram(prepared);
-  const reached =
-    made === undefined ? await connections(plan, prepared.openFiles) : gcpConnections(spec.name, made);
+  const reached = made === undefined ? await connections(prepared) : gcpConnections(spec.name, made);
   const hosts = spec.target.kind === "local" ? reached : await withRemoteCommands(spec.name, reached);
   // Any other cluster leaves only its plan, which has no secret and makes no command wait for a host.
   const leavesFiles = spec.target.kind !== "local" || usesTls(plan);

@@ -181,10 +181,8 @@ function oldClients({ version, oldestApi }: Engine): Finding {
   );
 }
 
-function cgroup(version: Engine["cgroup"], { bootOptions, engine }: Machine): Finding {
-  // On Podman, all that needs cgroup v1 is refused anyway.
-  if (version !== "v2" || engine?.podman !== undefined)
-    return good("cgroup", `cgroup ${version ?? "of an unknown version"}`);
+function cgroup(version: Engine["cgroup"], { bootOptions }: Machine): Finding {
+  if (version !== "v2") return good("cgroup", `cgroup ${version ?? "of an unknown version"}`);
   const { options, goneSince } = cgroupV1Boot;
   const mend = {
     grubby: `grubby --update-kernel=ALL --args="${options}"   # then reboot`,

@@ -7,16 +7,10 @@ const tested = "5.8";
 
 /** Lists what is refused or untested on this Podman. */
 export function podmanFindings({ systemd }: PodmanFacts, { rootless = false, version }: Engine): Finding[] {
-  const privileges = warn(
-    "podman",
-    "Docker tasks, and isolators that need privileges, are refused on Podman",
-    "the Mesos containerizer works; for the others, use Docker Engine",
-    "mesos-matrix explain podman-agent-privileges",
-  );
   const withoutSystemd = warn(
     "podman-systemd",
     "Podman does not use systemd",
-    `health checks of your containers${rootless ? " and the drill leader-freezes" : ""} need it, and are refused`,
+    `health checks of your containers${rootless ? ", Docker tasks and the drill leader-freezes" : ""} need it, and are refused`,
     `systemctl ${rootless ? "--user " : ""}enable --now podman.socket`,
   );
   const old = warn(
@@ -26,5 +20,5 @@ export function podmanFindings({ systemd }: PodmanFacts, { rootless = false, ver
     "",
   );
   const isOld = lt(coerce(version) ?? "0.0.0", `${tested}.0`);
-  return [privileges, ...(systemd ? [] : [withoutSystemd]), ...(isOld ? [old] : [])];
+  return [...(systemd ? [] : [withoutSystemd]), ...(isOld ? [old] : [])];
 }

@@ -4,7 +4,8 @@ import * as os from "node:os";
 import * as path from "node:path";
 import type { HostConnection } from "../../components/hosts/connection";
 import { localHost } from "../../plan/host-choice";
-import type { ClusterPlan, SshHostPlan } from "../../plan/types";
+import type { PreparedCluster } from "../../plan/prepared-cluster";
+import type { SshHostPlan } from "../../plan/types";
 import { bridgeOptions, helperCommand } from "../../engine/ssh/helpers";
 import { pathOption, type Reachable, sshDestination, sshOptions } from "../../engine/ssh/login";
 import { sshSettings } from "../../engine/ssh/settings";
@@ -15,12 +16,13 @@ import { collect, startProgram } from "../../engine/program";
 const idleSeconds = 60;
 
 /** Builds Pulumi's connection to each host's Docker engine, keyed by host. */
-export async function connections(
-  plan: ClusterPlan,
-  openFiles?: number,
-): Promise<Record<string, HostConnection>> {
+export async function connections({
+  plan,
+  openFiles,
+  onPodman,
+}: PreparedCluster): Promise<Record<string, HostConnection>> {
   const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
-  if (remote.length === 0) return { [localHost]: { engine: await engineAddress(), openFiles } };
+  if (remote.length === 0) return { [localHost]: { engine: await engineAddress(), openFiles, onPodman } };
   const prepared = new Set(plan.setups.filter(({ prepare }) => prepare).map(({ host }) => host));
   const entries = await Promise.all(
     remote.map(async (host): Promise<[string, HostConnection]> => {

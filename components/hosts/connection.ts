@@ -16,6 +16,8 @@ export interface HostConnection {
   readonly provider?: docker.Provider;
   /** The most files that the engine can let a container open, if known. */
   readonly openFiles?: number | undefined;
+  /** Whether the engine is Podman. */
+  readonly onPodman?: boolean | undefined;
   /** Extra arguments for every `ssh` process that the Docker provider starts. */
   readonly sshOptions?: pulumi.Input<string[]>;
   /** Overrides the SSH login in the plan. Used when the login is not known until the host has been created. */

@@ -212,10 +212,12 @@ const release = {
     ["node", "dist/test/lab/current-run.js"],
     only("engine,pulumi,base-image,mesos-dns,lab-testing"),
   ),
-  podman: dockerSuite("Podman's Docker socket, as root and without", "test/podman", [
-    ...product,
-    ...only("lab-podman"),
-  ]),
+  podman: {
+    about: "Podman's Docker socket, as root and without",
+    mocha: true,
+    setUp: [...product, ...only("lab-podman")],
+    jobs: (context) => fileByFile(context, ["test/podman"], { hours: 3 }),
+  },
   "docker-29": dockerSuite("Docker Engine 29, locally and as an ssh host", "test/docker-29", [
     ...product,
     ...only("lab-testing,lab-docker-29"),

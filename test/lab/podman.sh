@@ -22,6 +22,19 @@ cgroup_manager = "cgroupfs"
 events_logger = "file"
 END
 
+# Mesos gives every Docker task limits. Docker drops a limit whose controller is missing, but crun fails.
+if ! grep -qw memory /sys/fs/cgroup/cgroup.controllers; then
+  install /dev/stdin /usr/local/bin/crun <<'END'
+#!/bin/sh
+for argument; do
+  [ "${previous-}" != --bundle ] || sed -Ei 's/"(cpu|memory)":\{[^{}]*\}/"\1":null/g' "$argument/config.json"
+  previous=$argument
+done
+exec /usr/bin/crun "$@"
+END
+  printf '[engine.runtimes]\ncrun = ["/usr/local/bin/crun"]\n' >>/etc/containers/containers.conf
+fi
+
 # Keep pulls on this host, where they fail at once.
 cat >/etc/containers/registries.conf <<'END'
 [[registry]]

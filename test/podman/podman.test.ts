@@ -5,6 +5,8 @@ import type { Finding } from "../../automation/doctor/finding";
 import { localBase } from "../../automation/images/debian-base";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { drillCluster } from "../drills/scenes";
+import { exampleContainers } from "../e2e/containers-example";
+import { patient } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";
 import type { CurrentMachine } from "../lab/current-machine";
 import { podmanHosts } from "../lab/podman";
@@ -75,6 +77,29 @@ needsLab.describe("Podman", function () {
         "docker ps --all --quiet; docker volume ls --quiet; docker network ls -q -f label=mesos-matrix.cluster",
       );
 
+    const running = async (): Promise<string[]> =>
+      (await must("docker ps --format '{{.Names}} {{.ID}}'")).split("\n").sort();
+
+    const configure = (cluster: object): void => {
+      const config = { "mesos-matrix:cluster": { mesos: { version, image: "apache" }, ...cluster } };
+      write(`Pulumi.${mode}.yaml`, JSON.stringify({ config }));
+    };
+    const pulumi = (words: string): Promise<string> => must(`pulumi ${words} --stack ${mode}`);
+    const masterUrl = async (): Promise<string> => {
+      const { masters } = JSON.parse(await pulumi("stack output --json")) as {
+        masters: Record<string, string>;
+      };
+      return masters["master-1"] ?? "";
+    };
+
+    // The lab's rootless Podman has no cgroups, so it refuses Docker tasks.
+    const privilegedAgent = {
+      containerizers: rootless ? "mesos" : "docker,mesos",
+      resources: "cpus:1;mem:256",
+      flags: { isolation: "posix/cpu,posix/mem,posix/rlimits" },
+    };
+    const tasks = ["node", "dist/test/podman/tasks.js", ...(rootless ? [] : [localBase])];
+
     describe(mode, () => {
       afterEach("nothing is left", async () => {
         await must("mesos-matrix down --warm");
@@ -85,7 +110,7 @@ needsLab.describe("Podman", function () {
         const findings = JSON.parse(await must("mesos-matrix doctor --json")) as Finding[];
         const of = (check: string): Finding | undefined => findings.find((one) => one.check === check);
         assert.match(of("docker-engine")?.what ?? "", rootless ? /^rootless Podman \d/ : /^Podman \d/);
-        assert.equal(of("podman")?.level, "warn");
+        assert.equal(of("podman-systemd")?.level, "warn");
         assert.equal(of("default-images")?.level, "ok", of("default-images")?.why);
         assert.match(of("container-addresses")?.what ?? "", rootless ? /a relay/ : /its own address/);
         assert.equal((await must("docker image ls --quiet mesos-matrix/relay")) !== "", rootless);
@@ -103,34 +128,26 @@ needsLab.describe("Podman", function () {
       });
 
       it("changes a stack in place with pulumi up", async () => {
-        const configure = (count: number, flags: object): void => {
-          const cluster = {
-            ...{ mesos: { version, image: "apache" }, masters: { flags } },
+        const resize = (count: number, flags: object): void =>
+          configure({
+            masters: { flags },
             agents: [{ count, resources: "cpus:1;mem:256" }],
             containers: { db: { image: localBase, command: ["sleep", "3600"], ports: ["5432"] } },
-          };
-          write(`Pulumi.${mode}.yaml`, JSON.stringify({ config: { "mesos-matrix:cluster": cluster } }));
-        };
-        const pulumi = (words: string): Promise<string> => must(`pulumi ${words} --stack ${mode}`);
-        const containers = async (): Promise<string[]> =>
-          (await must("docker ps --format '{{.Names}} {{.ID}}'")).split("\n").sort();
-        configure(1, {});
+          });
+        resize(1, {});
         await must(`pulumi stack select --create ${mode}`);
         try {
           await pulumi("up --yes --skip-preview");
           await pulumi("preview --refresh --expect-no-changes");
-          const before = await containers();
-          configure(2, { max_completed_frameworks: 7 });
+          const before = await running();
+          resize(2, { max_completed_frameworks: 7 });
           await pulumi("up --yes --skip-preview");
-          const after = await containers();
+          const after = await running();
           assert.deepEqual(
             after.filter((line) => !line.includes("agent-2")),
             before,
           );
-          const { masters } = JSON.parse(await pulumi("stack output --json")) as {
-            masters: Record<string, string>;
-          };
-          const fetched = `fetch("${masters["master-1"] ?? ""}/state").then((a) => a.text()).then(console.log)`;
+          const fetched = `fetch("${await masterUrl()}/state").then((a) => a.text()).then(console.log)`;
           const state = JSON.parse(await must(`node -e '${fetched}'`)) as {
             flags: Record<string, string>;
             activated_slaves: number;
@@ -141,9 +158,24 @@ needsLab.describe("Podman", function () {
         }
       });
 
+      it("keeps a privileged agent and its tasks through pulumi up --refresh", async () => {
+        configure({ agents: [privilegedAgent] });
+        await must(`pulumi stack select --create ${mode}`);
+        try {
+          await pulumi("up --yes --skip-preview");
+          await must(`MESOS_MATRIX_MASTER=${new URL(await masterUrl()).host} ${tasks.join(" ")}`);
+          const before = await running();
+          await pulumi("up --yes --skip-preview --refresh");
+          assert.deepEqual(await running(), before);
+        } finally {
+          await pulumi("destroy --yes --skip-preview");
+        }
+      });
+
       it("resets a warm cluster for the next run", async () => {
-        const [first] = await passed({ command: framework }, "--reuse");
-        const [second] = await passed({ command: framework }, "--reuse");
+        const matrix = { cluster: { agents: [privilegedAgent] }, command: tasks };
+        const [first] = await passed(matrix, "--reuse");
+        const [second] = await passed(matrix, "--reuse");
         assert.deepEqual([first?.reused, second?.reused, second?.cluster], [false, true, first?.cluster]);
       });
 
@@ -173,6 +205,24 @@ needsLab.describe("Podman", function () {
         });
       }
 
+      it("passes the drill scheduler-dies", async () => {
+        const { db, scheduler } = exampleContainers();
+        // Health checks are refused here, so the scheduler itself waits for its database.
+        const wait = `until python3 -c 'import psycopg2; psycopg2.connect("")'; do sleep 1; done`;
+        const command = ["sh", "-c", `${wait}; exec python3 -u /app/scheduler.py`];
+        const unchecked = { healthcheck: undefined, depends_on: undefined };
+        const containers = {
+          db: { ...db, ...unchecked, build: "examples/containers/db" },
+          scheduler: { ...scheduler, ...unchecked, build: "examples/containers/scheduler", command },
+        };
+        const [cell] = await passed({
+          cluster: { containers, masters: { flags: patient } },
+          command: ["node", "examples/containers/sweep.js"],
+          test: { drill: { name: "scheduler-dies", when: { call: "ACCEPT" }, waive: ["outcome"] } },
+        });
+        assert.ok(cell?.drill?.claims.some(({ outcome }) => outcome === "passed"));
+      });
+
       it("refuses what this Podman cannot do", async () => {
         const refusal = async (
           matrix: Omit<Parameters<typeof matrixFile>[0], "command">,
@@ -181,12 +231,16 @@ needsLab.describe("Podman", function () {
           assert.notEqual(code, 0);
           return stdout + stderr;
         };
-        const agents = [{ containerizers: "docker,mesos" }];
-        assert.match(await refusal({ cluster: { agents } }), /containerizers docker needs privileges/);
         const containers = { db: { image: localBase, healthcheck: { test: "true" } } };
         assert.match(await refusal({ cluster: { containers } }), /never runs a health check/);
+        if (!rootless) return;
+        const agents = [{ containerizers: "docker,mesos" }];
+        assert.match(
+          await refusal({ cluster: { agents } }),
+          /Docker tasks .* rootless engine without cgroups/,
+        );
         const freeze = { cluster: { masters: { count: 3 } }, test: { drill: "leader-freezes" } };
-        if (rootless) assert.match(await refusal(freeze), /rootless engine without cgroups/);
+        assert.match(await refusal(freeze), /rootless engine without cgroups/);
       });
     });
   }

@@ -121,12 +121,11 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
     findingsForEngine({ cpus: 2, memory: 1.9 * 2 ** 30 }),
   ],
   ["docker-client", "block", findingsFor({ podmanClient: true }), /docker-cli.*DOCKER_HOST/, []],
-  ["podman", "warn", findingsForEngine(podman), /Docker tasks.* refused/, findingsForEngine({})],
   [
     "podman-systemd",
     "warn",
     findingsForEngine({ ...podman, rootless: true, podman: { systemd: false } }),
-    /health checks.*leader-freezes.* --user enable/,
+    /health checks.*Docker tasks.*leader-freezes.* --user enable/,
     findingsForEngine(podman),
   ],
   [

@@ -125,7 +125,7 @@ describe("the engine check for rootless Docker without cgroups", () => {
     const file = `${fake.folder}/c.yaml`;
     const cluster = { mesos: "1.11.0", agents: [{ containerizers: "docker,mesos" }] };
     writeFileSync(file, JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }));
-    assert.match((await fake.run("up", file)).stderr, /rootless Docker without cgroups\nremove docker/);
+    assert.match((await fake.run("up", file)).stderr, /rootless engine without cgroups\nremove docker/);
   });
 });
 

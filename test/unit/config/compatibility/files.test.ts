@@ -118,10 +118,6 @@ const files: Readonly<Record<string, Written>> = {
   "docker-orphans-default": {
     keys: `${real("1.7.1")}\nagents: [{ count: 2, ${docker}, flags: { docker_kill_orphans: true } }]`,
   },
-  "podman-agent-privileges": {
-    keys: `${real("1.7.1")}\nagents: [{ ${docker} }]`,
-    host: { podman: { systemd: true } },
-  },
   "podman-health-checks": {
     keys: `${real("1.7.1")}\ncontainers: { db: { image: pg, healthcheck: { test: pg_isready } } }`,
     host: { podman: { systemd: false } },

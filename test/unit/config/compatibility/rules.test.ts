@@ -352,12 +352,6 @@ const scenes: Readonly<
       oneGroup({ flags: { isolation: "posix/cpu,posix/mem" } }, { cgroup: "v2" }),
     ],
   },
-  "podman-agent-privileges": {
-    speaks: oneGroup({ flags: docker }, podman(true)),
-    at: "agents[0]",
-    cure: /use Docker Engine/,
-    silent: [oneGroup({ flags: docker }), oneGroup({ flags: { isolation: "posix/disk" } }, podman(true))],
-  },
   "podman-health-checks": {
     speaks: withHealthCheck(["CMD", "true"], podman(false)),
     at: "containers.db.healthcheck",
