@@ -5,13 +5,20 @@ import type { Engine } from "./machine";
 
 const tested = "5.8";
 
-/** Lists what is refused or untested on this Podman. */
+/** Lists what is refused, limited or untested on this Podman. */
 export function podmanFindings({ systemd }: PodmanFacts, { rootless = false, version }: Engine): Finding[] {
   const withoutSystemd = warn(
     "podman-systemd",
     "Podman does not use systemd",
     `health checks of your containers${rootless ? ", Docker tasks and the drill leader-freezes" : ""} need it, and are refused`,
     `systemctl ${rootless ? "--user " : ""}enable --now podman.socket`,
+  );
+  const withoutRoot = warn(
+    "podman-rootless",
+    "a rootless Podman cannot capture packets on this machine's network",
+    "requests to agents are not recorded, and a test whose command runs no framework is unverified\n" +
+      "for such a test, set test.framework: false, or use root's Podman",
+    "",
   );
   const old = warn(
     "podman-version",
@@ -20,5 +27,5 @@ export function podmanFindings({ systemd }: PodmanFacts, { rootless = false, ver
     "",
   );
   const isOld = lt(coerce(version) ?? "0.0.0", `${tested}.0`);
-  return [...(systemd ? [] : [withoutSystemd]), ...(isOld ? [old] : [])];
+  return [...(systemd ? [] : [withoutSystemd]), ...(rootless ? [withoutRoot] : []), ...(isOld ? [old] : [])];
 }

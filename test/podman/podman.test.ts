@@ -111,6 +111,7 @@ needsLab.describe("Podman", function () {
         const of = (check: string): Finding | undefined => findings.find((one) => one.check === check);
         assert.match(of("docker-engine")?.what ?? "", rootless ? /^rootless Podman \d/ : /^Podman \d/);
         assert.equal(of("podman-systemd")?.level, "warn");
+        assert.equal(of("podman-rootless")?.level, rootless ? "warn" : undefined);
         assert.equal(of("default-images")?.level, "ok", of("default-images")?.why);
         assert.match(of("container-addresses")?.what ?? "", rootless ? /a relay/ : /its own address/);
         assert.equal((await must("docker image ls --quiet mesos-matrix/relay")) !== "", rootless);
@@ -215,10 +216,12 @@ needsLab.describe("Podman", function () {
           db: { ...db, ...unchecked, build: "examples/containers/db" },
           scheduler: { ...scheduler, ...unchecked, build: "examples/containers/scheduler", command },
         };
+        const drill = { name: "scheduler-dies", when: { call: "ACCEPT" }, waive: ["outcome"] };
         const [cell] = await passed({
           cluster: { containers, masters: { flags: patient } },
           command: ["node", "examples/containers/sweep.js"],
-          test: { drill: { name: "scheduler-dies", when: { call: "ACCEPT" }, waive: ["outcome"] } },
+          // This command only talks to the scheduler, which a rootless Podman does not let us observe.
+          test: { drill, ...(rootless ? { framework: false } : {}) },
         });
         assert.ok(cell?.drill?.claims.some(({ outcome }) => outcome === "passed"));
       });

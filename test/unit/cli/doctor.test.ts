@@ -129,6 +129,13 @@ const scenes: readonly [check: string, level: Finding["level"], Finding[], RegEx
     findingsForEngine(podman),
   ],
   [
+    "podman-rootless",
+    "warn",
+    findingsForEngine({ ...podman, rootless: true }),
+    /unverified.*framework: false/s,
+    findingsForEngine(podman),
+  ],
+  [
     "podman-version",
     "warn",
     findingsForEngine({ ...podman, version: "4.9.4-rhel" }),
