@@ -5,13 +5,14 @@ import { setTimeout as pause } from "node:timers/promises";
 import { allWarm, type WarmRecord } from "../automation/inventory/warm-record";
 import type { RunReport } from "../automation/report/run-report";
 import { cli, progress, row, text } from "./common";
+import { timed } from "./samples";
 
 /**
- * Times a sweep of 20 steps of the sample framework on clusters that an earlier sweep left warm, and the same cells on
+ * Times a sweep of 20 steps of the sample framework, with one task, on clusters that an earlier sweep left warm, and the same cells on
  * new clusters. Both include their runs without a fault. An argument sets the concurrency of both.
  */
 // Each side runs as many cells as keep the processors busy. More would only slow the cold side down.
-const [coldSlots, warmSlots] = [2, 3].map((each) => process.argv[2] ?? each * os.availableParallelism());
+const [coldSlots, warmSlots] = [2, 4].map((each) => process.argv[2] ?? each * os.availableParallelism());
 const name = `bench-sweep-${process.pid}`;
 const steps = 20;
 /** These match ten steps, for each of two versions. */
@@ -27,7 +28,7 @@ const matrix = text("Matrix", {
   cluster: { mesos: { image: "apache" }, agents: [{ resources: "cpus:1;mem:512" }] },
   axes: { mesos: ["1.8.1", "1.11.0"] },
   test: {
-    command: ["node", "examples/node-framework/main.js"],
+    command: ["node", "examples/node-framework/main.js", "1"],
     drill: { name: "message-lost", when: "every" },
     timeout: "2m",
   },
@@ -48,40 +49,31 @@ async function main(): Promise<void> {
   const file = path.join(out, "matrix.yaml");
   writeFileSync(file, matrix);
   const only = chosen.flatMap((when) => ["--only", `when=${when}`]);
-  const timed = async (reused: number, ...options: string[]): Promise<number> => {
-    const began = performance.now();
-    const { stdout } = await cli(
-      "run",
-      file,
-      "--json",
-      "--out",
-      out,
-      "--concurrency",
-      `${reused > 0 ? warmSlots : coldSlots}`,
-      ...only,
-      ...options,
+  const sweep = async (reused: number, ...options: string[]): Promise<{ seconds: number; cpu: number }> => {
+    const slots = `${reused > 0 ? warmSlots : coldSlots}`;
+    const { result, seconds, cpu } = await timed(() =>
+      cli("run", file, "--json", "--out", out, "--concurrency", slots, ...only, ...options),
     );
-    const { cells } = JSON.parse(stdout) as RunReport;
+    const { cells } = JSON.parse(result.stdout) as RunReport;
     const warm = cells.filter((cell) => cell.reused === true).length;
     if (cells.length !== steps || warm !== reused)
       throw new Error(`the sweep has ${cells.length} cells, and ${warm} of them were warm`);
-    const seconds = (performance.now() - began) / 1000;
     progress(`  ${seconds.toFixed(0)} s`);
-    return seconds;
+    return { seconds, cpu };
   };
   try {
     progress("the sweep on new clusters");
-    const cold = await timed(0);
+    const cold = await sweep(0);
     progress("a sweep that leaves its clusters warm");
-    await timed(0, "--reuse");
+    await sweep(0, "--reuse");
     progress("waiting for their resets");
     while (ownWarm().some(({ state }) => state !== "ready")) await pause(1000);
     progress("the sweep on warm clusters");
-    const warm = await timed(steps, "--reuse");
-    const figures = [`${warm.toFixed(0)} s`, `${cold.toFixed(0)} s`, (warm / cold).toFixed(2)];
-    process.stdout.write(
-      `${[row("warm", "cold", "ratio"), row("---", "---", "---"), row(...figures)].join("\n")}\n`,
-    );
+    const warm = await sweep(steps, "--reuse");
+    const line = (unit: "seconds" | "cpu"): string =>
+      row(unit, warm[unit].toFixed(0), cold[unit].toFixed(0), (warm[unit] / cold[unit]).toFixed(3));
+    const head = [row("", "warm", "cold", "ratio"), row("---", "---", "---", "---")];
+    process.stdout.write(`${[...head, line("seconds"), line("cpu")].join("\n")}\n`);
   } finally {
     await removeWarm();
     rmSync(out, { recursive: true, force: true });
