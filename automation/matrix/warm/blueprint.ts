@@ -117,7 +117,8 @@ function creationBody(
     `${port}/${protocol}`,
     [{ HostIp: on, HostPort: String(at) }],
   ]);
-  const HostConfig = { ...reported, PortBindings: Object.fromEntries(bindings), MemorySwappiness: undefined };
+  const ports = bindings.length === 0 ? {} : { PortBindings: Object.fromEntries(bindings) };
+  const HostConfig = { ...reported, ...ports, MemorySwappiness: undefined };
   // Omit the host name and exposed ports if the container shares another container's network. Docker reports these
   // settings for such a container, but rejects them in a creation request.
   if (networkOwner !== undefined)
