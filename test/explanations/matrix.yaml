@@ -9,6 +9,8 @@ cluster:
   libmesos: "1.11.0"
   agents: [{ resources: "cpus:1;mem:512" }]
   timings: fast
+  # Otherwise a master on a busy machine loses its leadership, and the test fails for that reason instead.
+  masters: { flags: { zk_session_timeout: 10secs, agent_ping_timeout: 10secs } }
 axes:
   mesos: ["1.4.3", "1.11.0"]
 test:
