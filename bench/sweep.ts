@@ -12,7 +12,7 @@ import { timed } from "./samples";
  * new clusters. Both include their runs without a fault. An argument sets the concurrency of both.
  */
 // Each side runs as many cells as keep the processors busy. More would only slow the cold side down.
-const [coldSlots, warmSlots] = [2, 4].map((each) => process.argv[2] ?? each * os.availableParallelism());
+const [coldSlots, warmSlots] = [2, 3].map((each) => process.argv[2] ?? each * os.availableParallelism());
 const name = `bench-sweep-${process.pid}`;
 const steps = 20;
 /** These match ten steps, for each of two versions. */

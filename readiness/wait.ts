@@ -9,6 +9,8 @@ export interface PollResult<T> {
 export interface WaitOptions {
   readonly timeoutSeconds: number;
   readonly pauseMilliseconds: number;
+  /** Whether to lengthen the pause after a slow poll, as `gentlePause` does. */
+  readonly isGentle?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -29,9 +31,19 @@ export async function waitFor<T>(
   const seconds = (): number => (performance.now() - started) / 1000;
   for (;;) {
     options.signal?.throwIfAborted();
+    const began = performance.now();
     const { state, value } = await look();
     if (state !== "waiting") return { ended: state, value, seconds: seconds() };
     if (seconds() >= options.timeoutSeconds) return { ended: "deadline", value, seconds: seconds() };
-    await pause(options.pauseMilliseconds, undefined, { signal: options.signal });
+    const took = options.isGentle === true ? performance.now() - began : 0;
+    await pause(gentlePause(options.pauseMilliseconds, took), undefined, { signal: options.signal });
   }
+}
+
+/**
+ * A slow poll means a busy node or machine, and more polls would slow down the very thing that they wait for. So polling
+ * takes only a tenth of the time, unless that would need more than four times the usual pause.
+ */
+export function gentlePause(usualMilliseconds: number, pollMilliseconds: number): number {
+  return Math.min(Math.max(usualMilliseconds, 9 * pollMilliseconds), 4 * usualMilliseconds);
 }

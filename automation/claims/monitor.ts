@@ -7,7 +7,7 @@ import { PreconditionError } from "../../engine/precondition";
 import type { PerformedDrill } from "../../plan/drills/performed";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import type { OperatorState } from "../../readiness/operator-state";
-import { waitFor } from "../../readiness/wait";
+import { gentlePause, waitFor } from "../../readiness/wait";
 import type { DrillResult } from "../report/run-report";
 import { drilledFrameworks, type Facts } from "./facts";
 import { noHistory, withObservation, withNoResponse } from "./history";
@@ -89,8 +89,7 @@ export async function monitorCluster(
         master = term = undefined;
       }
       if (term === undefined) history = withNoResponse(history, node.key, began);
-      // Poll less often if the master is slow to return its state, to avoid overloading it.
-      const wait = Math.max(pollMilliseconds, term === undefined ? 0 : Math.min(Date.now() - began, 1000));
+      const wait = gentlePause(pollMilliseconds, term === undefined ? 0 : Date.now() - began);
       await pause(wait, undefined, { signal: stopped }).catch(() => undefined);
     }
   };
@@ -171,7 +170,7 @@ async function settle(
         owedUpdates(facts).some(({ since }) => since < end && !isOverdue(since, facts));
       return { state: facts.after.at >= end && !undecided ? "ready" : "waiting", value: facts };
     },
-    { timeoutSeconds: within, pauseMilliseconds: 500, signal },
+    { timeoutSeconds: within, pauseMilliseconds: 500, isGentle: true, signal },
   );
   return drillResult(value);
 }

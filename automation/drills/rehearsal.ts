@@ -36,7 +36,7 @@ export function followRehearsal(recording: Recording): Rehearsal {
   };
   return {
     untilAtRest: async (seconds, signal) => {
-      await poll(isAtRest, seconds, signal);
+      await poll(isAtRest, seconds, signal, { isGentle: true });
     },
     [Symbol.dispose]: () => listening[Symbol.dispose](),
   };

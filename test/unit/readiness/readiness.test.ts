@@ -5,7 +5,7 @@ import type { ReadinessNode } from "../../../plan/types";
 import { judge } from "../../../readiness/judge";
 import type { NodeObservation } from "../../../readiness/observation";
 import { describeCulprit } from "../../../readiness/prove";
-import { waitFor } from "../../../readiness/wait";
+import { gentlePause, waitFor } from "../../../readiness/wait";
 import { cluster, clusterFile } from "../config/problems";
 import { clusterSpec, marathon, planInputs } from "../fixtures";
 
@@ -209,6 +209,13 @@ describe("waitFor", () => {
       timeoutSeconds: 0.05,
     });
     assert.equal(late.ended, "deadline");
+  });
+
+  it("pauses longer after a slow poll, up to four times the usual pause", () => {
+    assert.deepEqual(
+      [10, 100, 1000].map((took) => gentlePause(500, took)),
+      [500, 900, 2000],
+    );
   });
 
   it("rejects when its signal aborts", async () => {
