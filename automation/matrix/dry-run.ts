@@ -17,7 +17,7 @@ export interface PlannedRun {
   readonly slots: number;
   /** The free memory in bytes. */
   readonly memory: number;
-  /** What the run would say about the file, such as the versions that a range skips. */
+  /** Notes about the file, such as the versions that a range skips. */
   readonly notes: readonly string[];
   /** The cells, in the order in which they would start. */
   readonly cells: readonly {
