@@ -57,7 +57,8 @@ describe("the example scheduler", function () {
       agents: [{ count: 2, resources: "cpus:1;mem:512" }],
     };
     const mistake = mistakes.map(([name]) => name).join(" ");
-    const text = sweepFile({ axes: { drill: clusterDrills }, drill: {}, mistake, cluster });
+    // Let the job run first. A task fails if its agent restarts while it starts, and the example does not retry it.
+    const text = sweepFile({ axes: { drill: clusterDrills }, drill: { after: "5s" }, mistake, cluster });
     assert.deepEqual(failuresIn(await folder.run(text)), []);
   });
 });
