@@ -36,13 +36,14 @@ const simulator = "packages/simulator/test";
 
 /**
  * A suite of Mocha files that use Docker.
- * @param {string} about @param {string} place @param {string[][]} [setUp] @returns {Suite}
+ * @param {string} about @param {string} place @param {string[][]} [setUp]
+ * @param {import("./test-jobs").MochaSettings} [settings] @returns {Suite}
  */
-const dockerSuite = (about, place, setUp = forTests) => ({
+const dockerSuite = (about, place, setUp = forTests, settings = {}) => ({
   about,
   mocha: true,
   setUp,
-  jobs: (context) => fileByFile(context, [place]),
+  jobs: (context) => fileByFile(context, [place], settings),
 });
 
 /** @param {string} about @param {string[]} argv @param {string[][]} [setUp] @returns {Suite} */
@@ -172,12 +173,12 @@ const release = {
     forExamples,
   ),
   drills: dockerSuite("every drill ten times, on 1.4.3, and on ssh hosts", "test/drills"),
-  sweeps: {
-    about: "faults at every step of the example scheduler, and their exactness",
-    mocha: true,
-    setUp: forTests,
-    jobs: (context) => fileByFile(context, ["test/sweeps"], { hours: 4 }),
-  },
+  sweeps: dockerSuite(
+    "faults at every step of the example scheduler, and their exactness",
+    "test/sweeps",
+    forTests,
+    { hours: 4 },
+  ),
   "framework-sweeps": scriptSuite(
     "faults at every step of services on mesos-go and pymesos",
     ["node", "test/releases/framework-sweeps.js"],
@@ -212,12 +213,12 @@ const release = {
     ["node", "dist/test/lab/current-run.js"],
     only("engine,pulumi,base-image,mesos-dns,lab-testing"),
   ),
-  podman: {
-    about: "Podman's Docker socket, as root and without",
-    mocha: true,
-    setUp: [...product, ...only("lab-podman")],
-    jobs: (context) => fileByFile(context, ["test/podman"], { hours: 3 }),
-  },
+  podman: dockerSuite(
+    "Podman's Docker socket, as root and without",
+    "test/podman",
+    [...product, ...only("lab-podman")],
+    { hours: 3 },
+  ),
   "docker-29": dockerSuite("Docker Engine 29, locally and as an ssh host", "test/docker-29", [
     ...product,
     ...only("lab-testing,lab-docker-29"),
