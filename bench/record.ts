@@ -84,9 +84,9 @@ function measure(tasks: number, file: string): string {
     nodes: [master],
     secrets: ["a declared secret"],
     definitions: () => Promise.reject(new Error("not needed")),
-    onLine: (line) => {
+    onLine: (line, source) => {
       lines++;
-      record.add(line);
+      record.add(line, source);
     },
   });
   decoder.isOpen = true;

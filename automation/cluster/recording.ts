@@ -64,7 +64,7 @@ class ClusterRecording implements Recording {
       nodes: nodes.map(({ address, port }) => `${address}:${port}`),
       secrets: options.secrets,
       definitions: async () => (await import("../images/message-definitions.js")).messageDefinitions(plan),
-      onLine: (line) => this.#report(line),
+      onLine: (line, source) => this.#report(line, source),
       // Messages that wait for the timer survive into V8's old generation, whose collection costs more than decoding.
       onPause: () => this.#release(),
     });
@@ -251,10 +251,10 @@ class ClusterRecording implements Recording {
     }
   }
 
-  #report(line: Message | Gap): void {
+  #report(line: Message | Gap, source: string | undefined): void {
     if (line.kind === "gap") this.gaps.push(line);
     else for (const tap of this.#taps) tap.notice(line);
-    this.#write(() => this.#file?.add(line));
+    this.#write(() => this.#file?.add(line, source));
     for (const listener of this.#listeners) listener(line);
   }
 

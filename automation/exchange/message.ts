@@ -1,3 +1,4 @@
+import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
 
@@ -174,7 +175,11 @@ function* linesOf(descriptor: number): Generator<string> {
   const decoder = new StringDecoder();
   let rest = "";
   for (let size; (size = readSync(descriptor, buffer)) > 0;) {
-    const lines = decoder.write(buffer.subarray(0, size)).split("\n");
+    const bytes = buffer.subarray(0, size);
+    // Most records are all ASCII, which needs no decoding.
+    const lines = (isAscii(bytes) ? decoder.end() + bytes.toString("latin1") : decoder.write(bytes)).split(
+      "\n",
+    );
     lines[0] = rest + (lines[0] ?? "");
     rest = lines.pop() ?? "";
     yield* lines;

@@ -1,6 +1,6 @@
 // Finds the values to hide in Mesos' messages and state, Marathon's apps and our own specs.
 import { isMark, type SecretFilter } from "./filter";
-import { maySuggestValue, secretFlag, secretName } from "./in-text";
+import { hints, secretFlag, secretName } from "./in-text";
 import { jsonIn, stringsOf } from "./values";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -21,15 +21,15 @@ const knownKinds = new Map<string, Kind>();
 /** The fields of a Credential or a Secret that only say which one it is. */
 const harmless: ReadonlySet<string> = new Set(["type", "principal", "reference"]);
 
-/** One pattern is nearly twice as fast as two. Escapes could hide anything. */
-const mayNeedWalk = new RegExp(
-  String.raw`${maySuggestValue.source}|"(?:env|label|param|data")|variables"|_context"|_config"|framework_info|\\`,
-  "i",
-);
+/** V8 scans twice as fast if long and short alternatives are in separate patterns. Escapes could hide anything. */
+const mayNeedWalk = [
+  `${hints.long}|"env|"label|"param|"data"|variables"|_context"|_config"|framework_info`,
+  String.raw`${hints.short}|\\`,
+].map((source) => new RegExp(source, "i"));
 
 /** Whether `hideInJson` could change the value that this JSON text stands for, or learn anything from it. */
 export function mayHideInJson(source: string, filter: SecretFilter): boolean {
-  return mayNeedWalk.test(source) || filter.finds(source);
+  return mayNeedWalk.some((pattern) => pattern.test(source)) || filter.finds(source);
 }
 
 /**

@@ -50,9 +50,14 @@ const secretWord =
 export const secretName = new RegExp(`${secretWord}$`, "i");
 export const secretFlag = new RegExp(String.raw`^-[\w.-]{0,64}${secretWord}$`, "i");
 
-/** Matches all text in which the functions here could find something. Base64's padding in JSON does not count. */
-export const maySuggestValue =
-  /secret|pass|pwd|token|credential|auth|cookie|signature|key|:\/\/|near: |\?|=(?!=?"[,}])/i;
+/** Alternatives of at least four characters, and shorter ones. Base64's padding in JSON does not count. */
+export const hints = {
+  long: /secret|pass|token|credential|auth|cookie|signature|near: /.source,
+  short: /pwd|key|:\/\/|\?|=(?!=?"[,}])/.source,
+};
+
+/** Matches all text in which the functions here could find something. */
+export const maySuggestValue = new RegExp(`${hints.long}|${hints.short}`, "i");
 
 const shellValue = String.raw`(?:\\?"([^"\\]*(?:\\[^"][^"\\]*)*)|'([^']*)|((?:[^\s&;"']+|[&;](?![&;\s]|$|[\w.-]+=))+))`;
 const introductions = [

@@ -13,7 +13,8 @@ export interface DecoderOptions {
   readonly secrets: Secrets;
   /** Provides Mesos' message definitions. Called when the first protobuf message arrives. */
   readonly definitions: () => Promise<Definitions>;
-  readonly onLine: (line: Message | Gap) => void;
+  /** @param source the JSON text of the message's body, if that is known */
+  readonly onLine: (line: Message | Gap, source?: string) => void;
   /** Called whenever a capture has handed over all the packets that it has for now. */
   readonly onPause?: () => void;
 }
@@ -102,10 +103,10 @@ export class Decoder {
       count++;
       this.#queuedBytes -= part.body.size;
       this.#guarded(() => {
-        const { message, problem } = this.#translator.translate(part);
+        const { message, problem, source } = this.#translator.translate(part);
         if (problem !== undefined) this.gap("undecodable", problem);
         this.#last = message.id;
-        this.#options.onLine(message);
+        this.#options.onLine(message, source);
       });
     }
     this.#queue = this.#queue.slice(count);

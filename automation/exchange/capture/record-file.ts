@@ -33,8 +33,9 @@ export class RecordFile {
     this.flush();
   }
 
-  add(line: Message | Gap): void {
-    const text = textOf(line);
+  /** @param source the JSON text of the message's body, if that is known */
+  add(line: Message | Gap, source?: string): void {
+    const text = textOf(line, source);
     this.#headBytes += Buffer.byteLength(text);
     // Gaps are few, and must never be dropped.
     if (line.kind === "gap" || this.#headBytes <= this.#limit.head) {
@@ -79,6 +80,9 @@ export class RecordFile {
   }
 }
 
-function textOf(line: ExchangeLine): string {
-  return `${JSON.stringify(line)}\n`;
+/** Serializing a body again costs as much as parsing it did, so its text is reused if it fits on one line. */
+function textOf(line: ExchangeLine, source?: string): string {
+  if (source === undefined || source.includes("\n") || source.includes("\r"))
+    return `${JSON.stringify(line)}\n`;
+  return `${JSON.stringify({ ...line, body: undefined }).slice(0, -1)},"body":${source}}\n`;
 }

@@ -108,8 +108,14 @@ class Direction {
     if (this.#next === undefined && this.#fromStart) this.#reader.lost();
     this.#next ??= sequence;
     if ((flags & fin) !== 0) this.#fin = (sequence + bytes.length) >>> 0;
-    const place = this.#waiting.findLastIndex((other) => distance(other.sequence, sequence) >= 0) + 1;
-    this.#waiting.splice(place, 0, { sequence, bytes });
+    if (sequence === this.#next && bytes.length > 0) {
+      // Nearly every segment is the next one, and need not wait.
+      this.#next = (sequence + bytes.length) >>> 0;
+      this.#reader.data(bytes, at);
+    } else {
+      const place = this.#waiting.findLastIndex((other) => distance(other.sequence, sequence) >= 0) + 1;
+      this.#waiting.splice(place, 0, { sequence, bytes });
+    }
     this.#deliver(at);
     if (this.#waiting.length > maxWaiting) this.#skip(at);
   }

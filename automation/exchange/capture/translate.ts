@@ -18,6 +18,8 @@ const operatorEvent = /^(?:TASK|AGENT|FRAMEWORK)_(?:ADDED|UPDATED|REMOVED)$/;
 export interface Translated {
   readonly message: Message;
   readonly problem: string | undefined;
+  /** The body's JSON text as it was sent, unless something in it was hidden or clipped. */
+  readonly source: string | undefined;
 }
 
 interface Content {
@@ -62,6 +64,7 @@ export class Translator {
     const { fields, content } = wire === undefined ? this.#ofHttp(part) : this.#ofLibmesos(part, wire);
     const { kind, protocol, type, ...rest } = fields;
     const id = ++this.#messages;
+    const matters = kind === "call" || kind === "event";
     const message: Message = {
       kind,
       id,
@@ -71,11 +74,14 @@ export class Translator {
       protocol,
       type: this.#repeated.text(type).slice(0, 200),
       ...rest,
-      ...this.#bodyOf(part, content, kind === "call" || kind === "event"),
+      ...this.#bodyOf(part, content, matters),
     };
     if (part.role === "request") Object.assign(part.request, { id, type: message.type });
-    const matters = kind === "call" || kind === "event" || typeof this.definitions === "string";
-    return { message, problem: matters ? content.problem : undefined };
+    return {
+      message,
+      problem: matters || typeof this.definitions === "string" ? content.problem : undefined,
+      source: message.body === content.value ? content.source : undefined,
+    };
   }
 
   /** Formats a time. Formatting a date is slow, so that is done only once per second. */

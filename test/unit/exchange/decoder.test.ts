@@ -94,8 +94,12 @@ async function decode(
     nodes: [master, agent],
     secrets: [],
     definitions: () => Promise.resolve(definitionsIn(library)!),
-    onLine: (line) =>
-      line.kind === "gap" ? gaps.push(line) : messages.push(JSON.parse(JSON.stringify(line)) as Message),
+    onLine: (line, source) => {
+      if (line.kind === "gap") return void gaps.push(line);
+      // The record uses the source in place of the body, so it must not have what was hidden or clipped.
+      const body: unknown = source === undefined ? line.body : JSON.parse(source);
+      messages.push(JSON.parse(JSON.stringify({ ...line, body })) as Message);
+    },
     ...options,
   });
   decoder.isOpen = true;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { recordExchange } from "../../../automation/cluster/recording";
 import { RecordFile, type SizeLimit } from "../../../automation/exchange/capture/record-file";
 import { type Message, readExchange } from "../../../automation/exchange/message";
@@ -37,6 +38,35 @@ describe("the file of a recorded exchange", () => {
     assert.equal(readExchange(file), undefined);
     write();
     assert.deepEqual(readExchange(file), { messages, gaps: [], versions, ended: at });
+  });
+
+  it("has one line for a body however its JSON was laid out", () => {
+    const body = { type: "é", list: [1, null] };
+    const indented = JSON.stringify(body, null, 2);
+    const sources = [
+      JSON.stringify(body),
+      ` ${indented.replaceAll("\n", "\t")} `,
+      indented,
+      indented.replaceAll("\n", "\r"),
+    ];
+    const sent = sources.map((_, i) => ({ ...message(i + 1), body }));
+    const record = new RecordFile(file, versions);
+    for (const [i, one] of sent.entries()) record.add(one, sources[i]);
+    record.end(at);
+    assert.deepEqual(readExchange(file), { messages: sent, gaps: [], versions, ended: at });
+    assert.doesNotMatch(readFileSync(file, "utf8"), /\r/);
+  });
+
+  it("is read back when ASCII and other text alternate over megabytes", () => {
+    const sent = ["a", "€", "b", "é"].map((letter, i) => ({
+      ...message(i + 1),
+      type: "",
+      body: letter.repeat(2_200_000),
+    }));
+    const record = new RecordFile(file, versions);
+    for (const one of sent) record.add(one);
+    record.end(at);
+    assert.ok(isDeepStrictEqual(readExchange(file)?.messages, sent));
   });
 
   it("keeps its beginning and its end past the size limit", () => {
