@@ -49,6 +49,8 @@ module.exports = class extends reporters.Spec {
       reasons.push(...unexplained);
       const counts = { passed: passes, failed: failures + unexplained.length, skipped, reasons, durations };
       if (file) fs.writeFileSync(file, JSON.stringify(counts));
+      // A test that fails halfway may leave a socket open, which would keep Mocha alive until the suite's time limit.
+      if (failures > 0) setTimeout(() => process.exit(1), 60_000).unref();
     });
   }
 };

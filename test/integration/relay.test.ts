@@ -131,12 +131,15 @@ describe("the cluster network relay", function () {
   it("resets client connections if the relay's container is killed", async () => {
     const before = await labelled(label);
     const other = new RelayTunnels(await Relay.open(network, image));
-    const client = dial(await other.publish(server, 8));
-    await once(client, "data");
-    const outcome = assert.rejects(buffer(client), /ECONNRESET/);
-    await docker(["kill", ...(await labelled(label)).filter((name) => !before.includes(name))]);
-    await Promise.all([outcome, other.relay.ended]);
-    await other.close();
+    try {
+      const client = dial(await other.publish(server, 8));
+      await once(client, "data");
+      const outcome = assert.rejects(buffer(client), /ECONNRESET/);
+      await docker(["kill", ...(await labelled(label)).filter((name) => !before.includes(name))]);
+      await Promise.all([outcome, other.relay.ended]);
+    } finally {
+      await other.close();
+    }
   });
 
   it("reports why it failed to start", async () => {
