@@ -5,6 +5,7 @@ import { stepText } from "../../../config/drills/message-moment";
 import { launchedIn } from "../../claims/fields";
 import { StepReader } from "../../claims/steps";
 import { TaskBook } from "../../claims/task-book";
+import { textAt } from "../../exchange/json";
 import type { Exchange, Message } from "../../exchange/message";
 import { aboutSweep } from "../../report/summary";
 
@@ -20,6 +21,13 @@ export interface Lesson extends Pick<Learned, "outcome" | "seconds"> {
   /** The steps that both runs took before they shut down, or why they are not known. */
   readonly steps: readonly Step[] | string;
   readonly leftOut: readonly string[];
+}
+
+/** The steps of one run, by their names. */
+interface Taken {
+  readonly working: Map<string, Step>;
+  readonly shutdown: string[];
+  readonly reconciled: string[];
 }
 
 export function lessonOf(runs: readonly Rehearsal[]): Lesson {
@@ -40,9 +48,8 @@ export function lessonOf(runs: readonly Rehearsal[]): Lesson {
   const unsteady = new Set(
     taken.flatMap(({ working }) => [...working.keys()]).filter((name) => !swept.has(name)),
   );
-  const late = taken
-    .flatMap(({ shutdown }) => shutdown)
-    .filter((name) => !swept.has(name) && !unsteady.has(name));
+  const onlyIn = (part: "shutdown" | "reconciled"): string[] =>
+    taken.flatMap((one) => one[part]).filter((name) => !swept.has(name) && !unsteady.has(name));
   const leaves = (names: Iterable<string>, why: string): string[] => {
     const list = [...new Set(names)].sort().join(", ");
     return list === "" ? [] : [`${aboutSweep} what ${why}: ${list}`];
@@ -56,7 +63,8 @@ export function lessonOf(runs: readonly Rehearsal[]): Lesson {
     steps: steps.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, step]) => step),
     leftOut: [
       ...leaves(unsteady, "came in only one of two runs without a fault"),
-      ...leaves(late, "came only as the test shut down"),
+      ...leaves(onlyIn("shutdown"), "came only as the test shut down"),
+      ...leaves(onlyIn("reconciled"), "came only in answer to reconciliation"),
     ],
   };
 }
@@ -70,20 +78,23 @@ function problemOf({ failure, exchange }: Rehearsal): string | undefined {
 
 /**
  * Splits a record's steps at the first KILL or TEARDOWN after the last launch. A test waits for its drill before it
- * shuts down, so a drill that waited for a later step would never begin.
+ * shuts down, so a drill that waited for a later step would never begin. An answer to reconciliation is no step
+ * either: it has whichever state the task is in at that moment, so two runs may agree by chance.
  */
-function stepsOf(messages: readonly Message[]): { working: Map<string, Step>; shutdown: string[] } {
+function stepsOf(messages: readonly Message[]): Taken {
   const lastLaunch = messages.findLastIndex((message) => launchedIn(message).length > 0);
   const end = messages.findIndex(
     ({ kind, type }, i) => i > lastLaunch && kind === "call" && (type === "KILL" || type === "TEARDOWN"),
   );
   const reader = new StepReader();
-  const [working, shutdown] = [new Map<string, Step>(), [] as string[]];
+  const taken: Taken = { working: new Map(), shutdown: [], reconciled: [] };
   for (const [i, message] of messages.entries()) {
     const step = reader.stepOf(message);
     if (step === undefined) continue;
-    if (end < 0 || i < end) working.set(stepText(step), step);
-    else shutdown.push(stepText(step));
+    const reason = textAt(message.body, "update", "status", "reason");
+    if (end >= 0 && i >= end) taken.shutdown.push(stepText(step));
+    else if (reason === "REASON_RECONCILIATION") taken.reconciled.push(stepText(step));
+    else taken.working.set(stepText(step), step);
   }
-  return { working, shutdown };
+  return taken;
 }

@@ -87,6 +87,17 @@ describe("a sweep", () => {
     ]);
   });
 
+  it("leaves out a state that only reconciliation reported, even if it did in both runs", () => {
+    const answers = ["STAGING", "RUNNING"].map((state) =>
+      update(0, "a-1", state, { reason: "REASON_RECONCILIATION", uuid: undefined }),
+    );
+    const cells = cellsAfter(sweep, lesson([...usual, ...answers]));
+    assert.deepEqual(stepsIn(cells), stepsIn(cellsAfter(sweep, lesson(usual))));
+    assert.deepEqual(cells[0]?.drill?.learned?.leftOut, [
+      "the sweep leaves out what came only in answer to reconciliation: UPDATE TASK_STAGING",
+    ]);
+  });
+
   it("keeps a KILL that a launch follows", () => {
     assert.ok(stepsIn(cellsAfter(sweep, lesson([call(0, "KILL"), ...usual]))).includes("after KILL"));
   });
