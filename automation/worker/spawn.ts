@@ -71,7 +71,7 @@ export class WorkerProcess {
     // Limit the size of V8's young generation. By default it stays at the 64 MiB reached while loading modules,
     // which wastes memory when many workers are waiting for their tests. A heap this small is collected with less
     // CPU time by one thread than by several. V8 would also guess that decoded messages live long, and allocate them
-    // where only a full collection frees them, which makes recording a busy framework about a third more expensive.
+    // in the old generation, which costs about a third more CPU time when a busy framework is recorded.
     const args = [
       "--max-semi-space-size=2",
       "--single-threaded-gc",
