@@ -1,5 +1,6 @@
 import { gunzipSync } from "node:zlib";
 import type { SecretFilter } from "../../../plan/hidden/filter";
+import { isObject } from "../json";
 import type { Json, JsonObject, Message } from "../message";
 import { maxBody } from "./body";
 import { type Part, pidOf } from "./connection";
@@ -18,7 +19,7 @@ const operatorEvent = /^(?:TASK|AGENT|FRAMEWORK)_(?:ADDED|UPDATED|REMOVED)$/;
 export interface Translated {
   readonly message: Message;
   readonly problem: string | undefined;
-  /** The body's JSON text as it was sent, unless something in it was hidden or clipped. */
+  /** The body's JSON text as it was sent, if it is an object without escapes, and nothing was hidden or clipped. */
   readonly source: string | undefined;
 }
 
@@ -80,7 +81,7 @@ export class Translator {
     return {
       message,
       problem: matters || typeof this.definitions === "string" ? content.problem : undefined,
-      source: message.body === content.value ? content.source : undefined,
+      source: message.body === content.value && isObject(content.value) ? content.source : undefined,
     };
   }
 

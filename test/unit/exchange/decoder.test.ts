@@ -220,6 +220,18 @@ describe("decoding a master's packets", () => {
     assert.deepEqual([(messages[3]!.body as string).length, messages[3]?.clipped], [256 * 1024, 300_011]);
   });
 
+  it("does not pass on JSON text with escapes, in which a value that is learned later would not be found", async () => {
+    const bodies = [String.raw`"a\/b"`, String.raw`{"a":"a\/b"}`, '{"a":"a/b"}'];
+    const sources: (string | undefined)[] = [];
+    await decode(
+      bodies.flatMap((body) => dialogue(http(scheduler, body))),
+      {
+        onLine: (_, source) => void sources.push(source),
+      },
+    );
+    assert.deepEqual(sources, [undefined, undefined, bodies[2]]);
+  });
+
   it("leaves out our own requests, and the traffic of agents and other masters", async () => {
     const step = (from: string): Buffer =>
       http("POST /master/mesos.internal.AuthenticationStepMessage", encoded("x"), {
