@@ -47,7 +47,8 @@ my ($successor, $latest, $resume_at, $dropped_before) = (undef, '', '', 0);
 until ($gone && $answered == $requested) {
   my $watched = '';
   vec($watched, fileno($_), 1) = 1 for \*STDIN, $packets, $errors;
-  select(my $ready = $watched, undef, undef, 0.1);
+  # With an expression there is no address to lose, so only a mark needs a timer.
+  select(my $ready = $watched, undef, undef, defined $expression && $answered == $requested ? undef : 0.1);
   if (vec($ready, fileno(STDIN), 1)) {
     sysread(STDIN, $commands, 4096, length $commands) or last;
     while ($commands =~ s/\A(.*)\n//) {
@@ -55,9 +56,12 @@ until ($gone && $answered == $requested) {
       start_successor("$1") if length $1;
     }
   }
-  read_packets() if vec($ready, fileno($packets), 1);
+  my $has_packets = vec($ready, fileno($packets), 1);
+  read_packets() if $has_packets;
   read_log() if vec($ready, fileno($errors), 1);
   substr($output, 0, syswrite(STDOUT, $output) // die("write: $!\n"), '') while length $output;
+  # The rest can wait until the packets stop, as they do when the address goes.
+  next if $has_packets && $answered == $requested;
   # Docker gives a restarted container a new namespace, which this container cannot follow.
   ($gone, $requested) = (1, $requested + 1) unless $gone || has_address();
   send_mark() if defined $accepted && $answered < $requested && !$seen;
