@@ -69,7 +69,9 @@ async function measure(tasks: number, folder: string): Promise<string[]> {
   const file = path.join(folder, "matrix.yaml");
   writeFileSync(file, matrixOf(tasks));
   progress(`running ${tasks} tasks on ${versions.join(" and then on ")}`);
-  const args = ["run", file, "--concurrency", "1", "--out", path.join(folder, "runs"), "--json"];
+  // Otherwise Pulumi would create or remove the other cell's cluster during a test, and count as recording it.
+  const oneByOne = ["--concurrency", "1", "--look-ahead", "never"];
+  const args = ["run", file, ...oneByOne, "--out", path.join(folder, "runs"), "--json"];
   const running = execute(cliProgram, args, { ...limits, timeout: 0 });
   using watched = watchCosts(running.child.pid ?? NaN);
   // The run exits with 1, because one cell fails.
