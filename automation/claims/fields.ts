@@ -5,6 +5,7 @@ export interface TaskStatus {
   readonly task: string;
   readonly agent: string;
   readonly state: string;
+  readonly reason: string;
   readonly message: string;
   /** Empty if the update needs no acknowledgement. */
   readonly uuid: string;
@@ -18,6 +19,7 @@ export function statusIn({ kind, type, body }: Message): TaskStatus | undefined 
     task: textAt(status, "task_id", "value"),
     agent: textAt(status, "agent_id", "value"),
     state: textAt(status, "state"),
+    reason: textAt(status, "reason"),
     message: textAt(status, "message"),
     uuid: textAt(status, "uuid"),
   };

@@ -2,10 +2,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Learned, Step } from "../../../config/drills/drill-spec";
 import { stepText } from "../../../config/drills/message-moment";
-import { launchedIn } from "../../claims/fields";
+import { launchedIn, statusIn } from "../../claims/fields";
 import { StepReader } from "../../claims/steps";
 import { TaskBook } from "../../claims/task-book";
-import { textAt } from "../../exchange/json";
 import type { Exchange, Message } from "../../exchange/message";
 import { aboutSweep } from "../../report/summary";
 
@@ -91,9 +90,8 @@ function stepsOf(messages: readonly Message[]): Taken {
   for (const [i, message] of messages.entries()) {
     const step = reader.stepOf(message);
     if (step === undefined) continue;
-    const reason = textAt(message.body, "update", "status", "reason");
     if (end >= 0 && i >= end) taken.shutdown.push(stepText(step));
-    else if (reason === "REASON_RECONCILIATION") taken.reconciled.push(stepText(step));
+    else if (statusIn(message)?.reason === "REASON_RECONCILIATION") taken.reconciled.push(stepText(step));
     else taken.working.set(stepText(step), step);
   }
   return taken;
