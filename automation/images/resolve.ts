@@ -100,6 +100,13 @@ export function imageRequestKeys(spec: ClusterSpec): Record<string, string> {
   return Object.fromEntries(requests(spec).map(({ owner, asked }) => [owner, asked]));
 }
 
+/** Lists where a cluster's images would come from. As in `mesosImage`, a twin replaces missing files. */
+export function imageSources(spec: ClusterSpec): (Source | undefined)[] {
+  return requests(spec).map(({ source, twinSource }) =>
+    !hasFiles(source) && hasFiles(twinSource) ? twinSource : source,
+  );
+}
+
 function requests(spec: ClusterSpec): ImageRequest[] {
   const registry = spec.registry?.address ?? "";
   const text = (question: readonly unknown[]): string => JSON.stringify([...question, registry]);

@@ -5,6 +5,7 @@ import type { ClusterSpec, MatrixSpec } from "../../../config/spec";
 import { printableLines } from "../../../config/problems/wording";
 import { count } from "../../../plan/changes/wording";
 import { answer, warn } from "../messages";
+import { missingInputs } from "./missing-inputs";
 import { checkCertificates } from "../../system/certificates";
 import { readContents } from "../../system/secrets";
 import { buildNotes, clusterNotes, matrixNotes } from "../../../plan/notes";
@@ -25,6 +26,14 @@ export function checkCommand(file: string, options: { readonly json?: boolean })
     hasBuild && "file" in source && !existsSync(source.file);
   readContents(clusters.flatMap(contentsOf).filter((content) => !content.secret && !isUnbuilt(content)));
   for (const warning of checkCertificates(clusters, hasBuild)) warn(warning);
+  const inputs =
+    found.kind === "Cluster"
+      ? missingInputs(clusters)
+      : missingInputs(
+          found.matrix.cells.filter(({ refused }) => refused.length === 0).map((cell) => cell.cluster),
+          found.matrix.test,
+        );
+  for (const warning of inputs) warn(warning);
   const [value, lines] =
     found.kind === "Cluster"
       ? [clusterJson(found.cluster), clusterLines(found.cluster)]

@@ -35,9 +35,14 @@ export function isOwn(image: { readonly kind: string }): image is OwnImage {
   return image.kind === "custom" || image.kind === "archive" || image.kind === "build";
 }
 
+/** The source's local file or folder, if it is of a kind that has one. */
+export function pathOf(source: Source | undefined): string | undefined {
+  return source?.file ?? source?.context ?? source?.folder;
+}
+
 /** Whether the source is an existing local file or folder. */
 export function hasFiles(source: Source | undefined): boolean {
-  const path = source?.file ?? source?.context ?? source?.folder;
+  const path = pathOf(source);
   return path !== undefined && existsSync(path);
 }
 
