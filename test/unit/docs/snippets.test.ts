@@ -3,6 +3,7 @@ import { CommanderError } from "commander";
 import { parse } from "yaml";
 import { program } from "../../../automation/cli/program";
 import { parseCluster } from "../../../config/cluster-file";
+import { reviewCluster } from "../../../config/compatibility/review";
 import { parseMatrix } from "../../../config/matrix";
 import { codeBlocks, inlineCode, pages, read } from "../../docs/pages";
 
@@ -63,7 +64,7 @@ for (const page of pages) {
     }
 
     if (configs.length > 0) {
-      it("has YAML examples that are all valid and pass the compatibility checks", () => {
+      it("has YAML examples that load without an error or a warning", () => {
         for (const block of configs) assert.deepEqual(problemsOf(block), [], block);
       });
     }
@@ -94,10 +95,12 @@ function problemsOf(block: string): string[] {
   const whole = "apiVersion" in written ? written : completed(written);
   const file = whole === written ? block : JSON.stringify(whole);
   try {
-    if (whole.kind === "Matrix")
-      return parseMatrix(file, "block").cells.flatMap(({ refused }) => refused.map(({ rule }) => rule));
-    parseCluster(file, "block", { defaultName: "block" });
-    return [];
+    const notes =
+      whole.kind === "Matrix"
+        ? parseMatrix(file, "block").cells.flatMap(({ refused, warnings }) => [...refused, ...warnings])
+        : reviewCluster(parseCluster(file, "block", { defaultName: "block" })).warnings;
+    // An example cannot settle what depends on the host, such as its version of cgroups.
+    return notes.filter(({ verdict }) => verdict !== "unknown").map(({ rule }) => rule);
   } catch (error) {
     return [String(error)];
   }
@@ -110,8 +113,9 @@ function completed(fragment: Record<string, unknown>): Record<string, unknown> {
     return { apiVersion, kind: "Matrix", ...required, ...fragment };
   }
   const marathon = "loadBalancer" in fragment || "apps" in fragment ? { marathon: "1.7.216" } : {};
-  // Default to Mesos 1.7.3, because Mesos-DNS 0.6.0 needs Mesos 1.7 or older.
-  return { apiVersion, kind: "Cluster", cluster: { mesos: "1.7.3", ...marathon, ...fragment } };
+  // Mesos-DNS 0.6.0 needs Mesos 1.7 or older.
+  const mesos = "mesosDns" in fragment ? "1.7.3" : "1.11.0";
+  return { apiVersion, kind: "Cluster", cluster: { mesos, ...marathon, ...fragment } };
 }
 
 /** Returns the arguments of every mesos-matrix command in a piece of shell code. */
