@@ -11,6 +11,11 @@ storage() { printf '[storage]\ndriver = "overlay"\ngraphroot = "/var/lib/docker/
 storage root /run/containers/storage >/etc/containers/storage.conf
 storage "$user" "$runtime/containers" >"/home/$user/.config/containers/storage.conf"
 
+# A rootless Podman's network needs the tun device, which udev opens to all users. This machine may have no udev, and
+# shares its /dev with the lab, so the lab gets a node of its own.
+mount -t tmpfs -o size=4k,mode=755 tmpfs /dev/net
+mknod --mode 666 /dev/net/tun c 10 200
+
 # The lab has no systemd. It may also lack cgroup controllers, and the right to raise a limit.
 cat >/etc/containers/containers.conf <<END
 [containers]
