@@ -1,6 +1,13 @@
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { checkedApiVariable, dockerFailure, type DockerOptions, dockerArgs } from "./docker";
+import {
+  attachFailed,
+  checkedApiVariable,
+  docker,
+  dockerFailure,
+  type DockerOptions,
+  dockerArgs,
+} from "./docker";
 import { collect, startProgram } from "./program";
 
 /** Options for a long-running docker command whose output is reported line by line. */
@@ -34,6 +41,11 @@ export async function dockerStream(args: readonly string[], options: StreamOptio
   const end = await ended;
   stdin?.destroy();
   if (end.code === 0) return stdout();
+  // `--rm` does not apply to a container that never started.
+  if (args[0] === "run" && args.includes("--name") && attachFailed.test(end.stderr)) {
+    const name = args[args.indexOf("--name") + 1] ?? "";
+    await docker(["rm", "--force", name], { engine, detached: true }).catch(() => undefined);
+  }
   signal?.throwIfAborted();
   throw dockerFailure(args, end, timeout);
 }

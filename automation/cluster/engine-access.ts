@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { PassThrough } from "node:stream";
 import type { ClusterSpec } from "../../config/spec";
 import { bindMountArgs, isMissingBindSource } from "../../engine/bind-mount";
@@ -98,7 +99,17 @@ async function hasRouteToBridgeInUse(options: PullOptions): Promise<boolean> {
       .catch(() => false)
       .finally(() => stdin.end());
   };
-  const run = ["run", "--rm", "--interactive", "--network", "bridge", await baseImage(options)];
+  const name = `mesos-matrix-probe-${randomUUID()}`;
+  const run = [
+    "run",
+    "--rm",
+    "--interactive",
+    "--name",
+    name,
+    "--network",
+    "bridge",
+    await baseImage(options),
+  ];
   await dockerStream([...run, "sh", "-c", "echo up; cat"], {
     timeout: 60,
     signal: options.signal,

@@ -117,6 +117,21 @@ needsLab.describe("Podman", function () {
         assert.equal((await must("docker image ls --quiet mesos-matrix/relay")) !== "", rootless);
       });
 
+      // Podman sets a container's network up when the client attaches, and `--rm` does not cover a failure there.
+      it("leaves no container if its network cannot be set up", async () => {
+        const program = rootless ? "/usr/bin/pasta" : "/usr/lib/podman/netavark";
+        await machine.host.must("mount", "--bind", "/usr/bin/false", program);
+        try {
+          // Root has the second image already, so that cell gets as far as probing the bridge.
+          const { code, stdout, stderr } = await run({ versions: ["1.10.0", version], command: ["true"] });
+          assert.equal(code, 3, stdout + stderr);
+          assert.match(stdout + stderr, /could not start a container[^]*mesos-matrix doctor/);
+        } finally {
+          await machine.host.must("umount", program);
+        }
+        assert.equal(await objects(), "");
+      });
+
       it("runs a matrix of two cells at once", async () => {
         const cells = await passed(
           { versions: [version, `${version}-rc1`], command: framework },
