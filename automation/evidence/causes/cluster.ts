@@ -49,7 +49,8 @@ export const clusterCauses: readonly Cause[] = [
       const servers = nodesWithRole(evidence, "zookeeper");
       // Do not blame ZooKeeper if none of the cluster's containers were created.
       if (evidence.nodes.every(({ fate }) => fate === undefined)) return undefined;
-      const down = servers.filter(isDown);
+      // Nor if the engine could not start it. The engine's own error says why, and there is no log to check.
+      const down = servers.filter((server) => isDown(server) && server.fate?.status !== "created");
       const died = servers.filter(({ plan }) =>
         evidence.engine.some(({ node, action }) => node === plan.key && action === "die"),
       );

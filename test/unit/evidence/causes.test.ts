@@ -550,6 +550,19 @@ describe("likelyCause", () => {
     });
   }
 
+  it("does not blame a ZooKeeper server that the engine could not start", () => {
+    const fate = { ...exited, status: "created", exitCode: 0, restarts: 0 };
+    const scene = evidence({
+      test: undefined,
+      up: {
+        kind: "error",
+        message: "zookeeper-1: Unable to start container: setting up Pasta: pasta failed",
+      },
+      nodes: { "zookeeper-1": { fate }, "master-1": { fate }, "agent-1": { fate } },
+    });
+    assert.equal(likelyCause(scene).id, "unknown");
+  });
+
   it("knows exactly the causes that are listed in docs/reports.md", () => {
     const page = readFileSync(path.join(packageRoot, "docs", "reports.md"), "utf8");
     const text = page.split(/^## /m).find((section) => section.startsWith("Known causes")) ?? "";
