@@ -42,7 +42,7 @@ export async function dockerStream(args: readonly string[], options: StreamOptio
   stdin?.destroy();
   if (end.code === 0) return stdout();
   // `--rm` does not apply to a container that never started.
-  if (args[0] === "run" && args.includes("--name") && attachFailed.test(end.stderr)) {
+  if (args[0] === "run" && args.includes("--name") && end.stderr.includes(attachFailed)) {
     const name = args[args.indexOf("--name") + 1] ?? "";
     await docker(["rm", "--force", name], { engine, detached: true }).catch(() => undefined);
   }

@@ -33,7 +33,7 @@ const otherApi =
   /client version [\d.]+ is too (?:new|old)\. M(?:ax|in)imum supported API version is (1\.\d+)|API version (1\.\d+) is not supported by this client/;
 
 /** Podman sets a container up when the client attaches. If that fails, this is all that the client says. */
-export const attachFailed = /unable to upgrade to tcp, received 500/;
+export const attachFailed = "unable to upgrade to tcp, received 500";
 
 /**
  * The DOCKER_API_VERSION to use for each engine that rejected the client's default API version, keyed by engine
@@ -169,7 +169,7 @@ export function dockerFailure(args: readonly string[], end: ProgramEnd, timeout:
   if (unreachable.test(stderr)) return new NoEngineError(stderr);
   const silent = startError?.message ?? (code === undefined ? "was killed" : `exited with code ${code}`);
   const text = stderr.replace(/\s*(?:Run|See) 'docker [\w ]*--help'.*$/, "");
-  if (args[0] === "run" && attachFailed.test(text))
+  if (args[0] === "run" && text.includes(attachFailed))
     return new DockerError(
       `the engine could not start a container (${text})\nrun mesos-matrix doctor to see why`,
     );

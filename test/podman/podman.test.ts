@@ -122,8 +122,9 @@ needsLab.describe("Podman", function () {
         const program = rootless ? "/usr/bin/pasta" : "/usr/lib/podman/netavark";
         await machine.host.must("mount", "--bind", "/usr/bin/false", program);
         try {
-          // Root has the second image already, so that cell gets as far as probing the bridge.
-          const { code, stdout, stderr } = await run({ versions: ["1.10.0", version], command: ["true"] });
+          // Building 1.10.0 needs a container. So does the probe of root's bridge, for a cell that has its image.
+          const versions = rootless ? ["1.10.0"] : ["1.10.0", version];
+          const { code, stdout, stderr } = await run({ versions, command: ["true"] });
           assert.equal(code, 3, stdout + stderr);
           assert.match(stdout + stderr, /could not start a container[^]*mesos-matrix doctor/);
         } finally {
