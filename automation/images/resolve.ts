@@ -18,7 +18,7 @@ import { pullOrConvert, registryOf, type Answer, type Found, type ImageOptions }
 import { mesosDnsImage } from "./sources/mesos-dns";
 import { marathonImage } from "./sources/marathon";
 import { mesosImage } from "./sources/mesos";
-import { hasFiles, type Source } from "./sources/user-image";
+import { hasFiles, prefersTwin, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../../plan/containers/user-containers";
 import { containerImage } from "./sources/container-image";
@@ -100,10 +100,10 @@ export function imageRequestKeys(spec: ClusterSpec): Record<string, string> {
   return Object.fromEntries(requests(spec).map(({ owner, asked }) => [owner, asked]));
 }
 
-/** Lists where a cluster's images would come from. As in `mesosImage`, a twin replaces missing files. */
+/** Lists where a cluster's images would come from. */
 export function imageSources(spec: ClusterSpec): (Source | undefined)[] {
   return requests(spec).map(({ source, twinSource }) =>
-    !hasFiles(source) && hasFiles(twinSource) ? twinSource : source,
+    prefersTwin(source, twinSource) ? twinSource : source,
   );
 }
 

@@ -5,7 +5,7 @@ import { installTreeImage } from "./install-tree/install-tree";
 import { apacheImage } from "./apache/apache";
 import { clusterdImage } from "./clusterd";
 import type { Answer, Found, ImageOptions } from "../registry/look-up";
-import { hasFiles, ownImage } from "./user-image";
+import { ownImage, prefersTwin } from "./user-image";
 import { simulatorImage } from "./simulator";
 import { vendorsImage } from "./vendor";
 
@@ -27,8 +27,7 @@ export async function mesosImage(
     ...(await realImage(other, role, twin.version, options)),
     sameCommitAs: twin.version,
   });
-  if (image.kind !== "custom")
-    return { ...(await (!hasFiles(image) && hasFiles(other) ? twins() : own())), env: {} };
+  if (image.kind !== "custom") return { ...(await (prefersTwin(image, other) ? twins() : own())), env: {} };
   const found = await own().catch(async (error: unknown) => {
     if (!(error instanceof MissingImageError)) throw error;
     return twins().catch((second: unknown) => {

@@ -46,6 +46,11 @@ export function hasFiles(source: Source | undefined): boolean {
   return path !== undefined && existsSync(path);
 }
 
+/** Whether to use the source of another tag of the same commit, because only that one has files. */
+export function prefersTwin(source: Source | undefined, twin: Source | undefined): boolean {
+  return !hasFiles(source) && hasFiles(twin);
+}
+
 /** Alternatives to suggest when an image is unavailable. */
 export const otherSources =
   "other sources: custom: {repository, tag}, archive: a saved image, build: a Dockerfile, " +
