@@ -2,15 +2,10 @@ import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import { cli, Scratch } from "../../e2e/harness";
+import { matrixFile } from "../../e2e/matrix-file";
 
-const matrix = (rest: object): string =>
-  JSON.stringify({
-    apiVersion: "mesos-matrix/v1",
-    kind: "Matrix",
-    axes: { mesos: ["1.8.1", "1.11.0"] },
-    test: { command: ["true"] },
-    ...rest,
-  });
+const command = ["true"];
+const versions = ["1.8.1", "1.11.0"];
 const secret = (env: string): object => ({ TOKEN: { secret: { env } } });
 
 describe("check, if this machine lacks what a file names", function () {
@@ -24,8 +19,8 @@ describe("check, if this machine lacks what a file names", function () {
         queue: { image: "redis:7", environment: secret("OF_QUEUE") },
       },
     };
-    const test = { command: ["true"], env: secret("OF_TEST") };
-    const file = scratch.file("m.yaml", matrix({ cluster, test }));
+    const test = { env: secret("OF_TEST") };
+    const file = scratch.file("m.yaml", matrixFile({ command, versions, cluster, test }));
     const { code, stderr } = await cli(["check", file], { env: { OF_QUEUE: "hunter2-hunter2" } });
     assert.equal(code, 0, stderr);
     const unset = [...stderr.matchAll(/variable (\w+) is not set/g)].map(([, name]) => name);
@@ -42,8 +37,8 @@ describe("check, if this machine lacks what a file names", function () {
       { version: "1.12.0-rc3", image: { installTree: "present" } },
     ];
     const cluster = { containers: { scheduler: { build: "scheduler" } } };
-    const test = { command: ["true"], image: { build: "tests" } };
-    const file = scratch.file("m.yaml", matrix({ axes: { mesos }, cluster, test }));
+    const test = { image: { build: "tests" } };
+    const file = scratch.file("m.yaml", matrixFile({ command, axes: { mesos }, cluster, test }));
     const { code, stderr } = await cli(["check", file]);
     assert.equal(code, 0, stderr);
     const missing = [...stderr.matchAll(/([\w.]+) does not exist/g)].map(([, name]) => name);
@@ -55,7 +50,7 @@ describe("check, if this machine lacks what a file names", function () {
     const builds = path.join(scratch.path, "builds");
     mkdirSync(path.join(builds, "1.11.0"), { recursive: true });
     const cluster = { mesos: { image: { installTree: `${builds}/{version}` } } };
-    const file = scratch.file("m.yaml", matrix({ axes: { mesos: ["1.8.1", "1.11.0-rc1"] }, cluster }));
+    const file = scratch.file("m.yaml", matrixFile({ command, versions: ["1.8.1", "1.11.0-rc1"], cluster }));
     const { stderr } = await cli(["check", file]);
     const missing = [...stderr.matchAll(/([\w.-]+) does not exist/g)].map(([, name]) => name);
     assert.deepEqual(missing, ["1.8.1"]);
