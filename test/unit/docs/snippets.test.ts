@@ -95,12 +95,17 @@ function problemsOf(block: string): string[] {
   const whole = "apiVersion" in written ? written : completed(written);
   const file = whole === written ? block : JSON.stringify(whole);
   try {
-    const notes =
+    const reviews =
       whole.kind === "Matrix"
-        ? parseMatrix(file, "block").cells.flatMap(({ refused, warnings }) => [...refused, ...warnings])
-        : reviewCluster(parseCluster(file, "block", { defaultName: "block" })).warnings;
-    // An example cannot settle what depends on the host, such as its version of cgroups.
-    return notes.filter(({ verdict }) => verdict !== "unknown").map(({ rule }) => rule);
+        ? parseMatrix(file, "block").cells
+        : [reviewCluster(parseCluster(file, "block", { defaultName: "block" }))];
+    // An example cannot settle a warning that depends on the host, such as on its version of cgroups.
+    return reviews
+      .flatMap(({ refused, warnings }) => [
+        ...refused,
+        ...warnings.filter(({ verdict }) => verdict !== "unknown"),
+      ])
+      .map(({ rule }) => rule);
   } catch (error) {
     return [String(error)];
   }
