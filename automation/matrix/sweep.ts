@@ -8,6 +8,7 @@ import { hideInJson } from "../../plan/hidden/in-json";
 import { jsonIn } from "../../plan/hidden/values";
 import { exchangeFile } from "../exchange/message";
 import type { CellResult } from "../report/run-report";
+import { warningFields, warningsOf, warningsWith } from "../report/warnings";
 import { rewriteFile } from "../system/rewrite-file";
 import { matchingPaths } from "./cell/glob";
 import { redactedJunit } from "./cell/junit-redact";
@@ -36,8 +37,11 @@ export function sweepRun(
   return results.flatMap((result) => {
     const folder = path.join(out, result.name);
     const unfiltered = isOnly ? [] : sweepFolder(folder, filter, junit);
-    const warnings = [...result.warnings, ...unfiltered.filter((text) => !result.warnings.includes(text))];
-    const clean = hideInResult({ ...result, warnings }, filter);
+    const warnings = [...warningsOf(result), ...warningsWith("unfiltered-file", unfiltered)];
+    const clean = hideInResult(
+      unfiltered.length === 0 ? result : { ...result, ...warningFields(warnings) },
+      filter,
+    );
     return isDeepStrictEqual(clean, result) ? [] : [clean];
   });
 }

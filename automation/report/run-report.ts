@@ -15,6 +15,23 @@ export const verdicts = [
   "skipped",
 ] as const;
 
+const warningIds = [
+  "rule",
+  "allowed-rule",
+  "replaced-cluster",
+  "no-framework",
+  "no-junit",
+  "ignored-failures",
+  "omitted-steps",
+  "encrypted-exchange",
+  "incomplete-exchange",
+  "incomplete-log",
+  "incomplete-evidence",
+  "test-files",
+  "unfiltered-file",
+  "other",
+] as const;
+
 const phases = ["images", "create", "ready", "turn", "test", "destroy"] as const;
 
 const time = z
@@ -228,6 +245,10 @@ const cell = z.strictObject({
   logs: z.array(z.strictObject({ file, tail: lines })).describe("the last lines of the containers' logs"),
   evidence: z.array(file).describe("every file that was kept, sorted"),
   warnings: z.array(z.string()).describe("what went wrong without changing the verdict"),
+  warningIds: z
+    .array(z.enum(warningIds))
+    .optional()
+    .describe("the id of each warning, in the same order; absent if the cell never started, and up to 0.5.0"),
   contact,
   reached: z
     .boolean()
@@ -296,6 +317,7 @@ export type RunReport = Fixed<z.infer<typeof runReportSchema>>;
 /** The result of one cell. */
 export type CellResult = RunReport["cells"][number];
 export type Verdict = CellResult["verdict"];
+export type WarningId = (typeof warningIds)[number];
 export type Contact = NonNullable<CellResult["contact"]>;
 /** The comparison of a failed cell with the nearest passing one. */
 export type CellDifference = NonNullable<CellResult["difference"]>;

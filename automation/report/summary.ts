@@ -1,7 +1,7 @@
-import { ALLOWED } from "../../config/compatibility/rule";
 import { count } from "../../plan/changes/wording";
 import { waivers } from "./claims";
 import type { CellResult, RunReport, TestCase, Verdict } from "./run-report";
+import { warningTexts } from "./warnings";
 
 /** How a cell is labelled in a report: by its verdict, unless it passed without the evidence that a pass needs. */
 export type Standing = Verdict | Doubt;
@@ -94,7 +94,7 @@ export function remarks(
       : []),
     ...allowed(cells),
     ...waivers(cells),
-    ...new Set(cells.flatMap((cell) => cell.warnings.filter((text) => text.startsWith(aboutSweep)))),
+    ...new Set(cells.flatMap((cell) => warningTexts(cell, "omitted-steps"))),
     ...unexplained(cells),
     ...doubtNotes(report),
     ...unreadFiles(cells),
@@ -164,11 +164,11 @@ function named(cells: readonly CellResult[]): string {
  */
 function unused(cells: readonly CellResult[]): string[] {
   const idle = cells.filter(
-    ({ warnings, verdict, cause, untested }) =>
-      warnings.includes(noFramework) &&
-      untested !== true &&
-      verdict !== "interrupted" &&
-      (cause?.id ?? unknownCause) === unknownCause,
+    (cell) =>
+      warningTexts(cell, "no-framework").length > 0 &&
+      cell.untested !== true &&
+      cell.verdict !== "interrupted" &&
+      (cell.cause?.id ?? unknownCause) === unknownCause,
   );
   if (idle.length === 0) return [];
   const which = named(idle);
@@ -188,7 +188,7 @@ export const noJunit = "test.junit: no file matches";
 
 function withoutJunit(cells: readonly CellResult[]): string[] {
   const count = cells.filter(
-    ({ warnings, verdict }) => verdict !== "interrupted" && warnings.some((text) => text.startsWith(noJunit)),
+    (cell) => cell.verdict !== "interrupted" && warningTexts(cell, "no-junit").length > 0,
   ).length;
   return count === 0
     ? []
@@ -201,7 +201,7 @@ function withoutJunit(cells: readonly CellResult[]): string[] {
 export const encrypted = "the exchange is encrypted with TLS, so it is not recorded";
 
 function unrecorded(cells: readonly CellResult[]): string[] {
-  const secured = cells.filter(({ warnings }) => warnings.includes(encrypted));
+  const secured = cells.filter((cell) => warningTexts(cell, "encrypted-exchange").length > 0);
   return secured.length === 0 ? [] : [`${named(secured)}: ${encrypted}`];
 }
 
@@ -279,7 +279,7 @@ export function caseLine({ classname, suite, name, message, detail }: TestCase):
 /** Lists each compatibility rule that was overridden by `allow`, with the number of cells affected. */
 function allowed(cells: readonly CellResult[]): string[] {
   const counts = new Map<string, number>();
-  for (const text of cells.flatMap(({ warnings }) => warnings.filter((one) => one.startsWith(ALLOWED)))) {
+  for (const text of cells.flatMap((cell) => warningTexts(cell, "allowed-rule"))) {
     counts.set(text, (counts.get(text) ?? 0) + 1);
   }
   return [...counts].map(([text, count]) => `in ${count} of ${counted(cells.length)}, ${text}`);

@@ -15,6 +15,7 @@ import type {
   DrillResult,
   UnreadFile,
 } from "../report/run-report";
+import type { Warning } from "../report/warnings";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
 export interface CellJob {
@@ -171,7 +172,7 @@ export interface CellOutcome extends Cleanup {
   /** The evidence that was collected to diagnose a failure. Undefined if the cell passed. */
   readonly evidence: KeptEvidence | undefined;
   /** Problems that do not affect the verdict, such as a log that could not be saved. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /** Whether a cell's cluster was kept or removed after the verdict, and any problems in doing so. */
@@ -252,7 +253,7 @@ export interface TestOutcome {
   readonly commandContact?: Contact | undefined;
   /** Whether the test sent any request to its cluster. */
   readonly reach: Reach;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 export interface Removal {

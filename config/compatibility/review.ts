@@ -6,7 +6,7 @@ import type { View } from "../problems/document-part";
 import { indented, printable, withRemedy } from "../problems/wording";
 import { explainHint } from "../problems/problem";
 import { clusterRules } from "./rules";
-import { ALLOWED, type ClusterRule, type Hit, type HostFacts } from "./rule";
+import type { ClusterRule, Hit, HostFacts } from "./rule";
 
 /** The result of checking a cluster against the compatibility rules. */
 export interface Review {
@@ -58,7 +58,7 @@ export function refusals(spec: ClusterSpec, view: View): Fault[] {
 export function noteLine({ rule, path, message, cure, allowed }: RuleNote): string {
   const problem = printable(`${path}: ${message}`);
   return allowed
-    ? `${ALLOWED}${problem} (rule ${rule})`
+    ? `allowed: ${problem} (rule ${rule})`
     : withRemedy(problem, printable(cure), explainHint(rule));
 }
 

@@ -63,6 +63,3 @@ export interface HostFacts {
    */
   readonly coveringRoute?: string | undefined;
 }
-
-/** The prefix that a report puts before a finding that the user has waived under `allow`. */
-export const ALLOWED = "allowed: ";

@@ -4,7 +4,7 @@ import { aborted } from "../../../engine/aborted";
 import { errorMessage } from "../../../engine/error-message";
 import { failureMessage } from "../../../engine/failure";
 import { noteLine } from "../../../config/compatibility/review";
-import type { CellSpec, ClusterSpec, TestSpec } from "../../../config/spec";
+import type { CellSpec, ClusterSpec, RuleNote, TestSpec } from "../../../config/spec";
 import { upgradedCluster } from "../../../config/test-upgrade";
 import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
 import type { SecretFilter } from "../../../plan/hidden/filter";
@@ -27,6 +27,7 @@ import { after as later } from "../../inventory/expiry";
 import { newOwnership } from "../../inventory/ownership";
 import type { CellBasics } from "../results/cell-basics";
 import type { CellResult } from "../../report/run-report";
+import { type Warning, warningFields, warningsWith } from "../../report/warnings";
 import { cellSecrets, generatedSecrets } from "../../system/secrets";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { planChange } from "../../cluster/change";
@@ -125,17 +126,21 @@ export async function attemptCell(attempted: AttemptedCell, options: AttemptOpti
     ...(drill?.result === undefined ? {} : { drill: drill.result }),
     logs: files.logs,
     evidence: files.evidence,
-    warnings: [
-      ...cell.warnings.map(noteLine),
+    ...warningFields([
+      ...cell.warnings.map(ruleWarning),
       ...(test?.warnings ?? []),
       ...outcome.warnings,
-      ...(evidence?.warnings ?? []),
-    ],
+      ...warningsWith("incomplete-evidence", evidence?.warnings),
+    ]),
     ...(test?.contact === undefined ? {} : { contact: test.contact }),
     ...(test === undefined || test.reach.gap !== undefined ? {} : { reached: test.reach.seen }),
     ...marks,
   };
   return hideInResult(result, options.filter);
+}
+
+function ruleWarning(note: RuleNote): Warning {
+  return { id: note.allowed ? "allowed-rule" : "rule", text: noteLine(note) };
 }
 
 /** An attempt's outcome, and what was prepared for it before it ended. */
@@ -173,7 +178,8 @@ async function startInTurn(
   // The first cluster's logs and events would pass for evidence about the second.
   rmSync(folder, { recursive: true, force: true });
   const second = await startCell({ ...attempted, turn: { ...turn, isAhead: false } }, record, options);
-  return { ...second, outcome: { ...second.outcome, warnings: [why, ...second.outcome.warnings] } };
+  const warnings: Warning[] = [{ id: "replaced-cluster", text: why }, ...second.outcome.warnings];
+  return { ...second, outcome: { ...second.outcome, warnings } };
 }
 
 function reporter(record: CellRecord, options: AttemptOptions): (phase: Phase, text: string) => void {
@@ -295,7 +301,7 @@ async function workerOutcome(
   const end = await withSignalForwarding(worker, options);
   if ("answer" in end) return end.answer;
   // The worker did not get to filter its files.
-  const warnings = sweepFolder(job.out, filter, job.test.junit);
+  const warnings = warningsWith("unfiltered-file", sweepFolder(job.out, filter, job.test.junit));
   if (end.killed) endLeftoverProcesses(spec.name);
   if (end.killed) return { ...outcomeOf({ up: { kind: "ready" }, interrupted: true }, job.policy), warnings };
   const message = `the cell's process ended unexpectedly (${end.died})\nsee ${log}`;

@@ -6,6 +6,7 @@ import { exchangeFile, type Gap } from "../../exchange/message";
 import type { Recording } from "../../exchange/recording";
 import { cellSecrets } from "../../system/secrets";
 import { encrypted } from "../../report/summary";
+import type { Warning } from "../../report/warnings";
 import type { CellJob } from "../../worker/protocol";
 
 /** Records a cell's exchange into its folder, unless `test.record` is false. */
@@ -35,10 +36,11 @@ export class CellRecorder implements AsyncDisposable {
   }
 
   /** Completes the record. Returns a warning if something is missing from it. */
-  async stop(): Promise<string[]> {
+  async stop(): Promise<Warning[]> {
     await this.#recording?.stop();
     if (this.#signal.aborted || this.#recording === undefined) return [];
-    return usesTls(this.#job.change.after.plan) ? [encrypted] : gapWarning(this.#recording.gaps);
+    if (usesTls(this.#job.change.after.plan)) return [{ id: "encrypted-exchange", text: encrypted }];
+    return gapWarning(this.#recording.gaps);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -46,10 +48,12 @@ export class CellRecorder implements AsyncDisposable {
   }
 }
 
-function gapWarning(gaps: readonly Gap[]): string[] {
+function gapWarning(gaps: readonly Gap[]): Warning[] {
   const [first, ...others] = gaps.filter(({ minor }) => minor !== true);
   if (first === undefined) return [];
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   const remedy = first.reason === "not-started" ? "; test.record: false turns it off" : "";
-  return [`${exchangeFile} is incomplete: ${first.text}${more}${remedy}`];
+  return [
+    { id: "incomplete-exchange", text: `${exchangeFile} is incomplete: ${first.text}${more}${remedy}` },
+  ];
 }

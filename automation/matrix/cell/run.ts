@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { BringUpResult } from "../../cluster/up";
 import { findEngineStop } from "../../evidence/engine-stop";
+import { warningsWith } from "../../report/warnings";
 import { cellSecrets } from "../../system/secrets";
 import type { AttemptFacts, CellJob, CellOutcome, KeptEvidence } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
@@ -36,7 +37,7 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
   const up = job.isAhead === true ? await waitForTurn(job, created, context) : created;
   if (job.isAhead === true && (up.kind !== "ready" || signal.aborted)) {
     const outcome = outcomeOf(redacted({ up, interrupted: signal.aborted }, secrets), job.policy);
-    const warnings = sweepFolder(job.out, secrets, job.test.junit);
+    const warnings = warningsWith("unfiltered-file", sweepFolder(job.out, secrets, job.test.junit));
     const { judged } = outcome;
     const cleanup = await discard(job, { ...context, judged, engineStop: undefined, up, stack, recorder });
     return { ...outcome, warnings, ...cleanup };
@@ -64,7 +65,10 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
   const engineStop = isPass(judged) ? undefined : foundStop;
   const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder });
   // If the engine stopped, that explains the gaps already.
-  const warnings = [...(engineStop === undefined ? gaps : []), ...unfiltered];
+  const warnings = [
+    ...(engineStop === undefined ? gaps : []),
+    ...warningsWith("unfiltered-file", unfiltered),
+  ];
   return { facts, judged, builds: tested.builds, evidence, warnings, ...cleanup };
 }
 

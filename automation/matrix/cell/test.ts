@@ -17,6 +17,7 @@ import { Newest } from "../../system/newest";
 import { plainValue } from "../../system/secrets";
 import type { CellJob, TestOutcome, LineBatch } from "../../worker/protocol";
 import { noFramework } from "../../report/summary";
+import { warningsWith } from "../../report/warnings";
 import { learnWhatWasSent } from "./cell-filter";
 import { collectTests } from "./junit-collect";
 import { trackProjectJunit } from "./junit-project";
@@ -168,11 +169,11 @@ async function testAt(
       ...(withContainers === undefined ? {} : { commandContact }),
       reach,
       warnings: [
-        end.incomplete === undefined ? [] : `test.log is incomplete: ${end.incomplete}`,
-        fileWarnings,
-        warnings,
-        ignoredFailures({ code: end.code, tests }) ?? [],
-        contact === "none" ? noFramework : [],
+        warningsWith("incomplete-log", end.incomplete && `test.log is incomplete: ${end.incomplete}`),
+        warningsWith("test-files", fileWarnings),
+        warningsWith("no-junit", warnings),
+        warningsWith("ignored-failures", ignoredFailures({ code: end.code, tests })),
+        warningsWith("no-framework", contact === "none" ? noFramework : []),
       ].flat(),
     };
   } finally {

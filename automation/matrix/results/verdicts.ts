@@ -2,6 +2,7 @@ import { noteLine } from "../../../config/compatibility/review";
 import type { RuleNote } from "../../../config/spec";
 import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
+import { warningFields, warningsOf } from "../../report/warnings";
 
 /** Whether a verdict is a pass, at the first try or not. */
 export function isPass({ verdict }: Pick<CellResult, "verdict">): boolean {
@@ -59,7 +60,7 @@ export function combineAttempts(results: readonly CellResult[], strict: boolean)
     seconds: Math.round(results.reduce((sum, { seconds }) => sum + seconds, 0) * 1000) / 1000,
     phases: results.flatMap(({ phases }) => phases),
     events: results.flatMap(({ events }) => events),
-    warnings: [...new Set(results.flatMap(({ warnings }) => warnings))],
+    ...warningFields(results.flatMap(warningsOf)),
   };
 }
 

@@ -154,6 +154,7 @@ describe("report file reading and writing", () => {
       "unverified",
       "reached",
       "changes",
+      "warningIds",
     ];
     assert.deepEqual(
       Object.keys(items.properties).sort(),
