@@ -1,7 +1,7 @@
 import { PassThrough, type Readable } from "node:stream";
-import { setTimeout as pause } from "node:timers/promises";
 import { checkedApiVariable, dockerArgs, type DockerOptions } from "./docker";
 import { startProgram } from "./program";
+import { within } from "./within";
 
 /** A docker command, such as `docker save`, whose output is streamed to another command. */
 export interface DockerSource {
@@ -22,10 +22,10 @@ export interface SourceFailure {
 }
 
 /**
- * How many milliseconds to wait for the process to exit. The wait is needed because its output may end shortly before
+ * How many seconds to wait for the process to exit. The wait is needed because its output may end shortly before
  * its exit is reported.
  */
-const exitDelay = 2000;
+const exitSeconds = 2;
 
 /** Starts the docker client and exposes its output as a stream. @param args the arguments after `docker` */
 export function dockerSource(
@@ -47,7 +47,7 @@ export function dockerSource(
     output,
     end,
     failure: async () => {
-      const result = await Promise.race([ended, pause(exitDelay)]);
+      const result = await within(ended, exitSeconds, () => undefined);
       end();
       return result === undefined || result.code === 0 ? undefined : result;
     },

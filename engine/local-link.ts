@@ -5,6 +5,7 @@ import { findRelayImage, notStarted, Relay, startSeconds, type ClusterNetwork } 
 import { RelayTunnels } from "./relay/tunnels";
 import { isRouted } from "./routed";
 import type { Exchange } from "./ssh/datagrams";
+import { within } from "./within";
 
 /**
  * The connection to the local Docker engine. Containers are reached at their published ports. If this process cannot
@@ -57,11 +58,9 @@ export class LocalLink implements HostLink {
   async #relayTo({ address }: Destination, { network }: ContainerState): Promise<RelayTunnels | undefined> {
     if (network === undefined) return this.#tunnels;
     this.#tunnels ??= this.#openRelay(address, network, this.#closed.signal);
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(notStarted(network)), startSeconds * 1000);
+    return within(this.#tunnels, startSeconds, () => {
+      throw notStarted(network);
     });
-    return Promise.race([this.#tunnels, late]).finally(() => clearTimeout(timer));
   }
 }
 

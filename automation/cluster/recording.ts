@@ -1,8 +1,7 @@
-import { once } from "node:events";
-import { setTimeout as pause } from "node:timers/promises";
 import { errorMessage } from "../../engine/error-message";
 import { type HostLinks, linkOf, withHosts } from "../../engine/hosts";
 import type { Secrets } from "../../engine/redact";
+import { within } from "../../engine/within";
 import type { ClusterPlan, HostPlan } from "../../plan/types";
 import { agentTraffic } from "../exchange/capture/agent-traffic";
 import type { CaptureSite } from "../exchange/capture/capture";
@@ -231,24 +230,14 @@ class ClusterRecording implements Recording {
   /** Returns why the work did not finish, or undefined if it did. */
   async #inTime(limit: number, work: Promise<unknown>): Promise<string | undefined> {
     const { signal } = this.#options;
-    const done = new AbortController();
-    const after = (seconds: number, why: string): Promise<string> =>
-      pause(seconds * 1000, why, { signal: done.signal });
-    const interruption = async (): Promise<string> => {
-      if (signal?.aborted !== true) await once(signal ?? new EventTarget(), "abort", { signal: done.signal });
-      return after(limits.afterInterruption, "interrupted");
-    };
-    try {
-      return await Promise.race([
-        work.then(() => undefined),
-        after(limit, `timed out after ${limit} s`),
-        interruption(),
-      ]);
-    } catch (error) {
-      return errorMessage(error).split("\n", 1)[0];
-    } finally {
-      done.abort();
-    }
+    const finished = work.then(() => undefined);
+    const late = (): Promise<string | undefined> | string =>
+      signal?.aborted === true
+        ? within(finished, limits.afterInterruption, () => "interrupted")
+        : `timed out after ${limit} s`;
+    return within(finished, limit, late, signal).catch(
+      (error: unknown) => errorMessage(error).split("\n", 1)[0],
+    );
   }
 
   #report(line: Message | Gap, source: string | undefined): void {

@@ -3,11 +3,12 @@ import type { DrillMoment, MessageMoment } from "../../config/drills/drill-spec"
 import { stepText } from "../../config/drills/message-moment";
 import type { HostLinks } from "../../engine/hosts";
 import { PreconditionError } from "../../engine/precondition";
+import { within } from "../../engine/within";
 import type { ReadinessPlan } from "../../plan/types";
 import type { OpenGate } from "./gate/open";
 import { type LeaderView, leaderView } from "./leader-view";
 import { clusterNotReady, isMomentReached, momentTexts, type Subject } from "./moment";
-import { poll, within } from "./poll";
+import { poll } from "./poll";
 import type { Sightings } from "./sightings";
 
 export interface Waiting {
@@ -76,7 +77,7 @@ export async function awaitMessage(
     gate.reached.then(() => "reached" as const),
     ended.then(() => "gone" as const),
   ]);
-  const end = await within(event, momentSeconds, signal);
+  const end = await within(event, momentSeconds, () => "late", signal);
   if (end === "gone") return `${master.key}, whose messages were watched, stopped before ${name} came`;
   if (end === "reached") {
     const withAgent = async (): Promise<LeaderView | undefined> => {

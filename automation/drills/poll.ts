@@ -1,4 +1,3 @@
-import { aborted } from "../../engine/aborted";
 import { waitFor } from "../../readiness/wait";
 
 /** Calls `look` repeatedly until it returns a value. Returns undefined on timeout or if the signal aborts. */
@@ -16,20 +15,4 @@ export async function poll<T>(
     { timeoutSeconds: seconds, pauseMilliseconds: 150, isGentle },
   );
   return value;
-}
-
-/** Waits for a promise. Returns undefined if the signal aborts, or after `seconds`, which may be infinite. */
-export async function within<T>(
-  event: Promise<T>,
-  seconds: number,
-  signal: AbortSignal,
-): Promise<T | undefined> {
-  const late = new AbortController();
-  const timer = Number.isFinite(seconds) ? setTimeout(() => late.abort(), seconds * 1000) : undefined;
-  try {
-    return await Promise.race([event, aborted(AbortSignal.any([signal, late.signal])).then(() => undefined)]);
-  } finally {
-    clearTimeout(timer);
-    late.abort();
-  }
 }

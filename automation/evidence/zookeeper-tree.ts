@@ -1,4 +1,5 @@
 import { createClient, type Client } from "node-zookeeper-client";
+import { within } from "../../engine/within";
 
 /** Limits on the number of znodes to dump and the bytes per znode. Mesos and its frameworks stay well below both. */
 const maxNodes = 2000;
@@ -11,16 +12,14 @@ const maxBytes = 2000;
  */
 export async function zookeeperTree(servers: string, seconds: number): Promise<string[]> {
   const client = createClient(servers, { sessionTimeout: 10_000, spinDelay: 500, retries: 0 });
-  let timer: NodeJS.Timeout | undefined;
-  const deadline = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`timed out after ${seconds} s`)), seconds * 1000);
-  });
   try {
     const connected = new Promise<void>((resolve) => client.on("connected", resolve));
     client.connect();
-    return await Promise.race([deadline, connected.then(() => walk(client))]);
+    const tree = connected.then(() => walk(client));
+    return await within(tree, seconds, () => {
+      throw new Error(`timed out after ${seconds} s`);
+    });
   } finally {
-    clearTimeout(timer);
     disconnect(client);
   }
 }

@@ -1,10 +1,10 @@
 import type { MessageMoment } from "../../../config/drills/drill-spec";
 import { errorMessage } from "../../../engine/error-message";
 import { PreconditionError } from "../../../engine/precondition";
+import { within } from "../../../engine/within";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { messageDefinitions } from "../../images/message-definitions";
 import type { FaultSite } from "../network-tools";
-import { within } from "../poll";
 import { Gate } from "./gate";
 import { Wire } from "./wire";
 
@@ -33,8 +33,8 @@ export async function openGate(
   const gate = new Gate(moment, wire, definitions);
   wire.events = gate;
   const close = (): Promise<void> => wire[Symbol.asyncDispose]();
-  const hasStarted = await within(wire.started, startSeconds, signal);
-  if (hasStarted === true) return { gate, master, ended: wire.ended, [Symbol.asyncDispose]: close };
+  const hasStarted = await within(wire.started, startSeconds, () => false, signal);
+  if (hasStarted) return { gate, master, ended: wire.ended, [Symbol.asyncDispose]: close };
   await close();
   signal.throwIfAborted();
   throw new PreconditionError(
