@@ -30,16 +30,25 @@ export async function containerStates(
   options: QueryOptions = {},
 ): Promise<Map<string, ContainerState>> {
   const inspected = await inspectContainers(names, options);
-  return new Map(withSharedPorts(inspected).map((c) => [c.Name.replace(/^\//, ""), stateOf(c)]));
+  // An agent with Docker tasks is in another container's network namespace, and only that container lists its ports.
+  const owners = new Set(inspected.flatMap((one) => networkOwnerOf(one) ?? []));
+  const missing = [...owners].filter((id) => inspected.every(({ Id }) => Id !== id));
+  const others = missing.length === 0 ? [] : await inspectContainers(missing, options);
+  const complete = withSharedPorts([...inspected, ...others]).slice(0, inspected.length);
+  return new Map(complete.map((c) => [c.Name.replace(/^\//, ""), stateOf(c)]));
 }
 
 /** Copies the published ports of each container to any containers that share its network namespace. */
 export function withSharedPorts(containers: readonly DockerContainer[]): DockerContainer[] {
   return containers.map((container) => {
-    const { NetworkMode } = container.HostConfig;
-    const owner = containers.find(({ Id }) => NetworkMode === `container:${Id}`);
+    const ownerId = networkOwnerOf(container);
+    const owner = containers.find(({ Id }) => Id === ownerId);
     return owner === undefined ? container : { ...container, NetworkSettings: owner.NetworkSettings };
   });
+}
+
+function networkOwnerOf({ HostConfig }: DockerContainer): string | undefined {
+  return /^container:(.+)/.exec(HostConfig.NetworkMode)?.[1];
 }
 
 export function stateOf(container: DockerContainer): ContainerState {

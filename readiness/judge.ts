@@ -37,7 +37,7 @@ export function judge(all: readonly NodeObservation[]): Judgement {
   const agents = of("agent");
   const marathons = of("marathon");
   const asked = [...masters, ...agents, ...marathons];
-  const leaders = masters.filter((o) => o.metrics["master/elected"] === 1);
+  const leaders = masters.filter(isElected);
   const [leader] = leaders;
   const registered = agents.filter((o) => o.metrics["slave/registered"] === 1);
   const active = leader?.metrics["master/slaves_active"] ?? 0;
@@ -96,7 +96,7 @@ export function judge(all: readonly NodeObservation[]): Judgement {
       )
       .map(({ node }) => node),
     dead: seen.filter(isDead),
-    leader: leaders.length === 1 ? leader?.node : undefined,
+    leader: leaderAmong(masters)?.node,
     progress: [
       `${masters.filter((o) => o.healthy).length}/${masters.length} masters`,
       leaders.length === 1 ? "leader elected" : "no leader yet",
@@ -113,6 +113,16 @@ export function judge(all: readonly NodeObservation[]): Judgement {
         : []),
     ].join(", "),
   };
+}
+
+/** Returns the leading master. Undefined unless exactly one master reports that it is elected. */
+export function leaderAmong(seen: readonly NodeObservation[]): NodeObservation | undefined {
+  const elected = seen.filter(isElected);
+  return elected.length === 1 ? elected[0] : undefined;
+}
+
+function isElected({ metrics }: NodeObservation): boolean {
+  return metrics["master/elected"] === 1;
 }
 
 function down({ node, container }: NodeObservation): Missing {

@@ -1,10 +1,7 @@
-import { postAsUser } from "../engine/authorized-get";
 import { printable } from "../config/problems/wording";
 import type { HostLinks } from "../engine/hosts";
 import type { ReadinessPlan } from "../plan/types";
-import { queryTarget } from "./ask";
-import { judge } from "./judge";
-import { observe } from "./observe";
+import { leaderState } from "./ask";
 import { isLost, type OperatorState, type OperatorTask } from "./operator-state";
 import { waitFor } from "./wait";
 
@@ -26,40 +23,28 @@ export async function watchTasks(
   links: HostLinks,
   { onProgress, signal }: { readonly onProgress: (line: string) => void; readonly signal?: AbortSignal },
 ): Promise<() => Promise<string[]>> {
-  const unchecked = (): string[] => {
-    onProgress("the leading master did not list its tasks, so it is unknown whether they survived");
+  const unchecked = (failure: string): string[] => {
+    onProgress(
+      `the leading master did not list its tasks, so it is unknown whether they survived: ${failure}`,
+    );
     return [];
   };
+  // Use the v1 operator API, because the older /state does not show which component reported that a task ended.
   const before = await leaderState(plan, links);
-  const kept = keptTasks(before ?? {});
   return async () => {
-    if (before === undefined) return unchecked();
+    if (before.failure !== undefined) return unchecked(before.failure);
+    const kept = keptTasks(before.value);
     if (kept.size === 0) return [];
-    const { value } = await waitFor(
+    const { value: after } = await waitFor(
       async () => {
-        const after = await leaderState(plan, links);
-        const lost = after && lostTasks(kept, after);
-        return { state: lost === undefined || lost.length === 0 ? "waiting" : "hopeless", value: lost };
+        const now = await leaderState(plan, links);
+        const hasLost = now.value !== undefined && lostTasks(kept, now.value).length > 0;
+        return { state: hasLost ? "hopeless" : "waiting", value: now };
       },
       { timeoutSeconds: noticeSeconds, pauseMilliseconds: 500, signal },
     );
-    return value ?? unchecked();
+    return after.failure === undefined ? lostTasks(kept, after.value) : unchecked(after.failure);
   };
-}
-
-/** The leading master's state, or undefined if it does not respond. */
-async function leaderState(plan: ReadinessPlan, links: HostLinks): Promise<OperatorState | undefined> {
-  const seen = await observe({ ...plan, nodes: plan.nodes.filter(({ role }) => role === "master") }, links);
-  const leader = await queryTarget(
-    seen.find(({ node }) => node === judge(seen).leader),
-    links,
-  );
-  // Use the v1 operator API, because the older /state does not show which component reported that a task ended.
-  const answer =
-    leader && (await postAsUser(leader, "/api/v1", { type: "GET_STATE" }).catch(() => undefined));
-  return answer?.status === 200
-    ? (JSON.parse(answer.body) as { get_state: OperatorState }).get_state
-    : undefined;
 }
 
 /** Returns the running tasks of all frameworks that have checkpointing enabled. */

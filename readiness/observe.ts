@@ -8,6 +8,8 @@ import { queryMarathon } from "./marathon";
 import type { NodeObservation } from "./observation";
 import { isUserReady } from "./judge-user";
 
+type ReportedBuild = Pick<NodeObservation, "version" | "commit" | "tag" | "built">;
+
 /** The endpoint that shows which master leads and which agents are registered. */
 const METRICS = "/metrics/snapshot";
 
@@ -22,9 +24,10 @@ export async function observe(
   signal?: AbortSignal,
   unasked: readonly Role[] = [],
 ): Promise<NodeObservation[]> {
+  const hosts = plan.hosts.filter(({ key }) => plan.nodes.some(({ host }) => host === key));
   const states = new Map(
     await Promise.all(
-      plan.hosts.map(async ({ key }): Promise<[string, Map<string, ContainerState>]> => {
+      hosts.map(async ({ key }): Promise<[string, Map<string, ContainerState>]> => {
         const names = plan.nodes.filter(({ host }) => host === key).map(({ container }) => container);
         return [key, await containerStates(names, { engine: linkOf(links, key).engine, signal })];
       }),
@@ -35,6 +38,16 @@ export async function observe(
       observeNode(node, linkOf(links, node.host), states.get(node.host)?.get(node.container), unasked),
     ),
   );
+}
+
+/** Observes every node by querying Docker rather than the nodes themselves. */
+export function observeContainers(
+  plan: ReadinessPlan,
+  links: HostLinks,
+  signal?: AbortSignal,
+): Promise<NodeObservation[]> {
+  const everyRole = plan.nodes.map(({ role }) => role);
+  return observe(plan, links, signal, everyRole);
 }
 
 /** Queries one node, if its container is running. */
@@ -60,7 +73,7 @@ export async function observeNode(
     // Query /health first, so that a node that is not listening yet costs only one connection.
     const to = { route, node, engine: link.engine };
     const health = await getFromNode(to, "/health");
-    const error = health.status === 200 ? undefined : `/health answers ${describe(health.status)}`;
+    const error = health.status === 200 ? undefined : `/health answers ${describeStatus(health.status)}`;
     // Do not query the metrics until /health exists. At startup, Mesos exposes the metrics endpoint just before
     // authentication is ready, and crashes if a request arrives in between (process::initialize in
     // 3rdparty/libprocess/src/process.cpp).
@@ -73,12 +86,12 @@ export async function observeNode(
       metrics: metrics.status === 200 ? (JSON.parse(metrics.body) as Record<string, number>) : {},
       ...build,
       unmet: isAccessDenied(metrics.status)
-        ? [`${node.key} shows ${METRICS} (${describe(metrics.status)})`]
+        ? [`${node.key} shows ${METRICS} (${describeStatus(metrics.status)})`]
         : [],
       error,
     };
   } catch (error) {
-    return { ...silent, error: reason(error) };
+    return { ...silent, error: failureReason(error) };
   }
 }
 
@@ -91,18 +104,21 @@ function isAccessDenied(status: number): boolean {
  * Fetches a node's version, commit and build date. `/version` was added in Mesos 0.26. Older releases report them in
  * `/state.json`, which was removed in 1.8.
  */
-export async function reportedBuild(
-  to: Asked,
-): Promise<Pick<NodeObservation, "version" | "commit" | "tag" | "built">> {
-  const text = (value: unknown): string | undefined =>
-    typeof value === "string" && value !== "" ? value : undefined;
+async function reportedBuild(to: Asked): Promise<ReportedBuild> {
   for (const path of ["/version", "/state.json"]) {
-    const body = (await getJson(to, path)) as Readonly<Record<string, unknown>> | undefined;
-    const { version, git_sha: commit, git_tag: tag, build_date: built } = body ?? {};
-    if (typeof version === "string")
-      return { version, commit: text(commit), tag: text(tag), built: text(built) };
+    const build = buildIn(await getJson(to, path));
+    if (build.version !== undefined) return build;
   }
   return { version: undefined };
+}
+
+/** Reads the build from a response to `/version` or `/state.json`. */
+export function buildIn(body: unknown): ReportedBuild {
+  const text = (value: unknown): string | undefined =>
+    typeof value === "string" && value !== "" ? value : undefined;
+  const { version, git_sha, git_tag, build_date } = (body ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof version !== "string") return { version: undefined };
+  return { version, commit: text(git_sha), tag: text(git_tag), built: text(build_date) };
 }
 
 async function getJson(to: Asked, path: string): Promise<unknown> {
@@ -110,11 +126,11 @@ async function getJson(to: Asked, path: string): Promise<unknown> {
   return status === 200 ? (JSON.parse(body) as unknown) : undefined;
 }
 
-function describe(status: number): string {
+export function describeStatus(status: number): string {
   return `${status} ${STATUS_CODES[status] ?? ""}`.trim();
 }
 
-function reason(error: unknown): string {
+export function failureReason(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   if (!(cause instanceof Error)) return String(cause);
   return cause.name === "TimeoutError" ? "no answer in time" : cause.message;

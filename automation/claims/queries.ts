@@ -1,9 +1,9 @@
-import { type Asked, getAsUser, postAsUser } from "../../engine/authorized-get";
+import type { Asked } from "../../engine/authorized-get";
 import type { HostLinks } from "../../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
-import { queryTarget } from "../../readiness/ask";
+import { askNode, contentOf, type NodeRequest, queryTarget, send } from "../../readiness/ask";
 import { judge } from "../../readiness/judge";
-import { observe } from "../../readiness/observe";
+import { observe, observeContainers } from "../../readiness/observe";
 import type { OperatorState, OperatorTask } from "../../readiness/operator-state";
 import type { Aftermath } from "./facts";
 import { isActive } from "./history";
@@ -15,14 +15,13 @@ export async function reachMaster(
   links: HostLinks,
   signal: AbortSignal,
 ): Promise<Asked | undefined> {
-  const hosts = plan.hosts.filter(({ key }) => key === node.host);
-  const [seen] = await observe({ ...plan, hosts, nodes: [node] }, links, signal, ["master"]);
+  const [seen] = await observeContainers({ ...plan, nodes: [node] }, links, signal);
   return seen?.container?.status === "running" ? queryTarget(seen, links) : undefined;
 }
 
 /** Returns the master's id if it is the leader. A standby master responds with a redirect instead of its id. */
 export async function termOf(master: Asked, signal: AbortSignal): Promise<string | undefined> {
-  return (await call<{ master_info?: { id: string } }>(master, "get_master", signal))?.master_info?.id;
+  return (await call<{ master_info?: { id: string } }>(master, "GET_MASTER", signal))?.master_info?.id;
 }
 
 /**
@@ -30,34 +29,16 @@ export async function termOf(master: Asked, signal: AbortSignal): Promise<string
  * is no response.
  */
 export function stateOf(asked: Asked, signal?: AbortSignal): Promise<OperatorState | undefined> {
-  return call<OperatorState>(asked, "get_state", signal);
-}
-
-/** Fetches the state of whichever master leads. Returns undefined if none answers. */
-export async function leaderState(
-  plan: ReadinessPlan,
-  links: HostLinks,
-  signal: AbortSignal,
-): Promise<OperatorState | undefined> {
-  const states = plan.nodes
-    .filter(({ role }) => role === "master")
-    .map(async (node) => {
-      const master = await reachMaster(node, plan, links, signal);
-      return master && stateOf(master, signal);
-    });
-  return (await Promise.all(states.map((state) => state.catch(() => undefined)))).find(Boolean);
+  return call<OperatorState>(asked, "GET_STATE", signal);
 }
 
 /**
  * Returns the ids of the frameworks that use the scheduler driver. Such a framework has a libprocess pid,
- * which `/master/frameworks` reports but the v1 API does not.
+ * which `/master/frameworks` reports but the v1 API does not. Undefined if the request is refused.
  */
-export async function driverFrameworks(leader: Asked): Promise<Set<string>> {
-  const { status, body } = await getAsUser(leader, "/master/frameworks");
-  const { frameworks = [] } = (status === 200 ? JSON.parse(body) : {}) as {
-    frameworks?: { id: string; pid?: string }[];
-  };
-  return new Set(frameworks.filter(({ pid }) => pid !== undefined).map(({ id }) => id));
+export async function driverFrameworks(leader: Asked): Promise<Set<string> | undefined> {
+  const listed = await call<{ frameworks?: { id: string; pid?: string }[] }>(leader, "/master/frameworks");
+  return listed && new Set(listed.frameworks?.flatMap(({ id, pid }) => (pid === undefined ? [] : id)));
 }
 
 /**
@@ -70,8 +51,7 @@ export async function observeAftermath(plan: ReadinessPlan, links: HostLinks): P
   const agents = seen.filter(({ node, healthy }) => node.role === "agent" && healthy);
   const lists = await Promise.all(
     agents.map(async (agent): Promise<[string, OperatorTask[]][]> => {
-      const asked = await queryTarget(agent, links);
-      const state = asked && (await stateOf(asked).catch(() => undefined));
+      const { value: state } = await askNode<OperatorState>(agent, "GET_STATE", links);
       return state === undefined ? [] : [[agent.node.key, tasksOfAgent(state)]];
     }),
   );
@@ -96,11 +76,7 @@ export function tasksOfAgent({ get_tasks, get_frameworks }: OperatorState): Oper
   ];
 }
 
-async function call<T>(
-  asked: Asked,
-  name: "get_state" | "get_master",
-  signal?: AbortSignal,
-): Promise<T | undefined> {
-  const { status, body } = await postAsUser(asked, "/api/v1", { type: name.toUpperCase() }, signal);
-  return status === 200 ? (JSON.parse(body) as Partial<Record<typeof name, T>>)[name] : undefined;
+async function call<T>(asked: Asked, request: NodeRequest, signal?: AbortSignal): Promise<T | undefined> {
+  const response = await send(asked, request, signal);
+  return response.status === 200 ? (contentOf(request, response) as T) : undefined;
 }

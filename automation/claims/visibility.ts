@@ -1,11 +1,10 @@
 // Mesos answers 200 and silently leaves out what its ACLs hide, so an empty list proves nothing by itself. Its metrics
 // are never filtered, so a list is complete if it has as many entries as they count.
-import { type Asked, getAsUser, postAsUser } from "../../engine/authorized-get";
 import type { HostLinks } from "../../engine/hosts";
 import type { HttpAnswer } from "../../engine/http-get";
 import { PreconditionError } from "../../engine/precondition";
 import type { ReadinessPlan } from "../../plan/types";
-import { queryTarget } from "../../readiness/ask";
+import { queryTarget, send } from "../../readiness/ask";
 import { judge } from "../../readiness/judge";
 import type { NodeObservation } from "../../readiness/observation";
 import { observe } from "../../readiness/observe";
@@ -66,7 +65,7 @@ export async function queryState(
   if (Object.keys(seen.metrics).length === 0) return {};
   try {
     const asked = await queryTarget(seen, links);
-    return asked === undefined ? {} : await checkedState(seen, endpoint, queryOf(asked));
+    return asked === undefined ? {} : await checkedState(seen, endpoint, (request) => send(asked, request));
   } catch {
     return {};
   }
@@ -102,9 +101,4 @@ export async function checkedState(
 
 function isNone({ frameworks, tasks }: Counts): boolean {
   return frameworks === 0 && tasks === 0;
-}
-
-function queryOf(asked: Asked): Query {
-  return (endpoint) =>
-    endpoint === "GET_STATE" ? postAsUser(asked, "/api/v1", { type: endpoint }) : getAsUser(asked, endpoint);
 }

@@ -1,6 +1,7 @@
 import { withHosts, type HostLinks } from "../../engine/hosts";
 import type { ReadinessPlan } from "../../plan/types";
-import { queryNode } from "../../readiness/ask";
+import { askNode } from "../../readiness/ask";
+import { leaderAmong } from "../../readiness/judge";
 import type { NodeObservation } from "../../readiness/observation";
 import { observe } from "../../readiness/observe";
 import type { Contact } from "../report/run-report";
@@ -66,8 +67,7 @@ async function takeCensus(plan: ReadinessPlan): Promise<FrameworkCensus> {
   try {
     return await withHosts(plan.hosts, async (links) => {
       const seen = await observe({ ...plan, nodes }, links);
-      const leader = seen.find(({ metrics }) => metrics["master/elected"] === 1);
-      return { masters: seen.map(countsOf), ids: await frameworkIds(leader, links).catch(() => undefined) };
+      return { masters: seen.map(countsOf), ids: await frameworkIds(leaderAmong(seen), links) };
     });
   } catch {
     // The engine or a host is unreachable. The cell's own steps report that.
@@ -96,9 +96,8 @@ async function frameworkIds(
   leader: NodeObservation | undefined,
   links: HostLinks,
 ): Promise<string[] | undefined> {
-  // Fall back to /state.json, because Mesos versions before 0.25 do not have /state.
-  const state = (await queryNode(leader, "/state", links)) ?? (await queryNode(leader, "/state.json", links));
+  const state = leader && (await askNode<FrameworkLists>(leader, "/state", links)).value;
   if (state === undefined) return undefined;
-  const { frameworks = [], completed_frameworks: completed = [] } = state as FrameworkLists;
+  const { frameworks = [], completed_frameworks: completed = [] } = state;
   return [...frameworks, ...completed].map(({ id }) => id);
 }

@@ -1,19 +1,11 @@
-import { withHosts, type HostLinks } from "../../engine/hosts";
-import type { ReadinessPlan, ReadinessNode } from "../../plan/types";
-import { judge } from "../../readiness/judge";
-import { observe } from "../../readiness/observe";
+import { withHosts } from "../../engine/hosts";
+import { findLeader } from "../../readiness/ask";
 import { deployedPlan } from "../inventory/deployed";
-
-/** The current leading master, if any. */
-export async function leaderNow(plan: ReadinessPlan, links: HostLinks): Promise<ReadinessNode | undefined> {
-  const masters = plan.nodes.filter(({ role }) => role === "master");
-  return judge(await observe({ ...plan, nodes: masters }, links)).leader;
-}
 
 /** The key of a running cluster's leading master. */
 export async function leaderOf(name: string): Promise<string | undefined> {
   const { readiness } = await deployedPlan(name);
-  return withHosts(readiness.hosts, async (links) => (await leaderNow(readiness, links))?.key);
+  return withHosts(readiness.hosts, async (links) => (await findLeader(readiness, links))?.node.key);
 }
 
 /** Builds the error message for an unknown node name, or for the name `leader` if there is currently no leader. */

@@ -2,7 +2,7 @@ import { type HostLinks, withHosts } from "../../engine/hosts";
 import { PreconditionError } from "../../engine/precondition";
 import type { ClusterPlan, ReadinessNode, ReadinessPlan } from "../../plan/types";
 import type { NodeObservation } from "../../readiness/observation";
-import { observe } from "../../readiness/observe";
+import { observeContainers } from "../../readiness/observe";
 import { hasFinished } from "../../readiness/judge-user";
 
 /** A node that is down and will not restart automatically. */
@@ -20,12 +20,6 @@ export function findDownNodes(seen: readonly NodeObservation[]): DownNode[] {
     if (hasFinished(one)) return [];
     return [{ node, state: container.status === "paused" ? "paused" : "stopped" }];
   });
-}
-
-/** Observes every node by querying Docker rather than the nodes themselves. */
-export function observeContainers(plan: ReadinessPlan, links: HostLinks): Promise<NodeObservation[]> {
-  const everyRole = plan.nodes.map(({ role }) => role);
-  return observe(plan, links, undefined, everyRole);
 }
 
 /** Lists the nodes that are down now. */

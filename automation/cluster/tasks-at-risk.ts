@@ -34,6 +34,7 @@ export async function tasksAtRisk({ plan, applied }: Deployed, after: ClusterPla
       `the leading master did not list its frameworks (${why}), so tasks without checkpointing may be lost`,
     ];
   }
+  // A cluster without a leader is not protected, because the update may be what repairs it.
   const busy = (answer?.frameworks ?? []).filter(({ tasks = [] }) => tasks.length > 0);
   const unprotected = busy.flatMap(({ name, checkpoint, tasks = [] }) =>
     checkpoint === true

@@ -3,8 +3,8 @@ import type { HostLinks } from "../../engine/hosts";
 import { factsOfPlan, masterSessionSeconds } from "../../plan/drills/facts";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { ClusterPlan, ReadinessNode } from "../../plan/types";
+import { findLeader } from "../../readiness/ask";
 import { observe } from "../../readiness/observe";
-import { leaderNow } from "../cluster/leader";
 import { type LeaderView, leaderView } from "./leader-view";
 
 /**
@@ -117,7 +117,7 @@ function newLeader(plan: ClusterPlan, links: HostLinks, before: ReadinessNode): 
     awaited: "another master leads",
     seconds: masterSessionSeconds(plan) + marginSeconds,
     look: async () => {
-      const now = await leaderNow(plan.readiness, links);
+      const now = (await findLeader(plan.readiness, links))?.node;
       return now === undefined || now.key === before.key ? undefined : `${now.key} leads`;
     },
   };

@@ -1,9 +1,7 @@
 import type { HostLinks } from "../../engine/hosts";
 import type { Earlier, TaskId } from "../../plan/drills/earlier";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
-import { queryNode } from "../../readiness/ask";
-import { judge } from "../../readiness/judge";
-import { observe } from "../../readiness/observe";
+import { findLeader } from "../../readiness/ask";
 import { queryState } from "../claims/visibility";
 
 /** What the leading master reports about agents, frameworks and tasks. */
@@ -38,17 +36,10 @@ export async function leaderView(
   links: HostLinks,
   onHidden?: (problem: string) => void,
 ): Promise<LeaderView | undefined> {
-  const seen = await observe({ ...plan, nodes: plan.nodes.filter(({ role }) => role === "master") }, links);
-  const { leader } = judge(seen);
-  const leading = seen.find(({ node }) => node === leader);
+  const leading = await findLeader(plan, links);
   if (leading === undefined) return undefined;
-  const answer = await queryState(leading, "/state", links);
-  if (answer.hidden !== undefined) onHidden?.(answer.hidden);
-  // Fall back to /state.json, because Mesos versions before 0.25 do not have /state.
-  const state =
-    answer.status === 404
-      ? await queryNode(leading, "/state.json", links).catch(() => undefined)
-      : answer.state;
+  const { state, hidden } = await queryState(leading, "/state", links);
+  if (hidden !== undefined) onHidden?.(hidden);
   return state === undefined ? undefined : viewOf(plan, leading.node, state as MasterState);
 }
 

@@ -1,8 +1,8 @@
 import { getAsUser } from "../../engine/authorized-get";
 import { type HostLinks, withHosts } from "../../engine/hosts";
 import type { ClusterPlan } from "../../plan/types";
-import { queryNode, queryTarget } from "../../readiness/ask";
-import { observe } from "../../readiness/observe";
+import { askNode, queryTarget } from "../../readiness/ask";
+import { observeContainers } from "../../readiness/observe";
 import type { MesosState, TaskOutput } from "./evidence";
 
 /** The maximum number of tasks per agent whose output is saved. Failed tasks take priority. */
@@ -52,16 +52,16 @@ export function lastLineOfFailed(
 ): Promise<string | undefined> {
   const nodes = readiness.nodes.filter(({ role }) => role === "agent");
   const work = async (links: HostLinks): Promise<string | undefined> => {
-    for (const seen of await observe({ ...readiness, nodes }, links, signal, ["agent"])) {
+    for (const seen of await observeContainers({ ...readiness, nodes }, links, signal)) {
       signal.throwIfAborted();
       const agent = await queryTarget(seen, links);
-      const state = await queryNode(seen, "/state", links).catch(() => undefined);
+      const { value: state } = await askNode<MesosState>(seen, "/state", links);
       if (agent === undefined || state === undefined) continue;
       const ask: AgentFetcher = async (path) => {
         const { status, body } = await getAsUser(agent, path);
         return status === 200 ? body : undefined;
       };
-      const outputs = await taskOutputs(seen.node.key, state as MesosState, ask, (id) => ids.has(id));
+      const outputs = await taskOutputs(seen.node.key, state, ask, (id) => ids.has(id));
       const failed = outputs.filter((task) => task.state === "TASK_FAILED");
       const line = failed.map(lastOwnLine).findLast((one) => one !== undefined);
       if (line !== undefined) return line;

@@ -5,8 +5,8 @@ import { inspectContainers } from "../../engine/docker-queries";
 import { type HostLinks, linkOf } from "../../engine/hosts";
 import { knowsCall } from "../../mesos/api/calls";
 import { LABEL } from "../../plan/labels";
-import { queryTarget, queryNode } from "../ask";
-import { judge } from "../judge";
+import { askNode, queryTarget } from "../ask";
+import { leaderAmong } from "../judge";
 import type { NodeObservation } from "../observation";
 import { frameworkName, hasEnded, runTasks, type Statuses } from "./run";
 import { isFull, type ListedAgent, type ReadyTask, roleFor } from "./tasks";
@@ -51,18 +51,19 @@ export async function proveByTasks(
   links: HostLinks,
   { timeoutSeconds, onProgress, signal }: Options,
 ): Promise<TaskFailure[]> {
-  const leader = seen.find(({ node }) => node === judge(seen).leader);
+  const leader = leaderAmong(seen);
   const version = leader?.node.version;
   if (version !== undefined && !knowsCall("scheduler", version, "SUBSCRIBE"))
     return [
       { condition: `a task runs on every agent (Mesos ${version} has no HTTP scheduler API)`, stderr: [] },
     ];
-  const master = await queryTarget(leader, links);
-  const { slaves } = ((await queryNode(leader, "/state", links)) ?? {}) as {
-    slaves?: readonly ListedAgent[];
-  };
-  if (master === undefined || slaves === undefined)
-    return [{ condition: "a task runs on every agent (the master does not show /state)", stderr: [] }];
+  const master = leader && (await queryTarget(leader, links));
+  const state = leader && (await askNode<{ slaves?: readonly ListedAgent[] }>(leader, "/state", links));
+  const slaves = state?.value?.slaves;
+  if (master === undefined || slaves === undefined) {
+    const why = state?.failure ?? "the master does not show /state";
+    return [{ condition: `a task runs on every agent (${why})`, stderr: [] }];
+  }
   const agents = seen.filter(({ node }) => node.role === "agent");
   const byRole = new Map<string, ReadyTask[]>();
   const failures: TaskFailure[] = [];
@@ -74,7 +75,10 @@ export async function proveByTasks(
     else if (isFull(listed)) onProgress(`${key} gets no task: other tasks use all of it`);
     else {
       const role = roleFor(listed);
-      byRole.set(role, [...(byRole.get(role) ?? []), ...(await tasksOf(agent, listed.id, links))]);
+      const { value, failure } = await askNode<AgentState>(agent, "/state", links);
+      if (failure !== undefined) failures.push({ condition: `${key} runs a task (${failure})`, stderr: [] });
+      else
+        byRole.set(role, [...(byRole.get(role) ?? []), ...(await tasksOf(agent, value, listed.id, links))]);
     }
   }
 
@@ -109,10 +113,14 @@ export function failureLines(failures: readonly TaskFailure[]): string[] {
   ]);
 }
 
-async function tasksOf(agent: NodeObservation, agentId: string, links: HostLinks): Promise<ReadyTask[]> {
+async function tasksOf(
+  agent: NodeObservation,
+  state: AgentState,
+  agentId: string,
+  links: HostLinks,
+): Promise<ReadyTask[]> {
   const { key, container, host } = agent.node;
-  const state = (await queryNode(agent, "/state", links)) as AgentState | undefined;
-  const containerizers = (state?.flags?.containerizers ?? "mesos").split(",").map((name) => name.trim());
+  const containerizers = (state.flags?.containerizers ?? "mesos").split(",").map((name) => name.trim());
   // Docker tasks use the agent's own image, which is already on the host, so nothing has to be pulled.
   const [inspected] = await inspectContainers([container], linkOf(links, host));
   const image = inspected?.Config.Labels?.[LABEL.image];
@@ -136,7 +144,8 @@ async function stderrOf(
   agent: NodeObservation | undefined,
   links: HostLinks,
 ): Promise<string[]> {
-  const state = (await queryNode(agent, "/state", links)) as AgentState | undefined;
+  if (agent === undefined) return [];
+  const { value: state } = await askNode<AgentState>(agent, "/state", links);
   const executor = [...(state?.completed_frameworks ?? []), ...(state?.frameworks ?? [])]
     .filter(({ name }) => name === frameworkName)
     .flatMap(({ executors = [], completed_executors = [] }) => [...completed_executors, ...executors])

@@ -53,7 +53,7 @@ cluster: { mesos: { version: "1.11.0", image: apache }, masters: { count: 3, fla
       assert.match(waitResult.stdout, new RegExp(`leading master ${result.leader}\\n[^]*${before} +http:`));
 
       const running = await until("the new leader lists the task", async () => {
-        const state = (await queryLeader(readiness, "/state")) as State | undefined;
+        const state = (await queryLeader(readiness, "/state").catch(() => undefined)) as State | undefined;
         const statuses = state?.frameworks.flatMap(({ tasks }) => tasks).flatMap((task) => task.statuses);
         return statuses?.find((status) => status.state === "TASK_RUNNING");
       });

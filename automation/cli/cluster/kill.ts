@@ -5,8 +5,10 @@ import { marathonFailover } from "../../../mesos/services/marathon-exit-codes";
 import { marathonSessionSeconds } from "../../../plan/marathon-session";
 import type { ReadinessNode } from "../../../plan/types";
 import { hasFinished } from "../../../readiness/judge-user";
-import { leaderNow, unknownNode } from "../../cluster/leader";
-import { downLines, findDownNodes, observeContainers } from "../../cluster/stopped-nodes";
+import { findLeader } from "../../../readiness/ask";
+import { observeContainers } from "../../../readiness/observe";
+import { unknownNode } from "../../cluster/leader";
+import { downLines, findDownNodes } from "../../cluster/stopped-nodes";
 import { readEarlier } from "../../drills/earlier";
 import { leaderView } from "../../drills/leader-view";
 import { isMomentReached } from "../../drills/moment";
@@ -78,7 +80,8 @@ export async function killCommand(
     }
     // Hold the cluster only now, because the test may need to repair a node before its task can run.
     using _hold = holdCluster(name, "fault", { work: `kill ${wanted}` });
-    const leading = (): Promise<ReadinessNode | undefined> => leaderNow(readiness, links);
+    const leading = async (): Promise<ReadinessNode | undefined> =>
+      (await findLeader(readiness, links))?.node;
     const before = await leading();
     const node = wanted === "leader" ? before : readiness.nodes.find(({ key }) => key === wanted);
     const seen = await observeContainers(readiness, links);

@@ -6,9 +6,8 @@ import { withHosts } from "../../../engine/hosts";
 import { usesTls } from "../../../plan/scheme";
 import { judgeOutcome } from "../../claims/judge";
 import type { OutcomeFacts } from "../../claims/outcome";
-import { leaderState } from "../../claims/queries";
+import { findLeader, leaderState } from "../../../readiness/ask";
 import { witnessOf } from "../../claims/witness";
-import { leaderNow } from "../../cluster/leader";
 import { openGate, type OpenGate } from "../../drills/gate/open";
 import { clusterNotReady } from "../../drills/moment";
 import { performDrill } from "../../drills/perform";
@@ -102,9 +101,9 @@ async function runDrill(
   const registry = registryOf(change.after.spec.registry);
   const outcome = await withSite(plan, drill, { signal, say, registry, beforeTest: true }, async (site) => {
     if (isAtMessage(when)) {
-      const leader = await leaderNow(plan.readiness, site.links);
+      const leader = await findLeader(plan.readiness, site.links);
       if (leader === undefined) return { name, missed: clusterNotReady };
-      gate = await openGate(plan, leader, when, { ...site, signal });
+      gate = await openGate(plan, leader.node, when, { ...site, signal });
       context.onGate(gate);
     }
     context.onPrepared();
@@ -129,7 +128,9 @@ async function runDrill(
     return outcome;
   }
   const judge = async (stage: OutcomeFacts["stage"]): Promise<Claim> => {
-    const state = await withHosts(plan.hosts, (links) => leaderState(plan.readiness, links, signal));
+    const { value: state } = await withHosts(plan.hosts, (links) =>
+      leaderState(plan.readiness, links, signal),
+    );
     const facts = { expected: learned.outcome, state, testimony: await witness.testify(), stage };
     return judgeOutcome(facts, { nodes: plan.readiness.nodes, waive: drill.waive ?? [] });
   };
