@@ -1,6 +1,6 @@
-import * as path from "node:path";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { helperCommand } from "../engine/helper-command";
 import type { AppPlan, ReadinessPlan } from "../plan/types";
 import { appInput } from "./apps/input";
 import { aliasesFromParent } from "./child-names";
@@ -25,7 +25,7 @@ export class MarathonApp extends pulumi.ComponentResource {
     new command.local.Command(
       COMMAND.app(name),
       {
-        interpreter: [process.execPath, path.join(__dirname, "apps", "main.js")],
+        interpreter: helperCommand("components/apps/main"),
         create: "apply",
         update: "apply",
         delete: "delete",

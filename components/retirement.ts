@@ -1,14 +1,16 @@
-import * as path from "node:path";
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
+import { helperCommand } from "../engine/helper-command";
 import type { RetirementPlan } from "../plan/types";
+import { disposable, isProtected } from "./protection";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
 
 /**
  * Stops a host's containers that are no longer in the plan. This happens before any other container on the host is
  * created or replaced. The command reruns whenever the set of planned containers changes, but does nothing if
- * containers were only added.
+ * containers were only added. In a protected cluster it fails instead, because Pulumi would refuse the deletion only
+ * after the containers had stopped.
  */
 export function retirement(
   name: string,
@@ -20,11 +22,11 @@ export function retirement(
   return new command.local.Command(
     name,
     {
-      interpreter: [process.execPath, path.join(__dirname, "..", "readiness", "retire-main.js")],
-      create: "stop",
+      interpreter: helperCommand("readiness/retire-main"),
+      create: isProtected(options.parent) ? "refuse" : "stop",
       stdin: withLogins({ ...plan, hosts: [plan.host] }, { [plan.host.key]: connection }),
       triggers: [plan.containers.join(" ")],
     },
-    { ...options, ...(dependsOn.length === 0 ? {} : { dependsOn: [...dependsOn] }) },
+    { ...options, ...disposable, ...(dependsOn.length === 0 ? {} : { dependsOn: [...dependsOn] }) },
   );
 }

@@ -1,6 +1,6 @@
-import * as path from "node:path";
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
+import { helperCommand } from "../engine/helper-command";
 import type { TaskRemovalPlan } from "../plan/types";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
@@ -21,7 +21,7 @@ export function taskRemoval(
   return new command.local.Command(
     name,
     {
-      interpreter: [process.execPath, path.join(__dirname, "..", "readiness", "tasks-main.js")],
+      interpreter: helperCommand("readiness/tasks-main"),
       create: "none",
       update: "none",
       delete: "remove",

@@ -4,6 +4,7 @@ import { membersProgram } from "../plan/containers/zookeeper-members";
 import { docker } from "./docker";
 import { listContainers, liveStates } from "./docker-queries";
 import { linkOf, withHosts } from "./hosts";
+import { PreconditionError } from "./precondition";
 
 /** The grace period before a container is killed, and the timeout for the `docker stop` command, in seconds. */
 const graceSeconds = 10;
@@ -31,10 +32,14 @@ port=$(sh "$0" list | sed -n "s/^server[.]$(cat /data/myid)=[^:]*:\\([0-9]*\\):.
 /**
  * Stops a host's containers that are no longer in the plan. Pulumi deletes them only at the end of the update. Until
  * then, a surplus master would vote with the wrong quorum size, and a surplus agent would still be counted.
+ * @param isProtected whether to refuse instead, if there are such containers
  * @returns the names of the stopped containers
- * @throws HostError, DockerError
+ * @throws HostError, DockerError, PreconditionError
  */
-export function retire({ cluster, host, containers, sharing = [] }: RetirementPlan): Promise<string[]> {
+export function retire(
+  { cluster, host, containers, sharing = [] }: RetirementPlan,
+  isProtected = false,
+): Promise<string[]> {
   return withHosts([host], async (links) => {
     const { engine } = linkOf(links, host.key);
     // Select only cluster nodes. Task containers may carry the cluster label too, but are removed with their agents.
@@ -44,6 +49,11 @@ export function retire({ cluster, host, containers, sharing = [] }: RetirementPl
       ({ name, networks }) => !containers.includes(name) || (sharing.includes(name) && networks.length > 0),
     );
     const leaving = rows.map(({ name }) => name);
+    if (isProtected && leaving.length > 0) {
+      throw new PreconditionError(
+        `${cluster} is protected, but this update would stop ${leaving.sort().join(", ")}\nrun an update with protect: false first`,
+      );
+    }
     // Remove the ZooKeeper leader last, so that there is only one election and no departing server can win it.
     const servers = await Promise.all(
       rows

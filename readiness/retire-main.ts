@@ -13,12 +13,12 @@ interface Input extends Omit<RetirementPlan, "host"> {
 
 /**
  * Entry point of the command that stops a host's surplus containers. Reads its input from stdin, and prints the names
- * of the stopped containers.
+ * of the stopped containers. The verb is `refuse` for a protected cluster, and `stop` otherwise.
  */
-async function main(): Promise<void> {
+async function main(verb: string): Promise<void> {
   const { hosts, ...order } = JSON.parse(await text(process.stdin)) as Input;
   const [stopped] = await Promise.all([
-    retire({ ...order, host: hosts[0] }),
+    retire({ ...order, host: hosts[0] }, verb === "refuse"),
     waitForNetwork(process.env[newClusterVariable] ?? ""),
   ]);
   for (const name of stopped) process.stderr.write(`${name} is no longer planned: stopped\n`);
@@ -48,7 +48,7 @@ async function waitForNetwork(name: string): Promise<void> {
   if (ended !== "ready") throw new Error(`the network ${name} was not created`);
 }
 
-main().catch((error: unknown) => {
+main(process.argv[2] ?? "").catch((error: unknown) => {
   process.stderr.write(`${errorMessage(error)}\n`);
   process.exitCode = 1;
 });

@@ -1,9 +1,8 @@
-import * as path from "node:path";
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import type { HostConnection } from "../../components/hosts/connection";
+import { helperCommand } from "../../engine/helper-command";
 import { scopedName } from "../../plan/logical-names";
-import { stateDir } from "../system/paths";
 
 /**
  * Declares a resource whose deletion removes our copies of a cluster's private keys, and our records of it,
@@ -18,9 +17,8 @@ export function withKeyRemoval(
   const removal = new command.local.Command(
     scopedName(cluster, "keys"),
     {
-      interpreter: [process.execPath, path.join(__dirname, "forget-keys-main.js")],
+      interpreter: helperCommand("automation/hosts/forget-keys-main"),
       delete: cluster,
-      environment: { XDG_STATE_HOME: path.dirname(stateDir()) },
     },
     parent === undefined ? {} : { parent },
   );

@@ -6,7 +6,8 @@ import type { HostConnection } from "../../components/hosts/connection";
 import { localHost } from "../../plan/host-choice";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import type { SshHostPlan } from "../../plan/types";
-import { bridgeOptions, helperCommand } from "../../engine/ssh/helpers";
+import { helperCommand, helperVariables } from "../../engine/helper-command";
+import { bridgeOptions } from "../../engine/ssh/helpers";
 import { pathOption, type Reachable, sshDestination, sshOptions } from "../../engine/ssh/login";
 import { sshSettings } from "../../engine/ssh/settings";
 import { engineAddress } from "../../engine/docker-address";
@@ -60,7 +61,7 @@ async function workingOptions(host: Reachable, cluster: string): Promise<string[
   await ssh(["-Ostop", ...direct], host);
   const order = Buffer.from(JSON.stringify({ key: host.key, login: host.login })).toString("base64url");
   const bridged = [
-    ...bridgeOptions([...helperCommand("bridge-main.js"), order]),
+    ...bridgeOptions([...helperCommand("engine/ssh/bridge-main"), order]),
     ...sharing([cluster, order]),
   ];
   // A failure is ignored here, because the provider reports it.
@@ -74,6 +75,7 @@ async function ssh(options: readonly string[], { login }: Reachable, ...command:
   // cut the connection while Pulumi finishes its operations.
   const { child, ended } = startProgram("ssh", [...options, ...sshDestination(login), ...command], {
     stdio: ["ignore", "pipe", "ignore"],
+    env: helperVariables(),
     timeout: 30,
     detached: true,
   });

@@ -21,8 +21,9 @@ import { prepareState } from "./environment";
 import { isSummary, readableDiagnostic, shortened } from "./failure";
 import { PreconditionError } from "../../engine/precondition";
 import { noPulumi } from "./plugins";
-import { helperVariables } from "../../engine/ssh/helpers";
+import { helperVariables } from "../../engine/helper-command";
 import { catchRefusal, takeRefusal } from "./program-refusal";
+import { omitSourcePositions } from "./source-positions";
 import { withoutDeadAgent } from "./ssh-agent";
 import { stackFolder } from "./stack-folder";
 
@@ -90,6 +91,7 @@ export async function openStack(
   env: Readonly<Record<string, string>> = {},
 ): Promise<{ readonly stack: Stack; readonly existed: boolean }> {
   silenceDebugLog();
+  omitSourcePositions();
   const workspace = await LocalWorkspace.create({
     ...(await options(name, env)),
     program: catchRefusal(program),

@@ -2,6 +2,7 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { gcpUser, type GcpMachinePlan, type GcpPlan } from "../../plan/hosts/gcp";
 import { ChildNames } from "../child-names";
+import { disposable } from "../protection";
 import type { OnMachine } from "./connection";
 import { gcpMachine } from "./gcp-machine";
 import { gcpNetwork, type GcpNetwork } from "./gcp-network";
@@ -115,7 +116,7 @@ export class GcpHosts extends pulumi.ComponentResource {
           .all([made.name, address])
           .apply(([name, at]) => script(["reachable"], { MM_HOST: name, MM_ADDRESS: at, MM_SECONDS: "180" })),
       },
-      { parent: this, dependsOn: [...network.firewalls], replaceWith: [made] },
+      { parent: this, dependsOn: [...network.firewalls], replaceWith: [made], ...disposable },
     );
     // sshd presents this host key only after the startup script has finished, so a successful login means that the
     // machine is ready.

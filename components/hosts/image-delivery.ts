@@ -1,7 +1,9 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { helperCommand } from "../../engine/helper-command";
 import type { SshHostPlan } from "../../plan/types";
 import { aliasesFromParent } from "../child-names";
+import { disposable } from "../protection";
 import type { HostConnection } from "./connection";
 
 /** A registry to use instead of Docker Hub. */
@@ -14,8 +16,8 @@ export interface ImageDeliveryArgs {
   /** The image id: `sha256:...`. */
   readonly id: string;
   readonly reference: string;
-  /** The program that uploads the image. It reads the image and the target host from stdin. */
-  readonly program: string;
+  /** The path of a program that uploads the image in place of ours. It reads the image and the host from stdin. */
+  readonly program?: string;
   /**
    * The address and credentials of the registry that the host tries first. If undefined, the host pulls anonymously
    * from the image's own registry.
@@ -31,7 +33,7 @@ export class ImageDelivery extends pulumi.ComponentResource {
   readonly id: pulumi.Output<string>;
 
   constructor(name: string, args: ImageDeliveryArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("mesos:hosts:ImageDelivery", name, {}, opts);
+    super("mesos:hosts:ImageDelivery", name, {}, { ...opts, ...disposable });
     const { id, reference, registry, host, connection } = args;
     const { dependsOn = [], login = host.login, onMachine } = connection;
     const order = pulumi
@@ -40,7 +42,10 @@ export class ImageDelivery extends pulumi.ComponentResource {
     const upload = new command.local.Command(
       name,
       {
-        interpreter: [process.execPath, args.program],
+        interpreter:
+          args.program === undefined
+            ? helperCommand("automation/images/deliver-main")
+            : [process.execPath, args.program],
         create: "deliver",
         stdin: registry?.login === undefined ? order : pulumi.secret(order),
         triggers: [id],
@@ -49,6 +54,7 @@ export class ImageDelivery extends pulumi.ComponentResource {
         parent: this,
         aliases: aliasesFromParent(opts, (former) => former),
         ...onMachine,
+        ...disposable,
         ...(dependsOn.length === 0 ? {} : { dependsOn: [...dependsOn] }),
       },
     );

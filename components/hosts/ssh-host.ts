@@ -1,10 +1,11 @@
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { helperCommand } from "../../engine/ssh/helpers";
+import { helperCommand } from "../../engine/helper-command";
 import type { ScriptOrder } from "../../engine/ssh/script-main";
 import { firewallVariables, type FirewallPlan } from "../../plan/hosts/firewall";
 import { checkVariables, prepareVariables, type HostNeeds } from "../../plan/hosts/preparation";
 import { aliasesFromParent } from "../child-names";
+import { disposable } from "../protection";
 import type { OnMachine, RemoteShell } from "./connection";
 import { asRoot, asUser, script, sshPort, type ScriptName } from "./script";
 
@@ -63,14 +64,19 @@ export class SshHost extends pulumi.ComponentResource {
     this.#last = new command.local.Command(
       `${this.#name}-${name}`,
       {
-        interpreter: helperCommand("script-main.js"),
+        interpreter: helperCommand("engine/ssh/script-main"),
         create,
         stdin: orderFor(this.#args, script([name], variables), name === "rebooted"),
         ...(undo === undefined ? {} : { delete: undo }),
         // When the script reruns, do not pass its previous output in environment variables.
         addPreviousOutputInEnv: false,
       },
-      { parent: this, ...(this.#last === undefined ? {} : { dependsOn: [this.#last] }), ...onMachine },
+      {
+        parent: this,
+        ...(this.#last === undefined ? {} : { dependsOn: [this.#last] }),
+        ...onMachine,
+        ...(undo === undefined ? disposable : {}),
+      },
     );
     if (undo !== undefined && adoptRemoteCommands) this.#disarm(name, this.#last);
   }

@@ -6,7 +6,7 @@ import { prepareRemote } from "../../automation/hosts/prepare";
 import type { ClusterSpec } from "../../config/spec";
 import { buildTarget } from "../../config/targets/target";
 import type { TargetInput } from "../../config/targets/target-schema";
-import { helperCommand } from "../../engine/ssh/helpers";
+import { helperCommand } from "../../engine/helper-command";
 import type { ScriptOrder } from "../../engine/ssh/script-main";
 import type { RemoteInputs } from "../../plan/inputs";
 import { Lab } from "../lab/lab";
@@ -135,7 +135,7 @@ needsLab.describe("inspecting a host through the user's ssh configuration", () =
       script: 'echo "it\'s $1"; echo failed >&2; exit 7',
       booting: false,
     };
-    const { code, stderr } = await finish([...helperCommand("script-main.js"), "sh -s apply"], {
+    const { code, stderr } = await finish([...helperCommand("engine/ssh/script-main"), "sh -s apply"], {
       input: JSON.stringify(order),
     });
     assert.deepEqual([code, stderr], [7, "it's apply\nfailed\n"]);
