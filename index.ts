@@ -1,11 +1,10 @@
-import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { changeInProgram } from "./automation/cluster/change-in-program";
 import { declareCluster } from "./automation/cluster/program";
 import { plannedExpiry } from "./automation/inventory/planned-expiry";
 import { silenceDebugLog } from "./automation/pulumi/debug-log";
+import { clusterOfStack } from "./automation/pulumi/stack-config";
 import { expectedFailure } from "./engine/failure";
-import { loadStackConfig } from "./config/load";
 
 /**
  * The Pulumi program: plans the cluster from the stack's config, declares it, and returns the stack's
@@ -16,12 +15,7 @@ export = async (): Promise<object> => {
   const config = new pulumi.Config("mesos-matrix");
   const stack = pulumi.getStack();
   try {
-    const spec = loadStackConfig({
-      file: path.join(process.cwd(), `Pulumi.${stack}.yaml`),
-      projectKey: "mesos-matrix:cluster",
-      decrypted: config.getObject("cluster"),
-      name: stack,
-    });
+    const spec = clusterOfStack();
     const { after } = await changeInProgram(spec, {
       run: config.get("run") ?? `stack-${stack}`,
       cell: stack,

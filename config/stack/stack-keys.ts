@@ -59,8 +59,8 @@ export function noCluster(document: unknown, key: string, written: unknown): Fau
   if (typeof written === "string" && written.trimStart().startsWith("{")) {
     return {
       ...place,
-      message: "the cluster is a JSON string, but must be a mapping",
-      cure: `write its keys below ${key}: one by one, or use pulumi config set --path '${key}.mesos' 1.11.0`,
+      message: "the cluster is text, but not valid JSON",
+      cure: `put its keys and texts in double quotes, as in {"mesos": "1.11.0"}, or write it as a mapping`,
     };
   }
   return {

@@ -1,6 +1,6 @@
 import { buildCluster, checkCluster } from "../cluster";
 import { clusterSchema } from "../cluster-schema";
-import type { Path } from "../problems/fault";
+import type { Fault, Path } from "../problems/fault";
 import { formatPath } from "../problems/fault";
 import { nearestName } from "../fields/name";
 import { imageUses, unversionedImageFaults } from "../shared-images";
@@ -16,7 +16,7 @@ import {
 import { readSource } from "../yaml/source";
 import type { ClusterSpec } from "../spec";
 import { noCluster, stackKeys } from "./stack-keys";
-import { isMapping, valueAt, viewAt } from "../problems/document-part";
+import { isMapping, valueAt, viewAt, type View } from "../problems/document-part";
 
 /** The inputs for parsing a stack's config file that do not come from the file itself. */
 export interface StackOptions {
@@ -39,16 +39,16 @@ export function parseStackConfig(text: string, file: string, options: StackOptio
   const { key, decrypted, name } = options;
   const source = readSource(text, file, (other) => parseStackConfig(other, file, options));
   const keys = stackKeys(source.value, key);
-  const faults = [...source.faults, ...keys.faults];
-  const home = ["config", keys.cluster];
-  const written = valueAt(source.value, home);
+  const cluster = withJsonParsed(viewAt(source, ["config", keys.cluster]), file);
+  const faults = [...source.faults, ...keys.faults, ...cluster.faults];
+  const written = cluster.value;
   if (!isMapping(written)) {
     const absent = keys.cluster === key ? [noCluster(source.value, key, written)] : [];
     throw new ConfigError(source.problems([...faults, ...absent], 1));
   }
   const sealed = encryptedPaths(written);
   faults.push(...sealed.flatMap((path) => encryptedValueFaults(path, key, decrypted)));
-  const view = viewAt(source, home, withoutEncrypted(written, sealed));
+  const view = viewAt(cluster, [], withoutEncrypted(written, sealed));
   const { input, faults: wrong, missing } = checkCluster(view, clusterSchema);
   faults.push(...wrong, ...(sealed.every(mayBeEncrypted) ? missing : []));
   if (faults.length > 0 || input === undefined) throw new ConfigError(source.problems(faults, 1));
@@ -63,4 +63,29 @@ export function parseStackConfig(text: string, file: string, options: StackOptio
   const refused = [...unversionedImageFaults(imageUses(input, view)), ...refusals(spec, view)];
   if (refused.length > 0) throw new ConfigError(source.problems(refused, 1));
   return spec;
+}
+
+/**
+ * Reads a cluster that is given as JSON text, as `pulumi config set` and the `config-map` of pulumi/actions write it.
+ * Any other value is returned as it is.
+ */
+function withJsonParsed(cluster: View, file: string): View & { readonly faults: readonly Fault[] } {
+  const { value: text } = cluster;
+  if (typeof text !== "string" || !isMapping(jsonValue(text))) return { ...cluster, faults: [] };
+  // Our reader also finds duplicate keys, and knows that the number 1.1 was typed as 1.10.
+  const json = readSource(text, file);
+  return {
+    ...viewAt(cluster, [], json.value),
+    textAt: (path) => json.textAt(path),
+    faults: json.faults.map((fault) => ({ ...fault, path: cluster.toDocument(fault.path) })),
+  };
+}
+
+/** Returns undefined if the text is not JSON. */
+export function jsonValue(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }

@@ -160,11 +160,27 @@ describe("Pulumi stack config", () => {
     });
   });
 
-  it("refuses a cluster that `pulumi config set` wrote as JSON text", () => {
-    assertRefused(stack, `config:\n  ${KEY}: «'{ "mesos": "1.11.0" }'\n`, {
+  it("reads a cluster that `pulumi config set` wrote as JSON text", () => {
+    const json = JSON.stringify({ mesos: "1.11.0", agents: [{ count: 2 }] }, null, "\t");
+    assert.deepEqual(
+      stack(`config:\n  ${KEY}: ${JSON.stringify(json)}\n`),
+      stack(stackFile(`${MESOS}\nagents: [{ count: 2 }]`)),
+    );
+  });
+
+  it("names the key that is wrong in JSON text, and its value as typed", () => {
+    assertRefused(stack, `config:\n  «${KEY}: '{ "mesos": 1.10 }'\n`, {
+      path: `${KEY}.mesos`,
+      message: /1\.10/,
+      cure: /1\.10\.0/,
+    });
+  });
+
+  it("refuses text that is not valid JSON", () => {
+    assertRefused(stack, `config:\n  ${KEY}: «'{ mesos: "1.11.0" }'\n`, {
       path: KEY,
-      message: /is a JSON string/,
-      cure: /pulumi config set --path 'mesos-matrix:cluster\.mesos' 1\.11\.0/,
+      message: /not valid JSON/,
+      cure: /double quotes/,
     });
   });
 });
