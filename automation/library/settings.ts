@@ -248,7 +248,7 @@ export interface GcpHostsSettings {
   readonly machineType?: string;
   /** @default "debian-cloud/debian-12" */
   readonly machineImage?: string;
-  /** @default { size: 30, type: "pd-balanced" } */
+  /** Defaults to 30 GB of `pd-balanced`, or of `hyperdisk-balanced` if the machine type takes nothing else. */
   readonly disk?: NonNullable<Target["disk"]>;
   /** @default false */
   readonly spot?: boolean;

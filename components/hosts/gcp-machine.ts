@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { gcpUser, startupVariables, type GcpMachinePlan, type GcpPlan } from "../../plan/hosts/gcp";
+import { hasSecureBoot } from "../../plan/hosts/gcp-policies";
 import type { ChildNames } from "../child-names";
 import { script } from "./script";
 import { Instance } from "./google-sdk";
@@ -35,6 +36,8 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
         autoDelete: true,
         initializeParams: { image, size: disk.size, type: disk.type, labels: { ...plan.labels } },
       },
+      // The policy compute.requireShieldedVm demands Secure Boot. Google's Debian supports it, but other images may not.
+      ...(hasSecureBoot(image) ? { shieldedInstanceConfig: { enableSecureBoot: true } } : {}),
       // An access config gives the machine a public address.
       networkInterfaces: [{ subnetwork: args.subnetwork, networkIp: machine.ip, accessConfigs: [{}] }],
       // The service account has no scopes and no roles, so code on the machine has no access to the project.
@@ -62,8 +65,9 @@ export function gcpMachine(args: GcpMachineArgs, names: ChildNames, parent: pulu
       deleteBeforeReplace: true,
       additionalSecretOutputs: ["metadata"],
       // Ignore changes to the disk's labels, because they cannot be updated. New labels are therefore applied to
-      // the machine but not to its disk.
-      ignoreChanges: ["bootDisk.initializeParams.labels"],
+      // the machine but not to its disk. Secure Boot can only be turned on in a stopped machine, so one from an
+      // earlier release goes without.
+      ignoreChanges: ["bootDisk.initializeParams.labels", "shieldedInstanceConfig"],
       // Replace the machine if its type or disk size changes, because an in-place update does not work well.
       // Changing the type would stop the machine and give it a new address. A disk cannot shrink, and the file
       // system on an enlarged disk is not extended until the next boot.

@@ -2,6 +2,7 @@ import { parseDuration } from "../fields/duration";
 import type { Finding, Rule } from "../problems/fault";
 import { nearest } from "../problems/nearest";
 import { oneOf, show } from "../problems/wording";
+import { diskTypes } from "./gcp-disks";
 
 const HOUR = 3600;
 /**
@@ -73,8 +74,6 @@ export const machineImageRule: Rule<string> = (image) =>
         message: `${show(image)} is not a Google Cloud image: a project, a slash, a family or an image`,
         cure: "write debian-cloud/debian-12, or leave it out",
       };
-
-const diskTypes = ["pd-balanced", "pd-ssd", "pd-standard", "hyperdisk-balanced"];
 
 export const diskTypeRule: Rule<string> = (type) => {
   if (diskTypes.includes(type)) return undefined;

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { parseDuration } from "../fields/duration";
+import { defaultDisk } from "./gcp-disks";
 import {
   diskSizeRule,
   diskTypeRule,
@@ -83,24 +84,26 @@ export type GcpInput = z.output<z.ZodObject<typeof gcpFields>>;
 
 const HOURS = 3600;
 
+/** 2 vCPUs and 8 GB: enough for Docker, a master, ZooKeeper and an agent with tasks. */
+export const defaultMachineType = "e2-standard-2";
+
 /**
  * Builds a gcp target, filling in defaults.
  * @param needed the default number of machines
  */
 export function buildGcp(input: GcpInput & { firewall?: string | undefined }, needed: number): GcpTargetSpec {
-  const region = input.region ?? "";
+  const { region = "", machineType = defaultMachineType } = input;
   return {
     kind: "gcp",
     project: input.project,
     region,
     zones: input.zones === undefined || input.zones.length === 0 ? zonesOf(region) : input.zones,
     count: input.count ?? needed,
-    // The default machine type has 2 vCPUs and 8 GB: enough for Docker, a master, ZooKeeper and an agent with tasks.
-    machineType: input.machineType ?? "e2-standard-2",
+    machineType,
     // Default to Debian 12, because it is the newest release that can both run old image formats (with Docker 20.10)
     // and boot with cgroup v1.
     image: input.machineImage ?? "debian-cloud/debian-12",
-    disk: { size: input.disk?.size ?? 30, type: input.disk?.type ?? "pd-balanced" },
+    disk: { size: input.disk?.size ?? 30, type: input.disk?.type ?? defaultDisk(machineType) },
     spot: input.spot ?? false,
     labels: input.labels ?? {},
     sshFrom: input.sshFrom,

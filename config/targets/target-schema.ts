@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { placements } from "./agent-placement";
-import { gcpFields } from "./gcp-schema";
+import { diskFinding } from "./gcp-disks";
+import { defaultMachineType, gcpFields } from "./gcp-schema";
 import { customIssue, field, withRule } from "../problems/hints";
 import { nameRule } from "../fields/name";
 import { filePathRule } from "../fields/field-rules";
@@ -113,6 +114,9 @@ export const targetSchema = field(
         }
         const finding = locationFinding(target);
         if (finding !== undefined) context.addIssue(customIssue(finding));
+        const { machineType = defaultMachineType, disk } = target;
+        const misfit = disk?.type === undefined ? undefined : diskFinding(machineType, disk.type);
+        if (misfit !== undefined) context.addIssue(customIssue(misfit, ["disk", "type"], "value"));
       }),
   ]),
   { wanted: "where the containers run", example: "local" },

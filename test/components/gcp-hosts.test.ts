@@ -141,6 +141,7 @@ describe("GcpHosts", () => {
       assert.deepEqual(inputs.tags, ["mesos-nightly"]);
       assert.deepEqual(inputs.labels, labels);
       assert.equal(inputs.machineType, "e2-standard-2");
+      assert.deepEqual(inputs.shieldedInstanceConfig, { enableSecureBoot: true });
       const disk = inputs.bootDisk as { initializeParams: object };
       assert.deepEqual(disk.initializeParams, {
         image: "debian-cloud/debian-12",
@@ -153,7 +154,10 @@ describe("GcpHosts", () => {
 
   it("replaces a machine if its type or disk size changes, but not if its labels change", () => {
     for (const machine of of(instanceType)) {
-      assert.deepEqual(custom(machine).ignoreChanges, ["bootDisk.initializeParams.labels"]);
+      assert.deepEqual(custom(machine).ignoreChanges, [
+        "bootDisk.initializeParams.labels",
+        "shieldedInstanceConfig",
+      ]);
       assert.deepEqual(custom(machine).replaceOnChanges, ["machineType", "bootDisk.initializeParams.size"]);
     }
   });

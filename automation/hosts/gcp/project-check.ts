@@ -3,6 +3,7 @@ import type { GcpTargetSpec } from "../../../config/spec";
 import { failureMessage } from "../../../engine/failure";
 import { PreconditionError } from "../../../engine/precondition";
 import type { GcpPlan } from "../../../plan/hosts/gcp";
+import { violates, type Policy } from "../../../plan/hosts/gcp-policies";
 import { exceededQuotas, type Quota } from "../../../plan/hosts/gcp-quotas";
 import { existingCount } from "../../inventory/resource-history";
 import { clientConfig } from "./client-config";
@@ -41,7 +42,7 @@ export async function checkProject(plan: GcpPlan, target: GcpTargetSpec, parent?
     // Ignore errors from the next two checks, because they use the Resource Manager API. A project may have that
     // API disabled, since creating the machines does not require it.
     roleRefusals(google).catch(() => []),
-    policyRefusals(google, network).catch(() => []),
+    policyRefusals(google, plan, network),
   ]);
   refuse(
     answers.flatMap((answer) =>
@@ -82,19 +83,19 @@ async function roleRefusals({ project, resourceManager }: GoogleApis): Promise<s
   return wanted.filter((name) => !permissions.includes(name)).map((name) => missingRole(project, name));
 }
 
-interface Policy {
-  readonly booleanPolicy?: { readonly enforced?: boolean };
-  readonly listPolicy?: { readonly allValues?: string };
-}
-
-async function policyRefusals({ project, resourceManager }: GoogleApis, isNew: boolean): Promise<string[]> {
+/** @param isNew whether the service account is still to be created */
+async function policyRefusals(
+  { project, resourceManager }: GoogleApis,
+  plan: GcpPlan,
+  isNew: boolean,
+): Promise<string[]> {
   const names = Object.keys(constraints).filter((name) => isNew || !name.startsWith("iam."));
   const refusals = names.map(async (name) => {
-    const { booleanPolicy, listPolicy } = await resourceManager<Policy>(":getEffectiveOrgPolicy", {
+    // Google may refuse to report one constraint, which says nothing about the others.
+    const policy = await resourceManager<Policy>(":getEffectiveOrgPolicy", {
       constraint: `constraints/${name}`,
-    });
-    const forbids = booleanPolicy?.enforced === true || listPolicy?.allValues === "DENY";
-    return forbids ? [forbiddenByPolicy(project, name)] : [];
+    }).catch(() => ({}));
+    return violates(plan, name, policy) ? [forbiddenByPolicy(project, name)] : [];
   });
   return (await Promise.all(refusals)).flat();
 }

@@ -20,11 +20,19 @@ export const roles: Readonly<Record<string, readonly string[]>> = {
   "roles/iam.serviceAccountUser": ["iam.serviceAccounts.actAs"],
 };
 
-/** The organisation policy constraints that our machines would violate, each with a description of what it forbids. */
+/**
+ * The organisation policy constraints that our machines would violate, each with a description of what it forbids. A
+ * `managed` constraint replaces the legacy one of the same name, but a project may have either.
+ * Source: https://docs.cloud.google.com/compute/docs/access/managed-constraints
+ */
 export const constraints: Readonly<Record<string, string>> = {
   "compute.requireOsLogin": "ssh keys in a machine's metadata",
+  "compute.managed.requireOsLogin": "ssh keys in a machine's metadata",
   "compute.vmExternalIpAccess": "external addresses for machines",
+  "compute.managed.vmExternalIpAccess": "external addresses for machines",
+  "compute.requireShieldedVm": "machines without Secure Boot, which we turn on only for debian-cloud images,",
   "iam.disableServiceAccountCreation": "new service accounts",
+  "iam.managed.disableServiceAccountCreation": "new service accounts",
 };
 
 export function missingRole(project: string, permission: string): string {
@@ -97,6 +105,12 @@ export function refusalsIn(text: string, project: string): string[] {
     ),
     ...all(/Constraint constraints\/([\w.]+) violated/g).map(([, name = ""]) =>
       forbiddenByPolicy(project, name),
+    ),
+    // Managed and custom constraints, of which one error may name several.
+    ...all(/Operation denied by org policy[^]*/g).flatMap(([denial]) =>
+      [...denial.matchAll(/[cC]onstraints\/(\w+(?:\.\w+)+)/g)].map(([, name = ""]) =>
+        forbiddenByPolicy(project, name),
+      ),
     ),
     // If Pulumi was killed while Google was creating a machine, that machine may still be using the network
     // even though it is missing from Pulumi's state.

@@ -22,6 +22,16 @@ const refused: readonly [title: string, text: string, expected: Expected][] = [
     },
   ],
   [
+    "with a Persistent Disk for a machine that takes only Hyperdisk",
+    target(`${REGION}, machineType: c4-standard-2, disk: { type: «pd-ssd }`),
+    { path: "cluster.target.disk.type", message: /c4-standard-2 .* pd-ssd/, cure: /hyperdisk-balanced/ },
+  ],
+  [
+    "with a Hyperdisk for the default machine",
+    target(`${REGION}, disk: { type: «hyperdisk-balanced }`),
+    { message: /e2-standard-2 machines cannot use/, cure: /pd-balanced/ },
+  ],
+  [
     "with an invalid region",
     target('region: «"Frankfurt"'),
     { message: /not a Google Cloud region/, cure: /europe-west1/ },
@@ -155,6 +165,14 @@ describe("gcp target config", () => {
       firewall: true,
       ttl: 28_800,
     });
+  });
+
+  it("chooses a disk that the machine type can use", () => {
+    const disks = ["n4-standard-2", "c4d-highcpu-4", "c3-standard-4", "m1-ultramem-40"].map((type) => {
+      const { target: gcp } = cluster(clusterFile(target(`${REGION}, machineType: ${type}`)));
+      return gcp.kind === "gcp" && gcp.disk.type;
+    });
+    assert.deepEqual(disks, ["hyperdisk-balanced", "hyperdisk-balanced", "pd-balanced", "pd-balanced"]);
   });
 
   it("keeps every value that the user sets", () => {

@@ -3,6 +3,7 @@ import { refusalsIn } from "../../../automation/hosts/gcp/refusals";
 import { asUser, script } from "../../../components/hosts/script";
 import { hostSetups } from "../../../plan/host-setups";
 import { billingNote, nameOn, planGcp } from "../../../plan/hosts/gcp";
+import { violates } from "../../../plan/hosts/gcp-policies";
 import { exceededQuotas } from "../../../plan/hosts/gcp-quotas";
 import { machinePools } from "../../../plan/hosts/pools";
 import { Scratch } from "../../e2e/harness";
@@ -118,6 +119,28 @@ describe("exceededQuotas", () => {
   });
 });
 
+describe("an organisation policy", () => {
+  const planOf = (image = "debian-cloud/debian-12") =>
+    planGcp("dev", gcpTarget({ image }), [], { run: "r", cell: "c", expires: undefined });
+  const allowing = (...names: string[]): boolean =>
+    violates(planOf(), "compute.vmExternalIpAccess", {
+      listPolicy: { allowedValues: names.map((name) => `projects/p/zones/z/instances/${name}`) },
+    });
+
+  it("forbids our machines if it allows external addresses only for others", () => {
+    assert.deepEqual(
+      [allowing("bastion"), allowing("bastion", "mesos-dev-0a1b2c-h1"), allowing()],
+      [true, false, false],
+    );
+  });
+
+  it("that requires Shielded VMs forbids only images for which we leave Secure Boot off", () => {
+    const forbids = (image?: string): boolean =>
+      violates(planOf(image), "compute.requireShieldedVm", { booleanPolicy: { enforced: true } });
+    assert.deepEqual([forbids(), forbids("my-project/my-image")], [false, true]);
+  });
+});
+
 describe("Google Cloud error translation", () => {
   for (const [error, command] of Object.entries({
     "failed to load application credentials.\nTo use your default gcloud credentials, run:":
@@ -132,6 +155,10 @@ describe("Google Cloud error translation", () => {
       "--quota-id=CPUS-ALL-REGIONS-per-project --preferred",
     "Error 412: Constraint constraints/compute.requireShieldedVm violated for project p.":
       "reset compute.requireShieldedVm --project=p",
+    'Error 412: Operation denied by org policy: ["constraints/compute.managed.vmExternalIpAccess": "No external addresses."]':
+      "reset compute.managed.vmExternalIpAccess --project=p",
+    'Operation denied by org policy on resource \'projects/1\': ["customConstraints/custom.onlyE2": "E2 only."]':
+      "reset custom.onlyE2 --project=p",
     "The subnetwork resource 'x' is already being used by 'projects/p/zones/z/instances/m-h1'":
       "instances delete projects/p/zones/z/instances/m-h1",
     "Error 400: Service account creation is not allowed on this project.":
