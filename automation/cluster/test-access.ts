@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { MountSpec } from "../../config/spec";
 import { fileText } from "../../engine/container-log";
 import { linkOf, withHosts } from "../../engine/hosts";
-import { sslSetting, sslVariables } from "../../mesos/flags/ssl";
+import { schedulerSslVariables, sslSetting, sslVariables } from "../../mesos/flags/ssl";
 import { flagFilePath } from "../../plan/containers/user-flags";
 import { usesTls } from "../../plan/scheme";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
@@ -79,7 +79,9 @@ async function accessVariables(
       hasLogin ? read(flagFilePath("credentials")).then(passwordsIn) : undefined,
     ]);
     const login = passwords && { MESOS_MATRIX_PRINCIPAL: "test", [passwordVariable]: passwords.test ?? "" };
-    return { ...unsecured, ...tls, ...login };
+    const { version = "" } = plan.readiness.nodes.find(({ key }) => key === leader) ?? {};
+    const legacy = usesTls(plan) && withKey ? schedulerSslVariables(version) : {};
+    return { ...unsecured, ...tls, ...legacy, ...login };
   });
 }
 

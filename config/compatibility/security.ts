@@ -1,4 +1,4 @@
-import { requiresClientCertificates, sslFiles, sslVariable, tlsMode } from "../../mesos/flags/ssl";
+import { isOff, requiresClientCertificates, sslFiles, sslVariable, tlsMode } from "../../mesos/flags/ssl";
 import { marathonLibmesos } from "../../mesos/services/marathon";
 import { mesosDnsKeyType, mesosDnsRelease } from "../../mesos/services/mesos-dns";
 import { atLeast } from "../../mesos/versions";
@@ -105,6 +105,22 @@ export const securityRules: readonly ClusterRule[] = [
         })),
   },
   {
+    id: "tls-verification-stays-on",
+    title: "tls: true overrides VERIFY_SERVER_CERT=false",
+    verdict: "warn",
+    fact: "tls: true sets LIBPROCESS_SSL_VERIFY_CERT, which every release knows; from 1.10 on it turns VERIFY_SERVER_CERT on, whatever that is set to",
+    source: "apache/mesos 3rdparty/libprocess/src/openssl.cpp",
+    check: (spec) =>
+      (spec.tls === true ? programsOf(spec) : [])
+        .filter(({ env }) => isOff(env, "VERIFY_SERVER_CERT") && env.LIBPROCESS_SSL_VERIFY_CERT === undefined)
+        .map(({ env, path }) => ({
+          path: [...path, sslVariable(env, "VERIFY_SERVER_CERT") ?? ""],
+          at: "key",
+          why: "this has no effect, because tls: true sets LIBPROCESS_SSL_VERIFY_CERT",
+          cure: 'add LIBPROCESS_SSL_VERIFY_CERT: "false"',
+        })),
+  },
+  {
     id: "marathon-not-secured",
     title: "this Marathon cannot reach masters with TLS or authentication",
     verdict: "refuse",
@@ -194,6 +210,16 @@ export const retiredSecurityRules: readonly RuleInfo[] = [
 
 function keysOf(spec: ClusterSpec): ("tls" | "authentication")[] {
   return (["tls", "authentication"] as const).filter((key) => spec[key] === true);
+}
+
+/** Lists the variables of everything that gets the settings of `tls: true`, with their path in the config. */
+function programsOf(spec: ClusterSpec): Pick<Node, "env" | "path">[] {
+  const { marathon, containers = [] } = spec;
+  return [
+    ...realNodes(spec).map(({ env, path }) => ({ env, path: [...path, "env"] })),
+    ...(marathon === undefined ? [] : [{ env: marathon.env, path: ["marathon", "env"] }]),
+    ...containers.map(({ env, name }) => ({ env, path: ["containers", name, "environment"] })),
+  ];
 }
 
 function realNodes(spec: ClusterSpec): Node[] {

@@ -1,4 +1,5 @@
 // How libprocess reads its TLS settings. Source: apache/mesos docs/ssl.md, 3rdparty/libprocess/src/openssl.cpp.
+import { atLeast, isVersion } from "../versions";
 
 type Environment = Readonly<Record<string, unknown>>;
 
@@ -44,6 +45,20 @@ export function requiresClientCertificates(env: Environment): boolean {
 /** Whether a process checks the certificates of the servers that it connects to. */
 export function verifiesServers(env: Environment): boolean {
   return requiresClientCertificates(env) || isOn(env, "VERIFY_CERT") || isOn(env, "VERIFY_SERVER_CERT");
+}
+
+/** Whether a setting is explicitly turned off. */
+export function isOff(env: Environment, setting: string): boolean {
+  return /^(?:false|0)$/.test(sslSetting(env, setting) ?? "");
+}
+
+/**
+ * Returns what a scheduler of a release needs besides the LIBPROCESS_SSL_* settings. Before 1.2, the v1 scheduler
+ * library chooses its scheme by SSL_ENABLED alone (apache/mesos src/scheduler/scheduler.cpp). Other programs read that
+ * name too, so later releases do not get it.
+ */
+export function schedulerSslVariables(version: string): Record<string, string> {
+  return isVersion(version) && !atLeast(version, "1.2.0-rc1") ? { SSL_ENABLED: "true" } : {};
 }
 
 function isOn(env: Environment, setting: string): boolean {

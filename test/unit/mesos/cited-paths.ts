@@ -19,6 +19,7 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
     "3rdparty/libprocess/src/encoder.hpp",
     "3rdparty/libprocess/src/help.cpp",
     "3rdparty/libprocess/src/metrics/metrics.cpp",
+    "3rdparty/libprocess/src/openssl.cpp",
     "3rdparty/libprocess/src/process.cpp",
     "3rdparty/stout/include/stout/flags/fetch.hpp",
     "3rdparty/stout/include/stout/flags/flags.hpp",
@@ -159,6 +160,7 @@ export const citedPaths: Readonly<Record<string, readonly string[]>> = {
     "zookeeper-docs/src/main/resources/markdown/zookeeperInternals.md",
   ],
   "mesos-matrix": [
+    "docs/containers.md",
     "docs/agents.md",
     "docs/images.md",
     "images/mesos/README.md",

@@ -59,6 +59,9 @@ const files: Readonly<Record<string, Written>> = {
   "tls-executor-variables": {
     keys: `${real("1.11.0")}\ntls: true\nagents: [{ env: { MESOS_EXECUTOR_ENVIRONMENT_VARIABLES: "{}" } }]`,
   },
+  "tls-verification-stays-on": {
+    keys: `${real("1.11.0")}\ntls: true\nagents: [{ env: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false" } }]`,
+  },
   "marathon-not-secured": {
     keys: `${simulated("1.11.0")}\n${marathon("1.8.222", "simulator")}\nauthentication: true`,
   },

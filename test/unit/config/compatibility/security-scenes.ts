@@ -83,6 +83,19 @@ export const securityScenes = {
     cure: /the JSON itself/,
     silent: [real({ tls: true }, variables('{"A":"b"}')), real({}, variables({ file: "variables.json" }))],
   },
+  "tls-verification-stays-on": {
+    speaks: real({ tls: true }, { agents: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false" } }),
+    at: "agents[0].env.LIBPROCESS_SSL_VERIFY_SERVER_CERT",
+    cure: /LIBPROCESS_SSL_VERIFY_CERT: "false"/,
+    silent: [
+      real({ tls: true }, { agents: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "true" } }),
+      real(
+        { tls: true },
+        { agents: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "0", LIBPROCESS_SSL_VERIFY_CERT: "0" } },
+      ),
+      real({}, { agents: { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false" } }),
+    ],
+  },
   "marathon-not-secured": {
     speaks: withMarathon("1.1.5", { tls: true }),
     at: "marathon",
