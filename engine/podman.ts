@@ -1,9 +1,11 @@
 // Podman serves Docker's API, but not always in Docker's terms. These functions recognise it, and translate its answers.
+import { existsSync } from "node:fs";
+import { hostname } from "node:os";
 import type { DockerImage, DockerInfo, DockerVersion } from "./docker-types";
 import { PreconditionError } from "./precondition";
 
 export interface PodmanFacts {
-  /** Whether it works with systemd, which runs its health checks, and gives a rootless Podman its cgroups. */
+  /** Whether it can reach systemd, which runs its health checks. */
   readonly systemd: boolean;
 }
 
@@ -12,8 +14,21 @@ export function isPodman({ Components }: Pick<DockerVersion, "Components">): boo
 }
 
 /** Returns undefined for any other engine. */
-export function podmanFacts(version: DockerVersion, info: DockerInfo): PodmanFacts | undefined {
-  return isPodman(version) ? { systemd: info.CgroupDriver === "systemd" } : undefined;
+export function podmanFacts(
+  version: DockerVersion,
+  info: DockerInfo & { readonly Name?: string },
+  exists: (file: string) => boolean = existsSync,
+): PodmanFacts | undefined {
+  if (!isPodman(version)) return undefined;
+  // Podman runs health checks on any machine that has booted with systemd, whatever its cgroup driver. The API shows
+  // only that driver, so we look for the rest if Podman is on this machine. Without root, it needs the user's systemd.
+  // Source: containers/podman libpod/healthcheck_linux.go.
+  const ofUser = hasSecurityOption(info, "rootless")
+    ? [`${process.env.XDG_RUNTIME_DIR ?? ""}/systemd/private`]
+    : [];
+  const isBooted =
+    info.Name === hostname() && ["/run/systemd/system", ...ofUser].every((file) => exists(file));
+  return { systemd: info.CgroupDriver === "systemd" || isBooted };
 }
 
 export function hasSecurityOption({ SecurityOptions }: DockerInfo, name: "rootless" | "selinux"): boolean {

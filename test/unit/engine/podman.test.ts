@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
+import { hostname, tmpdir } from "node:os";
 import * as path from "node:path";
 import { inspectContainers, inspectImages, listContainers, liveStates } from "../../../engine/docker-queries";
+import { podmanFacts } from "../../../engine/podman";
 
 const row = (name: string, State: string, Created: number): object => ({
   Names: [`/${name}`],
@@ -78,5 +79,33 @@ describe("queries to an engine that answers like Podman", () => {
         RepoDigests: ["debian@sha256:00"],
       },
     ]);
+  });
+});
+
+describe("whether Podman runs health checks", () => {
+  const version = {
+    Version: "5.8.6",
+    ApiVersion: "1.44",
+    Os: "linux",
+    Arch: "amd64",
+    Components: [{ Name: "Podman Engine" }],
+  };
+  const runs = (info: object, ...files: string[]) =>
+    podmanFacts(version, { CgroupDriver: "cgroupfs", Name: hostname(), ...info }, (file) =>
+      files.some((end) => file.endsWith(end)),
+    )?.systemd;
+  const booted = "/run/systemd/system";
+
+  it("depends on whether its machine has booted with systemd, not on its cgroup driver", () => {
+    assert.deepEqual([runs({}, booted), runs({}), runs({ CgroupDriver: "systemd" })], [true, false, true]);
+  });
+
+  it("depends on the user's systemd too without root", () => {
+    const rootless = { SecurityOptions: ["name=rootless"] };
+    assert.deepEqual([runs(rootless, booted), runs(rootless, booted, "/systemd/private")], [false, true]);
+  });
+
+  it("does not depend on this machine if Podman is on another", () => {
+    assert.equal(runs({ Name: `not-${hostname()}` }, booted), false);
   });
 });
