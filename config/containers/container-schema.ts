@@ -22,10 +22,21 @@ const flag = (wanted: string): z.ZodBoolean => field(z.boolean(), { wanted, exam
 const duration = text(durationRule, "a time with its unit, such as 500ms, 5s or 1m30s", "5s");
 const path = (example: string): z.ZodString => text(sourcePathRule, "a path", example);
 
-const command = field(z.union([withRule(z.string(), lineRule), withRule(z.array(word), listRule)]), {
-  wanted: "a command, as text or as a list of arguments",
-  example: "[java, -jar, scheduler.jar]",
-});
+/** In Compose, an empty command or entrypoint clears the image's. The Docker provider would ignore it. */
+const command = (emptyRemedy: string): z.ZodType<string | string[]> => {
+  const listRule: Rule<readonly string[]> = (words) =>
+    words.length > 0
+      ? undefined
+      : {
+          message: "the value is empty, but the Docker provider cannot clear the image's",
+          cure: emptyRemedy,
+        };
+  const line = withRule(z.string(), (one) => lineRule(one, listRule));
+  return field(z.union([line, withRule(z.array(word), listRule)]), {
+    wanted: "a command, as text or as a list of arguments",
+    example: "[java, -jar, scheduler.jar]",
+  });
+};
 
 /** Compose's `build`, which `test.image` accepts too. */
 export const buildSchema = field(
@@ -87,6 +98,10 @@ const port = field(
       published: field(portNumber, portHint).optional(),
       host_ip: text(loopbackRule, "127.0.0.1", "127.0.0.1").optional(),
       protocol: text(protocolRule, "tcp", "tcp").optional(),
+      mode: field(z.enum(["host", "ingress"]), {
+        wanted: "host or ingress, which differ only in a swarm",
+        example: "host",
+      }).optional(),
     }),
   ]),
   portHint,
@@ -129,8 +144,10 @@ const container = field(
   z.strictObject({
     image: text(imageRule, "the name of a Docker image", '"postgres:16"').optional(),
     build: buildSchema.optional(),
-    command: command.optional(),
-    entrypoint: command.optional(),
+    command: command(
+      "remove it, and write the program under entrypoint, which then runs without the image's command",
+    ).optional(),
+    entrypoint: command("write the whole command under entrypoint, and remove command").optional(),
     environment: environment.optional(),
     volumes: field(z.array(volume), { wanted: "a list of volumes", example: '["rows:/data"]' }).optional(),
     ports: field(z.array(port), { wanted: "a list of ports", example: '["5432"]' }).optional(),
@@ -170,12 +187,7 @@ function wordRule(one: string): Finding | undefined {
     : processTextRule(one);
 }
 
-function listRule(words: readonly string[]): Finding | undefined {
-  if (words.length > 0) return undefined;
-  return { message: "the command is empty", cure: "write the program, or remove the key to use the image's" };
-}
-
-function lineRule(line: string): Finding | undefined {
+function lineRule(line: string, listRule: Rule<readonly string[]>): Finding | undefined {
   const words = splitCommand(line);
   if (words !== undefined)
     return listRule(words) ?? words.map((one, i) => commandArgumentRule(one, words[i - 1])).find(Boolean);

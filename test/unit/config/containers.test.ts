@@ -25,6 +25,7 @@ describe("containers", () => {
     ["environment: { A: b=c, N: 1, MESOS_MATRIX_ZK: }", "environment: [A=b=c, N=1, MESOS_MATRIX_ZK]"],
     [String.raw`command: [sh, -c, 'echo "a b"', "c d"]`, String.raw`command: sh -c 'echo "a b"' c\ d`],
     ["depends_on: { other: { condition: service_healthy } }", "depends_on: [other]"],
+    ["ports: [{ target: 80, mode: host }, { target: 81, mode: ingress }]", "ports: [80, 81]"],
     ["ports: [{ target: 80, published: 8080 }, 81, 82]", 'ports: ["127.0.0.1:8080:80/tcp", "1:81", "82"]'],
     [
       "volumes: [{ type: volume, source: rows, target: /a, read_only: true }, { type: bind, source: ./b, target: /b }]",
@@ -77,6 +78,12 @@ describe("containers", () => {
       /without authentication/,
       /--principal=\$\{MESOS_MATRIX_PRINCIPAL\}/,
     ],
+    [
+      "a: { image: x, entrypoint: «[], command: [run] }",
+      /cannot clear the image's/,
+      /whole command under entrypoint/,
+    ],
+    ['a: { image: x, command: «"" }', /cannot clear the image's/, /program under entrypoint/],
     ["a: { image: x, entrypoint: «[run, $MESOS_MATRIX_LB] }", /without loadBalancer/, /--flag=/],
   ];
   for (const [marked, message, cure] of mistakes)
