@@ -10,6 +10,7 @@ import { nearestName } from "./fields/name";
 import { imageUses, unversionedImageFaults } from "./shared-images";
 import { refusals } from "./compatibility/review";
 import { ConfigError } from "./problems/problem";
+import { upgradeTarget } from "./upgrade-target";
 import { readSource } from "./yaml/source";
 import type { ClusterSpec } from "./spec";
 import { isMapping, valueAt, viewAt } from "./problems/document-part";
@@ -27,6 +28,8 @@ export interface ClusterFileOptions {
 /** The cluster fields that can be overridden on the command line. */
 export interface ClusterOverrides {
   readonly version?: string | undefined;
+  /** Whether `version` also replaces the masters' and agents' own versions, as in an upgrade. Default: false. */
+  readonly isUpgrade?: boolean | undefined;
   readonly image?: string | undefined;
   readonly name?: string | undefined;
 }
@@ -54,7 +57,7 @@ export function parseCluster(
     ...wrong,
     ...missing,
     ...conflictingNameFaults(source.value),
-    ...ineffectiveOverrides(written.value, overrides),
+    ...ineffectiveOverrides(view.value, overrides),
   ];
   if (all.length > 0 || input === undefined) throw new ConfigError(source.problems(all));
   const name = overrides.name ?? frame.output?.name ?? input.name ?? nearestName(defaultName);
@@ -70,7 +73,7 @@ export function stemOf(file: string): string {
   return base.replace(/\.[A-Za-z]+$/, "");
 }
 
-function overridden(cluster: unknown, { version, image, name }: ClusterOverrides): unknown {
+function overridden(cluster: unknown, { version, isUpgrade, image, name }: ClusterOverrides): unknown {
   const set: readonly [readonly string[], string | undefined][] = [
     [["mesos", "version"], version],
     [["mesos", "image"], image],
@@ -78,7 +81,7 @@ function overridden(cluster: unknown, { version, image, name }: ClusterOverrides
   ];
   return set.reduce(
     (value, [path, wanted]) => (wanted === undefined ? value : withBuild(value, path, wanted)),
-    cluster,
+    isUpgrade === true && version !== undefined ? upgradeTarget(cluster, version) : cluster,
   );
 }
 

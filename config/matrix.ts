@@ -24,7 +24,15 @@ import { readSource } from "./yaml/source";
 import type { CellSpec, MatrixSpec, TestSpec } from "./spec";
 import { buildEnv } from "./flags/spec-values";
 import { isMapping, viewAt } from "./problems/document-part";
-import { upgradeFaults, upgradeNotes } from "./test-upgrade";
+import {
+  afterUpgrade,
+  upgradedCluster,
+  upgradeFaults,
+  upgradeNotes,
+  upgradesInPlace,
+  withUpgradeReview,
+} from "./test-upgrade";
+import { upgradeTarget } from "./upgrade-target";
 import { gradleWarnings } from "./gradle-command";
 import { shellSyntaxWarnings } from "./shell-words";
 import { wrongKind } from "./problems/wrong-kind";
@@ -59,12 +67,18 @@ export function parseMatrix(text: string, file: string, options: FlagCheckOption
     ? cells.map((cell) => ({ cell, view: cellView(cluster, axes, cell) }))
     : [];
   const besideUnlisted = options.besideUnlisted ?? unlistedNodes(views.map(({ view }) => view));
+  const upgradeTo = frame.output?.test.upgrade?.to;
   for (const { cell, view } of views) {
     const { input, faults: wrong, missing } = checkCluster(view, matrixFileSchema, { besideUnlisted });
     inCells.push(...wrong, ...(axisFaults.length > 0 || !hasAxes ? [] : missing));
     if (input === undefined) continue;
     inCells.push(...testAddressFaults(frame.output?.test, view));
-    const spec = cellSpec(axes, cell, buildCluster(input, input.name ?? name));
+    const spec = cellSpec(axes, cell, buildCluster(input, input.name ?? name), upgradeTo);
+    if (upgradeTo !== undefined && upgradesInPlace(spec.cluster)) {
+      const upgraded = viewAt(view, [], upgradeTarget(view.value, upgradeTo));
+      const { faults: later } = checkCluster(upgraded, matrixFileSchema, { besideUnlisted });
+      inCells.push(...later.map((fault) => afterUpgrade(fault, upgradeTo)));
+    }
     specs.push({ ...spec, ...cellDrill(spec.coordinates, frame.output?.test.drill) });
     images.push(...imageUses(input, view));
   }
@@ -79,7 +93,7 @@ export function parseMatrix(text: string, file: string, options: FlagCheckOption
   const timeout = parseDuration(test?.timeout ?? "") ?? TEST_TIMEOUT;
   faults.push(...drillFaults({ axes, cells: specs, test, timeout }, source));
   if (faults.length === 0) faults.push(...equivalentValues(axes, specs));
-  if (frame.output?.test.upgrade !== undefined) faults.push(...upgradeFaults(specs, source));
+  if (upgradeTo !== undefined) faults.push(...upgradeFaults(specs, source));
   if (faults.length > 0 || frame.output === undefined) throw new ConfigError(source.problems(faults));
   const { command, build = [], upgrade } = frame.output.test;
   return {
@@ -97,12 +111,23 @@ export function parseMatrix(text: string, file: string, options: FlagCheckOption
   };
 }
 
-function cellSpec(axes: readonly Axis[], cell: Coordinates, cluster: CellSpec["cluster"]): CellSpec {
+function cellSpec(
+  axes: readonly Axis[],
+  cell: Coordinates,
+  cluster: CellSpec["cluster"],
+  upgradeTo: string | undefined,
+): CellSpec {
+  const review = reviewCluster(cluster);
   return {
     coordinates: Object.fromEntries(axes.map(({ name }, i) => [name, cell[i]?.text ?? ""])),
     displayName: describe(axes, cell),
     cluster,
-    ...reviewCluster(cluster),
+    ...(upgradeTo === undefined
+      ? review
+      : {
+          upgradeTo,
+          ...withUpgradeReview(review, reviewCluster(upgradedCluster(cluster, upgradeTo)), upgradeTo),
+        }),
   };
 }
 

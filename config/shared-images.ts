@@ -29,9 +29,7 @@ export function imageUses(input: ClusterInput, view: View): ImageUse[] {
   const mesos = typeof input.mesos === "object" ? input.mesos : { version: input.mesos };
   const use = (path: Path, program: string, version: string | undefined): ImageUse[] => {
     const source = at(path);
-    // A `clusterd` source needs no `{version}` placeholder, because its package repository contains every version.
-    const isCustom = isMapping(source) && source.clusterd === undefined;
-    return isCustom ? [{ path: view.toDocument(path), source, program, version }] : [];
+    return isCustom(source) ? [{ path: view.toDocument(path), source, program, version }] : [];
   };
   const node = (path: Path, version: string | undefined): ImageUse[] => {
     const own = at([...path, "image"]) !== undefined;
@@ -62,7 +60,7 @@ export function unversionedImageFaults(uses: readonly ImageUse[]): Fault[] {
     places.set(place, known);
   }
   return [...places.values()].flatMap(({ use: { path, source, program }, versions }): Fault[] => {
-    if (versions.size < 2 || JSON.stringify(source).includes("{version}")) return [];
+    if (versions.size < 2 || !holdsOneVersion(source)) return [];
     const [first, second, ...more] = [...versions];
     const others = more.length === 0 ? "" : ` and ${more.length} more`;
     const message = `one image cannot be ${program} ${first ?? ""}, ${second ?? ""}${others}, and {version} does not appear in this one`;
@@ -70,6 +68,16 @@ export function unversionedImageFaults(uses: readonly ImageUse[]): Fault[] {
       { path, at: "value", message, cure: `write {version} where the version belongs: ${example(source)}` },
     ];
   });
+}
+
+/** Whether an image, as the user wrote it, is the same whichever version is asked for. */
+export function holdsOneVersion(source: unknown): boolean {
+  return isCustom(source) && !JSON.stringify(source).includes("{version}");
+}
+
+/** A `clusterd` source needs no `{version}` placeholder, because its package repository contains every version. */
+function isCustom(source: unknown): boolean {
+  return isMapping(source) && source.clusterd === undefined;
 }
 
 /** Returns an example config line that shows how to use a `{version}` placeholder with this kind of image source. */

@@ -297,6 +297,8 @@ export interface ClusterSpec {
   readonly passwords?: Readonly<Record<string, string>>;
   /** The version of the libmesos library that is provided to tests. Absent if tests get no library. */
   readonly libmesos?: string;
+  /** Set if that version follows the masters', because the user named none. */
+  readonly libmesosFollowsMasters?: true;
   readonly marathon: MarathonSpec | undefined;
   readonly mesosDns: MesosDnsSpec | undefined;
   readonly loadBalancer: LoadBalancerSpec | undefined;
@@ -380,6 +382,8 @@ export interface CellSpec {
   readonly cluster: ClusterSpec;
   /** The fault to inject while the test runs. */
   readonly drill?: DrillSpec;
+  /** The release of `test.upgrade`. `refused` and `warnings` cover the cluster both before and after that upgrade. */
+  readonly upgradeTo?: string;
   /** Set by a run for cells that share their warm clusters, which then go by this name. */
   readonly family?: string;
   /** The compatibility violations that prevent this cell from being started. Empty if the cell can run. */

@@ -1,9 +1,10 @@
 import { apacheLibrary, apacheVersions } from "../mesos/images/apache";
 import { isVersion } from "../mesos/versions";
+import type { Review } from "./compatibility/review";
 import type { Fault, Finding } from "./problems/fault";
 import type { View } from "./problems/document-part";
 import { show } from "./problems/wording";
-import type { CellSpec, ClusterSpec } from "./spec";
+import type { CellSpec, ClusterSpec, RuleNote } from "./spec";
 
 /** Validates the target Mesos version of `test.upgrade`. */
 export function upgradeRule(version: string): Finding | undefined {
@@ -22,17 +23,38 @@ export function upgradedCluster(cluster: ClusterSpec, to: string): ClusterSpec {
   };
 }
 
+/** Adds what the rules find only in the upgraded cluster to the review of a cell's own. */
+export function withUpgradeReview(before: Review, after: Review, to: string): Review {
+  const merged = (known: readonly RuleNote[], found: readonly RuleNote[]): RuleNote[] => [
+    ...known,
+    ...found
+      .filter(({ rule, path }) => !known.some((note) => note.rule === rule && note.path === path))
+      .map((note) => afterUpgrade(note, to)),
+  ];
+  return {
+    refused: merged(before.refused, after.refused),
+    warnings: merged(before.warnings, after.warnings),
+  };
+}
+
+/** Marks a problem that the cluster has only after `test.upgrade`. */
+export function afterUpgrade<Problem extends Finding>(problem: Problem, to: string): Problem {
+  return { ...problem, message: `after test.upgrade to ${to}, ${problem.message}` };
+}
+
 /**
  * Rejects `test.upgrade` for clusters that cannot be upgraded in place, since running tasks must survive the upgrade.
  */
 export function upgradeFaults(cells: readonly CellSpec[], document: View): Fault[] {
-  const wrong = cells.find(({ cluster: { masters, agents } }) =>
-    [masters, ...agents].some((node) => node.image.kind !== "apache" || "install" in node),
-  );
+  const wrong = cells.find(({ cluster }) => !upgradesInPlace(cluster));
   if (wrong === undefined) return [];
   const message = `the cluster of ${wrong.displayName} cannot be upgraded while it runs, which needs image: apache without install:`;
   const cure = "write image: apache for masters and agents, or remove upgrade";
   return [{ path: document.toDocument(["test", "upgrade"]), at: "key", message, cure }];
+}
+
+export function upgradesInPlace({ masters, agents }: ClusterSpec): boolean {
+  return [masters, ...agents].every((node) => node.image.kind === "apache" && !("install" in node));
 }
 
 /** Returns a note listing the cells that already run the target version of `test.upgrade`. */

@@ -10,7 +10,8 @@ export type DangerId =
   | "tasks-lost"
   | "downgrade-refused"
   | "zookeeper-data-loss"
-  | "marathon-below-minimum";
+  | "marathon-below-minimum"
+  | "container-data-loss";
 
 /** A risky change to a running cluster, which the user must confirm. The `explain` command prints this description. */
 export interface Danger extends Fact {
@@ -51,6 +52,11 @@ const table: Readonly<Record<DangerId, Omit<Danger, "id">>> = {
     title: "Marathon gets a Mesos below its minimum",
     fact: "Marathon reads the version of the leading master and exits if it is older than its minimum",
     source: "mesosphere/marathon docs/docs/exit-codes.md",
+  },
+  "container-data-loss": {
+    title: "your containers lose the files outside their volumes",
+    fact: "a change of Mesos' version also recreates those of your containers whose image, command or variables contain that version, or whose settings or build files have changed since the last up",
+    source: "mesos-matrix docs/containers.md",
   },
 };
 

@@ -1,4 +1,5 @@
 import { noteLine, reviewCluster, type Review } from "../../config/compatibility/review";
+import { upgradedCluster, withUpgradeReview } from "../../config/test-upgrade";
 import type { HostFacts } from "../../config/compatibility/rule";
 import { usesDocker } from "../../config/compatibility/settings";
 import type { DrillSpec } from "../../config/drills/drill-spec";
@@ -58,7 +59,8 @@ async function queryEngine(): Promise<HostFacts> {
   return {
     ...factsOf(about),
     kernel: about.KernelVersion,
-    withoutCgroups: about.CgroupDriver === "none" || (rootless && podman?.systemd === false),
+    withoutCgroups:
+      about.CgroupDriver === "none" || (rootless && podman !== undefined && about.CgroupDriver !== "systemd"),
     podman,
     oldestApi: server.MinAPIVersion,
     coveringRoute: coveringRoute(),
@@ -152,9 +154,17 @@ export async function reviewCellsForLocalEngine<Chosen extends { readonly cell: 
     if (cell.drill !== undefined && cell.cluster.target.kind === "local") await requirePausable(cell.drill);
   return Promise.all(
     chosen.map(async (one) =>
-      one.cell.refused.length > 0
-        ? one
-        : { ...one, cell: { ...one.cell, ...(await reviewForLocalEngine(one.cell.cluster)) } },
+      one.cell.refused.length > 0 ? one : { ...one, cell: { ...one.cell, ...(await reviewCell(one.cell)) } },
     ),
+  );
+}
+
+async function reviewCell({ cluster, upgradeTo }: CellSpec): Promise<Review> {
+  const review = await reviewForLocalEngine(cluster);
+  if (upgradeTo === undefined) return review;
+  return withUpgradeReview(
+    review,
+    await reviewForLocalEngine(upgradedCluster(cluster, upgradeTo)),
+    upgradeTo,
   );
 }

@@ -1,3 +1,4 @@
+import { existsSync, utimesSync } from "node:fs";
 import * as path from "node:path";
 import type { ClusterSpec, MountSpec } from "../../config/spec";
 import type { WorkOptions } from "../../engine/docker-stream";
@@ -5,7 +6,11 @@ import { PreconditionError } from "../../engine/precondition";
 import { loadErrorHere, loadErrorIn, portableMount } from "../images/libmesos/load-check";
 import { portableCopies, portableCopy } from "../images/libmesos/portable-copy";
 import { registryOf } from "../images/registry/look-up";
+import { same } from "../../plan/changes/same";
+import { list } from "../../plan/changes/wording";
+import { withEarlierLibmesos } from "../../plan/earlier-libmesos";
 import type { TestLibmesos } from "../../plan/test-libmesos";
+import type { ClusterPlan } from "../../plan/types";
 import { isDefaultBridgeRouted } from "./engine-access";
 
 type Environment = Readonly<Record<string, unknown>>;
@@ -78,6 +83,33 @@ export async function libmesosForContainers(
   return portableMount(
     await portableCopy(libmesos, { say, signal, refresh: false, registry: registryOf(registry) }),
   );
+}
+
+/** With `libmesos: true`, an upgrade replaces none of the user's containers for the sake of the library. */
+export function keepingLibmesos(
+  spec: ClusterSpec,
+  plan: ClusterPlan,
+  before: ClusterPlan,
+  { say }: WorkOptions,
+): ClusterPlan {
+  if (spec.libmesosFollowsMasters !== true) return plan;
+  const kept = withEarlierLibmesos(plan, before, markUsed);
+  const names = kept.containers.filter((one, i) => !same(one, plan.containers[i])).map(({ key }) => key);
+  if (names.length > 0 && plan.libmesos !== before.libmesos)
+    say(
+      `the earlier libmesos stays in ${list(names)}\nto recreate ${names.length === 1 ? "that container" : "those containers"} with the new one, write libmesos: "${plan.libmesos ?? ""}"`,
+    );
+  return kept;
+}
+
+/** Keeps a cached library from being deleted as unused. Returns false if it is gone. */
+function markUsed(folder: string): boolean {
+  try {
+    utimesSync(folder, new Date(), new Date());
+    return true;
+  } catch {
+    return existsSync(folder);
+  }
 }
 
 /**

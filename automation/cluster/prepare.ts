@@ -20,7 +20,7 @@ import { openFilesLimit } from "./open-files";
 import { chooseSubnet } from "./subnet";
 import { dockerInputs, keepsEngineSocket } from "./docker-client";
 import { resolveImages, type ResolveOptions } from "../images/resolve";
-import { libmesosForContainers } from "./libmesos";
+import { keepingLibmesos, libmesosForContainers } from "./libmesos";
 
 interface PrepareOptions extends WorkOptions {
   /** The most recent plan of the existing cluster, or undefined if the cluster is new. */
@@ -70,7 +70,8 @@ export async function prepareCluster(
     onPodman: spec.target.kind === "local" && (await engineFacts()).podman !== undefined,
   };
   if (before === undefined || work.refresh) return { ...prepared, localEngine, plan };
-  return { ...prepared, localEngine, plan: await reuseResponsiveContainers(plan, before) };
+  const reusing = await reuseResponsiveContainers(plan, before);
+  return { ...prepared, localEngine, plan: keepingLibmesos(spec, reusing, before, work) };
 }
 
 /**

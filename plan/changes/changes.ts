@@ -26,7 +26,10 @@ export function changesBetween(before: ClusterPlan, after: ClusterPlan): PlanCha
   const changes = shared(
     owners,
     owners.flatMap((owner) => {
-      const sideEffects = [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)];
+      const sideEffects = {
+        consequences: [...onMarathon(owner, owners), ...rerunJobs(owner, before, after)],
+        dangers: lostInUpgrade(owner, owners),
+      };
       return changeOf(owner, operations, renewed, sideEffects, filter);
     }),
   );
@@ -75,7 +78,7 @@ function changeOf(
   owner: Owner,
   operations: readonly ResourceOperation[],
   renewed: ReadonlySet<string>,
-  sideEffects: readonly Consequence[],
+  sideEffects: Effect,
   filter: SecretFilter,
 ): Change[] {
   const keys = new Set([...owner.after, ...owner.before].map(({ key }) => key));
@@ -87,7 +90,13 @@ function changeOf(
   const reasons = [...machines, ...reasonsOf(owner, filter)];
   const { consequences, dangers } = effects[owner.role](owner);
   return [
-    { subject: owner.name, reasons, touched, consequences: [...consequences, ...sideEffects], dangers },
+    {
+      subject: owner.name,
+      reasons,
+      touched,
+      consequences: [...consequences, ...sideEffects.consequences],
+      dangers: [...dangers, ...sideEffects.dangers],
+    },
   ];
 }
 
@@ -100,6 +109,17 @@ function onMarathon(
   const stays = marathon !== undefined && marathon.before.length > 0 && marathon.after.length > 0;
   const isElection = role === "master" && keptRunning.length + replaced.length + deleted.length > 0;
   return stays && isElection ? [{ about: "frameworks", text: marathonFailover }] : [];
+}
+
+/** A user who changes the version of Mesos does not expect to lose a database. */
+function lostInUpgrade({ role, replaced, deleted }: Owner, owners: readonly Owner[]): Effect["dangers"] {
+  const changesMesos = ({ role: other, versions: { before, after } }: Owner): boolean =>
+    (other === "master" || other === "agent") &&
+    before !== undefined &&
+    after !== undefined &&
+    before !== after;
+  const isLost = role === "user" && replaced.length + deleted.length > 0;
+  return isLost && owners.some(changesMesos) ? ["container-data-loss"] : [];
 }
 
 /** If the masters and all agent groups have the same change, reports it once, under the `mesos` or `flags` key. */

@@ -15,5 +15,14 @@ export function dangersOf(changes: readonly Change[], { refused, warnings }: Rev
   const touched = changes.some(({ subject }) => subject === "masters" || subject === "marathon");
   if (touched && [...refused, ...warnings].some(({ rule }) => rule === marathonRule))
     found.add("marathon-below-minimum");
-  return dangers().filter(({ id }) => found.has(id));
+  return dangers()
+    .filter(({ id }) => found.has(id))
+    .map((danger) => (danger.id === "container-data-loss" ? namingSubjects(danger, changes) : danger));
+}
+
+function namingSubjects(danger: Danger, changes: readonly Change[]): Danger {
+  const subjects = changes
+    .filter((change) => change.dangers.includes(danger.id))
+    .map(({ subject }) => subject);
+  return { ...danger, title: `${danger.title} (${subjects.join(", ")})` };
 }

@@ -6,6 +6,8 @@ import type { ClusterSpec } from "../../../config/spec";
 /** The command-line options that describe a cluster, or override its file. */
 export interface ClusterOptions {
   readonly mesos?: string;
+  /** Whether `mesos` also applies to masters and agents that have their own version. */
+  readonly isUpgrade?: boolean;
   readonly image?: string;
   readonly name?: string;
   readonly masters?: number;
@@ -18,10 +20,10 @@ export const exitCodes = { "not-ready": 4, "wrong-version": 1, precondition: 3, 
 /** Loads the cluster config from a file, or uses the default config, and then applies the command-line options. */
 export function clusterOf(
   file: string | undefined,
-  { mesos, image, name, masters, agents }: ClusterOptions,
+  { mesos, isUpgrade, image, name, masters, agents }: ClusterOptions,
 ): ClusterSpec {
   const overrides = {
-    ...(mesos === undefined ? {} : { version: mesos }),
+    ...(mesos === undefined ? {} : { version: mesos, isUpgrade }),
     ...(image === undefined ? {} : { image }),
     ...(name === undefined ? {} : { name }),
   };

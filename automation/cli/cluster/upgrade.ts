@@ -4,6 +4,7 @@ import { releaseBetween } from "../../../mesos/upgrades";
 import { isVersion } from "../../../mesos/versions";
 import { PreconditionError } from "../../../engine/precondition";
 import type { ClusterSpec } from "../../../config/spec";
+import { nodesLeft } from "../../../config/upgrade-target";
 import type { ClusterPlan } from "../../../plan/types";
 import { planChange } from "../../cluster/change";
 import { upgradeSteps } from "../../cluster/upgrade-steps";
@@ -13,7 +14,7 @@ import { requireHoldable } from "../../inventory/hold";
 import { requireOwnEngine } from "../../inventory/own-engine";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import type { Interruption } from "../interruption";
-import { print, say } from "../messages";
+import { print, say, warn } from "../messages";
 import { clusterOf } from "./cluster-options";
 import { upCommand } from "./up";
 
@@ -46,21 +47,25 @@ export async function upgradeCommand(
   requireDirectUpgrade(before, to);
   const options = {
     mesos: to,
+    isUpgrade: true,
     name,
     ...(given.image === undefined ? {} : { image: given.image }),
     ...(given.masters === undefined ? {} : { masters: given.masters }),
     ...(given.agents === undefined ? {} : { agents: given.agents }),
   };
+  const spec = clusterOf(given.file, options);
+  const left = nodesLeft(spec, to);
   if (plan) {
-    print(await stepsText(clusterOf(given.file, options), interruption.signal));
+    print(await stepsText(spec, { to, left }, interruption.signal));
     return 0;
   }
   const code = await upCommand({ file: given.file, command: [] }, { ...options, yes }, interruption);
-  if (code === 0 && given.file !== undefined)
-    say(
-      `${basename(given.file)} may still name another version\nset it to ${to}, or the next up will undo the upgrade`,
-    );
-  return code;
+  if (code !== 0 || given.file === undefined) return code;
+  left.forEach(warn);
+  say(
+    `${basename(given.file)} may still name another version, also for the masters or a group of agents\nset it to ${to}, or the next up will undo the upgrade`,
+  );
+  return 0;
 }
 
 /**
@@ -83,18 +88,20 @@ function versionOf({ role, version = "" }: ClusterPlan["readiness"]["nodes"][num
 }
 
 /** Formats the upgrade's numbered steps, followed by its warnings. */
-async function stepsText(spec: ClusterSpec, signal: AbortSignal): Promise<string> {
+async function stepsText(
+  spec: ClusterSpec,
+  { to, left }: { readonly to: string; readonly left: readonly string[] },
+  signal: AbortSignal,
+): Promise<string> {
   const deployed = await readDeployed(spec.name);
   const ownership = deployed?.ownership;
   if (ownership === undefined) throw new PreconditionError(`${spec.name} has no containers any more`);
   const change = await planChange(spec, { deployed, ownership, reportOnly: true, say, signal });
   const { steps, warnings } = await upgradeSteps(change, signal);
   const lines = [
-    steps.length === 0
-      ? `${spec.name} needs no change`
-      : `${spec.name} becomes Mesos ${spec.masters.version}:`,
+    steps.length === 0 ? `${spec.name} needs no change` : `${spec.name} becomes Mesos ${to}:`,
     ...steps.map((step, i) => `  ${i + 1}.  ${step}`),
-    ...warnings.map((warning) => `  !   ${warning.replaceAll("\n", "\n      ")}`),
+    ...[...left, ...warnings].map((warning) => `  !   ${warning.replaceAll("\n", "\n      ")}`),
   ];
   return `${lines.join("\n")}\n`;
 }

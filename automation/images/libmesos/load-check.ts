@@ -4,13 +4,14 @@ import type { MountSpec } from "../../../config/spec";
 import { bindMountArgs, isMissingBindSource } from "../../../engine/bind-mount";
 import { docker, DockerError, NoEngineError } from "../../../engine/docker";
 import { runProgram } from "../../../engine/program";
+import { libmesosMountPoint } from "../../../plan/earlier-libmesos";
 
 /** The timeout for loading libmesos, in seconds. It normally takes less than a second, but emulation is slow. */
 const timeout = 120;
 
 /** The mount that makes the extracted libmesos folder available in a test's container. */
 export function portableMount(folder: string): MountSpec {
-  return { source: folder, target: "/libmesos", readOnly: true };
+  return { source: folder, target: libmesosMountPoint, readOnly: true };
 }
 
 /** Tries to load the extracted libmesos on this machine, and returns the loader's error if that fails. */

@@ -1,5 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { failureMessage } from "../../../engine/failure";
+import { withHosts } from "../../../engine/hosts";
+import type { ReadinessPlan } from "../../../plan/types";
+import { observe } from "../../../readiness/observe";
+import { versionMismatch } from "../../../readiness/reported-version";
 import { rollOut } from "../../../readiness/rollout";
 import { recordCluster } from "../../inventory/cluster-record";
 import { readDeployed } from "../../inventory/deployed";
@@ -32,8 +36,10 @@ export function upgradeDuringTest(
         say: () => undefined,
         signal: either,
       });
-      const failure = await rollOut(located(after.plan).readiness, { onProgress: step, signal: either });
-      if (failure !== undefined) return { to, over: false, failure: failure.message };
+      const { readiness } = located(after.plan);
+      const stopped = await rollOut(readiness, { onProgress: step, signal: either });
+      const failure = stopped?.message ?? (await nodesLeftBehind(readiness, either));
+      if (failure !== undefined) return { to, over: false, failure };
       recordCluster(after);
       step(`every node is Mesos ${to}`);
       writeMarkerFile("upgraded", to);
@@ -42,4 +48,14 @@ export function upgradeDuringTest(
       return { to, over: false, failure: either.aborted ? undefined : failureMessage(error) };
     }
   });
+}
+
+/** The rollout skips a container that is not running, and the test may have started it again since. */
+async function nodesLeftBehind(plan: ReadinessPlan, signal: AbortSignal): Promise<string | undefined> {
+  const seen = await withHosts(plan.hosts, (links) => observe(plan, links, signal), signal);
+  const left = seen.flatMap((one) => {
+    const other = versionMismatch(one);
+    return other === undefined ? [] : [`${one.node.key} still runs ${other}`];
+  });
+  return left.length === 0 ? undefined : left.join(", ");
 }

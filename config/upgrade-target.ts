@@ -1,0 +1,40 @@
+import { withBuild } from "./axes/axis-builds";
+import { nodesOf } from "./compatibility/settings";
+import { isMapping } from "./problems/document-part";
+import { formatPath } from "./problems/fault";
+import { withRemedy } from "./problems/wording";
+import { holdsOneVersion } from "./shared-images";
+import type { ClusterSpec } from "./spec";
+
+/**
+ * Returns a raw cluster config as an upgrade leaves it, so that it can be validated like a new cluster. Masters and
+ * agents lose their own `version`, unless they also have their own image, which contains only that version.
+ */
+export function upgradeTarget(cluster: unknown, version: string): unknown {
+  const upgraded = withBuild(cluster, ["mesos", "version"], version);
+  if (!isMapping(upgraded)) return upgraded;
+  const { masters, agents } = upgraded;
+  return {
+    ...upgraded,
+    ...(masters === undefined ? {} : { masters: withoutOwnVersion(masters) }),
+    ...(Array.isArray(agents) ? { agents: agents.map(withoutOwnVersion) } : {}),
+  };
+}
+
+/** Describes the masters and the groups of agents that an upgrade leaves at their own version, each with a remedy. */
+export function nodesLeft(upgraded: ClusterSpec, to: string): string[] {
+  // The config accepts a tag such as v1.11.0.
+  const left = nodesOf(upgraded).filter(({ version }) => version !== to.replace(/^v/i, ""));
+  return left.map(({ path, version }) => {
+    const key = formatPath(path);
+    return withRemedy(
+      `${key} is left at Mesos ${version}, because ${key}.image has no other version`,
+      `change ${key}.image and ${key}.version, and run up`,
+    );
+  });
+}
+
+function withoutOwnVersion(nodes: unknown): unknown {
+  if (!isMapping(nodes) || holdsOneVersion(nodes.image)) return nodes;
+  return Object.fromEntries(Object.entries(nodes).filter(([key]) => key !== "version"));
+}

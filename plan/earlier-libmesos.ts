@@ -1,0 +1,38 @@
+import { same } from "./changes/same";
+import type { ClusterPlan, ContainerPlan, HostMountPlan } from "./types";
+
+/** Where a container finds the folder with libmesos. */
+export const libmesosMountPoint = "/libmesos";
+
+/**
+ * Lets the user's containers keep the libmesos that they were created with, if they would otherwise be replaced only to
+ * mount another. We cannot tell a scheduler from a database, so all of them have the library, and an old driver works
+ * with new masters. A container that is replaced for another reason gets the current library.
+ * @param plan a plan whose library follows the masters' version
+ * @param isAvailable whether an earlier library's folder can still be mounted
+ */
+export function withEarlierLibmesos(
+  plan: ClusterPlan,
+  before: ClusterPlan,
+  isAvailable: (folder: string) => boolean,
+): ClusterPlan {
+  // A new library without new masters means that the user has stopped naming a release.
+  if (plan.libmesos !== before.libmesos && mastersVersion(plan) === mastersVersion(before)) return plan;
+  const containers = plan.containers.map((now) => {
+    const old = before.containers.find(({ key }) => key === now.key);
+    const [library, earlier] = [libraryOf(now), old && libraryOf(old)];
+    if (old === undefined || library === undefined || earlier === undefined) return now;
+    const hostMounts = now.hostMounts.map((mount) => (mount === library ? earlier : mount));
+    return same({ ...now, hostMounts }, old) && isAvailable(earlier.source) ? old : now;
+  });
+  return { ...plan, containers };
+}
+
+function libraryOf({ role, hostMounts }: ContainerPlan): HostMountPlan | undefined {
+  const isLibrary = ({ path }: HostMountPlan): boolean => path === libmesosMountPoint;
+  return role === "user" ? hostMounts.find(isLibrary) : undefined;
+}
+
+function mastersVersion({ readiness }: ClusterPlan): string | undefined {
+  return readiness.nodes.find(({ role }) => role === "master")?.version;
+}
