@@ -1,8 +1,10 @@
 import { tlsVariables } from "../containers/security";
-import { bySyntax, type Found, inCommand, maySuggestValue, quotedInput } from "./in-text";
-import { Matcher, type Span } from "./matcher";
-import { declaredPartsOf, formsOf, isDistinctive, partsOf } from "./values";
+import { readingsOf } from "./escapes";
+import { bySyntax, cutLogins, type Found, inCommand, maySuggestValue, quotedInput } from "./in-text";
+import { Matcher, type Occurrence, type Span } from "./matcher";
+import { declaredPartsOf, formsOf, isDistinctive, partsOf, shortest } from "./values";
 
+const plainMark = "[secret]";
 const marks = /\[secret(?::[\da-f]{8})?\]/g;
 const wholeMark = new RegExp(`^${marks.source}$`);
 
@@ -19,6 +21,8 @@ export interface FilterOptions {
   readonly digest?: ((value: string) => string) | undefined;
   /** The names of the variables and labels whose values are not hidden. */
   readonly show?: readonly string[] | undefined;
+  /** Returns the phrases of our own sentences that contain a value. */
+  readonly ownPhrasesWith?: ((value: string) => readonly string[]) | undefined;
 }
 
 /** The values that a filter has learned, as they are sent to another process's filter. */
@@ -33,6 +37,11 @@ interface Entry {
   readonly value: string;
   state: "declared" | "hidden" | "released";
   mark?: string;
+}
+
+interface Hit extends Span {
+  readonly isDeclared: boolean;
+  readonly mark: string;
 }
 
 /** The filter for everything that we write for others. It remembers what it hides, and hides it in later text too. */
@@ -68,7 +77,12 @@ export class SecretFilter {
 
   /** Adds secrets that the user declared. They are hidden everywhere, however common they are. */
   declare(secrets: readonly string[]): this {
-    for (const value of secrets.flatMap(declaredPartsOf)) this.#add({ value, state: "declared" });
+    for (const secret of secrets) {
+      if (this.declared.includes(secret)) continue;
+      const passwords = foundIn(secret).flatMap((one) => (one.isPassword ? valueAt(secret, one) : []));
+      for (const value of declaredPartsOf(secret, passwords)) this.#add({ value, state: "declared" });
+      this.#learnParts(secret, false);
+    }
     return this;
   }
 
@@ -86,7 +100,7 @@ export class SecretFilter {
   mark(value: string): string {
     if (value === "" || isMark(value)) return value;
     const { digest } = this.#options;
-    return digest === undefined ? "[secret]" : `[secret:${digest(value)}]`;
+    return digest === undefined ? plainMark : `[secret:${digest(value)}]`;
   }
 
   /** Searches later text for a value and for its parts, as far as they are distinctive. */
@@ -94,10 +108,7 @@ export class SecretFilter {
     if (value.length > longestValue || !this.#isNew(value)) return;
     if (value.length > longValue && (this.#spent += value.length) > budget) return;
     this.#add({ value, state: "hidden" });
-    if (/^[\w./+-]*$/.test(value)) return;
-    const inner = [...bySyntax(value), ...inCommand(value)].map((found) => valueAt(value, found));
-    for (const part of [...inner, ...partsOf(value, isData)])
-      if (this.#isNew(part)) this.#add({ value: part, state: "hidden" });
+    this.#learnParts(value, isData);
   }
 
   /** Notes names that we print ourselves. No part of them is searched for. */
@@ -123,23 +134,54 @@ export class SecretFilter {
 
   /** Whether a text has a known value in it. */
   finds(text: string): boolean {
-    return this.#matcher.find(text).some(({ item }) => item.state !== "released");
+    return this.#find(text).some(({ item }) => item.state !== "released");
   }
 
   /** Hides only the known values. */
   known(text: string): string {
-    return this.#replace(text, []);
+    return replaced(text, this.#hits(text, []));
   }
 
-  /** Hides the known values, and those that the text's syntax gives away. Shorten a text only after this. */
+  /** Hides the known values, and those that the text's syntax gives away. */
   text(text: string): string {
-    return this.#replace(text, bySyntax(text));
+    return replaced(text, this.#hits(text, bySyntax(text)));
+  }
+
+  /**
+   * Like `text`, for what we have worded or shortened. Our own phrases stay as they are, and the beginning of a value is
+   * hidden too if an ellipsis follows it.
+   * @param names the names of test cases, in which only declared secrets are hidden
+   */
+  sentence(text: string, names: readonly string[] = []): string {
+    const isSpared = (hit: Hit): boolean => {
+      const value = text.slice(hit.start, hit.end);
+      const phrases = this.#options.ownPhrasesWith?.(value) ?? [];
+      // A password may be a word that we use too, so it takes a second word to show that the phrase is ours.
+      const spared = hit.isDeclared
+        ? phrases.filter((phrase) => /[a-z]{2}/i.test(phrase.replace(value, " ")))
+        : [...phrases, ...names];
+      return spared.some((phrase) => isWithin(phrase, text, hit));
+    };
+    const hits = [...this.#hits(text, [...bySyntax(text), ...cutLogins(text)]), ...this.#cutShort(text)];
+    return replaced(
+      text,
+      hits.filter((hit) => !isSpared(hit)),
+    );
+  }
+
+  /** CI systems follow a test case by its name, so only declared secrets are hidden, with the same mark in every run. */
+  caseName(name: string): string {
+    const hits = [...this.#hits(name, []), ...this.#cutShort(name)].filter(({ isDeclared }) => isDeclared);
+    return replaced(
+      name,
+      hits.map((hit) => ({ ...hit, mark: plainMark })),
+    );
   }
 
   /** Like `text`, but also hides what looks like a secret in a command. */
   command(text: string): string {
     if (!maySuggestValue.test(text) && !text.includes('"value"')) return this.known(text);
-    return this.#replace(text, [...bySyntax(text), ...inCommand(text)], true);
+    return replaced(text, this.#hits(text, foundIn(text), true));
   }
 
   /** Returns what is new since the last call, if anything. */
@@ -156,9 +198,15 @@ export class SecretFilter {
     for (const value of released) this.noteName(value);
   }
 
+  #learnParts(value: string, isData: boolean): void {
+    if (/^[\w./+-]*$/.test(value)) return;
+    for (const part of [...foundIn(value).map((one) => valueAt(value, one)), ...partsOf(value, isData)])
+      if (this.#isNew(part)) this.#add({ value: part, state: "hidden" });
+  }
+
   #isNew(value: string): boolean {
     return (
-      value.length >= 8 &&
+      value.length >= shortest &&
       this.#matcher.get(value) === undefined &&
       !this.#names.has(value) &&
       !ownSettings.has(value) &&
@@ -187,32 +235,70 @@ export class SecretFilter {
     this.#learned.released.push(entry.value);
   }
 
-  #replace(text: string, found: readonly Found[], hidesQuotes = this.declared.length > 0): string {
-    const spans: (Span & { readonly mark: string })[] = [];
+  /** Finds the known values, however they are escaped. */
+  #find(text: string): Occurrence<Entry>[] {
+    const found = this.#matcher.find(text);
+    if (this.size === 0) return found;
+    for (const reading of readingsOf(text))
+      for (const one of this.#matcher.find(reading.text)) found.push({ ...one, ...reading.source(one) });
+    return found;
+  }
+
+  #hits(text: string, found: readonly Found[], hidesQuotes = this.declared.length > 0): Hit[] {
+    const hits: Hit[] = [];
     for (const one of found) {
       const value = valueAt(text, one);
-      if (!this.shows(one.name, value)) spans.push({ ...one, mark: this.hide(value) });
+      if (this.shows(one.name, value)) continue;
+      hits.push({ start: one.start, end: one.end, isDeclared: false, mark: this.hide(value) });
     }
-    for (const { start, end, item } of this.#matcher.find(text))
-      if (item.state !== "released") spans.push({ start, end, mark: (item.mark ??= this.mark(item.value)) });
-    if (hidesQuotes) for (const span of quotedInput(text)) spans.push({ ...span, mark: "[secret]" });
-    if (spans.length === 0) return text;
-    // A text may pass the filter twice, and a declared secret may be part of a mark.
-    for (const { 0: mark, index } of text.matchAll(marks))
-      spans.push({ start: index, end: index + mark.length, mark });
-    let [clean, at, last] = ["", 0, ""];
-    for (const { start, end, mark } of spans.sort((a, b) => a.start - b.start || b.end - a.end)) {
-      if (end <= at) continue;
-      // A value such as `abababab` overlaps itself, and then needs only one mark.
-      if (start >= at || mark !== last) clean += text.slice(at, Math.max(at, start)) + mark;
-      [at, last] = [end, mark];
-    }
-    return clean + text.slice(at);
+    for (const one of this.#find(text)) if (one.item.state !== "released") hits.push(this.#hit(one));
+    if (hidesQuotes)
+      for (const span of quotedInput(text)) hits.push({ ...span, isDeclared: false, mark: plainMark });
+    return hits;
+  }
+
+  #cutShort(text: string): Hit[] {
+    return [...text.matchAll(/…/g)]
+      .flatMap(({ index }) => this.#matcher.findCutAt(text, index))
+      .filter(
+        ({ start, end, item }) =>
+          item.state === "declared" || (item.state === "hidden" && end - start >= shortest),
+      )
+      .map((one) => this.#hit(one));
+  }
+
+  #hit({ start, end, item }: Occurrence<Entry>): Hit {
+    item.mark ??= this.mark(item.value);
+    return { start, end, isDeclared: item.state === "declared", mark: item.mark };
   }
 }
 
 export function isMark(text: string): boolean {
   return text.startsWith("[") && wholeMark.test(text);
+}
+
+function replaced(text: string, hits: Pick<Hit, "start" | "end" | "mark">[]): string {
+  if (hits.length === 0) return text;
+  // A text may pass the filter twice, and a declared secret may be part of a mark.
+  for (const { 0: mark, index } of text.matchAll(marks))
+    hits.push({ start: index, end: index + mark.length, mark });
+  let [clean, at, last] = ["", 0, ""];
+  for (const { start, end, mark } of hits.sort((a, b) => a.start - b.start || b.end - a.end)) {
+    if (end <= at) continue;
+    // A value such as `abababab` overlaps itself, and then needs only one mark.
+    if (start >= at || mark !== last) clean += text.slice(at, Math.max(at, start)) + mark;
+    [at, last] = [end, mark];
+  }
+  return clean + text.slice(at);
+}
+
+/** Whether a stretch of a text lies within an occurrence of a phrase. */
+function isWithin(phrase: string, text: string, { start, end }: Span): boolean {
+  return text.slice(Math.max(0, end - phrase.length), start + phrase.length).includes(phrase);
+}
+
+function foundIn(command: string): Found[] {
+  return [...bySyntax(command), ...inCommand(command)];
 }
 
 /** Decodes a value, so that it gets the same mark as elsewhere. */

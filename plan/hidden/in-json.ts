@@ -80,6 +80,7 @@ class Walk {
       if (
         name === "data" &&
         typeof inner === "string" &&
+        value.type !== "STDIN" &&
         (key === "data" || "offset" in value || "size" in value)
       )
         return this.filter.mark(inner);

@@ -7,6 +7,8 @@ export interface Found extends Span {
   readonly inUrl?: true;
   /** The name of the variable or label. */
   readonly name?: string | undefined;
+  /** Set if its place says that it is a password or a token, whatever it looks like. */
+  readonly isPassword?: true;
 }
 
 /** A password may contain `/` and `@`. Digits after the colon are a port, and `@sha256:` belongs to an image. */
@@ -26,7 +28,8 @@ export function bySyntax(text: string): Found[] {
     for (const match of text.matchAll(login)) {
       // An ssh login is how our own messages name a host, and cannot be a token.
       if (match[2] === undefined && text.endsWith("ssh://", match.index)) continue;
-      for (const span of [...group(match, 1), ...group(match, 2)]) found.push({ ...span, inUrl: true });
+      for (const span of group(match, 1)) found.push({ ...span, inUrl: true });
+      for (const span of group(match, 2)) found.push({ ...span, inUrl: true, isPassword: true });
     }
   if (text.includes("?")) {
     const whole = [...text.matchAll(wholeUrl)];
@@ -42,6 +45,13 @@ export function bySyntax(text: string): Found[] {
     for (const match of text.matchAll(pair))
       for (const span of group(match, 2)) found.push({ ...span, name: match[1] });
   return found;
+}
+
+/** Finds a URL's password in a text that was cut short before the `@`. */
+export function cutLogins(text: string): Found[] {
+  return [...text.matchAll(/:\/\/[^\s/:@]{0,512}:(?!\d*…)([^\s/@…]{1,512})…/dg)].flatMap((match) =>
+    group(match, 1),
+  );
 }
 
 /** A command line has no positions, so this list of words adds protection there. No promise depends on it. */
@@ -81,7 +91,11 @@ export function inCommand(text: string): Found[] {
         .map((span) => ({ ...span, name: match[1] })),
     ),
     ...[...text.matchAll(introduced)].flatMap((match) =>
-      valueOf(match, 1).map((span) => ({ ...span, name: nameBefore(text, span.start) })),
+      valueOf(match, 1).map((span) => ({
+        ...span,
+        name: nameBefore(text, span.start),
+        isPassword: true as const,
+      })),
     ),
   ];
 }

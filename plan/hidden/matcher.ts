@@ -4,7 +4,7 @@ export interface Span {
   readonly end: number;
 }
 
-interface Occurrence<T> extends Span {
+export interface Occurrence<T> extends Span {
   readonly item: T;
 }
 
@@ -12,6 +12,8 @@ interface Occurrence<T> extends Span {
 const window = 8;
 /** Up to this many strings, one native search for each is faster than the index. */
 const few = 12;
+/** A string that was cut short is recognised by this many characters. No report quotes a longer line. */
+const [shortestHead, longestHead] = [4, 4096];
 const scratch = Buffer.allocUnsafe(16 * 1024);
 const mixed = Int32Array.from({ length: 256 }, (_, code) => {
   const once = Math.imul(code + 1, 0x9e3779b1);
@@ -26,13 +28,20 @@ export class Matcher<T> {
   readonly #lengths = new Map<number, number[]>();
   /** One bit for each group of hashes, which spares most positions the look-up. */
   #bits: Int32Array | undefined;
-  longest = 0;
+  /** The strings by their first characters. Built when it is needed, which is seldom. */
+  #heads: Map<string, string[]> | undefined;
+  #longest = 0;
+
+  get longest(): number {
+    return this.#longest;
+  }
 
   /** Adds a string, or replaces its item. */
   set(text: string, item: T): void {
     const { size } = this.#items;
     if (this.#items.set(text, item).size === size) return;
-    this.longest = Math.max(this.longest, text.length);
+    this.#longest = Math.max(this.#longest, text.length);
+    this.#heads = undefined;
     if (text.length < window || size < few) this.#unindexed.push(text);
     else this.#index(text);
     // Once there is an index, every text is scanned anyway.
@@ -65,6 +74,26 @@ export class Matcher<T> {
       }
     }
     return found;
+  }
+
+  /** Returns the strings that were cut short at an offset of a text, with as much of each as the text has. */
+  findCutAt(text: string, end: number): Occurrence<T>[] {
+    const heads = (this.#heads ??= this.#byHead());
+    const found: Occurrence<T>[] = [];
+    for (let start = Math.max(0, end - longestHead); start <= end - shortestHead; start++)
+      for (const one of heads.get(text.slice(start, start + shortestHead)) ?? [])
+        if (one.startsWith(text.slice(start, end)))
+          found.push({ start, end, item: this.#items.get(one) as T });
+    return found;
+  }
+
+  #byHead(): Map<string, string[]> {
+    const heads = new Map<string, string[]>();
+    for (const one of this.#items.keys()) {
+      const head = one.slice(0, shortestHead);
+      if (heads.get(head)?.push(one) === undefined) heads.set(head, [one]);
+    }
+    return heads;
   }
 
   #check(text: string, start: number, end: number, found: Occurrence<T>[]): void {

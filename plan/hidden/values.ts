@@ -2,7 +2,7 @@
 import { CredentialsError, parseCredentials } from "../../mesos/flags/credentials";
 
 /** Anything shorter would match unrelated text. A declared secret is worth that risk from four characters on. */
-const shortest = 8;
+export const shortest = 8;
 const shortestDeclared = 4;
 
 /** Longer data is not split into words, because it is a document. Docker tasks report `docker inspect` as data. */
@@ -38,14 +38,17 @@ export function partsOf(value: string, isData: boolean): string[] {
   return [...(json === undefined ? linesOf(value) : stringsOf(json)), ...generated];
 }
 
-/** Returns a declared secret with its lines and the credentials in it, because a log may quote only part of it. */
-export function declaredPartsOf(secret: string): string[] {
-  return [secret, ...linesOf(secret), ...credentialsOf(secret)].filter(
+/**
+ * Returns a declared secret with its lines and the credentials in it, because a log may quote only part of it.
+ * @param passwords those that its syntax shows
+ */
+export function declaredPartsOf(secret: string, passwords: readonly string[]): string[] {
+  return [secret, ...linesOf(secret), ...credentialsOf(secret), ...passwords].filter(
     (part) => part.length >= shortestDeclared,
   );
 }
 
-/** Returns a value as it is, and as it appears in JSON, XML, a URL, base64, and UTF-8 that was read as Latin-1. */
+/** Returns a value as it is, and as it appears in base64, a form, and UTF-8 that was read as Latin-1. */
 export function formsOf(value: string): string[] {
   const bytes = Buffer.from(`\0\0${value}`);
   const forms = [value];
@@ -59,23 +62,9 @@ export function formsOf(value: string): string[] {
     if (/[+/]/.test(inner)) forms.push(inner.replaceAll("+", "-").replaceAll("/", "_"));
   }
   if (!/[^\w.-]/.test(value)) return forms;
-  const json = JSON.stringify(value).slice(1, -1);
-  const url = encodeURIComponent(bytes.toString("utf8", 2));
-  const escaped = [
-    json,
-    JSON.stringify(json).slice(1, -1),
-    // Mesos escapes slashes, and Python everything outside ASCII.
-    json.replaceAll("/", "\\/"),
-    json.replace(/[^ -~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`),
-    xmlEscaped(value),
-    url,
-    url.replaceAll("%2F", "/"),
-    new URLSearchParams({ "": value }).toString().slice(1),
-  ];
-  const latin1 = /[^\p{ASCII}]/u.test(value)
-    ? [value, json, xmlEscaped(value)].map((form) => Buffer.from(form).toString("latin1"))
-    : [];
-  return [...new Set([...forms, ...escaped, ...latin1])];
+  // Escapes need no forms, because `readingsOf` undoes them.
+  const spellings = [value, bytes.toString("latin1", 2)];
+  return [...new Set([...forms, ...spellings, ...spellings.map((one) => one.replaceAll(" ", "+"))])];
 }
 
 export function xmlEscaped(text: string): string {

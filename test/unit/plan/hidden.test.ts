@@ -264,6 +264,93 @@ describe("hiding in text", () => {
   });
 });
 
+describe("a declared secret", () => {
+  it("hides every part that the same value hides without being declared", () => {
+    const wrappers = [
+      (part: string) => `postgres://app:${url(part)}@db:5432/tasks`,
+      (part: string) => `https://example.com/hook?id=${url(part)}`,
+      (part: string) => JSON.stringify({ a: [part] }),
+      (part: string) => `first line\n${part}\n`,
+      (part: string) => `Bearer ${part}`,
+    ];
+    const hidesAsMuch = (wrap: (part: string) => string, part: string): void => {
+      const undeclared = new SecretFilter();
+      undeclared.learn(wrap(part));
+      const declared = new SecretFilter().declare([wrap(part)]);
+      if (!undeclared.text(part).includes(core)) assert.ok(!declared.text(part).includes(core));
+    };
+    fc.assert(fc.property(fc.constantFrom(...wrappers), values, hidesAsMuch), { numRuns: 100 });
+  });
+
+  it("hides a weak password within it, but not the user's name or the host", () => {
+    for (const value of ["postgres://scheduler:open@db/tasks", "user=scheduler password=open host=db"])
+      assert.equal(new SecretFilter().declare([value]).text("scheduler open db"), "scheduler [secret] db");
+  });
+});
+
+describe("a value in which any characters are escaped", () => {
+  const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, "0");
+  const inJson = (char: string): string => char.replace(/[^]/g, (one) => `\\u${hex(one.charCodeAt(0), 4)}`);
+  const encoders: Record<string, (char: string, isNeedless: boolean) => string> = {
+    JSON: (char, isNeedless) => (isNeedless ? inJson(char) : JSON.stringify(char).slice(1, -1)),
+    "JSON within JSON": (char, isNeedless) => JSON.stringify(encoders.JSON!(char, isNeedless)).slice(1, -1),
+    "a URL": (char, isNeedless) =>
+      isNeedless || char === "%"
+        ? [...Buffer.from(char)].map((byte) => `%${hex(byte, 2)}`).join("")
+        : url(char),
+    XML: (char, isNeedless) => (isNeedless || char === "&" ? `&#${char.codePointAt(0)};` : char),
+  };
+  const chars = fc.array(fc.tuple(fc.constantFrom(...Array.from("a0n &<'\"/\\%+é€😀\t")), fc.boolean()));
+
+  for (const [name, encode] of Object.entries(encoders))
+    it(`is hidden in ${name}, declared or not, also in a log that is read as Latin-1`, () => {
+      const isHidden = (rest: [string, boolean][], isDeclared: boolean, encoding: BufferEncoding): void => {
+        const all = [...Array.from(core, (char): [string, boolean] => [char, char === "x"]), ...rest];
+        const [filter, value] = [new SecretFilter(), all.map(([char]) => char).join("")];
+        if (isDeclared) filter.declare([value]);
+        else filter.learn(value);
+        const line = `é\\n [${all.map(([char, isNeedless]) => encode(char, isNeedless)).join("")}]`;
+        const clean = filter.text(Buffer.from(line).toString(encoding));
+        assert.match(Buffer.from(clean, encoding).toString(), /^é\\n \[(?:\[secret\])+\]$/);
+      };
+      const encodings = fc.constantFrom<BufferEncoding>("utf8", "latin1");
+      fc.assert(fc.property(chars, fc.boolean(), encodings, isHidden), { numRuns: 100 });
+    });
+});
+
+describe("hiding in what we have worded", () => {
+  const plain = (text: string): string => text.replace(/\[secret:\w+\]/g, "[secret]");
+
+  it("leaves our own words, and hides the same words in what a sentence quotes", () => {
+    const filter = keyedFilter(newKey()).declare(["test", "code"]);
+    filter.learn("ended with");
+    assert.equal(
+      plain(filter.sentence("the test ended with exit code 1: wrong password test, it ended with code")),
+      "the test ended with exit code 1: wrong password [secret], it [secret] [secret]",
+    );
+  });
+
+  it("hides only declared secrets in the name of a test case, with the same mark in every run", () => {
+    const filter = keyedFilter(newKey()).declare(["hunter2"]);
+    filter.learn("scheduler_test");
+    const name = "scheduler_test.login[/a?b=1-hunter2]";
+    assert.equal(filter.caseName(name), "scheduler_test.login[/a?b=1-[secret]]");
+    assert.equal(
+      plain(filter.sentence(`${name}: no database scheduler_test`, [name])),
+      "scheduler_test.login[/a?b=1-[secret]]: no database [secret]",
+    );
+  });
+
+  it("hides what is left of a value that we cut short", () => {
+    const filter = new SecretFilter().declare(["swordfish"]);
+    filter.learn("correct-horse-battery");
+    assert.equal(
+      filter.sentence("a sword… correct-ho… a sw… correct… db://me:pw… db://host:54…"),
+      "a [secret]… [secret]… a sw… correct… db://me:[secret]… db://host:54…",
+    );
+  });
+});
+
 describe("the matcher", () => {
   it("finds the same as a plain search, for few strings and for many", () => {
     const text = (minLength: number, maxLength: number): fc.Arbitrary<string> =>
