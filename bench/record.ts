@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { Decoder } from "../automation/exchange/capture/decoder";
-import { RecordFile } from "../automation/exchange/capture/record-file";
+import { ExchangeRecord } from "../automation/exchange/capture/record";
 import { execute, row } from "./common";
 import { eventChunk, http, streamHead, TcpPackets } from "./packets";
 
@@ -78,15 +78,15 @@ function* framework(tasks: number): Generator<Buffer[]> {
 }
 
 function measure(tasks: number, file: string): string {
-  const record = new RecordFile(file, { masters: "1.11.0", agents: ["1.11.0"] });
+  const record = new ExchangeRecord({ file, secrets: ["a declared secret"] });
+  record.begin({ masters: "1.11.0", agents: ["1.11.0"] });
   let lines = 0;
   const decoder = new Decoder({
     nodes: [master],
-    secrets: ["a declared secret"],
     definitions: () => Promise.reject(new Error("not needed")),
-    onLine: (line, source) => {
+    onLine: (line, wire) => {
       lines++;
-      record.add(line, source);
+      record.add(line, wire);
     },
   });
   decoder.isOpen = true;

@@ -1,25 +1,20 @@
 import { errorMessage } from "../../engine/error-message";
 import { type HostLinks, linkOf, withHosts } from "../../engine/hosts";
-import type { Secrets } from "../../engine/redact";
 import { within } from "../../engine/within";
 import type { ClusterPlan, HostPlan } from "../../plan/types";
 import { agentTraffic } from "../exchange/capture/agent-traffic";
 import type { CaptureSite } from "../exchange/capture/capture";
 import { ContactWatch } from "../exchange/capture/contact-watch";
 import { Decoder } from "../exchange/capture/decoder";
-import { RecordFile } from "../exchange/capture/record-file";
+import { ExchangeRecord, type RecordOptions } from "../exchange/capture/record";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
 import type { ForwardedPort, Reach, Recorder, Recording } from "../exchange/recording";
 import { deliver } from "../images/deliver";
 import { located } from "../inventory/host-addresses";
 
-export interface RecordingOptions {
+export interface RecordingOptions extends RecordOptions {
   readonly recorder: Recorder;
-  /** The filter that hides values in the messages, and learns them. */
-  readonly secrets: Secrets;
-  /** The path of the record, if one is to be written. */
-  readonly file?: string | undefined;
   /** Whether to also watch for the test's first request to any node, and record its requests to agents. */
   readonly watchesContact?: boolean;
   /** Shortens every wait. */
@@ -38,11 +33,10 @@ export function recordExchange(plan: ClusterPlan, options: RecordingOptions): Re
 }
 
 class ClusterRecording implements Recording {
-  readonly gaps: Gap[] = [];
   readonly #plan: ClusterPlan;
   readonly #options: RecordingOptions;
   readonly #decoder: Decoder;
-  readonly #listeners = new Set<(line: Message | Gap) => void>();
+  readonly #record: ExchangeRecord;
   readonly #closed = new AbortController();
   readonly #attached: Promise<void>;
   readonly #contact: ContactWatch;
@@ -53,17 +47,19 @@ class ClusterRecording implements Recording {
   #failure: string | undefined;
   /** Why the capture on some host did not start. */
   #unwatched: string | undefined;
-  #file: RecordFile | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(plan: ClusterPlan, options: RecordingOptions) {
     [this.#plan, this.#options] = [plan, options];
     const nodes = plan.readiness.nodes.filter(({ role }) => role === "master" || role === "agent");
+    this.#record = new ExchangeRecord(options);
     this.#decoder = new Decoder({
       nodes: nodes.map(({ address, port }) => `${address}:${port}`),
-      secrets: options.secrets,
       definitions: async () => (await import("../images/message-definitions.js")).messageDefinitions(plan),
-      onLine: (line, source) => this.#report(line, source),
+      onLine: (line, wire) => {
+        if (line.kind !== "gap") for (const tap of this.#taps) tap.notice(line);
+        this.#record.add(line, wire);
+      },
       // Messages that wait for the timer survive into V8's old generation, whose collection costs more than decoding.
       onPause: () => this.#release(),
     });
@@ -80,6 +76,10 @@ class ClusterRecording implements Recording {
     this.#othersAttached = others.length === 0 ? Promise.resolve() : this.#attach(others);
   }
 
+  get gaps(): readonly Gap[] {
+    return this.#record.gaps;
+  }
+
   async begin(): Promise<void> {
     const watching = Promise.all([this.#attached, this.#othersAttached]).then(() => this.#contact.begin());
     const [late, lateToWatch] = await Promise.all([
@@ -91,11 +91,10 @@ class ClusterRecording implements Recording {
     ]);
     if (lateToWatch !== undefined) this.#contact.miss(`the capture did not start: ${lateToWatch}`);
     this.#decoder.isOpen = true;
-    const { file } = this.#options;
     const versionsOf = (wanted: string): string[] =>
       this.#plan.readiness.nodes.flatMap(({ role, version }) => (role === wanted ? (version ?? []) : []));
     const versions = { masters: versionsOf("master")[0] ?? "", agents: [...new Set(versionsOf("agent"))] };
-    if (file !== undefined) this.#write(() => (this.#file = new RecordFile(file, versions)));
+    this.#record.begin(versions);
     const failure = this.#failure ?? late;
     if (failure !== undefined) this.#decoder.gap("not-started", `the recording did not start: ${failure}`);
     const unwatched = this.#unwatched ?? lateToWatch;
@@ -113,8 +112,7 @@ class ClusterRecording implements Recording {
   }
 
   listen(listener: (line: Message | Gap) => void): Disposable {
-    this.#listeners.add(listener);
-    return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
+    return this.#record.listen(listener);
   }
 
   catchUp(): Promise<void> {
@@ -146,11 +144,7 @@ class ClusterRecording implements Recording {
     this.#closed.abort();
     for (const tap of this.#taps) tap.close();
     this.#contact.close();
-    this.#write(() => {
-      const dropped = this.#file?.end(at);
-      if (dropped !== undefined) this.gaps.push(dropped);
-    });
-    this.#file = undefined;
+    this.#record.end(at);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -214,7 +208,7 @@ class ClusterRecording implements Recording {
   #release(): void {
     if (!this.#decoder.isOpen) return;
     this.#decoder.release(this.#taps.length > 1 ? Date.now() - reorderMilliseconds : Infinity);
-    this.#write(() => this.#file?.flush());
+    this.#record.flush();
   }
 
   async #catchUpTaps(): Promise<void> {
@@ -238,23 +232,5 @@ class ClusterRecording implements Recording {
     return within(finished, limit, late, signal).catch(
       (error: unknown) => errorMessage(error).split("\n", 1)[0],
     );
-  }
-
-  #report(line: Message | Gap, source: string | undefined): void {
-    if (line.kind === "gap") this.gaps.push(line);
-    else for (const tap of this.#taps) tap.notice(line);
-    this.#write(() => this.#file?.add(line, source));
-    for (const listener of this.#listeners) listener(line);
-  }
-
-  /** After a failed write the file lacks its last line, which tells a reader that it is incomplete. */
-  #write(work: () => unknown): void {
-    try {
-      work();
-    } catch (error) {
-      this.#file = undefined;
-      const text = `the record cannot be written (${errorMessage(error)})`;
-      this.gaps.push({ kind: "gap", reason: "cut-short", text, after: 0 });
-    }
   }
 }

@@ -41,7 +41,7 @@ export function drillCluster(
       ? await prepareRecorder(undefined, { signal, say, registry, platform: toolsPlatform(plan) })
       : undefined;
     signal.throwIfAborted();
-    await using recording = recorder && recordExchange(plan, { recorder, secrets: [], signal });
+    await using recording = recorder && recordExchange(plan, { recorder, signal });
     using witness = witnessOf(recording, testEnded);
     await recording?.begin();
     return await performDrill(plan, drill, site, {

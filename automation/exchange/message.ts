@@ -51,7 +51,8 @@ export interface Message {
   readonly headers?: Readonly<Record<string, string>>;
   /**
    * Calls and events have the shape of the v1 JSON API (`{ type: "UPDATE", update: { status } }`), whatever their
-   * protocol. Other bodies are parsed JSON or text. A protobuf field without a definition appears as `"#17"`.
+   * protocol. Other bodies are parsed JSON, text, or the list of calls in a streamed request. A protobuf field without
+   * a definition appears as `"#17"`.
    */
   readonly body?: Json;
   /** The size in bytes of a body that was too large to keep in full. */

@@ -1,6 +1,5 @@
 import type { MessageMoment } from "../../../config/drills/drill-spec";
 import { stepText } from "../../../config/drills/message-moment";
-import { SecretFilter } from "../../../plan/hidden/filter";
 import { StepReader } from "../../claims/steps";
 import { Connection, type Part, type Request } from "../../exchange/capture/connection";
 import type { Definitions } from "../../exchange/capture/protobuf";
@@ -39,7 +38,7 @@ const askAgain = [307, 401, 503];
 export class Gate implements SocketEvents {
   readonly #moment: MessageMoment;
   readonly #sockets: Sockets;
-  readonly #translator = new Translator(new SecretFilter());
+  readonly #translator = new Translator();
   readonly #steps = new StepReader();
   /** By the number of the client's socket. */
   readonly #links = new Map<number, Link>();

@@ -1,20 +1,17 @@
 import { errorMessage } from "../../../engine/error-message";
-import { filterOf, type Secrets } from "../../../engine/redact";
-import type { SecretFilter } from "../../../plan/hidden/filter";
+import { excerpt } from "../mask";
 import type { Gap, Message } from "../message";
 import { Connection, type Observer, type Part } from "./connection";
 import type { Definitions } from "./protobuf";
 import { type Endpoint, TcpStreams } from "./tcp";
-import { isProtobuf, Translator } from "./translate";
+import { isProtobuf, Translator, type WireBody } from "./translate";
 
 export interface DecoderOptions {
   /** The addresses of the cluster's masters and agents. */
   readonly nodes: readonly Endpoint[];
-  readonly secrets: Secrets;
   /** Provides Mesos' message definitions. Called when the first protobuf message arrives. */
   readonly definitions: () => Promise<Definitions>;
-  /** @param source the JSON text of the message's body, if that is known */
-  readonly onLine: (line: Message | Gap, source?: string) => void;
+  readonly onLine: (line: Message | Gap, wire?: WireBody) => void;
   /** Called whenever a capture has handed over all the packets that it has for now. */
   readonly onPause?: () => void;
 }
@@ -35,8 +32,7 @@ const maxGaps = 100;
 /** Turns the packets of a cluster's masters and agents into one sequence of messages and gaps. */
 export class Decoder {
   readonly #options: DecoderOptions;
-  readonly #translator: Translator;
-  readonly #secrets: SecretFilter;
+  readonly #translator = new Translator();
   readonly #said = new Set<string>();
   #queue: Part[] = [];
   #queuedBytes = 0;
@@ -47,8 +43,6 @@ export class Decoder {
 
   constructor(options: DecoderOptions) {
     this.#options = options;
-    this.#secrets = filterOf(options.secrets);
-    this.#translator = new Translator(this.#secrets);
   }
 
   /** @param address where the node listens */
@@ -87,7 +81,7 @@ export class Decoder {
     if (!this.isOpen || this.#said.has(key) || (this.#said.size >= maxGaps && this.#said.has(reason))) return;
     this.#said.add(key);
     if (!minor) this.#said.add(reason);
-    const line = this.#secrets.text(text).replace(/\s+/g, " ").slice(0, 300);
+    const line = excerpt(text, 300);
     this.#options.onLine({ kind: "gap", reason, text: line, after: this.#last, ...(minor ? { minor } : {}) });
   }
 
@@ -103,10 +97,11 @@ export class Decoder {
       count++;
       this.#queuedBytes -= part.body.size;
       this.#guarded(() => {
-        const { message, problem, source } = this.#translator.translate(part);
+        const translated = this.#translator.translate(part);
+        const { message, problem } = translated;
         if (problem !== undefined) this.gap("undecodable", problem);
         this.#last = message.id;
-        this.#options.onLine(message, source);
+        this.#options.onLine(message, translated);
       });
     }
     this.#queue = this.#queue.slice(count);

@@ -1,26 +1,27 @@
 import { gunzipSync } from "node:zlib";
-import type { SecretFilter } from "../../../plan/hidden/filter";
-import { isObject } from "../json";
+import { isObject, listAt, textAt } from "../json";
 import type { Json, JsonObject, Message } from "../message";
-import { maxBody } from "./body";
+import { maxBody, Records } from "./body";
 import { type Part, pidOf } from "./connection";
 import type { Head } from "./http";
 import { asV1, shortName } from "./libmesos";
 import { decodeProtobuf, type Definitions } from "./protobuf";
-import { hideInBody, RepeatedTexts } from "./secrets";
-
-/** The most that is kept of a body other than a call or an event, in characters. Tests often poll /state. */
-const maxOtherBody = 256 * 1024;
 
 /** The events of the operator API. Its SUBSCRIBED and HEARTBEAT look like those of a scheduler. */
 const operatorEvent = /^(?:TASK|AGENT|FRAMEWORK)_(?:ADDED|UPDATED|REMOVED)$/;
 
+/** What a message's body was on the wire. */
+export interface WireBody {
+  /** In bytes. */
+  readonly size: number;
+  /** Its JSON text, if it came as a JSON object. */
+  readonly source: string | undefined;
+}
+
 /** A message, and why its body is missing if it is a call or an event that could not be decoded. */
-export interface Translated {
+export interface Translated extends WireBody {
   readonly message: Message;
   readonly problem: string | undefined;
-  /** The body's JSON text as it was sent, if it is an object without escapes, and nothing was hidden or clipped. */
-  readonly source: string | undefined;
 }
 
 interface Content {
@@ -43,10 +44,8 @@ function declaresProtobuf({ headers }: Head): boolean {
   );
 }
 
-/** Turns what was on the wire into the messages of a record. */
+/** Turns what was on the wire into messages, with nothing hidden. */
 export class Translator {
-  readonly #secrets: SecretFilter;
-  readonly #repeated: RepeatedTexts;
   /** The framework id of each libmesos scheduler. */
   readonly #frameworks = new Map<string, string>();
   #messages = 0;
@@ -55,15 +54,11 @@ export class Translator {
   /** The definitions, or why there are none. */
   definitions: Definitions | string | undefined;
 
-  constructor(secrets: SecretFilter) {
-    this.#secrets = secrets;
-    this.#repeated = new RepeatedTexts(secrets);
-  }
-
   translate(part: Part): Translated {
     const { wire } = part.request;
     const { fields, content } = wire === undefined ? this.#ofHttp(part) : this.#ofLibmesos(part, wire);
     const { kind, protocol, type, ...rest } = fields;
+    const { size } = part.body;
     const id = ++this.#messages;
     const matters = kind === "call" || kind === "event";
     const message: Message = {
@@ -73,15 +68,18 @@ export class Translator {
       ...part.connection.place,
       connection: (part.connection.number ??= ++this.#connections),
       protocol,
-      type: this.#repeated.text(type).slice(0, 200),
+      type,
       ...rest,
-      ...this.#bodyOf(part, content, matters),
+      ...(content.value === undefined
+        ? (size > 0 || part.cut === true) && { clipped: size }
+        : { body: content.value }),
     };
     if (part.role === "request") Object.assign(part.request, { id, type: message.type });
     return {
       message,
       problem: matters || typeof this.definitions === "string" ? content.problem : undefined,
-      source: message.body === content.value && isObject(content.value) ? content.source : undefined,
+      size,
+      source: isObject(content.value) ? content.source : undefined,
     };
   }
 
@@ -108,8 +106,8 @@ export class Translator {
         protocol: "libmesos",
         type,
         wire,
-        pid: this.#repeated.text(pid),
-        ...this.#framework(framework),
+        pid,
+        ...ofFramework(framework),
       },
       content: body === undefined ? content : { value: body },
     };
@@ -123,8 +121,7 @@ export class Translator {
     const node = part.connection.place.agent === undefined ? "master" : "agent";
     const definition = api && `mesos.v1.${api === "operator" ? node : api}.${name}`;
     const content = this.#decode(part, protocol === "protobuf" ? definition : undefined);
-    const named = (content.value as JsonObject | null | undefined)?.type;
-    const type = typeof named === "string" ? named : "UNKNOWN";
+    const type = textAt(listAt(content.value)[0] ?? content.value, "type") || "UNKNOWN";
     const reply = request.id === undefined ? {} : { inReplyTo: request.id };
     if (role === "record") {
       request.framework ??= frameworkIn(content.value);
@@ -134,11 +131,11 @@ export class Translator {
           content,
         };
       return {
-        fields: { kind: "event", protocol, type, ...this.#framework(request.framework), ...reply },
+        fields: { kind: "event", protocol, type, ...ofFramework(request.framework), ...reply },
         content,
       };
     }
-    const headers = this.#repeated.headers(head.headers);
+    const { headers } = head;
     if (role === "response") {
       // An error is plain text whatever the call's encoding, and a response belongs to its call's protocol.
       const asked = request.head && api && declaresProtobuf(request.head) ? "protobuf" : protocol;
@@ -151,7 +148,7 @@ export class Translator {
       } as const;
       return { fields: { kind: "response", ...fields }, content };
     }
-    const details = { url: this.#repeated.text(head.url), headers };
+    const details = { url: head.url, headers };
     if (api !== "scheduler")
       return {
         fields: {
@@ -163,46 +160,41 @@ export class Translator {
         content,
       };
     return {
-      fields: { kind: "call", protocol, type, ...this.#framework(frameworkIn(content.value)), ...details },
+      fields: { kind: "call", protocol, type, ...ofFramework(frameworkIn(content.value)), ...details },
       content,
     };
   }
 
-  #framework(id: string | undefined): Pick<Message, "framework"> {
-    return id === undefined ? {} : { framework: this.#repeated.text(id) };
-  }
-
   /** @param definition the name of the protobuf message. Without it, the body is JSON or text. */
-  #decode({ head, body, cut }: Part, definition: string | undefined): Content {
+  #decode({ role, head, body, cut }: Part, definition: string | undefined): Content {
     let { bytes } = body;
     if (bytes === undefined) return { problem: `a message of ${body.size} bytes was too large to decode` };
     if (cut === true) return {};
     try {
       if (head.headers["content-encoding"] === "gzip" && bytes.length > 0)
         bytes = gunzipSync(bytes, { maxOutputLength: maxBody });
-      if (definition === undefined) return bytes.length === 0 ? {} : textOrJson(bytes);
-      if (bytes.length === 0 && head.status > 0) return {};
-      if (typeof this.definitions !== "object")
-        return { problem: `protobuf was not decoded: ${this.definitions ?? ""}` };
-      return { value: decodeProtobuf(this.definitions, definition, bytes) };
+      if (bytes.length === 0 && (definition === undefined || head.status > 0)) return {};
+      const isStream = role === "request" && head.headers["content-type"]?.includes("recordio") === true;
+      return isStream ? this.#decodeStream(bytes, definition) : this.#decodeOne(bytes, definition);
     } catch {
       return { problem: `a message is not valid ${definition === undefined ? "gzip" : "protobuf"}` };
     }
   }
 
-  #bodyOf(
-    { body, cut }: Part,
-    { value, source }: Content,
-    keepAll: boolean,
-  ): Pick<Message, "body" | "clipped"> {
-    if (value === undefined) return body.size > 0 || cut === true ? { clipped: body.size } : {};
-    const clean = hideInBody(value, this.#secrets, source);
-    // Check the size on the wire first, which is free. Neither gzip nor protobuf shrinks JSON a hundredfold.
-    if (keepAll || body.size * 100 < maxOtherBody) return { body: clean };
-    const text = typeof clean === "string" ? clean : JSON.stringify(clean);
-    return text.length > maxOtherBody
-      ? { body: text.slice(0, maxOtherBody), clipped: body.size }
-      : { body: clean };
+  /** A container's input is a stream of calls in one request. */
+  #decodeStream(bytes: Buffer, definition: string | undefined): Content {
+    const records = new Records().add(bytes) ?? [];
+    const calls = records.map((record) => this.#decodeOne(record.bytes ?? Buffer.alloc(0), definition));
+    if (calls.length > 0 && calls.every(({ value }) => isObject(value)))
+      return { value: calls.map(({ value }) => value ?? null) };
+    return { problem: calls.find(({ problem }) => problem)?.problem ?? "a message is not valid RecordIO" };
+  }
+
+  #decodeOne(bytes: Buffer, definition: string | undefined): Content {
+    if (definition === undefined) return textOrJson(bytes);
+    if (typeof this.definitions !== "object")
+      return { problem: `protobuf was not decoded: ${this.definitions ?? ""}` };
+    return { value: decodeProtobuf(this.definitions, definition, bytes) };
   }
 }
 
@@ -226,6 +218,10 @@ function textOrJson(bytes: Buffer): Content {
       ? { problem: "a message is neither text nor declared as protobuf" }
       : { value: text };
   }
+}
+
+function ofFramework(id: string | undefined): Pick<Message, "framework"> {
+  return id === undefined ? {} : { framework: id };
 }
 
 function frameworkIn(body: Json | undefined): string | undefined {

@@ -5,8 +5,10 @@ import * as protobuf from "protobufjs";
 import { FileDescriptorProto } from "protobufjs/ext/descriptor";
 import { Decoder, type DecoderOptions } from "../../../automation/exchange/capture/decoder";
 import { definitionsIn } from "../../../automation/exchange/capture/definitions";
+import { LineFilter } from "../../../automation/exchange/capture/secrets";
 import type { Gap, Message } from "../../../automation/exchange/message";
 import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets";
+import { filterOf } from "../../../engine/redact";
 
 // The packets and the definitions are stand-ins. test/e2e/exchange.test.ts records real ones.
 const [master, agent, client] = ["10.0.0.2:5050", "10.0.1.1:5051", "10.0.0.1:40000"];
@@ -85,16 +87,23 @@ function encoded(...fields: (string | Uint8Array | undefined)[]): Uint8Array {
   return writer.finish();
 }
 
+/** Returns the lines as a record has them. `sources` receives the JSON text that the record reuses for each. */
 async function decode(
   packets: readonly Buffer[],
-  options: Partial<DecoderOptions> = {},
+  {
+    secrets = [],
+    sources = [],
+    ...options
+  }: Partial<DecoderOptions> & { secrets?: string[]; sources?: unknown[] } = {},
 ): Promise<{ messages: Message[]; gaps: Gap[] }> {
   const [messages, gaps]: [Message[], Gap[]] = [[], []];
+  const filter = new LineFilter(filterOf(secrets));
   const decoder = new Decoder({
     nodes: [master, agent],
-    secrets: [],
     definitions: () => Promise.resolve(definitionsIn(library)!),
-    onLine: (line, source) => {
+    onLine: (sent, wire) => {
+      const { line, source } = filter.hide(sent, wire);
+      sources.push(source);
       if (line.kind === "gap") return void gaps.push(line);
       // The record uses the source in place of the body, so it must not have what was hidden or clipped.
       const body: unknown = source === undefined ? line.body : JSON.parse(source);
@@ -225,9 +234,7 @@ describe("decoding a master's packets", () => {
     const sources: (string | undefined)[] = [];
     await decode(
       bodies.flatMap((body) => dialogue(http(scheduler, body))),
-      {
-        onLine: (_, source) => void sources.push(source),
-      },
+      { sources },
     );
     assert.deepEqual(sources, [undefined, undefined, bodies[2]]);
   });
@@ -374,6 +381,50 @@ describe("decoding a master's packets", () => {
     );
   });
 
+  describe("a streamed request", () => {
+    const typed = btoa("typed-hunter2\n");
+    const input = (data: string): object => ({
+      type: "ATTACH_CONTAINER_INPUT",
+      attach_container_input: { process_io: { data: { type: "STDIN", data } } },
+    });
+    const streamed = (type: string, ...records: Buffer[]): Buffer =>
+      http("POST /api/v1", Buffer.concat(records.flatMap((one) => [Buffer.from(`${one.length}\n`), one])), {
+        "Content-Type": "application/recordio",
+        "Message-Content-Type": type,
+      });
+
+    it("becomes the list of its calls, and what was typed is hidden there and later", async () => {
+      const calls = [{ type: "ATTACH_CONTAINER_INPUT" }, input(typed)];
+      const request = streamed("application/json", ...calls.map((one) => Buffer.from(JSON.stringify(one))));
+      const { messages } = await decode(
+        dialogue(request, http("HTTP/1.1 400 Bad Request", "got typed-hunter2")),
+      );
+      assert.deepEqual(
+        messages.map(({ type, body }) => [type, body]),
+        [
+          ["POST /api/v1 ATTACH_CONTAINER_INPUT", [calls[0], input("[secret]")]],
+          ["POST /api/v1 ATTACH_CONTAINER_INPUT", "got [secret]"],
+        ],
+      );
+    });
+
+    it("is left out if one of its records cannot be decoded", async () => {
+      const request = streamed("application/json", Buffer.from("{}"), Buffer.from(typed));
+      const [message] = (await decode(dialogue(request))).messages;
+      assert.deepEqual([message?.body, message?.clipped], [undefined, 27]);
+    });
+  });
+
+  it("keeps the text of a refusal, but of no other response", async () => {
+    const { messages } = await decode(
+      dialogue(
+        ...[http("GET /files/download"), http("HTTP/1.1 200 OK", "login: hunter2")],
+        ...[http("GET /files/download"), http("HTTP/1.1 404 Not Found", "No such file")],
+      ),
+    );
+    assert.deepEqual([messages[1]?.body, messages[3]?.body], ["[secret]", "No such file"]);
+  });
+
   describe("secrets", () => {
     const [secret, declared, pin] = ["hunter2", 'de"clared value', "48151623"];
     const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -392,6 +443,11 @@ describe("decoding a master's packets", () => {
         `a=1&b=[{"labels": {"a": "&${secret}"}}]`,
       ),
       "a variable in invalid JSON": http(scheduler, `{"env": {"A": "${secret}"`),
+      "a bare word in invalid JSON": http(scheduler, `{type: KILL, a: [${secret}]}`),
+      "a body of plain text": http("POST /api/v1", `login: ${secret}`),
+      "RecordIO without its content type": http("POST /api/v1", `15\n{"a":"${secret}"}`),
+      "a body of base64": http("POST /x", base64(secret)),
+      "lines that only begin like a form": http("POST /x", `a=1\nb=${secret}`),
       "a Credential": http(scheduler, { credential: { principal: "me", secret } }),
       "a Secret in a variable": http(scheduler, {
         variables: [{ name: "A", type: "SECRET", secret: value }],
