@@ -1,5 +1,4 @@
 import { setTimeout as pause } from "node:timers/promises";
-import type { Learned } from "../../config/drills/drill-spec";
 import { withRemedy } from "../../config/problems/wording";
 import type { Asked } from "../../engine/authorized-get";
 import type { HostLinks } from "../../engine/hosts";
@@ -9,7 +8,7 @@ import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import type { OperatorState } from "../../readiness/operator-state";
 import { gentlePause, waitFor } from "../../readiness/wait";
 import type { DrillResult } from "../report/run-report";
-import { drilledFrameworks, type Facts } from "./facts";
+import { drilledFrameworks, type ExpectedTasks, type Facts } from "./facts";
 import { noHistory, withObservation, withNoResponse } from "./history";
 import { awaitedClaim, reportsRecovery } from "./judge";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
@@ -44,7 +43,7 @@ export interface JudgeOptions {
 interface MonitorOptions extends Pick<Facts, "earlier" | "waive"> {
   readonly witness: Witness;
   /** The tasks without the fault, for the claim `outcome`. */
-  readonly expected?: Learned["outcome"] | undefined;
+  readonly expected?: ExpectedTasks | undefined;
 }
 
 const pollMilliseconds = 250;

@@ -1,7 +1,6 @@
-import type { TaskTally } from "../../config/drills/drill-spec";
 import { count } from "../../plan/changes/wording";
 import type { OperatorState, OperatorTask } from "../../readiness/operator-state";
-import { failed, type Finding, notChecked, passed, shown, skipped, worstOf } from "./facts";
+import { type ExpectedTasks, failed, type Finding, notChecked, passed, shown, worstOf } from "./facts";
 import { isActive } from "./history";
 import { kindOf } from "./task-book";
 import type { Testimony } from "./witness";
@@ -9,8 +8,7 @@ import type { Testimony } from "./witness";
 export const outcomeTitle = "the framework has the same tasks as without the fault";
 
 export interface OutcomeFacts {
-  /** The tasks at the end of the test without a fault, or why they are not known. */
-  readonly expected: TaskTally | string;
+  readonly expected: ExpectedTasks;
   /** Undefined if no leading master answered. */
   readonly state: OperatorState | undefined;
   readonly testimony: Testimony;
@@ -34,12 +32,12 @@ const killMilliseconds = 10_000;
 
 /** Checks the claim that the framework ends up with the same tasks as in a run without the fault. */
 export function outcomeClaim({ expected, state, testimony, stage }: OutcomeFacts): Finding {
-  if (typeof expected === "string") return skipped(expected);
+  if ("unknown" in expected) return notChecked(expected.unknown);
   if ("missing" in testimony) return notChecked(testimony.missing);
   if (state === undefined) return notChecked("no leading master answered GET_STATE");
   const { book } = testimony;
   const live = liveTasks(state, testimony);
-  const [wanted, found] = [new Map(Object.entries(expected)), new Map(Object.entries(book.tally()))];
+  const [wanted, found] = [new Map(Object.entries(expected.tally)), new Map(Object.entries(book.tally()))];
   const ofKind = (kind: string): Finding[] => {
     const [without, { finished, killed }] = [wanted.get(kind) ?? none, found.get(kind) ?? none];
     const ids = live.flatMap((task) => (task.kind === kind ? shown(task.id) : []));

@@ -1,10 +1,12 @@
-import type { TaskTally } from "../../config/drills/drill-spec";
 import { listAt, textAt } from "../exchange/json";
 import { withoutNumbers } from "../exchange/mask";
 import type { Message } from "../exchange/message";
 import { launchedIn, statusIn } from "./fields";
 import { isActive } from "./history";
 import { isOfHttpApi } from "./steps";
+
+/** Counts of tasks at the end of a test, by their name without its numbers and ids. */
+export type TaskTally = Readonly<Record<string, Readonly<Record<"live" | "finished" | "killed", number>>>>;
 
 /** A task, as far as its framework's messages show it. */
 export interface KnownTask {

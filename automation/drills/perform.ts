@@ -5,6 +5,7 @@ import { PreconditionError } from "../../engine/precondition";
 import { faultsOf, schedulerOf } from "../../plan/drills/faults";
 import { faultText, undoText } from "../../plan/drills/wording";
 import type { ClusterPlan, ReadinessNode } from "../../plan/types";
+import type { ExpectedTasks } from "../claims/facts";
 import { monitorCluster } from "../claims/monitor";
 import { requireFullView } from "../claims/visibility";
 import type { Witness } from "../claims/witness";
@@ -40,6 +41,8 @@ export interface PerformOptions extends Pick<Subject, "needsFramework"> {
     /** Set if the drill is at a message. */
     readonly gate: OpenGate | undefined;
     readonly sightings: Sightings | undefined;
+    /** Set if the drill has a baseline. */
+    readonly expected: ExpectedTasks | undefined;
     /** Called when the fault is about to begin, with a promise for its end. */
     readonly onFault: (undone: Promise<unknown>) => void;
   };
@@ -73,7 +76,7 @@ export async function performDrill(
   await using monitor = await monitorCluster(
     plan.readiness,
     links,
-    { ...subject, waive: drill.waive ?? [], witness: options.witness, expected: drill.learned?.outcome },
+    { ...subject, waive: drill.waive ?? [], witness: options.witness, expected: cell?.expected },
     signal,
   );
   // Prefer the state on which the claims are based, because the framework may have left since the moment.

@@ -1,16 +1,20 @@
 /** The exports of `mesos-matrix/automation`: matrices and clusters for scripts and tests. */
 import "./node-check";
 
-export { loadClusterFile as readClusterFile, loadMatrixFile as readMatrixFile } from "../../config/load";
+export { loadClusterFile as readClusterFile } from "../../config/load";
 export { ConfigError, type Problem } from "../../config/problems/problem";
-export type { CellSpec, ClusterSpec, MatrixSpec, TestSpec } from "../../config/spec";
+export type { ClusterSpec, TestSpec } from "../../config/spec";
 export type { Endpoints, NodeEndpoint } from "../cluster/endpoints";
-export { runMatrix, type RunOptions } from "../matrix/run";
+export { readMatrixFile, runMatrix, type RunOptions } from "./matrix";
 export { PreconditionError } from "../../engine/precondition";
 export type { CellResult, DrillResult, RunReport, Verdict } from "../report/run-report";
 export type { Selection } from "../matrix/selection";
 export type { Shard } from "../matrix/shard";
-export type { RunEvent } from "../matrix/events";
+export type {
+  ReleasedCell as CellSpec,
+  ReleasedEvent as RunEvent,
+  ReleasedMatrix as MatrixSpec,
+} from "../matrix/released";
 export { ClusterError, withCluster, type RunningCluster, type WithClusterOptions } from "./cluster";
 export { DrillError, type DrillConfig } from "./drill";
 export { clusterSpec, matrixSpec, type ClusterConfig, type MatrixConfig } from "./specs";

@@ -3,7 +3,8 @@ import { parseCluster } from "../../config/cluster-file";
 import type { clusterSchema } from "../../config/cluster-schema";
 import type { matrixFileSchema } from "../../config/file-schema";
 import { parseMatrix } from "../../config/matrix";
-import type { ClusterSpec, MatrixSpec } from "../../config/spec";
+import type { ClusterSpec } from "../../config/spec";
+import type { ReleasedMatrix } from "../matrix/released";
 
 /** The keys under `cluster:` in a file. */
 export type ClusterConfig = z.input<typeof clusterSchema>;
@@ -26,6 +27,6 @@ export function clusterSpec(cluster: ClusterConfig, name = "cluster"): ClusterSp
 }
 
 /** Validates the keys of a matrix file and builds a spec. @throws ConfigError with every problem */
-export function matrixSpec(matrix: MatrixConfig): MatrixSpec {
+export function matrixSpec(matrix: MatrixConfig): ReleasedMatrix {
   return parseMatrix(JSON.stringify({ apiVersion, kind: "Matrix", ...matrix }, null, 2), "matrix");
 }

@@ -5,12 +5,9 @@ import type { CellResult } from "../report/run-report";
 export type RunEvent =
   | { readonly kind: "note"; readonly text: string }
   /** Reports progress on preparing the images. Those of later cells may be prepared while earlier cells run. */
-  | {
-      readonly kind: "images";
-      readonly text: string;
-      /** Set if this is about a run of the test without its fault, which has a cluster. */
-      readonly rehearsal?: { readonly cell: string; readonly isOver: boolean };
-    }
+  | { readonly kind: "images"; readonly text: string }
+  /** Reports progress on the baselines. The baseline `cell` has a cluster until it `isOver`. */
+  | { readonly kind: "baseline"; readonly text: string; readonly cell?: string; readonly isOver?: boolean }
   /** The work on later cells' images has ended for now. */
   | { readonly kind: "prepared" }
   /** The first cell may now start. */

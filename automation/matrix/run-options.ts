@@ -1,8 +1,11 @@
+import * as path from "node:path";
 import type { CellResult } from "../report/run-report";
+import { defaultOut } from "../system/paths";
 import type { RunEvent } from "./events";
 import type { Timings } from "./order";
 import type { LookAhead } from "./overlap";
 import type { Selection } from "./selection";
+import { defaultIdleTimeout } from "./warm/policy";
 
 export interface RunOptions {
   /** The command that repeats the run with a retry. Reports show it beside a lead. */
@@ -68,4 +71,36 @@ export interface RunOptions {
   readonly superseded?: AbortSignal;
   /** When this signal aborts, the run stops immediately, without cleaning up. */
   readonly giveUp?: AbortSignal;
+}
+
+type WithoutDefault = "confirm" | "hostsProgram" | "onFolder" | "onBuilt";
+
+/** A run's options, with their defaults. */
+export type RunSettings = Pick<RunOptions, WithoutDefault> & {
+  readonly [Key in Exclude<keyof RunOptions, WithoutDefault>]: NonNullable<RunOptions[Key]>;
+};
+
+export function withDefaults(options: RunOptions): RunSettings {
+  const never = new AbortController().signal;
+  return {
+    ...options,
+    select: options.select ?? {},
+    concurrency: options.concurrency ?? "auto",
+    lookAhead: options.lookAhead ?? "auto",
+    timings: options.timings ?? new Map<string, number>(),
+    first: options.first ?? new Set<string>(),
+    retries: options.retries ?? 0,
+    keep: options.keep ?? "never",
+    reuse: options.reuse ?? false,
+    idleTimeout: options.idleTimeout ?? defaultIdleTimeout,
+    failFast: options.failFast ?? false,
+    strict: options.strict ?? false,
+    earlier: options.earlier ?? options.select?.failedIn?.cells ?? [],
+    refreshImages: options.refreshImages ?? false,
+    out: path.resolve(options.out ?? defaultOut),
+    onEvent: options.onEvent ?? (() => undefined),
+    signal: options.signal ?? never,
+    superseded: options.superseded ?? never,
+    giveUp: options.giveUp ?? never,
+  };
 }

@@ -41,6 +41,8 @@ export interface Turn {
   /** Aborts if the turn will never come. The reason is the cell's `Judged`. */
   readonly skipped: AbortSignal;
   readonly enter: (stage: Stage) => void;
+  /** Counts the cells that have yet to start. */
+  readonly queued: () => number;
   /** Call this when only the cluster's removal remains, so that the next cell can have its turn. */
   readonly end: (judged: Judged) => void;
 }
@@ -60,7 +62,9 @@ export interface Work<Cell extends QueuedCell> {
   /** Finds a cell's images, and returns its verdict if they are unavailable. A skipped cell's call is not awaited. */
   readonly prepare: (cell: Cell) => Promise<Judged | undefined>;
   readonly attempt: Attempt<Cell>;
-  readonly onResult: (result: CellResult) => void;
+  readonly onResult: (result: CellResult, cell: Cell) => void;
+  /** Names a cell that has a result, and that the evidence of a later cell has failed since. */
+  readonly failedSince?: () => string | undefined;
   /** Returns the position of the cell that should start next. Default: the first. */
   readonly choose?: ((waiting: readonly Cell[]) => number) | undefined;
   /** Reports this machine's load, by the same clock, until it is disposed of. */
@@ -77,7 +81,7 @@ export function testSlots({ parallel }: TestSpec): number {
  * Runs cells in order, unless `choose` prefers another, and reports each result as it arrives. It ends when every
  * attempt has, and then rejects with the first internal error, if there was one.
  */
-export function runCells<Cell extends QueuedCell>(
+export function scheduleCells<Cell extends QueuedCell>(
   cells: readonly Cell[],
   policy: Policy,
   work: Work<Cell>,
@@ -113,7 +117,7 @@ class Scheduler<Cell extends QueuedCell> {
   async run(cells: readonly Cell[]): Promise<void> {
     for (const cell of cells) {
       if (cell.decided === undefined) this.#queue.push(this.#entryOf(cell, []));
-      else this.#settle(unstarted(cell.about, cell.decided));
+      else this.#settle(cell, unstarted(cell.about, cell.decided));
     }
     const { signal, superseded = signal } = this.policy;
     using _interrupted = addAbortListener(signal, () => this.#wake());
@@ -172,6 +176,7 @@ class Scheduler<Cell extends QueuedCell> {
     if (signal.aborted) return skipped("interrupted", 130);
     if (superseded?.aborted === true) return skipped("a newer run replaced this one", 130);
     if (this.#errors.length > 0) return skipped("the run ended with an internal error", 1);
+    if (failFast) this.#failed ??= this.work.failedSince?.();
     return failFast && this.#failed !== undefined
       ? skipped(`${this.#failed} did not pass, and --fail-fast stops the run at the first such cell`, 0)
       : undefined;
@@ -183,6 +188,7 @@ class Scheduler<Cell extends QueuedCell> {
     if (!this.#dequeue(entry)) return;
     const { cell, results } = entry;
     this.#settle(
+      cell,
       results.length === 0 ? unstarted(cell.about, judged) : combineAttempts(results, this.policy.strict),
     );
   }
@@ -191,7 +197,7 @@ class Scheduler<Cell extends QueuedCell> {
     this.#enter(entry, "preparing");
     const decided = await this.work.prepare(entry.cell);
     if (decided === undefined) this.#enter(entry, "queued");
-    else if (this.#dequeue(entry)) this.#settle(unstarted(entry.cell.about, decided));
+    else if (this.#dequeue(entry)) this.#settle(entry.cell, unstarted(entry.cell.about, decided));
   }
 
   /** A cell keeps its turn for a retry. */
@@ -208,7 +214,7 @@ class Scheduler<Cell extends QueuedCell> {
       } while (entry.turn === "held" && this.#isRetried(result, results.length));
       // A removal that fails spoils a pass after the turn is over, so that retry needs another.
       if (this.#isRetried(result, results.length)) this.#queue.unshift(this.#entryOf(cell, results));
-      else this.#settle(combineAttempts(results, this.policy.strict));
+      else this.#settle(cell, combineAttempts(results, this.policy.strict));
     } catch (error) {
       // Record it before the slot is free.
       this.#errors.push(error);
@@ -222,6 +228,7 @@ class Scheduler<Cell extends QueuedCell> {
       given: entry.given.signal,
       skipped: entry.skipped.signal,
       enter: (stage) => this.#enter(entry, stage),
+      queued: () => this.#queue.length,
       end: (judged) => {
         if (this.#isRetried(judged, entry.results.length + 1)) return;
         if (mayRunAgain(judged)) this.#failed ??= entry.cell.about.displayName;
@@ -270,9 +277,9 @@ class Scheduler<Cell extends QueuedCell> {
     return this.#queue.length < length;
   }
 
-  #settle(result: CellResult): void {
+  #settle(cell: Cell, result: CellResult): void {
     if (mayRunAgain(result)) this.#failed ??= result.displayName;
-    this.work.onResult(result);
+    this.work.onResult(result, cell);
   }
 
   #inBackground(work: Promise<void>): void {

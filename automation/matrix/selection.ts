@@ -5,7 +5,8 @@ import type { CellSpec, MatrixSpec } from "../../config/spec";
 import { oneOf, show } from "../../config/problems/wording";
 import type { RunReport } from "../report/run-report";
 import { mayRunAgain } from "./results/verdicts";
-import type { Shard } from "./shard";
+import type { RunCell } from "./run-cell";
+import { isInShard, type Shard } from "./shard";
 
 /** Which cells of a matrix to run. */
 export interface Selection {
@@ -21,7 +22,7 @@ export interface Selection {
 
 /** A cell and its index in the whole run, counted across all shards. */
 export interface ChosenCell {
-  readonly cell: CellSpec;
+  readonly cell: RunCell;
   readonly index: number;
 }
 
@@ -32,8 +33,8 @@ export interface Chosen {
 }
 
 /**
- * Selects a run's cells, in file order. Cells are assigned to shards round-robin, so the shards are disjoint
- * and together cover the matrix. This function does no I/O.
+ * Selects a run's cells, in file order. Cells are assigned to shards round-robin. A sweep is in every shard, because
+ * the shards divide its steps. This function does no I/O.
  * @throws ConfigError with the valid values if no cell is selected
  */
 export function chooseCells({ cells }: Pick<MatrixSpec, "cells">, selection: Selection): Chosen {
@@ -44,8 +45,9 @@ export function chooseCells({ cells }: Pick<MatrixSpec, "cells">, selection: Sel
   const wanted = failedIn === undefined ? named : failedCells(named, failedIn);
   const placed = wanted.map((cell, index) => ({ cell, index }));
   return {
-    cells:
-      shard === undefined ? placed : placed.filter(({ index }) => index % shard.count === shard.index - 1),
+    cells: placed.filter(
+      ({ cell, index }) => isInShard(index, shard) || (isSweep(cell) && cell.refused.length === 0),
+    ),
     total: placed.length,
   };
 }
@@ -75,8 +77,8 @@ function readFilter(text: string, cells: readonly CellSpec[]): Filter {
 }
 
 /** A sweep stands for all its steps, which are not known until its test has run. */
-function isSweep({ drill }: CellSpec): boolean {
-  return drill?.when === "every" || drill?.when === "never";
+export function isSweep({ drill }: CellSpec): boolean {
+  return drill?.when === "every";
 }
 
 function axesOf(cells: readonly CellSpec[]): string[] {

@@ -216,6 +216,10 @@ const cell = z.strictObject({
     .regex(/^[0-9a-f]{16}$/)
     .describe("hash of its cluster and test: equal ones may use its verdict again"),
   simulated: z.boolean().describe("whether the Mesos in it is the simulator"),
+  sweep: z
+    .literal(true)
+    .optional()
+    .describe("present if it stands for a sweep whose steps never became known; every shard then has it"),
   images: z.array(image).describe("empty when the run ended before they were found"),
   builds: z.array(build).optional().describe("what the masters and agents reported about themselves"),
   project: project.optional().describe("absent if the run did not start in a git repository"),

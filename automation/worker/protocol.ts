@@ -5,6 +5,7 @@ import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import type { ClusterChange } from "../../plan/cluster-change";
+import type { ExpectedTasks } from "../claims/facts";
 import type { Reach, Recorder } from "../exchange/recording";
 import type {
   Build,
@@ -43,6 +44,16 @@ export interface CellJob {
   /** The upgrade to perform while the test runs, if any. */
   readonly upgrade?: ClusterUpgrade;
   readonly drill?: DrillSpec | undefined;
+  /** Set for a baseline, whose test runs without the drill's fault. */
+  readonly isBaseline?: true | undefined;
+  readonly expected?: Expectation | undefined;
+}
+
+/** What the baseline of a drill at a message has shown. */
+export interface Expectation {
+  readonly tasks: ExpectedTasks;
+  /** How long the test took. */
+  readonly seconds?: number | undefined;
 }
 
 /** An upgrade of a running cluster to another release. */
@@ -139,6 +150,8 @@ export interface AttemptFacts {
   readonly upgrade?: UpgradeOutcome | undefined;
   /** Absent if the cell has no drill, or its test never started. */
   readonly drill?: (DrillOutcome & { readonly steps: readonly CellEvent[] }) | undefined;
+  /** Whether the same test has had a framework in another cell or attempt. */
+  readonly frameworkSeen?: boolean;
   /** Set if a Docker engine stopped under the cluster. */
   readonly engineStop?: EngineStop | undefined;
   /** Absent unless the cluster has containers of the user's, and the test exited with 0. */
@@ -297,7 +310,12 @@ export interface TurnEnd {
   readonly judged: Judged;
 }
 
-export type FromWorker = Progress | Sharing | TurnEnd | Answer | Failure | Availability;
+/** The test has had a framework. A worker reports this, and the runner passes it on to the others. */
+export interface FrameworkSeen {
+  readonly kind: "framework-seen";
+}
+
+export type FromWorker = Progress | Sharing | FrameworkSeen | TurnEnd | Answer | Failure | Availability;
 
 export interface Assignment {
   readonly kind: "job";
@@ -308,7 +326,12 @@ export interface Assignment {
   readonly log?: string;
 }
 
-export type ToWorker = Assignment | Abort | { readonly kind: "preload" } | { readonly kind: "turn" };
+export type ToWorker =
+  | Assignment
+  | Abort
+  | FrameworkSeen
+  | { readonly kind: "preload" }
+  | { readonly kind: "turn" };
 
 /** The lines that a test printed during one interval. */
 export interface LineBatch {

@@ -29,6 +29,8 @@ export interface JobContext {
   readonly share: (learned: Learned) => void;
   /** Aborts when a cell's turn has come. */
   readonly turn: AbortSignal;
+  /** Aborts once the test has had a framework, in any cell of the run. Aborting it informs the other cells. */
+  readonly frameworkSeen: AbortController;
   /** Lets the next cell have its turn. */
   readonly endTurn: (judged: Judged) => void;
 }
@@ -48,7 +50,7 @@ export interface Service {
  */
 export function serveJobs({ work, isRoutine, preload }: Service): void {
   let cancel: AbortController | undefined;
-  let turn = new AbortController();
+  let [turn, frameworkSeen] = [new AbortController(), new AbortController()];
   let phaseNow: Phase | undefined;
   let preloaded: Promise<unknown> | undefined;
   let jobs = 0;
@@ -72,7 +74,16 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
     }
     // Wait until the message has left, so that the parent never gives a job that has begun to a second worker.
     await new Promise((resolve) => process.send?.({ kind: "accepted" } satisfies FromWorker, resolve));
-    const value = await work(job, { parent, signal, progress, warn, share, turn: turn.signal, endTurn });
+    const value = await work(job, {
+      parent,
+      signal,
+      progress,
+      warn,
+      share,
+      turn: turn.signal,
+      frameworkSeen,
+      endTurn,
+    });
     send({ kind: "answer", value });
     if (log === undefined || signal.aborted || !isRoutine(job, value)) return false;
     // The next cluster may get the same ports.
@@ -88,8 +99,8 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
       preloaded = preload().catch(() => undefined);
       return;
     }
-    if (message.kind === "turn") {
-      turn.abort();
+    if (message.kind === "turn" || message.kind === "framework-seen") {
+      (message.kind === "turn" ? turn : frameworkSeen).abort();
       return;
     }
     if (message.kind === "abort") {
@@ -101,7 +112,8 @@ export function serveJobs({ work, isRoutine, preload }: Service): void {
     }
     // The parent has died since it sent the job, or will give it to another worker.
     if (!process.connected) return;
-    turn = new AbortController();
+    [turn, frameworkSeen] = [new AbortController(), new AbortController()];
+    frameworkSeen.signal.onabort = () => send({ kind: "framework-seen" });
     const { signal } = (cancel = new AbortController());
     void serve(message, signal)
       .catch((error: unknown) => {

@@ -35,6 +35,8 @@ export interface Worker<J extends Job> {
 /** Connects a cell's worker to the rest of its run. */
 export interface CellLink {
   readonly onLearned: (learned: Learned) => void;
+  /** Aborts once the test has had a framework. The worker may be the one that aborts it. */
+  readonly frameworkSeen: AbortController;
   /** Aborts when the cell's turn has come. */
   readonly turn: AbortSignal;
   readonly onJudged: (judged: Judged) => void;
@@ -129,6 +131,7 @@ export class WorkerProcess {
     const onMessage = (message: FromWorker): void => {
       if (message.kind === "progress") onProgress(message);
       else if (message.kind === "learned") link?.onLearned(message.learned);
+      else if (message.kind === "framework-seen") link?.frameworkSeen.abort();
       else if (message.kind === "judged") link?.onJudged(message.judged);
       else if (message.kind === "answer" || message.kind === "failure") {
         end =
@@ -149,9 +152,12 @@ export class WorkerProcess {
     this.#keepParentAlive(true);
     this.#child.on("message", onMessage);
     this.#send({ kind: "job", job, parent: ownProcess(), ...(log === undefined ? {} : { log }) });
+    const onFramework =
+      link && addAbortListener(link.frameworkSeen.signal, () => this.#send({ kind: "framework-seen" }));
     const onTurn = link && addAbortListener(link.turn, () => this.#send({ kind: "turn" }));
     const ended = Promise.race([idle, this.exited]).then((died) => {
       over = true;
+      onFramework?.[Symbol.dispose]();
       onTurn?.[Symbol.dispose]();
       clearTimeout(timer);
       this.#child.off("message", onMessage);

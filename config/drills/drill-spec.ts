@@ -47,8 +47,8 @@ export type ClaimId = (typeof claimIds)[number];
 /** The validated settings of a drill, which injects a fault while a test runs. All times are in seconds. */
 export interface DrillSpec {
   readonly name: DrillName;
-  /** A run replaces `every` with one cell for each step. `never` is for its cells without a fault. */
-  readonly when: DrillMoment | MessageMoment | "every" | "never";
+  /** A run replaces `every` with one cell for each step. */
+  readonly when: DrillMoment | MessageMoment | "every";
   /** The delay between the event named by `when` and the start of the fault. */
   readonly after: number;
   /** How long the fault lasts. If undefined, the fault is undone as soon as it has taken effect. */
@@ -59,27 +59,10 @@ export interface DrillSpec {
   readonly waive?: readonly ClaimId[];
   /** The container that `scheduler-dies` kills, if the user named one. */
   readonly container?: string;
-  /** Added by a run, once it has run the test without a fault. */
-  readonly learned?: Learned;
 }
 
 /** The container that `scheduler-dies` kills by default. */
 export const schedulerContainer = "scheduler";
-
-/** The results of running a test without its fault. */
-export interface Learned {
-  /** How the tasks ended up, or why that is not known. */
-  readonly outcome: TaskTally | string;
-  /** How long the test took. Absent if it failed. */
-  readonly seconds?: number;
-  /** Why the drill cannot take place, which fails the cell. */
-  readonly obstacle?: string;
-  /** Notes on the steps that the sweep leaves out. */
-  readonly leftOut?: readonly string[];
-}
-
-/** Counts of tasks at the end of a test, by their name without its numbers and ids. */
-export type TaskTally = Readonly<Record<string, Readonly<Record<"live" | "finished" | "killed", number>>>>;
 
 export function isAtMessage(when: DrillSpec["when"]): when is MessageMoment {
   return typeof when === "object";

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import * as path from "node:path";
 import { allWarm } from "../../automation/inventory/warm-record";
+import type { CellResult } from "../../automation/report/run-report";
 import { workerOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
@@ -39,6 +40,23 @@ describe("a drill at a message", function () {
     assert.equal(lost!.drill?.claims.at(-1)?.message, "1 live task, as without the fault");
   });
 
+  it("fails a sweep in every shard whose baseline fails, with that run's evidence and cluster", async () => {
+    await using folder = new RunFolder(false);
+    const command = ["sh", "-c", "echo cannot open the fixture; exit 1"];
+    const file = matrixFile({ command, cluster, test: { drill: { name: "message-lost", when: "every" } } });
+    const { exitCode, out, run, cells } = await folder.run(file, "--shard", "2/2", "--keep", "on-failure");
+    const [{ name, reason, kept, cluster: own = "" }] = cells as [CellResult];
+    try {
+      assert.deepEqual([exitCode, cells.length, kept], [5, 1, true]);
+      assert.match(reason, /^the baseline failed: .*cannot open the fixture/);
+      assert.equal(readFileSync(path.join(out, name, "test.log"), "utf8"), "cannot open the fixture\n");
+      assert.notDeepEqual(await labelled(`mesos-matrix.cluster=${own}`), []);
+    } finally {
+      await cli(["down", own]);
+    }
+    assert.deepEqual(await labelled(`mesos-matrix.run=${run}`), []);
+  });
+
   it("kills a scheduler that is a process of the test @long", async () => {
     await using folder = new RunFolder();
     const loop = `until sh -c 'echo $$ > "$MESOS_MATRIX_OUT/scheduler.pid"; exec ${framework.join(" ")}'; do echo "again after $?"; done`;
@@ -58,7 +76,7 @@ describe("a drill at a message", function () {
     assert.equal(report.cells[0]?.verdict, "passed", failuresIn(report).join("\n"));
   });
 
-  it("does not run beside the resets of its rehearsals' clusters @long", async () => {
+  it("does not run beside the resets of its baselines' clusters @long", async () => {
     await using folder = new RunFolder();
     const list = `${path.join(root, "bin/mesos-matrix")} ls --json > listed.json; exec ${framework.join(" ")}`;
     const drill = { name: "message-lost", when: { call: "ACCEPT" } };

@@ -1,9 +1,9 @@
-import { cpSync, lstatSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError } from "../../../config/problems/problem";
-import { beginReports, readReport, writeReports } from "../../matrix/results/run-folder";
+import { beginReports, copyCell, readReport, writeReports } from "../../matrix/results/run-folder";
 import { withDifferences } from "../../matrix/results/differences";
-import { mergeReports, type Shard } from "../../matrix/results/merge";
+import { mergeReports } from "../../matrix/results/merge";
 import { printReport } from "./report";
 
 export interface MergeCommandOptions {
@@ -21,7 +21,9 @@ export function mergeCommand(folders: readonly string[], options: MergeCommandOp
   requireEmptyFolder(out);
   const merged = mergeReports(shards, out);
   beginReports(merged, out);
-  for (const shard of shards) copyCells(shard, out);
+  for (const { folder, report } of shards)
+    for (const { name, evidence } of report.cells)
+      if (evidence.length > 0) copyCell(path.join(folder, name), path.join(out, name));
   // The nearest passing cell may have been in another shard.
   const report = withDifferences(merged);
   writeReports(report, out);
@@ -41,20 +43,4 @@ function requireEmptyFolder(out: string): void {
   if (names.length === 0) return;
   const place = { file: out, line: 0, column: 0 };
   throw new ConfigError([{ place, path: "", message: "is not empty", cure: "name a new folder with --out" }]);
-}
-
-/** Copies only files and folders, because a test may have left links, pipes and sockets behind. */
-function copyCells({ folder, report }: Shard, out: string): void {
-  for (const { name, evidence } of report.cells) {
-    if (evidence.length === 0) continue;
-    const from = path.join(folder, name);
-    if (lstatSync(from, { throwIfNoEntry: false })?.isDirectory() !== true) continue;
-    cpSync(from, path.join(out, name), {
-      recursive: true,
-      filter: (source) => {
-        const stat = lstatSync(source);
-        return stat.isDirectory() || stat.isFile();
-      },
-    });
-  }
 }

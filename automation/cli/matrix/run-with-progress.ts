@@ -32,8 +32,8 @@ export async function runWithProgress(
       onEvent: (event) => {
         if (event.kind === "phase") clusters.add(event.cell);
         if (event.kind === "finished") clusters.delete(event.result.displayName);
-        if (event.kind === "images" && event.rehearsal !== undefined)
-          clusters[event.rehearsal.isOver ? "delete" : "add"](event.rehearsal.cell);
+        if (event.kind === "baseline" && event.cell !== undefined)
+          clusters[event.isOver === true ? "delete" : "add"](event.cell);
         view.show(event);
         work.onEvent?.(event);
       },

@@ -1,18 +1,19 @@
 import { escapedJson } from "../../report/formats/json";
-import type { RunEvent, View } from "../../matrix/events";
+import type { View } from "../../matrix/events";
+import { asReleased, type ReleasedEvent } from "../../matrix/released";
 
 /** Writes one JSON object per line, for programs that follow a run. `verbose` adds the tests' output. */
 export function jsonView(write: (text: string) => void, now: () => string, verbose: boolean): View {
   return {
     show(event) {
-      const eventFields = fields(event, verbose);
+      const eventFields = fields(asReleased(event), verbose);
       if (eventFields !== undefined) write(`${escapedJson(JSON.stringify({ at: now(), ...eventFields }))}\n`);
     },
     close: () => undefined,
   };
 }
 
-function fields(event: RunEvent, verbose: boolean): object | undefined {
+function fields(event: ReleasedEvent, verbose: boolean): object | undefined {
   if (event.kind === "prepared") return undefined;
   if (event.kind === "finished") {
     const { displayName, name, verdict, exitCode, seconds, reason, untested, unverified } = event.result;

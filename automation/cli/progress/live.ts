@@ -40,7 +40,7 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
   const running = new Map<string, Running>();
   const times: number[] = [];
   let counts = { total: 0, slots: 1, done: 0 };
-  let images: { readonly text: string; readonly since: number } | undefined;
+  let images: { readonly kind: string; readonly text: string; readonly since: number } | undefined;
   const foot = new Footer(terminal);
   const footer = (): string => {
     const { total, slots, done } = counts;
@@ -60,7 +60,7 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
     );
   };
   const window = (): string[] => {
-    const preparing = images === undefined ? [] : [`images ${clock(images.since)}  ${images.text}`];
+    const preparing = images === undefined ? [] : [`${images.kind} ${clock(images.since)}  ${images.text}`];
     if (counts.total === 0) return preparing;
     const hint = table === undefined ? [] : [table.hint];
     const room = Math.max(1, terminal.rows - 2 - hint.length - preparing.length);
@@ -84,9 +84,12 @@ export function liveView(terminal: Terminal, colours = false, table?: CellTable)
           draw(`${printableLines(event.text)}\n`);
           return;
         case "images":
-          images = { text: printable(joinRemedy(event.text)), since: images?.since ?? performance.now() };
+        case "baseline": {
+          const since = images?.kind === event.kind ? images.since : performance.now();
+          images = { kind: event.kind, text: printable(joinRemedy(event.text)), since };
           draw("");
           return;
+        }
         case "prepared":
           images = undefined;
           return;

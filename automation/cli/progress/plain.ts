@@ -41,9 +41,8 @@ export function plainView(write: (text: string) => void, verbose = false): View 
     show(event) {
       switch (event.kind) {
         case "note":
-          write(`${printableLines(event.text)}\n`);
-          return;
         case "images":
+        case "baseline":
           write(`${printableLines(event.text)}\n`);
           return;
         case "prepared":

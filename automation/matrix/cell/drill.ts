@@ -11,7 +11,7 @@ import { witnessOf } from "../../claims/witness";
 import { openGate, type OpenGate } from "../../drills/gate/open";
 import { clusterNotReady } from "../../drills/moment";
 import { performDrill } from "../../drills/perform";
-import { followRehearsal } from "../../drills/rehearsal";
+import { followBaseline } from "../../drills/baseline";
 import { withSite } from "../../drills/running-cluster";
 import { sightingsIn } from "../../drills/sightings";
 import type { Recording } from "../../exchange/recording";
@@ -73,26 +73,26 @@ export async function drillDuringTest(
     const outcome = await runDrill(job, drill, { ...context, ...test, ...cues })
       .catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }))
       .finally(cues.onPrepared);
-    return isAtMessage(when) ? { ...outcome, when: momentYaml(when) } : outcome;
+    return isAtMessage(when) && job.isBaseline !== true ? { ...outcome, when: momentYaml(when) } : outcome;
   });
   await aborted(prepared.signal);
   return { ...running, gate, begin: () => begun.abort(), afterFault: async () => (await fault) === true };
 }
 
 async function runDrill(
-  { change, out, test }: CellJob,
+  { change, out, test, isBaseline, expected }: CellJob,
   drill: DrillSpec,
   context: DrillContext & MeanwhileContext & Cues,
 ): Promise<DrillOutcome> {
   const { signal, say, recording, testEnded, step, writeMarkerFile, onFault } = context;
-  const { name, when, learned } = drill;
-  if (when === "never") {
-    using rehearsal = recording && followRehearsal(recording);
+  const { name, when } = drill;
+  if (isBaseline === true) {
+    using baseline = recording && followBaseline(recording);
     context.onPrepared();
     await aborted(AbortSignal.any([context.begun, testEnded]));
-    await rehearsal?.untilAtRest(drill.recovery, AbortSignal.any([signal, testEnded]));
+    await baseline?.untilAtRest(drill.recovery, AbortSignal.any([signal, testEnded]));
     if (!testEnded.aborted && !signal.aborted) writeMarkerFile("drilled", name);
-    return learned?.obstacle === undefined ? { name } : { name, missed: learned.obstacle };
+    return { name };
   }
   const plan = located(change.after.plan);
   using witness = witnessOf(recording, testEnded);
@@ -112,8 +112,8 @@ async function runDrill(
     return performDrill(plan, drill, site, {
       ...{ signal, testEnded, witness, needsFramework, onStep: step, onWaiting: say },
       // Otherwise only the test's timeout limits the wait.
-      momentSeconds: (learned?.seconds ?? Infinity) + drill.recovery,
-      cell: { out, gate, sightings, onFault },
+      momentSeconds: (expected?.seconds ?? Infinity) + drill.recovery,
+      cell: { out, gate, sightings, expected: expected?.tasks, onFault },
     });
   }).catch((error: unknown): DrillOutcome => ({ name, error: failureMessage(error) }));
   await gate?.gate.release();
@@ -123,7 +123,7 @@ async function runDrill(
     await aborted(testEnded);
   };
   const { result } = outcome;
-  if (result === undefined || learned === undefined || signal.aborted) {
+  if (result === undefined || expected === undefined || signal.aborted) {
     await finish();
     return outcome;
   }
@@ -131,7 +131,7 @@ async function runDrill(
     const { value: state } = await withHosts(plan.hosts, (links) =>
       leaderState(plan.readiness, links, signal),
     );
-    const facts = { expected: learned.outcome, state, testimony: await witness.testify(), stage };
+    const facts = { expected: expected.tasks, state, testimony: await witness.testify(), stage };
     return judgeOutcome(facts, { nodes: plan.readiness.nodes, waive: drill.waive ?? [] });
   };
   return { ...outcome, result: await withFinalOutcome(result, judge, finish) };

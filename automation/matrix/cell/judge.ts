@@ -15,13 +15,15 @@ import type {
   UpgradeOutcome,
   VerdictPolicy,
 } from "../../worker/protocol";
-import { failsUntested, isPass, judgeMissing } from "../results/verdicts";
+import { failsUntested, isPass, judgeContact, judgeMissing } from "../results/verdicts";
 import { testFailure } from "./test-failure";
 
 /** Decides the verdict of one attempt at a cell, before its cluster is touched. */
 export function judgeAttempt(facts: AttemptFacts, policy: VerdictPolicy): Judged {
   if (facts.interrupted) return interrupted;
-  const judged = withMoment(judgeWork(facts, policy), facts.drill);
+  const own = { ...judgeWork(facts, policy), contact: facts.test?.contact };
+  const { contact: _, ...compared } = judgeContact(own, facts.frameworkSeen === true, failsUntested(policy));
+  const judged = withMoment(compared, facts.drill);
   // An engine that stopped explains any failure.
   if (isPass(judged) || facts.engineStop === undefined) return judged;
   return judgeMissing(engineReasons[facts.engineStop.kind]);

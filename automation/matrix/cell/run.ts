@@ -52,7 +52,12 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
     recorder.stop(),
     signal.aborted || up.kind === "precondition" ? undefined : findEngineStop(plan),
   ]);
-  const facts = redacted({ ...tested.facts, engineStop: foundStop, interrupted: signal.aborted }, secrets);
+  if (tested.facts.test?.contact === "framework") context.frameworkSeen.abort();
+  const frameworkSeen = context.frameworkSeen.signal.aborted;
+  const facts = redacted(
+    { ...tested.facts, frameworkSeen, engineStop: foundStop, interrupted: signal.aborted },
+    secrets,
+  );
 
   const judged = judgeAttempt(facts, job.policy);
 

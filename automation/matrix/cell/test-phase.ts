@@ -6,7 +6,6 @@ import { TestLines } from "../../evidence/test-lines";
 import type { Recording } from "../../exchange/recording";
 import { intendedFaults } from "../../inventory/fault-log";
 import type { Build } from "../../report/run-report";
-import { warningsWith } from "../../report/warnings";
 import type { AttemptFacts, CellJob, UpOutcome } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { reportedBuilds } from "./builds";
@@ -72,8 +71,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       onLine: (line) => output.add(line),
       onLines: (batch) => progress("test", batch.lines.at(-1) ?? "", batch),
     });
-    const omitted = warningsWith("omitted-steps", job.drill?.learned?.leftOut);
-    ran = { up, test: { ...test, warnings: [...test.warnings, ...omitted] } };
+    ran = { up, test };
   } catch (error) {
     ran = { up: failed(error) };
   }

@@ -1,13 +1,42 @@
 import type { Judged } from "../../worker/protocol";
 import type { CellResult } from "../../report/run-report";
 import { createHash } from "node:crypto";
-import type { CellSpec, TestSpec } from "../../../config/spec";
+import type { CellSpec, MatrixSpec, TestSpec } from "../../../config/spec";
+import { cellName } from "../../system/names";
+import { isSweep, type ChosenCell } from "../selection";
 
 /** The fields of a cell's result that are known before the cell starts. */
 export type CellBasics = Pick<
   CellResult,
-  "index" | "name" | "displayName" | "coordinates" | "fingerprint" | "simulated" | "images" | "project"
+  | "index"
+  | "name"
+  | "displayName"
+  | "coordinates"
+  | "fingerprint"
+  | "simulated"
+  | "sweep"
+  | "images"
+  | "project"
 >;
+
+export function basicsOf(
+  { cell, index }: ChosenCell,
+  matrix: Pick<MatrixSpec, "name" | "test">,
+  { id, project }: { readonly id: string; readonly project: CellResult["project"] },
+): CellBasics {
+  const { displayName, coordinates, cluster } = cell;
+  return {
+    index,
+    name: cellName(matrix.name, displayName, id),
+    displayName,
+    coordinates,
+    fingerprint: fingerprint(cell, matrix.test),
+    simulated: [cluster.masters, ...cluster.agents].some((node) => node.image.kind === "simulator"),
+    ...(isSweep(cell) && cell.isBaseline !== true ? { sweep: true } : {}),
+    images: [],
+    ...(project === undefined ? {} : { project }),
+  };
+}
 
 /** The result of a cell that never started. */
 export function unstarted(about: CellBasics, judged: Judged): CellResult {
@@ -34,7 +63,7 @@ export function unstarted(about: CellBasics, judged: Judged): CellResult {
  * reused only if this hash is unchanged.
  */
 export function fingerprint({ cluster, drill }: Pick<CellSpec, "cluster" | "drill">, test: TestSpec): string {
-  const settings = drill === undefined ? [] : [{ ...drill, learned: undefined }];
+  const settings = drill === undefined ? [] : [drill];
   const text = JSON.stringify([{ ...cluster, name: "" }, test, ...settings]);
   return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }

@@ -1,7 +1,7 @@
 import { ConfigError } from "../../../config/problems/problem";
 import { printable } from "../../../config/problems/wording";
 import { failsUntested, hadFramework, judgeContact, runExitCode } from "./verdicts";
-import type { RunReport } from "../../report/run-report";
+import type { CellResult, RunReport } from "../../report/run-report";
 
 /** A report and the folder that it was read from. */
 export interface Shard {
@@ -19,9 +19,11 @@ export interface Shard {
 export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   const [first, ...others] = shards;
   if (first === undefined) throw new Error("there is nothing to merge");
+  // A sweep whose baseline failed is one cell, and may have many in another shard, so the numbering differs.
+  const isRenumbered = shards.some(({ report }) => report.cells.some(({ sweep }) => sweep));
   const problems = [
-    ...others.flatMap(({ folder, report }) => foreign(first, folder, report)),
-    ...twice(shards),
+    ...others.flatMap((other) => foreign(first, other, isRenumbered)),
+    ...twice(shards, isRenumbered),
   ];
   if (problems.length > 0) throw new ConfigError(problems);
   const reports = shards.map(({ report }) => report);
@@ -31,12 +33,14 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   };
   // A shard does not know whether the cells of other shards had a framework.
   const frameworkSeen = reports.some((report) => report.cells.some(hadFramework));
-  const cells = reports
+  const all = reports
     .flatMap((report) => report.cells.map((cell) => judgeContact(cell, frameworkSeen, failsUntested(policy))))
     .sort((a, b) => a.index - b.index);
-  const exitCode = runExitCode(cells, first.report.total);
+  const cells = isRenumbered ? withEachSweepOnce(all) : all;
+  const total = Math.max(cells.length, ...reports.map((report) => report.total));
+  const exitCode = runExitCode(cells, total);
   const warnings = distinct(reports.flatMap((report) => report.warnings));
-  const whole = cells.length === first.report.total && warnings.length === 0;
+  const whole = cells.length === total && warnings.length === 0;
   return {
     schema: 1,
     run: distinct(reports.map(({ run }) => run)).join("+"),
@@ -50,7 +54,7 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
         .sort()
         .at(-1) ?? "",
     images: longest(reports.flatMap(({ images }) => (images === null ? [] : [images]))),
-    total: first.report.total,
+    total,
     cells,
     warnings,
     exitCode: exitCode === 0 && !whole ? 1 : exitCode,
@@ -66,24 +70,33 @@ function longest(images: readonly NonNullable<RunReport["images"]>[]): RunReport
   return images.toSorted((a, b) => b.seconds - a.seconds || (a.started < b.started ? -1 : 1))[0] ?? null;
 }
 
-function foreign(first: Shard, folder: string, { matrix, total }: RunReport): ConfigError["problems"] {
+/** Keeps one cell for each sweep without steps, preferably one that has evidence, and numbers the cells again. */
+function withEachSweepOnce(cells: readonly CellResult[]): CellResult[] {
+  const best = new Map<string, CellResult>();
+  for (const cell of cells) if (best.get(cell.displayName)?.started == null) best.set(cell.displayName, cell);
+  return [...best.values()].map((cell, index) => ({ ...cell, index }));
+}
+
+function foreign(first: Shard, other: Shard, isRenumbered: boolean): ConfigError["problems"] {
+  const { folder } = other;
+  const { matrix, total } = other.report;
   const { report } = first;
   const differs =
     matrix !== report.matrix
       ? `is from the matrix ${printable(matrix)}, and ${first.folder} is from ${printable(report.matrix)}`
-      : total !== report.total
+      : total !== report.total && !isRenumbered
         ? `is from a run of ${total} cells, and ${first.folder} is from one of ${report.total}`
         : undefined;
   return differs === undefined ? [] : [problem(folder, differs, "merge the shards of one run")];
 }
 
-function twice(shards: readonly Shard[]): ConfigError["problems"] {
+function twice(shards: readonly Shard[], isRenumbered: boolean): ConfigError["problems"] {
   // Shards that found different steps for a sweep may give the same cell different indexes.
   const owners = new Map<number | string, string>();
-  const ownerOf = ({ index, displayName }: RunReport["cells"][number]): string | undefined =>
-    owners.get(index) ?? owners.get(displayName);
+  const ownerOf = ({ index, displayName }: CellResult): string | undefined =>
+    (isRenumbered ? undefined : owners.get(index)) ?? owners.get(displayName);
   return shards.flatMap(({ folder, report }) => {
-    const again = report.cells.filter((cell) => ownerOf(cell) !== undefined);
+    const again = report.cells.filter((cell) => cell.sweep !== true && ownerOf(cell) !== undefined);
     const problems = again.map((cell) =>
       problem(
         folder,

@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
 import { ConfigError, type Problem } from "../../../config/problems/problem";
@@ -59,6 +68,18 @@ export function writeReports(report: RunReport, folder: string): void {
   replaceFile(path.join(folder, "junit.xml"), junitReport(report));
   replaceFile(path.join(folder, "report.md"), markdownReport(report));
   replaceFile(path.join(folder, "report.html"), htmlReport(report, recordsIn(folder)));
+}
+
+/** Copies a cell's folder, if it has one. Leaves out the links, pipes and sockets that a test may have left behind. */
+export function copyCell(from: string, to: string): void {
+  if (lstatSync(from, { throwIfNoEntry: false })?.isDirectory() !== true) return;
+  cpSync(from, to, {
+    recursive: true,
+    filter: (source) => {
+      const stat = lstatSync(source);
+      return stat.isDirectory() || stat.isFile();
+    },
+  });
 }
 
 /** Reads the cells' records from a run's folder. */

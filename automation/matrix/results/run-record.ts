@@ -17,6 +17,8 @@ export class RunRecord {
   readonly #warnings: string[] = [];
   readonly #left: string[] = [];
   #images: RunReport["images"] = null;
+  #planned: { readonly cells: readonly CellBasics[]; readonly total: number };
+  #frameworkSeen: boolean;
 
   /** @throws PreconditionError if the reports cannot be written */
   constructor(
@@ -37,6 +39,8 @@ export class RunRecord {
     readonly clock: Clock,
   ) {
     this.out = about.out;
+    this.#planned = about;
+    this.#frameworkSeen = about.earlier?.some(hadFramework) === true;
     this.#started = clock();
     beginReports(this.#report(), this.out);
   }
@@ -47,23 +51,43 @@ export class RunRecord {
     this.#images = { started: isoTime(from), seconds: secondsBetween(from, this.clock()) };
   }
 
+  /** Replaces the cells that are to run. Call this before the first result: a sweep's steps are not known earlier. */
+  expect(cells: readonly CellBasics[], total: number): void {
+    this.#planned = { cells: cells.toSorted((a, b) => a.index - b.index), total };
+    this.#save();
+  }
+
   /**
-   * Adds a cell's result, and compares all cells with it.
+   * Adds a cell's result, or replaces it.
    * @returns the result as judged, and the cells that have now turned out to be untested
    */
   add(result: CellResult): { readonly judged: CellResult; readonly untested: readonly CellResult[] } {
-    const { earlier = [] } = this.about;
-    const results = [...this.#results.set(result.index, result).values()];
-    const frameworkSeen = [...earlier, ...results].some(hadFramework);
-    const untested = results
-      .filter((cell) => cell.untested !== true)
-      .map((cell) => judgeContact(cell, frameworkSeen, failsUntested(this.about)))
-      .filter((cell) => cell.untested);
-    for (const cell of untested) this.#results.set(cell.index, cell);
-    this.#guarded(() => {
-      writeData(this.#report(), this.out);
-    });
+    this.#results.set(result.index, result);
+    this.#frameworkSeen ||= hadFramework(result);
+    const untested = this.#judgeAgain();
+    this.#save();
     return { judged: this.#results.get(result.index) ?? result, untested };
+  }
+
+  /**
+   * Records that the test had a framework in a cell that has no result yet.
+   * @returns the cells that have now turned out to be untested
+   */
+  sawFramework(): readonly CellResult[] {
+    this.#frameworkSeen = true;
+    const untested = this.#judgeAgain();
+    if (untested.length > 0) this.#save();
+    return untested;
+  }
+
+  /** The results so far, by index. */
+  results(): CellResult[] {
+    return [...this.#results.values()].sort((a, b) => a.index - b.index);
+  }
+
+  /** The names of the clusters whose cells are over, except those that are kept for the user. */
+  finishedClusters(): string[] {
+    return this.results().flatMap(({ kept, name, cluster = name }) => (kept ? [] : cluster));
   }
 
   /**
@@ -74,11 +98,10 @@ export class RunRecord {
     this.#left.push(...things.map((thing) => `could not be removed: ${thing}`));
   }
 
-  /** Writes all reports for a run in which no cell could start. */
+  /** Writes all reports for a run that ends with an error. The cells without a result are skipped because of it. */
   abandon(reason: string, exitCode: number): void {
-    for (const cell of this.about.cells) {
+    for (const cell of this.#planned.cells.filter(({ index }) => !this.#results.has(index)))
       this.#results.set(cell.index, unstarted(cell, { verdict: "skipped", reason, exitCode }));
-    }
     this.end();
   }
 
@@ -96,6 +119,22 @@ export class RunRecord {
     };
   }
 
+  /** A cell's own judge knows only what the other cells had shown by the end of its test. */
+  #judgeAgain(): CellResult[] {
+    const untested = this.results()
+      .filter((cell) => cell.untested !== true)
+      .map((cell) => judgeContact(cell, this.#frameworkSeen, failsUntested(this.about)))
+      .filter((cell) => cell.untested);
+    for (const cell of untested) this.#results.set(cell.index, cell);
+    return untested;
+  }
+
+  #save(): void {
+    this.#guarded(() => {
+      writeData(this.#report(), this.out);
+    });
+  }
+
   #guarded(write: () => void): void {
     try {
       write();
@@ -111,7 +150,8 @@ export class RunRecord {
   }
 
   #report(): RunReport {
-    const { run, matrix, out, cells, total, strict, untested } = this.about;
+    const { run, matrix, out, strict, untested } = this.about;
+    const { cells, total } = this.#planned;
     const reason = "the run ended before this cell did";
     const results = cells.map(
       (cell) =>

@@ -88,15 +88,20 @@ export function hadFramework(cell: CellResult): boolean {
 
 /**
  * Marks a cell as untested if it passed without a framework, although the same test had one in another cell or
- * attempt. This is the only judgement that has to wait for other cells. Repeating it changes nothing.
+ * attempt. `judgeAttempt` applies this rule. A run, a merge and a bisection apply it again when a later cell
+ * is the first to have a framework. Repeating it changes nothing.
  * @param frameworkSeen whether `hadFramework` is true for any cell of the run
  * @param fails whether an untested cell fails
  */
-export function judgeContact(cell: CellResult, frameworkSeen: boolean, fails: boolean): CellResult {
+export function judgeContact<Cell extends Judged & Pick<CellResult, "contact">>(
+  cell: Cell,
+  frameworkSeen: boolean,
+  fails: boolean,
+): Cell {
   if (!isPass(cell) || cell.contact !== "none" || !frameworkSeen) return cell;
   const reason = cell.untested ? cell.reason : `${untestedReason}\n${cell.reason}`.trimEnd();
   const { unverified: _, ...rest } = cell;
-  return { ...rest, ...(fails ? { verdict: "failed", exitCode: 5 } : {}), reason, untested: true };
+  return { ...(rest as Cell), ...(fails ? { verdict: "failed", exitCode: 5 } : {}), reason, untested: true };
 }
 
 const untestedReason = [

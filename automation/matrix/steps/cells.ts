@@ -1,81 +1,120 @@
-// The cells that a drill at a message needs before it, and those that a sweep turns into. Pure.
+// The baselines that a drill at a message needs before it, and the cells that a sweep turns into. Pure.
 import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
-import { type DrillSpec, isAtMessage, type MessageMoment } from "../../../config/drills/drill-spec";
+import { isAtMessage, type MessageMoment } from "../../../config/drills/drill-spec";
 import { momentText } from "../../../config/drills/message-moment";
-import type { CellSpec } from "../../../config/spec";
+import type { CellSpec, MatrixSpec } from "../../../config/spec";
 import { aboutSweep } from "../../report/summary";
-import type { Lesson } from "./learn";
+import type { PlannedCells, RunCell } from "../run-cell";
+import { chooseCells, type ChosenCell, type Selection } from "../selection";
+import { isInShard } from "../shard";
+import type { Baseline } from "./learn";
+
+/** The baselines of a run, by the family of cells that shares each. */
+export type Baselines = ReadonlyMap<string, Baseline>;
 
 /** The most cells that one cell's sweep turns into. */
 export const maxSteps = 40;
 
 const noHttpCall = "the test sent no call of the v1 HTTP API, and libmesos' messages cannot be intercepted";
 
-/** Whether a cell's test must first run without its fault. */
-export function needsRehearsal({ drill, refused }: CellSpec): boolean {
-  if (drill === undefined || refused.length > 0) return false;
-  return drill.when === "every" || (isAtMessage(drill.when) && drill.waive?.includes("outcome") !== true);
-}
-
-/** Names a cell without its drill and step. The cells with the same such name share their rehearsals. */
+/** Names a cell without its drill and step. The cells with the same such name share their baseline. */
 export function familyOf({ coordinates }: CellSpec): string {
   const pairs = Object.entries(coordinates).filter(([axis]) => axis !== drillAxis && axis !== stepAxis);
   return [...pairs.map(([axis, value]) => `${axis}=${value}`), `${stepAxis}=*`].join(" ");
+}
+
+/** Returns two cells without a fault for each family that needs a baseline. */
+export function baselineCells(chosen: readonly ChosenCell[]): PlannedCells {
+  const families = new Map(
+    chosen.filter(({ cell }) => needsBaseline(cell)).map((one) => [familyOf(one.cell), one]),
+  );
+  const cells = [...families].flatMap(([family, { cell, index: source }]) =>
+    ["never", "never again"].map((value) => {
+      const coordinates = { ...cell.coordinates, [stepAxis]: value };
+      const displayName = family.replace(/\*$/, value);
+      return {
+        source,
+        cell: { ...cell, ...sharing(cell), coordinates, displayName, isBaseline: true as const },
+      };
+    }),
+  );
+  return { cells: cells.map((one, index) => ({ ...one, index })), total: cells.length };
+}
+
+/**
+ * Returns the cells that a shard runs, now that the baselines are known. Each shard has its own baselines, and they may
+ * fail in only one. So which shard gets a cell does not depend on the steps of any other cell's sweep.
+ * @param chosen the shard's cells before the baselines
+ * @throws ConfigError if the selection names only steps that do not exist
+ */
+export function planCells(
+  matrix: Pick<MatrixSpec, "cells">,
+  chosen: readonly ChosenCell[],
+  baselines: Baselines,
+  { shard, ...filters }: Selection,
+): PlannedCells {
+  const derived = new Map<string, RunCell[]>();
+  const sources = new Map<RunCell, number>();
+  for (const { cell, index } of chosen) {
+    const baseline = needsBaseline(cell) ? baselines.get(familyOf(cell)) : undefined;
+    const cells = baseline === undefined ? [cell] : cellsAfter(cell, baseline);
+    derived.set(cell.displayName, cells);
+    for (const [step, one] of cells.entries())
+      if (one.displayName === cell.displayName || isInShard(index + step, shard)) sources.set(one, index);
+  }
+  const all = matrix.cells.flatMap((cell) => derived.get(cell.displayName) ?? cell);
+  const { cells, total } = chooseCells({ cells: all }, filters);
+  const own = cells.flatMap(({ cell, index }) => {
+    const source = sources.get(cell);
+    return source === undefined ? [] : { cell, index, source };
+  });
+  return { cells: own, total };
+}
+
+/** Gives a cell what its baseline has shown, and turns a sweep into one cell for each step. */
+export function cellsAfter(cell: RunCell, baseline: Baseline): RunCell[] {
+  const { drill } = cell;
+  if (drill === undefined) return [cell];
+  const { evidence } = baseline;
+  if (baseline.kind === "failed") return [{ ...cell, obstacle: { judged: baseline.judged, evidence } }];
+  const impossible = (why: string): RunCell[] => {
+    const reason = `the drill ${drill.name} never began: ${why}`;
+    return [{ ...cell, obstacle: { judged: { verdict: "failed", reason, exitCode: 5 }, evidence } }];
+  };
+  const ready = { ...cell, ...sharing(cell), expected: baseline.expected };
+  if (baseline.kind === "incomplete") return drill.when === "every" ? impossible(baseline.why) : [ready];
+  if (baseline.steps.length === 0) return impossible(noHttpCall);
+  if (drill.when !== "every") return [ready];
+  // After an event, the scheduler goes on until its next call, and the moment before that call covers it.
+  const moments = baseline.steps.flatMap((step) =>
+    (step.kind === "call" ? (["before", "after"] as const) : (["before"] as const)).map(
+      (delivery): MessageMoment => ({ ...step, occurrence: 1, delivery }),
+    ),
+  );
+  const beyond = moments.slice(maxSteps).map(momentText).join(", ");
+  const omittedSteps = [
+    ...baseline.leftOut,
+    ...(beyond === "" ? [] : [`${aboutSweep} what exceeds its ${maxSteps} cells: ${beyond}`]),
+  ];
+  return moments.slice(0, maxSteps).map((when) => ({
+    ...ready,
+    drill: { ...drill, when },
+    omittedSteps,
+    coordinates: { ...cell.coordinates, [stepAxis]: momentText(when) },
+    displayName: `${cell.displayName} ${stepAxis}=${momentText(when)}`,
+  }));
+}
+
+function needsBaseline({ drill, refused }: CellSpec): boolean {
+  if (drill === undefined || refused.length > 0) return false;
+  return drill.when === "every" || (isAtMessage(drill.when) && drill.waive?.includes("outcome") !== true);
 }
 
 /**
  * A warm cluster of its own spares a step the reset in the next run. But if the cluster has an image built from the
  * user's sources, the next edit discards it, so those steps gain more by taking turns on a few clusters.
  */
-function sharing(cell: CellSpec): Pick<CellSpec, "family"> {
+function sharing(cell: CellSpec): Pick<RunCell, "family"> {
   const isBuilt = cell.cluster.containers?.some(({ image }) => image.kind === "build") === true;
   return isBuilt ? { family: familyOf(cell) } : {};
-}
-
-/** Returns two cells without a fault for each family. */
-export function rehearsalsOf(cells: readonly CellSpec[]): CellSpec[] {
-  const families = new Map(cells.filter(needsRehearsal).map((cell) => [familyOf(cell), cell]));
-  return [...families].flatMap(([family, cell]) =>
-    ["never", "never again"].map((value) => ({
-      ...cell,
-      ...sharing(cell),
-      coordinates: { ...cell.coordinates, [stepAxis]: value },
-      displayName: family.replace(/\*$/, value),
-      ...(cell.drill && { drill: { ...cell.drill, when: "never" as const } }),
-    })),
-  );
-}
-
-/** Gives a cell what its rehearsals have shown, and turns a sweep into one cell for each step. */
-export function cellsAfter(cell: CellSpec, { outcome, seconds, steps, leftOut }: Lesson): CellSpec[] {
-  const { drill } = cell;
-  if (drill === undefined) return [cell];
-  const learned = { outcome, ...(seconds === undefined ? {} : { seconds }) };
-  const withDrill = (changes: Partial<DrillSpec>): CellSpec => ({
-    ...cell,
-    ...sharing(cell),
-    drill: { ...drill, learned, ...changes },
-  });
-  // Such a cell runs once more without a fault, so that the report has the evidence.
-  const unfit = (obstacle: string): CellSpec =>
-    withDrill({ when: "never", learned: { ...learned, obstacle } });
-  if (steps.length === 0) return [unfit(noHttpCall)];
-  if (drill.when !== "every") return [withDrill({})];
-  if (typeof steps === "string") return [unfit(steps)];
-  // After an event, the scheduler goes on until its next call, and the moment before that call covers it.
-  const moments = steps.flatMap((step) =>
-    (step.kind === "call" ? (["before", "after"] as const) : (["before"] as const)).map(
-      (delivery): MessageMoment => ({ ...step, occurrence: 1, delivery }),
-    ),
-  );
-  const beyond = moments.slice(maxSteps).map(momentText).join(", ");
-  const notes = [
-    ...leftOut,
-    ...(beyond === "" ? [] : [`${aboutSweep} what exceeds its ${maxSteps} cells: ${beyond}`]),
-  ];
-  return moments.slice(0, maxSteps).map((when) => ({
-    ...withDrill({ when, learned: { ...learned, leftOut: notes } }),
-    coordinates: { ...cell.coordinates, [stepAxis]: momentText(when) },
-    displayName: `${cell.displayName} ${stepAxis}=${momentText(when)}`,
-  }));
 }

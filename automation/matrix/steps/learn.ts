@@ -1,26 +1,34 @@
 // Derives a test's steps and outcome from two runs without a fault. Pure.
 import { isDeepStrictEqual } from "node:util";
-import type { Learned, Step } from "../../../config/drills/drill-spec";
+import type { Step } from "../../../config/drills/drill-spec";
 import { stepText } from "../../../config/drills/message-moment";
 import { launchedIn, statusIn } from "../../claims/fields";
 import { StepReader } from "../../claims/steps";
 import { TaskBook } from "../../claims/task-book";
 import type { Exchange, Message } from "../../exchange/message";
+import type { CellResult } from "../../report/run-report";
 import { aboutSweep } from "../../report/summary";
+import type { Expectation, Judged } from "../../worker/protocol";
+import type { StoredCell } from "../results/differences";
+import { isPass } from "../results/verdicts";
 
 /** One run of the test without a fault. */
-export interface Rehearsal {
-  /** Why the cell did not pass, if so. */
-  readonly failure: string | undefined;
+export interface BaselineRun extends StoredCell {
   readonly exchange: Exchange | undefined;
-  readonly seconds: number;
 }
 
-export interface Lesson extends Pick<Learned, "outcome" | "seconds"> {
-  /** The steps that both runs took before they shut down, or why they are not known. */
-  readonly steps: readonly Step[] | string;
-  readonly leftOut: readonly string[];
-}
+/** What the runs without a fault have shown. `evidence` is the run that shows it best. */
+export type Baseline = { readonly evidence: StoredCell } & (
+  | { readonly kind: "failed"; readonly judged: Judged }
+  | { readonly kind: "incomplete"; readonly why: string; readonly expected: Expectation }
+  | {
+      readonly kind: "known";
+      readonly expected: Expectation;
+      /** The steps that both runs took before they shut down. */
+      readonly steps: readonly Step[];
+      readonly leftOut: readonly string[];
+    }
+);
 
 /** The steps of one run, by their names. */
 interface Taken {
@@ -29,9 +37,18 @@ interface Taken {
   readonly reconciled: string[];
 }
 
-export function lessonOf(runs: readonly Rehearsal[]): Lesson {
-  const unknown = runs.map(problemOf).find(Boolean);
-  if (unknown !== undefined) return { outcome: unknown, steps: unknown, leftOut: [] };
+/** @param strict whether a run that passed only on a retry counts as failed */
+export function baselineOf(runs: readonly BaselineRun[], strict: boolean): Baseline {
+  const failed = runs.find(({ cell }) => !isPass(cell) || (strict && cell.verdict === "flaky"));
+  if (failed !== undefined)
+    return { kind: "failed", judged: verdictAfter(failed.cell), evidence: stored(failed) };
+  const seconds = Math.max(...runs.map(({ cell }) => testSeconds(cell)));
+  for (const run of runs) {
+    const gap = gapIn(run.exchange);
+    if (gap === undefined) continue;
+    const why = `the record of a run without a fault is incomplete: ${gap}`;
+    return { kind: "incomplete", why, expected: { tasks: { unknown: why }, seconds }, evidence: stored(run) };
+  }
   const records = runs.map(({ exchange }) => exchange?.messages ?? []);
   const [tally = {}, ...others] = records.map((messages) => {
     const book = new TaskBook();
@@ -53,11 +70,13 @@ export function lessonOf(runs: readonly Rehearsal[]): Lesson {
     const list = [...new Set(names)].sort().join(", ");
     return list === "" ? [] : [`${aboutSweep} what ${why}: ${list}`];
   };
+  const tasks = others.every((other) => isDeepStrictEqual(other, tally))
+    ? { tally }
+    : { unknown: "two runs of the test without a fault did not end with the same tasks" };
   return {
-    outcome: others.every((other) => isDeepStrictEqual(other, tally))
-      ? tally
-      : "two runs of the test without a fault did not end with the same tasks",
-    seconds: Math.max(...runs.map(({ seconds }) => seconds)),
+    kind: "known",
+    evidence: stored(runs[0]),
+    expected: { tasks, seconds },
     // Shards must agree on the order, and that of the messages varies.
     steps: steps.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, step]) => step),
     leftOut: [
@@ -68,11 +87,30 @@ export function lessonOf(runs: readonly Rehearsal[]): Lesson {
   };
 }
 
-function problemOf({ failure, exchange }: Rehearsal): string | undefined {
-  if (failure !== undefined) return `the test did not pass without a fault: ${failure}`;
-  const gap =
-    exchange === undefined ? "it is missing" : exchange.gaps.find(({ minor }) => minor !== true)?.text;
-  return gap && `the record of a run without a fault is incomplete: ${gap}`;
+/** Returns the verdict of the cells that depend on a baseline which did not pass. */
+function verdictAfter({ verdict, reason, exitCode }: CellResult): Judged {
+  const remedy = "a drill at a message needs a test that passes without the fault";
+  if (verdict === "flaky")
+    return { verdict: "failed", reason: `the baseline is flaky: ${reason}\n${remedy}`, exitCode: 5 };
+  // Other verdicts are about the cluster or the machine, and would have been the cell's own.
+  return {
+    verdict,
+    reason: verdict === "failed" ? `the baseline failed: ${reason}\n${remedy}` : reason,
+    exitCode,
+  };
+}
+
+function gapIn(exchange: Exchange | undefined): string | undefined {
+  return exchange === undefined ? "it is missing" : exchange.gaps.find(({ minor }) => minor !== true)?.text;
+}
+
+function testSeconds({ phases, seconds }: CellResult): number {
+  return phases.findLast(({ phase }) => phase === "test")?.seconds ?? seconds;
+}
+
+function stored(run: BaselineRun | undefined): StoredCell {
+  if (run === undefined) throw new Error("a baseline has no run");
+  return { cell: run.cell, out: run.out };
 }
 
 /**

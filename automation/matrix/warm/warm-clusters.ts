@@ -1,5 +1,5 @@
 import { errorMessage } from "../../../engine/error-message";
-import type { CellSpec, TestSpec } from "../../../config/spec";
+import type { TestSpec } from "../../../config/spec";
 import { clientAddress } from "../../../engine/docker-address";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import { overlaps } from "../../../plan/subnet-choice";
@@ -22,6 +22,7 @@ import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { cellName } from "../../system/names";
 import type { CellOutcome } from "../../worker/protocol";
 import { cellMemory, containerMemory, engineMemory, measureIdleProcessors } from "../capacity";
+import type { RunCell } from "../run-cell";
 import { ensureCaretaker, wakeCaretaker } from "./caretaker";
 import { takeFailure } from "./failures";
 import { evictionOrder, hasRoomForReset, resetWaits } from "./policy";
@@ -92,7 +93,7 @@ export class WarmClusters {
   }
 
   /** Checks out the cell's warm cluster if a matching one exists, and otherwise plans a new cluster. */
-  async checkOut(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
+  async checkOut(cell: RunCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const candidates = this.#all()
       .filter((one) => one.folder === this.#folder && one.cell === (cell.family ?? cell.displayName))
       .sort((a, b) => Number(b.state === "ready") - Number(a.state === "ready"));
@@ -125,7 +126,7 @@ export class WarmClusters {
 
   async #reuse(
     warm: WarmRecord,
-    cell: CellSpec,
+    cell: RunCell,
     planAs: ClusterPlanner,
     progress: Progress,
   ): Promise<Checkout | undefined> {
@@ -161,7 +162,7 @@ export class WarmClusters {
     }
   }
 
-  async #create(cell: CellSpec, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
+  async #create(cell: RunCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const { matrix, test, idleTimeout } = this.options;
     const { cluster, family: displayName = cell.displayName } = cell;
     const needed = (): number => [...this.#running.values()].reduce((a, b) => a + b, cellMemory(cluster));
@@ -209,7 +210,7 @@ export class WarmClusters {
     return false;
   }
 
-  #checkedOut(cell: CellSpec, change: ClusterChange, leader: string | undefined, hold: Hold): Checkout {
+  #checkedOut(cell: RunCell, change: ClusterChange, leader: string | undefined, hold: Hold): Checkout {
     const { name } = change.after.spec;
     this.#running.set(name, cellMemory(cell.cluster));
     this.#used.add(name);

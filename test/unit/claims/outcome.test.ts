@@ -28,7 +28,7 @@ function judged(
   until = 0,
 ): string {
   const { outcome, message } = outcomeClaim({
-    expected: bookOf(without).tally(),
+    expected: { tally: bookOf(without).tally() },
     state: {
       get_tasks: {
         tasks: tasks.filter(({ state }) => state === "TASK_RUNNING"),
@@ -155,7 +155,7 @@ describe("the claim about the outcome", () => {
 
   it("is skipped if the result without the fault, the record or Mesos' state is not known", () => {
     const testimony = { missing: "some packets were lost" };
-    const facts = { expected: {}, state: {}, testimony, stage: "ended" as const };
+    const facts = { expected: { tally: {} }, state: {}, testimony, stage: "ended" as const };
     const book = {
       open: [],
       acknowledged: new Map(),
@@ -164,11 +164,13 @@ describe("the claim about the outcome", () => {
       book: bookOf([]),
     };
     assert.deepEqual(
-      [{ ...facts, expected: "they differ" }, facts, { ...facts, testimony: book, state: undefined }].map(
-        outcomeClaim,
-      ),
       [
-        { outcome: "skipped", message: "they differ" },
+        { ...facts, expected: { unknown: "they differ" } },
+        facts,
+        { ...facts, testimony: book, state: undefined },
+      ].map(outcomeClaim),
+      [
+        { outcome: "skipped", message: "could not be checked: they differ" },
         { outcome: "skipped", message: "could not be checked: some packets were lost" },
         { outcome: "skipped", message: "could not be checked: no leading master answered GET_STATE" },
       ],

@@ -3,11 +3,17 @@ import { mkdirSync, utimesSync } from "node:fs";
 import * as path from "node:path";
 import { previousReport } from "../../../automation/matrix/results/previous-runs";
 import { chooseCells, type Selection } from "../../../automation/matrix/selection";
-import { cellsAfter, maxSteps, rehearsalsOf } from "../../../automation/matrix/steps/cells";
-import { lessonOf } from "../../../automation/matrix/steps/learn";
+import {
+  baselineCells,
+  cellsAfter,
+  familyOf,
+  maxSteps,
+  planCells,
+} from "../../../automation/matrix/steps/cells";
+import { baselineOf, type Baseline } from "../../../automation/matrix/steps/learn";
 import { fingerprint } from "../../../automation/matrix/results/cell-basics";
 import { verdictTable } from "../../../automation/report/formats/table";
-import type { RunReport } from "../../../automation/report/run-report";
+import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { momentYaml } from "../../../config/drills/message-moment";
 import type { MessageMoment } from "../../../config/drills/drill-spec";
 import type { CellSpec } from "../../../config/spec";
@@ -34,14 +40,21 @@ const withDrill = (drill: string, axes = "drill: [message-lost]") =>
     ),
   );
 const [sweep] = withDrill("{ when: every }").cells as [CellSpec];
-const run = (wire: readonly Sent[]) => ({ failure: undefined, exchange: exchangeOf(0, wire), seconds: 2 });
+const run = (wire: readonly Sent[], result: Partial<CellResult> = {}) => ({
+  cell: cellResult(result),
+  out: "without-fault",
+  exchange: exchangeOf(0, wire),
+});
+const failure = { verdict: "failed", reason: "it exited with 1", exitCode: 5 } as const;
+const baselinesOf = (cells: readonly CellSpec[]) =>
+  baselineCells(chooseCells({ cells }, {}).cells).cells.map(({ cell }) => cell);
 const starts = (id: string): Sent[] => [
   launch(0, id),
   update(0, id, "RUNNING"),
   acknowledge(0, id, "RUNNING"),
 ];
 const usual = [...subscribe(0), ...starts("a-1"), ...starts("a-2")];
-const lesson = (first: readonly Sent[], second = first) => lessonOf([run(first), run(second)]);
+const lesson = (first: readonly Sent[], second = first) => baselineOf([run(first), run(second)], false);
 const stepsIn = (cells: readonly CellSpec[]) => cells.map(({ coordinates }) => coordinates.when);
 
 describe("a sweep", () => {
@@ -81,7 +94,7 @@ describe("a sweep", () => {
       lesson([...usual, ...shutdown], [call(0, "DECLINE"), ...usual, ...shutdown]),
     );
     assert.equal(cells.length, 8);
-    assert.deepEqual(cells[0]?.drill?.learned?.leftOut, [
+    assert.deepEqual(cells[0]?.omittedSteps, [
       "the sweep leaves out what came in only one of two runs without a fault: DECLINE",
       "the sweep leaves out what came only as the test shut down: KILL, TEARDOWN, UPDATE TASK_KILLED",
     ]);
@@ -93,7 +106,7 @@ describe("a sweep", () => {
     );
     const cells = cellsAfter(sweep, lesson([...usual, ...answers]));
     assert.deepEqual(stepsIn(cells), stepsIn(cellsAfter(sweep, lesson(usual))));
-    assert.deepEqual(cells[0]?.drill?.learned?.leftOut, [
+    assert.deepEqual(cells[0]?.omittedSteps, [
       "the sweep leaves out what came only in answer to reconciliation: UPDATE TASK_STAGING",
     ]);
   });
@@ -106,37 +119,41 @@ describe("a sweep", () => {
     const calls = Array.from({ length: maxSteps / 2 + 1 }, (_, i) => call(0, `CALL_${100 + i}`));
     const cells = cellsAfter(sweep, lesson(calls));
     assert.equal(cells.length, maxSteps);
-    assert.deepEqual(cells[0]?.drill?.learned?.leftOut, [
+    assert.deepEqual(cells[0]?.omittedSteps, [
       "the sweep leaves out what exceeds its 40 cells: before CALL_120, after CALL_120",
     ]);
   });
 
   it("expects an outcome only if the test gave the same one twice", () => {
-    assert.deepEqual(lesson(usual).outcome, { "a-#": { live: 2, finished: 0, killed: 0 } });
-    assert.match(
-      lesson(usual, [...usual, ...starts("a-3")]).outcome as string,
-      /did not end with the same tasks/,
+    assert.deepEqual(
+      [lesson(usual), lesson(usual, [...usual, ...starts("a-3")])].map(
+        (one) => cellsAfter(sweep, one)[0]?.expected?.tasks,
+      ),
+      [
+        { tally: { "a-#": { live: 2, finished: 0, killed: 0 } } },
+        { unknown: "two runs of the test without a fault did not end with the same tasks" },
+      ],
     );
   });
 
   it("becomes one cell that cannot pass if its steps are not known", () => {
     const libmesos = usual.map((one) => ({ ...one, protocol: "libmesos" as const }));
     const obstacles = [
-      lessonOf([run(usual), { ...run(usual), failure: "it exited with 1" }]),
-      lessonOf([run(usual), { ...run(usual), exchange: exchangeOf(0, usual, [gap]) }]),
+      baselineOf([run(usual), run(usual, failure)], false),
+      baselineOf([run(usual), { ...run(usual), exchange: exchangeOf(0, usual, [gap]) }], false),
       lesson(libmesos),
-    ].flatMap((one) => cellsAfter(sweep, one).map(({ drill }) => drill?.learned?.obstacle));
+    ].flatMap((one) => cellsAfter(sweep, one).map(({ obstacle }) => obstacle?.judged.reason));
     assert.deepEqual(obstacles, [
-      "the test did not pass without a fault: it exited with 1",
-      "the record of a run without a fault is incomplete: some packets were not captured",
-      "the test sent no call of the v1 HTTP API, and libmesos' messages cannot be intercepted",
+      "the baseline failed: it exited with 1\na drill at a message needs a test that passes without the fault",
+      "the drill message-lost never began: the record of a run without a fault is incomplete: some packets were not captured",
+      "the drill message-lost never began: the test sent no call of the v1 HTTP API, and libmesos' messages cannot be intercepted",
     ]);
   });
 
   it("shares two runs without a fault among the drills of one cluster", () => {
     const axes = 'mesos: ["1.8.1", "1.11.0"], drill: [message-lost, scheduler-dies, none]';
     assert.deepEqual(
-      rehearsalsOf(withDrill("{ when: every }", axes).cells).map(({ displayName }) => displayName),
+      baselinesOf(withDrill("{ when: every }", axes).cells).map(({ displayName }) => displayName),
       ["1.8.1", "1.11.0"].flatMap((tag) => [`mesos=${tag} when=never`, `mesos=${tag} when=never again`]),
     );
   });
@@ -146,18 +163,18 @@ describe("a sweep", () => {
       const cluster = `mesos: "1.11.0"\ncontainers: { scheduler: { ${image} } }`;
       const test = 'axes: { drill: [message-lost] }\ntest: { command: ["true"], drill: { when: every } }';
       const { cells } = matrix(matrixFile(cluster, test));
-      const all = [...rehearsalsOf(cells), ...cellsAfter(cells[0]!, lesson(usual))];
+      const all = [...baselinesOf(cells), ...cellsAfter(cells[0]!, lesson(usual))];
       return [...new Set(all.map(({ family }) => family))];
     };
     assert.deepEqual([families("build: ."), families("image: app")], [["when=*"], [undefined]]);
   });
 
   it("needs no run without a fault at one message if the outcome is waived, or for another moment", () => {
-    const rehearsals = (drill: string) =>
-      rehearsalsOf(withDrill(drill, "drill: [scheduler-dies]").cells).length;
+    const baselines = (drill: string) =>
+      baselinesOf(withDrill(drill, "drill: [scheduler-dies]").cells).length;
     assert.deepEqual(
       ["{ when: { call: ACCEPT } }", "{ when: { call: ACCEPT }, waive: [outcome] }", "{ when: task }"].map(
-        rehearsals,
+        baselines,
       ),
       [2, 0, 0],
     );
@@ -165,20 +182,82 @@ describe("a sweep", () => {
 
   it("gives a step a fingerprint that does not depend on how long the test took", () => {
     const { test } = withDrill("{ when: every }");
-    const [one, other] = [2, 3].map((seconds) => cellsAfter(sweep, { ...lesson(usual), seconds }));
+    const [one, other] = [2, 3].map((seconds) =>
+      cellsAfter(sweep, baselineOf([run(usual, { seconds, phases: [] })], false)),
+    );
     assert.equal(fingerprint(one![0]!, test), fingerprint(other![0]!, test));
     assert.notEqual(fingerprint(one![0]!, test), fingerprint(one![1]!, test));
   });
 
   it("appears in the summary as its steps under one heading, with one note on what it left out", () => {
     const cells = cellsAfter(sweep, lesson([...usual, call(0, "TEARDOWN")])).map(
-      ({ displayName, coordinates, drill }) =>
-        cellResult({ displayName, coordinates, reused: true, warnings: drill?.learned?.leftOut ?? [] }),
+      ({ displayName, coordinates, omittedSteps }) =>
+        cellResult({ displayName, coordinates, reused: true, warnings: omittedSteps ?? [] }),
     );
     const lines = verdictTable(runReport(cells), 80, () => false).split("\n");
     assert.equal(lines[0], "drill=message-lost:");
     assert.match(lines[4] ?? "", /^✓ {2}after ACKNOWLEDGE TASK_RUNNING +passed/);
     assert.equal(lines.filter((line) => line.endsWith("shut down: TEARDOWN")).length, 1);
+  });
+
+  describe("after its baseline", () => {
+    const failed = baselineOf([run(usual), run(usual, failure)], false);
+    const axes = 'mesos: ["1.8.1", "1.11.0"], drill: [message-lost, none]';
+    /** Plans a shard. Each version's baseline passes unless it is named. */
+    const planned = (drill: string, shard?: Selection["shard"], failing = "") => {
+      const whole = withDrill(drill, axes);
+      const selection = shard === undefined ? {} : { shard };
+      const chosen = chooseCells(whole, selection).cells;
+      const baselines = new Map(
+        baselineCells(chosen).cells.map(({ cell }): [string, Baseline] => [
+          familyOf(cell),
+          cell.coordinates.mesos === failing ? failed : lesson(usual),
+        ]),
+      );
+      return planCells(whole, chosen, baselines, selection).cells;
+    };
+    const names = (cells: ReturnType<typeof planned>) => cells.map(({ cell }) => cell.displayName);
+    const shards = (count: number) => Array.from({ length: count }, (_, i) => ({ index: i + 1, count }));
+
+    it("fails a drill at one message if either run failed, and shows that run", () => {
+      const [atMessage] = withDrill("{ when: { call: ACCEPT } }").cells;
+      const [{ obstacle } = {}] = cellsAfter(atMessage!, failed);
+      assert.deepEqual(
+        [obstacle?.judged.verdict, obstacle?.evidence?.cell.reason],
+        ["failed", "it exited with 1"],
+      );
+    });
+
+    it("accepts a run that passed on a retry, except with --strict", () => {
+      const runs = [run(usual, { verdict: "flaky" }), run(usual)];
+      assert.deepEqual([baselineOf(runs, false).kind, baselineOf(runs, true).kind], ["known", "failed"]);
+    });
+
+    it("does not blame the test for a baseline whose cluster was not ready", () => {
+      const judged = { verdict: "not-ready", reason: "no leader", exitCode: 4 } as const;
+      assert.deepEqual(cellsAfter(sweep, baselineOf([run([], judged)], false))[0]?.obstacle?.judged, judged);
+    });
+
+    it("gives each cell to exactly one shard, under the index that it has without shards", () => {
+      for (const drill of ["{ when: every }", "{ when: { call: ACCEPT } }"])
+        for (const count of [2, 3, 5])
+          assert.deepEqual(
+            shards(count)
+              .flatMap((shard) => planned(drill, shard))
+              .sort((a, b) => a.index - b.index),
+            planned(drill),
+          );
+    });
+
+    it("fails in every shard whose baseline failed, and leaves that shard its other cells", () => {
+      const name = "mesos=1.8.1 drill=message-lost";
+      for (const shard of shards(3)) {
+        const cells = planned("{ when: every }", shard, "1.8.1");
+        const others = names(planned("{ when: every }", shard)).filter((one) => !one.startsWith(name));
+        assert.deepEqual(names(cells), [name, ...others]);
+        assert.equal(cells[0]?.cell.obstacle?.judged.exitCode, 5);
+      }
+    });
   });
 
   describe("in a selection", () => {

@@ -26,6 +26,20 @@ describe("judgeAttempt", () => {
     assert.equal(judgeAttempt({ ...passed, interrupted: true }, plain).verdict, "interrupted");
   });
 
+  it("does not pass a test without a framework once another cell has had one", () => {
+    const judged = (frameworkSeen: boolean) =>
+      [plain, strict]
+        .map((policy) => judgeAttempt({ ...factsOf({ contact: "none" }), frameworkSeen }, policy))
+        .map((one) => `${standingOf(one)} ${one.exitCode}`);
+    assert.deepEqual(
+      [judged(false), judged(true)],
+      [
+        ["passed 0", "passed 0"],
+        ["untested 0", "failed 5"],
+      ],
+    );
+  });
+
   it("blames a failure on an engine that stopped", () => {
     const engineStop = { kind: "restarted" as const };
     assert.equal(judgeAttempt({ ...factsOf({ code: 1 }), engineStop }, plain).exitCode, 3);

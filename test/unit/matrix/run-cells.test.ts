@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runCells, type Policy, type QueuedCell } from "../../../automation/matrix/schedule";
+import { scheduleCells, type Policy, type QueuedCell } from "../../../automation/matrix/schedule";
 import { longestFirst, timingsOf } from "../../../automation/matrix/order";
 import type { CellResult, Verdict } from "../../../automation/report/run-report";
 import { cellResult, runReport } from "../report/fixtures";
@@ -21,10 +21,11 @@ function scripted(index: number, ...verdicts: Verdict[]): Scripted {
 async function run(
   turns: readonly Scripted[],
   policy: Partial<Policy> = {},
+  failedSince: (results: readonly CellResult[]) => string | undefined = () => undefined,
 ): Promise<{ results: CellResult[]; attempts: string[] }> {
   const results: CellResult[] = [];
   const attempts: string[] = [];
-  await runCells(
+  await scheduleCells(
     turns,
     {
       room: { ...endless, slots: 1 },
@@ -51,6 +52,7 @@ async function run(
         );
       },
       onResult: (result) => results.push(result),
+      failedSince: () => failedSince(results),
       prepare: () => Promise.resolve(undefined),
       watchLoad: () => ({ [Symbol.dispose]: () => undefined }),
       clock: () => 0,
@@ -59,7 +61,7 @@ async function run(
   return { results, attempts };
 }
 
-describe("runCells", () => {
+describe("scheduleCells", () => {
   it("runs each cell once, in order", async () => {
     const { results, attempts } = await run([scripted(0, "failed"), scripted(1, "passed")]);
     assert.deepEqual(attempts, ["0.1", "1.1"]);
@@ -114,6 +116,13 @@ describe("runCells", () => {
       results.map(({ verdict }) => verdict),
       ["error", "interrupted"],
     );
+  });
+
+  it("stops with failFast once a later cell's evidence has failed an earlier one", async () => {
+    const { results } = await run([scripted(0), scripted(1), scripted(2)], { failFast: true }, ({ length }) =>
+      length === 2 ? "cell=0" : undefined,
+    );
+    assert.match(results[2]?.reason ?? "", /^not started: cell=0 did not pass/);
   });
 
   it("stops at the first real failure if failFast is set, ignoring flaky and incompatible cells", async () => {

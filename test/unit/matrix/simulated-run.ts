@@ -1,7 +1,7 @@
 // Runs the real scheduler on a fake clock, with cells that only take time.
 import { aborted } from "../../../engine/aborted";
 import type { Capacity, Overlap } from "../../../automation/matrix/next-step";
-import { runCells, type Policy, type QueuedCell, type Turn } from "../../../automation/matrix/schedule";
+import { scheduleCells, type Policy, type QueuedCell, type Turn } from "../../../automation/matrix/schedule";
 import type { CellResult, Verdict } from "../../../automation/report/run-report";
 import type { Judged } from "../../../automation/worker/protocol";
 import { cellResult } from "../report/fixtures";
@@ -107,7 +107,7 @@ export async function simulate(scripts: readonly Script[], settings: Settings = 
   );
   const room = { slots: 1, memory: Infinity, ...settings.room };
   let end: { readonly error: unknown } | undefined;
-  void runCells(
+  void scheduleCells(
     cells,
     { room, retries, failFast, strict: false, signal, superseded },
     {

@@ -107,6 +107,7 @@ describe("a value that is learned after it was written", () => {
       ...{
         parent: "",
         turn: AbortSignal.abort(),
+        frameworkSeen: new AbortController(),
         endTurn: () => undefined,
         signal: new AbortController().signal,
         progress: () => undefined,

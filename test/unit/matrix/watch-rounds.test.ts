@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
+import { readReport } from "../../../automation/matrix/results/run-folder";
 import { runMatrix } from "../../../automation/matrix/run";
 import { RoundFolders } from "../../../automation/matrix/watch/round-folders";
 import { matrix, matrixFile } from "../config/problems";
@@ -38,7 +39,7 @@ describe("RoundFolders", () => {
 });
 
 describe("a run with a sweep", () => {
-  it("reports its own folder as a round, but not that of its rehearsals", async () => {
+  it("reports its own folder as a round, and writes its reports there if the build fails", async () => {
     using out = new WatchedFolder();
     const sweep = matrixFile(
       'mesos: { version: "1.11.0", image: apache }',
@@ -48,8 +49,8 @@ describe("a run with a sweep", () => {
     const onFolder = (folder: string): void => void folders.push(folder);
     await assert.rejects(runMatrix(matrix(sweep), { out: out.path, onFolder }), /the build of the test/);
     assert.deepEqual(
-      folders.map((folder) => [path.dirname(folder), readdirSync(folder).includes("without-fault")]),
-      [[out.path, true]],
+      folders.map((folder) => [path.dirname(folder), readReport(folder).cells[0]?.exitCode]),
+      [[out.path, 3]],
     );
   });
 });

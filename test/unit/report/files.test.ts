@@ -155,6 +155,7 @@ describe("report file reading and writing", () => {
       "reached",
       "changes",
       "warningIds",
+      "sweep",
     ];
     assert.deepEqual(
       Object.keys(items.properties).sort(),

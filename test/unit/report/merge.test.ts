@@ -5,7 +5,7 @@ import { jsonReport } from "../../../automation/report/formats/json";
 import { mergeReports, type Shard } from "../../../automation/matrix/results/merge";
 import type { RunReport } from "../../../automation/report/run-report";
 import { ConfigError } from "../../../config/problems/problem";
-import { sampleReport } from "./fixtures";
+import { cellResult, sampleReport } from "./fixtures";
 
 const whole = sampleReport();
 
@@ -48,6 +48,27 @@ describe("mergeReports", () => {
     assert.equal(merged.started, "2026-01-31T11:59:00.000Z");
     assert.equal(merged.ended, "2026-01-31T12:09:00.000Z");
     assert.equal(merged.out, "/merged");
+  });
+
+  describe("with a sweep whose baseline failed", () => {
+    const cell = (displayName: string, index: number) =>
+      cellResult({ name: `cell-${index}`, displayName, index });
+    const sweep = { ...cell("drill=a", 0), sweep: true, verdict: "failed", exitCode: 5 } as const;
+    const failing = (folder: string) => shard(folder, () => false, { cells: [sweep], total: 2 });
+    const merged = (...shards: Shard[]) => {
+      const { cells, exitCode } = mergeReports(shards, "/merged");
+      return [exitCode, ...cells.map(({ index, displayName }) => `${index} ${displayName}`)];
+    };
+
+    it("lists the sweep once if it failed in every shard", () => {
+      const other = shard("s1", () => false, { cells: [sweep, cell("drill=none", 1)], total: 2 });
+      assert.deepEqual(merged(failing("s0"), other), [5, "0 drill=a", "1 drill=none"]);
+    });
+
+    it("fails, and keeps the steps that another shard ran", () => {
+      const steps = shard("s0", () => false, { cells: [cell("drill=a when=before ACCEPT", 0)], total: 3 });
+      assert.deepEqual(merged(steps, failing("s1")), [5, "0 drill=a when=before ACCEPT", "1 drill=a"]);
+    });
   });
 
   it("rejects two shards that contain the same cell, and names both shards", () => {

@@ -197,12 +197,36 @@ describe("a pool of workers", function () {
     const first = await answerOf(
       workers.pool.start(job, workers.scratch.file("log", ""), () => turn.abort(), {
         turn: turn.signal,
+        frameworkSeen: new AbortController(),
         onLearned: () => undefined,
         onJudged: ({ verdict }) => verdicts.push(verdict),
       }),
     );
     assert.deepEqual([first.value, verdicts], ["false", ["failed"]]);
     assert.deepEqual(await workers.run("return context.turn.aborted"), first);
+  });
+
+  it("tells a waiting cell that another has had a framework", async () => {
+    await using workers = new Workers();
+    const link = {
+      ...{ turn: new AbortController().signal, frameworkSeen: new AbortController() },
+      ...{ onLearned: () => undefined, onJudged: () => undefined },
+    };
+    const start = (script: string, onProgress: () => void) => {
+      const job = { kind: "down" as const, name: uniqueName("pool"), forget: [script] };
+      return answerOf(workers.pool.start(job, workers.scratch.file("log", ""), onProgress, link));
+    };
+    const waits = `const before = context.frameworkSeen.signal.aborted;
+      context.progress("turn", "");
+      await require("events").once(context.frameworkSeen.signal, "abort");
+      return before;`;
+    let other: Promise<unknown> | undefined;
+    const { value } = await start(waits, () => {
+      other = start("context.frameworkSeen.abort()", () => undefined);
+    });
+    await other;
+    assert.equal(value, "false");
+    assert.equal((await workers.run("return context.frameworkSeen.signal.aborted")).value, "false");
   });
 
   it("gives a job to a new worker if the idle one has just died", async () => {

@@ -8,7 +8,7 @@ import { poll } from "./poll";
 const quietSeconds = { withTasks: 3, without: 15 };
 
 /** Follows the exchange of a test that runs without its fault. */
-export interface Rehearsal extends Disposable {
+export interface BaselineWatch extends Disposable {
   /**
    * Waits until a framework has tasks that have started, and no new kind of step or task state has come for a while.
    * A test that only waits for its drill would otherwise end before it has done anything.
@@ -16,7 +16,7 @@ export interface Rehearsal extends Disposable {
   readonly untilAtRest: (seconds: number, signal: AbortSignal) => Promise<void>;
 }
 
-export function followRehearsal(recording: Recording): Rehearsal {
+export function followBaseline(recording: Recording): BaselineWatch {
   const [reader, book, steps] = [new StepReader(), new TaskBook(), new Set<string>()];
   const listening = recording.listen((line) => {
     if (line.kind === "gap") return;

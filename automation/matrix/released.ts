@@ -1,0 +1,78 @@
+// Release 0.5.0 kept a run's own state in the types of the config and in the events, where programs can see it. These
+// types and functions translate it, for the library and for `--log-format json`.
+import type { DrillSpec } from "../../config/drills/drill-spec";
+import type { CellSpec, MatrixSpec } from "../../config/spec";
+import type { TaskTally } from "../claims/task-book";
+import type { RunEvent } from "./events";
+import type { RunCell } from "./run-cell";
+
+interface ReleasedDrill extends Omit<DrillSpec, "when"> {
+  /** With `never`, the test runs without the fault. */
+  readonly when: DrillSpec["when"] | "never";
+  /** What the test did without the fault. A run finds this out itself, unless the drill waives `outcome`. */
+  readonly learned?: {
+    readonly outcome: TaskTally | string;
+    readonly seconds?: number;
+    readonly obstacle?: string;
+    readonly leftOut?: readonly string[];
+  };
+}
+
+export interface ReleasedCell extends Omit<CellSpec, "drill"> {
+  /** The fault to inject while the test runs. */
+  readonly drill?: ReleasedDrill;
+  /** Cells with the same family share their warm clusters. */
+  readonly family?: string;
+}
+
+export interface ReleasedMatrix extends Omit<MatrixSpec, "cells" | "afterBuild"> {
+  readonly cells: readonly ReleasedCell[];
+  /**
+   * Reads and checks the matrix's files again. Set if it has a `test.build`, which may create or change them.
+   * @throws ConfigError
+   */
+  afterBuild?(this: void, matrix: ReleasedMatrix): ReleasedMatrix;
+}
+
+export type ReleasedEvent =
+  | Exclude<RunEvent, { readonly kind: "images" | "baseline" }>
+  /** Reports progress on preparing the images, and on the baselines. */
+  | {
+      readonly kind: "images";
+      readonly text: string;
+      /** Set if this is about a baseline, which has a cluster. */
+      readonly rehearsal?: { readonly cell: string; readonly isOver: boolean };
+    };
+
+export function fromReleased({ afterBuild, ...matrix }: ReleasedMatrix): MatrixSpec {
+  const cells = matrix.cells.map(runCellOf);
+  if (afterBuild === undefined) return { ...matrix, cells };
+  return { ...matrix, cells, afterBuild: (current) => fromReleased(afterBuild(current)) };
+}
+
+export function asReleased(event: RunEvent): ReleasedEvent {
+  if (event.kind !== "baseline") return event;
+  const { text, cell, isOver = false } = event;
+  return { kind: "images", text, ...(cell === undefined ? {} : { rehearsal: { cell, isOver } }) };
+}
+
+function runCellOf({ drill, ...cell }: ReleasedCell): RunCell {
+  if (drill === undefined) return cell;
+  const { learned, ...settings } = drill;
+  const { when } = drill;
+  const own: RunCell =
+    when === "never"
+      ? { ...cell, drill: { ...settings, when: "now" }, isBaseline: true }
+      : { ...cell, drill: { ...settings, when } };
+  if (learned === undefined) return own;
+  const { outcome, seconds, obstacle, leftOut = [] } = learned;
+  const reason = `the drill ${drill.name} never began: ${obstacle ?? ""}`;
+  return {
+    ...own,
+    expected: { tasks: typeof outcome === "string" ? { unknown: outcome } : { tally: outcome }, seconds },
+    omittedSteps: leftOut,
+    ...(when === "never" && obstacle !== undefined
+      ? { obstacle: { judged: { verdict: "failed", reason, exitCode: 5 } } }
+      : {}),
+  };
+}

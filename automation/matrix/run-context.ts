@@ -1,0 +1,101 @@
+import { setMaxListeners } from "node:events";
+import * as path from "node:path";
+import type { MatrixSpec } from "../../config/spec";
+import { PreconditionError } from "../../engine/precondition";
+import { keyedFilter, newKey } from "../../engine/redact";
+import type { SecretFilter } from "../../plan/hidden/filter";
+import { setPulumiEnvironment } from "../pulumi/environment";
+import type { CellResult } from "../report/run-report";
+import { LockedError, takeLock, type Lock } from "../system/lock-file";
+import { newRunId } from "../system/names";
+import { WorkerPool } from "../worker/pool";
+import type { RunEvent } from "./events";
+import { projectCommit } from "./project-commit";
+import { basicsOf } from "./results/cell-basics";
+import { RunRecord } from "./results/run-record";
+import { steadyClock } from "./results/timeline";
+import { hadFramework } from "./results/verdicts";
+import { withDefaults, type RunOptions, type RunSettings } from "./run-options";
+import { chooseCells, type ChosenCell } from "./selection";
+
+/** The context that every phase of a run gets. */
+export interface Run {
+  readonly id: string;
+  readonly matrix: MatrixSpec;
+  readonly options: RunSettings;
+  /** The commit of the project under test. */
+  readonly project: CellResult["project"];
+  /** The cells of this shard. A sweep is still one cell. */
+  readonly cells: readonly ChosenCell[];
+  /** Collects the results, and writes the reports. */
+  readonly record: RunRecord;
+  /** That record, and the baselines' own if there are any. */
+  readonly records: RunRecord[];
+  /** Takes over the values that each cell learns to hide. */
+  readonly filter: SecretFilter;
+  /** The key for the marks of hidden values. It must never be written. */
+  readonly key: string;
+  readonly workers: WorkerPool;
+  /** Aborts once the test has had a framework, in any cell or attempt. */
+  readonly frameworkSeen: AbortController;
+  readonly emit: (event: RunEvent) => void;
+  readonly note: (text: string) => void;
+}
+
+/**
+ * Creates a run's folder, with a first report. Disposing of the run ends its workers and unlocks the output folder.
+ * @throws ConfigError if no cell is selected; the folder is then not created
+ * @throws PreconditionError if the output folder is in use or not writable
+ */
+export async function openRun(matrix: MatrixSpec, given: RunOptions): Promise<Run & AsyncDisposable> {
+  setPulumiEnvironment();
+  const options = withDefaults(given);
+  const { cells, total } = chooseCells(matrix, options.select);
+  const id = newRunId();
+  // Look at the project before `test.build` can change it.
+  const project = await projectCommit(process.cwd());
+  const lock = lockFolder(options.out, `run ${id} of ${matrix.name}`);
+  let record: RunRecord;
+  try {
+    const out = path.join(options.out, id);
+    options.onFolder?.(out);
+    const { strict, earlier, confirm } = options;
+    const { untested } = matrix.test;
+    const basics = cells.map((cell) => basicsOf(cell, matrix, { id, project }));
+    const about = { run: id, matrix: matrix.name, out, cells: basics, total };
+    record = new RunRecord({ ...about, strict, untested, earlier, confirm }, steadyClock);
+  } catch (error) {
+    lock?.release();
+    throw error;
+  }
+  const key = newKey();
+  const workers = new WorkerPool();
+  const frameworkSeen = new AbortController();
+  // Every running cell listens.
+  setMaxListeners(0, frameworkSeen.signal);
+  if (options.earlier.some(hadFramework)) frameworkSeen.abort();
+  return {
+    ...{ id, matrix, options, project, cells, record, records: [record], key, workers, frameworkSeen },
+    filter: keyedFilter(key, matrix.test.show),
+    emit: options.onEvent,
+    note: (text) => options.onEvent({ kind: "note", text }),
+    [Symbol.asyncDispose]: async () => {
+      lock?.release();
+      await workers.close();
+    },
+  };
+}
+
+/** Locks the output folder, so that no other run changes the earlier results while this run uses them. */
+function lockFolder(folder: string, work: string): Lock | undefined {
+  try {
+    return takeLock(path.join(folder, ".lock"), work);
+  } catch (error) {
+    // Ignore other errors, such as an unwritable folder. They surface when the first report is written.
+    if (!(error instanceof LockedError)) return undefined;
+    throw new PreconditionError(
+      `another run is using ${folder}: ${error.message}\nwait until it finishes, or give this run a folder of its own with --out`,
+      { cause: error },
+    );
+  }
+}

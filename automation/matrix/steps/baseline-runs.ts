@@ -1,0 +1,98 @@
+// What the baselines' phase of a run reads and writes. learn.ts and cells.ts have its decisions.
+import * as path from "node:path";
+import { removeCluster } from "../../cluster/remove";
+import { readExchange } from "../../exchange/message";
+import { runReportSchema, type CellResult } from "../../report/run-report";
+import type { RunEvent } from "../events";
+import type { PreparedRun } from "../prepare-run";
+import { recordOf } from "../results/differences";
+import { copyCell } from "../results/run-folder";
+import { RunRecord } from "../results/run-record";
+import type { Obstacle, PlannedCells } from "../run-cell";
+import { familyOf, type Baselines } from "./cells";
+import { baselineOf, type Baseline } from "./learn";
+
+/** The folder for the baselines' reports, inside the folder of their run. */
+const baselineFolder = "without-fault";
+
+/** Returns the context in which a run's baselines run. They have a report of their own, and all of them must finish. */
+export function forBaselines(run: PreparedRun): PreparedRun {
+  const { about, out, clock } = run.record;
+  const own = { out: path.join(out, baselineFolder, run.id), cells: [], total: 0, strict: false };
+  const record = new RunRecord({ ...about, ...own }, clock);
+  run.records.push(record);
+  const keep = run.options.keep === "never" ? "never" : "on-failure";
+  return {
+    ...run,
+    record,
+    options: { ...run.options, keep, failFast: false, strict: false },
+    emit: (event) => {
+      const shown = asBaselineEvent(event);
+      if (shown !== undefined) run.emit(shown);
+    },
+  };
+}
+
+/** @param strict whether a baseline that passed only on a retry counts as failed */
+export async function readBaselines(
+  { record }: PreparedRun,
+  { cells }: PlannedCells,
+  strict: boolean,
+): Promise<Baselines> {
+  const families = cells.map(({ cell }) => familyOf(cell));
+  const baselines = new Map<string, Baseline>();
+  for (const family of new Set(families)) {
+    const results = record.results().filter(({ index }) => families[index] === family);
+    const runs = results.map((cell) => {
+      const stored = { cell, out: record.out };
+      return { ...stored, exchange: readExchange(recordOf(stored)) };
+    });
+    const baseline = baselineOf(runs, strict);
+    baselines.set(family, baseline);
+    // The run's report names only the cluster of the result that it shows.
+    for (const result of results.filter((one) => one.kept && one !== baseline.evidence.cell)) {
+      const left = await removeCluster(result.cluster ?? result.name).catch(() => [result.name]);
+      if (left.length === 0) record.add({ ...result, kept: false });
+    }
+  }
+  return baselines;
+}
+
+/**
+ * Gives a cell that its baseline kept from starting that baseline's logs, cause and test cases.
+ * @param out the folder of the cell's run
+ */
+export function withBaselineEvidence(
+  result: CellResult,
+  obstacle: Obstacle | undefined,
+  out: string,
+): CellResult {
+  if (obstacle?.evidence === undefined) return result;
+  const { cell, out: from } = obstacle.evidence;
+  if (cell.started === null) return result;
+  const { index, name, displayName, coordinates, fingerprint, sweep } = result;
+  const whole = {
+    ...{ ...cell, index, name, displayName, coordinates, fingerprint, ...obstacle.judged },
+    ...(sweep && { sweep }),
+    ...(cell.kept && { cluster: cell.cluster ?? cell.name }),
+  };
+  try {
+    copyCell(path.join(from, cell.name), path.join(out, name));
+  } catch {
+    // The verdict matters more, and the files are still in the baselines' folder.
+    whole.evidence = [];
+  }
+  // Parsing restores the schema's field order.
+  return runReportSchema.shape.cells.element.parse(whole);
+}
+
+function asBaselineEvent(event: RunEvent): RunEvent | undefined {
+  if (event.kind === "started") return { kind: "baseline", text: "running the test twice without a fault" };
+  if (event.kind === "phase") {
+    const { cell, phase, text } = event;
+    return text === "" ? { kind: "baseline", text: `${cell}: ${phase}`, cell, isOver: false } : undefined;
+  }
+  if (event.kind !== "finished") return event.kind === "note" ? event : undefined;
+  const { displayName: cell, verdict } = event.result;
+  return { kind: "baseline", text: `${cell}: ${verdict}`, cell, isOver: true };
+}
