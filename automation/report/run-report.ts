@@ -105,6 +105,10 @@ const testCase = z.strictObject({
     .describe(
       "present if it passed only when its tool reran it; message and detail are of the first failure",
     ),
+  expectedFailure: z
+    .literal(true)
+    .optional()
+    .describe("present if it ran, and failed as its author expected; its outcome is then skipped"),
 });
 
 const unreadFile = z.strictObject({
@@ -119,6 +123,7 @@ const tests = z.strictObject({
   errors: z.int().min(0),
   skipped: z.int().min(0),
   flaky: z.int().min(1).optional().describe("passed cases that failed before their tool reran them"),
+  expectedFailures: z.int().min(1).optional().describe("skipped cases that ran, and failed as expected"),
   cases: z.array(testCase).describe("those that did not pass first if there are too many to keep"),
 });
 

@@ -172,7 +172,7 @@ function unused(cells: readonly CellResult[]): string[] {
   );
   if (idle.length === 0) return [];
   const which = named(idle);
-  const skipped = Math.max(...idle.map(({ tests }) => tests?.skipped ?? 0));
+  const skipped = Math.max(...idle.map(({ tests }) => unrunCases(tests)));
   const some = skipped === 0 ? "" : `, and ${skipped} of its cases ${skipped === 1 ? "was" : "were"} skipped`;
   // The address is not the problem if the same test had a framework in another cell, or reached its cluster.
   if (cells.some(({ contact }) => contact === "framework") || idle.every(({ reached }) => reached))
@@ -251,11 +251,17 @@ export function testsLine({ tests }: CellResult): string | undefined {
   const bad = [
     ...(tests.failures > 0 ? [`${tests.failures} failed`] : []),
     ...(tests.errors > 0 ? [`${tests.errors} with an error`] : []),
-    ...(tests.skipped > 0 ? [`${tests.skipped} skipped`] : []),
+    ...(tests.expectedFailures === undefined ? [] : [`${tests.expectedFailures} failed as expected`]),
+    ...(unrunCases(tests) > 0 ? [`${unrunCases(tests)} skipped`] : []),
   ];
   const passed = tests.total - tests.failures - tests.errors - tests.skipped;
   const reruns = tests.flaky === undefined ? "" : ` (${tests.flaky} only on a rerun)`;
   return `${count(tests.total, "test case")}: ${[`${passed} passed${reruns}`, ...bad].join(", ")}`;
+}
+
+/** Counts the test cases that did not run. Their tools count expected failures as skipped too. */
+export function unrunCases(tests: CellResult["tests"] | undefined): number {
+  return (tests?.skipped ?? 0) - (tests?.expectedFailures ?? 0);
 }
 
 /** Test cases that failed or ended with an error. */

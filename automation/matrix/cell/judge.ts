@@ -1,7 +1,7 @@
 import { count } from "../../../plan/changes/wording";
 import { drillProblem } from "../../drills/problem";
 import type { CellTests } from "../../report/run-report";
-import { badTests, caseLine } from "../../report/summary";
+import { badTests, caseLine, unrunCases } from "../../report/summary";
 import type {
   AttemptFacts,
   CellOutcome,
@@ -164,9 +164,9 @@ function missingEvidence(test: TestOutcome, policy: VerdictPolicy): Doubt[] {
   const contact = test.commandContact ?? test.contact;
   const fails = failsUntested(policy);
   const doubts: Doubt[] = [];
-  if (unread.length > 0 && (tests?.total ?? 0) === (tests?.skipped ?? 0))
+  if (unread.length > 0 && (tests?.total ?? 0) === unrunCases(tests))
     doubts.push({ mark: "unverified", text: "could not tell whether any test case ran", fails });
-  else if (tests !== undefined && tests.total === tests.skipped) {
+  else if (tests !== undefined && tests.total === unrunCases(tests)) {
     const why =
       tests.total === 0 ? "its JUnit files list none" : `${tests.total} of ${tests.total} were skipped`;
     doubts.push({ mark: "untested", text: `no test case ran: ${why}`, fails });

@@ -53,6 +53,7 @@ function withFile(before: CellTests | undefined, cases: readonly TestCase[]): Ce
   const count = (wanted: TestCase["outcome"]): number =>
     cases.filter(({ outcome }) => outcome === wanted).length;
   const flaky = (before?.flaky ?? 0) + cases.filter((one) => one.flaky).length;
+  const expected = (before?.expectedFailures ?? 0) + cases.filter((one) => one.expectedFailure).length;
   return {
     files: (before?.files ?? 0) + 1,
     total: (before?.total ?? 0) + cases.length,
@@ -60,6 +61,7 @@ function withFile(before: CellTests | undefined, cases: readonly TestCase[]): Ce
     errors: (before?.errors ?? 0) + count("error"),
     skipped: (before?.skipped ?? 0) + count("skipped"),
     ...(flaky === 0 ? {} : { flaky }),
+    ...(expected === 0 ? {} : { expectedFailures: expected }),
     cases: kept([...(before?.cases ?? []), ...cases]),
   };
 }

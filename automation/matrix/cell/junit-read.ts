@@ -1,4 +1,5 @@
 import type { TestCase } from "../../report/run-report";
+import { isExpectedFailure } from "./junit-expected";
 import { casesOfSuite, failures, flakes, hasFailed, hiddenFailures } from "./junit-suite";
 import { shownText } from "./junit-text";
 import { secondsIn, startsOfCases } from "./junit-times";
@@ -9,7 +10,7 @@ const longestMessage = 4000;
 const longestDetail = 4000;
 
 type Outcome = TestCase["outcome"];
-type Result = Pick<TestCase, "outcome" | "message" | "detail" | "flaky">;
+type Result = Pick<TestCase, "outcome" | "message" | "detail" | "flaky" | "expectedFailure">;
 
 /** Some tools, such as GoogleTest and CTest, give the outcome only in the attribute `status` or `result`. */
 const statuses: readonly (readonly [RegExp, Outcome])[] = [
@@ -97,8 +98,10 @@ function caseOf(element: XmlElement, suite: string, { starts }: Reading): TestCa
 
 function resultOf({ attributes, children }: XmlElement): Result {
   const skipped = children.find(({ name }) => name === "skipped");
-  // A todo test is expected to fail. Any other skip does not excuse a failure, for example in a teardown.
-  if (skipped?.attributes.type === "todo") return { outcome: "skipped", ...wordsOf(skipped) };
+  const hasFailure = children.some(({ name }) => failures.has(name));
+  // Any other skip does not excuse a failure, for example in a teardown.
+  if (skipped !== undefined && isExpectedFailure(skipped, hasFailure))
+    return { outcome: "skipped", ...wordsOf(skipped), expectedFailure: true };
   for (const child of children) {
     const outcome = failures.get(child.name);
     if (outcome !== undefined) return { outcome, ...wordsOf(child) };
