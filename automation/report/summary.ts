@@ -97,6 +97,7 @@ export function remarks(
     ...new Set(cells.flatMap((cell) => warningTexts(cell, "omitted-steps"))),
     ...unexplained(cells),
     ...doubtNotes(report),
+    ...strictlyFlaky(cells),
     ...unreadFiles(cells),
     ...unused(cells),
     ...withoutJunit(cells),
@@ -141,6 +142,11 @@ function doubtNotes({ cells }: RunReport): string[] {
     const fails = marked.some(({ verdict }) => verdict === "failed");
     return marked.length === 0 ? [] : texts[doubt](named(marked), fails);
   });
+}
+
+function strictlyFlaky(cells: readonly CellResult[]): string[] {
+  const flaky = cells.filter(({ verdict, exitCode }) => verdict === "flaky" && exitCode !== 0);
+  return flaky.length === 0 ? [] : [`${named(flaky)}: flaky, which --strict counts as a failure`];
 }
 
 const maxUnreadFiles = 5;

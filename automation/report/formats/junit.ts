@@ -15,7 +15,7 @@ type Kind = "passed" | "failure" | "error" | "skipped";
  * Maps verdicts to JUnit outcomes. A JUnit failure indicates a problem in the framework, and a JUnit error
  * indicates a problem in the environment. A cell that the compatibility rules reject is reported as skipped. A
  * flaky cell passes, but includes a `flakyFailure` element for Jenkins. An untested or unverified cell is
- * reported as skipped, because CI systems show no message for a test that passed.
+ * reported as skipped, because CI systems show no message for a test that passed. See also `kindOf`.
  */
 const kinds: Readonly<Record<Standing, Kind>> = {
   passed: "passed",
@@ -30,6 +30,12 @@ const kinds: Readonly<Record<Standing, Kind>> = {
   skipped: "skipped",
 };
 
+/** With `--strict`, a flaky or refused cell fails the run, so a CI system must not show it as harmless. */
+function kindOf(cell: CellResult): Kind {
+  if (cell.exitCode === 5) return "failure";
+  return cell.verdict === "refused" && cell.exitCode !== 0 ? "error" : kinds[standingOf(cell)];
+}
+
 const longestMessage = 500;
 const longestLine = 2000;
 
@@ -40,10 +46,16 @@ const longestLine = 2000;
  */
 export function junitReport(report: RunReport): string {
   const { cells } = report;
-  const count = (kind: Kind): number => cells.filter((cell) => kinds[standingOf(cell)] === kind).length;
+  const count = (kind: Kind): number => cells.filter((cell) => kindOf(cell) === kind).length;
   const time = cells.reduce((sum, cell) => sum + cell.seconds, 0).toFixed(3);
-  const [tests, failures, errors] = [cells.length, count("failure"), count("error")];
   const matrix = oneLine(report.matrix, longestMessage);
+  const isUnexplained = report.exitCode !== 0 && count("failure") + count("error") === 0;
+  const ofRun = isUnexplained ? [runCase(report, matrix)] : [];
+  const [tests, failures, errors] = [
+    cells.length + ofRun.length,
+    count("failure"),
+    count("error") + ofRun.length,
+  ];
   const inner = cells.flatMap((cell) => {
     const own = casesOf(cell);
     return own === undefined ? [] : [{ cell, tests: own }];
@@ -60,9 +72,16 @@ export function junitReport(report: RunReport): string {
   <testsuite name="${matrix}" tests="${tests}" failures="${failures}" errors="${errors}" skipped="${count("skipped")}" time="${time}" timestamp="${report.started.slice(0, 19)}">
     <properties>
 ${Object.entries(properties).map(([name, value]) => markup`      <property name="${name}" value="${oneLine(value, longestMessage)}"/>\n`)}    </properties>
-${cells.map((cell) => testCase(cell, matrix))}  </testsuite>
+${cells.map((cell) => testCase(cell, matrix))}${ofRun}  </testsuite>
 ${inner.map(({ cell, tests: own }) => innerSuite(cell, own))}</testsuites>
 `.text;
+}
+
+/** A run can fail although none of its cells did, as when none could start, or a shard is missing from a merge. */
+function runCase(report: RunReport, matrix: string): Markup {
+  const message = `the run exited with code ${report.exitCode}: ${headline(report)}`;
+  const text = readable(remarks(report).join("\n"), longestLine);
+  return markup`    <testcase name="the run" classname="${matrix}" time="0.000"><error type="run" message="${message}">${text}</error></testcase>\n`;
 }
 
 /**
@@ -118,10 +137,10 @@ function testCase(cell: CellResult, matrix: string): Markup {
 
 function result(cell: CellResult): Markup[] {
   const standing = standingOf(cell);
-  const kind = kinds[standing];
+  const kind = kindOf(cell);
   const message = oneLine(joinRemedy(cell.reason), longestMessage);
   const text = readable(explanation(cell), longestLine);
-  if (standing === "flaky") {
+  if (standing === "flaky" && kind === "passed") {
     // If the test's own tool did the rerun, the cell has no earlier attempt.
     return (cell.attempts.length > 0 ? cell.attempts : [cell]).map(
       ({ verdict, reason }) =>

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
+import { markdownReport } from "../../../automation/report/formats/markdown";
+import { verdictTable } from "../../../automation/report/formats/table";
 import type { TestCase } from "../../../automation/report/run-report";
 import { cellResult, runReport, sampleReport } from "./fixtures";
 import { hostileReports } from "./hostile";
@@ -114,6 +117,41 @@ describe("JUnit report", () => {
     assert.deepEqual(kindOf({ verdict: "interrupted" }), ["error"]);
     assert.deepEqual(kindOf({ verdict: "refused" }), ["skipped"]);
     assert.deepEqual(kindOf({ verdict: "skipped" }), ["skipped"]);
+    // These are the exit codes with --strict.
+    assert.deepEqual(kindOf({ verdict: "flaky", exitCode: 5, attempts: [failedAttempt] }), ["failure"]);
+    assert.deepEqual(kindOf({ verdict: "flaky", exitCode: 5, unverified: true }), ["failure"]);
+    assert.deepEqual(kindOf({ verdict: "refused", exitCode: 2 }), ["error"]);
+  });
+
+  it("has a failure or an error whenever the run does not exit with 0", async () => {
+    const leftover = { exitCode: 1, warnings: ["could not be removed: a machine"] };
+    const reports = [
+      runReport([cellResult({ verdict: "flaky", exitCode: 5 })]),
+      runReport([cellResult({ verdict: "refused" })]),
+      runReport([cellResult({ verdict: "skipped", exitCode: 3 })]),
+      runReport([cellResult()], leftover),
+      runReport([cellResult(), cellResult({ verdict: "flaky" }), cellResult({ verdict: "refused" })]),
+    ];
+    const counts = reports.map((report) => {
+      const { tests, failures, errors } = parseXml(junitReport(report)).attributes;
+      return `exit ${report.exitCode}: ${tests} ${failures} ${errors}`;
+    });
+    assert.deepEqual(counts, [
+      "exit 5: 1 1 0",
+      "exit 2: 2 0 1",
+      "exit 3: 2 0 1",
+      "exit 1: 2 0 1",
+      "exit 0: 3 0 0",
+    ]);
+    const xml = junitReport(runReport([cellResult()], leftover));
+    assert.match(xml, /<testcase name="the run".*could not be removed: a machine<\/error>/s);
+    await assertValidJunit(xml);
+  });
+
+  it("says why a flaky cell fails a strict run, as every format does", () => {
+    const report = runReport([cellResult({ verdict: "flaky", exitCode: 5 })]);
+    for (const format of [junitReport, verdictTable, markdownReport, htmlReport])
+      assert.match(format(report), /flaky, which .*strict counts as a failure/, format.name);
   });
 
   it("is valid no matter what characters the names, reasons and output contain", () => {
