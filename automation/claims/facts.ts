@@ -4,6 +4,7 @@ import { type Earlier, isOwnFramework } from "../../plan/drills/earlier";
 import type { PerformedDrill } from "../../plan/drills/performed";
 import type { ReadinessNode } from "../../plan/types";
 import type { OperatorState, OperatorTask } from "../../readiness/operator-state";
+import { outcomeWord } from "../report/claims";
 import type { Claim } from "../report/run-report";
 import { oneLine } from "../report/text";
 import type { FrameworkHistory, History, TaskHistory } from "./history";
@@ -19,6 +20,8 @@ export interface Aftermath {
   readonly missing: readonly string[];
   /** Maps the key of each agent that responded to the tasks that the agent itself reports. */
   readonly agentTasks: ReadonlyMap<string, readonly OperatorTask[]>;
+  /** How many more status updates the leader has forwarded than it has seen acknowledged, if its metrics show that. */
+  readonly unacknowledged?: number | undefined;
 }
 
 /**
@@ -49,22 +52,29 @@ export interface Facts {
 export type ExpectedTasks = { readonly tally: TaskTally } | { readonly unknown: string };
 
 /** The result of one recovery check (a claim), either overall or for a single framework or task. */
-export type Finding = Pick<Claim, "outcome" | "message" | "blame">;
+export type Finding = Pick<Claim, "outcome" | "message" | "blame" | "unverified">;
 
 export const passed = (message: string): Finding => ({ outcome: "passed", message });
 export const failed = (message: string): Finding => ({ outcome: "failed", message });
 /** A failure that the framework did not cause, as far as Mesos shows. */
 export const clusterFailed = (message: string): Finding => ({ outcome: "failed", message, blame: "cluster" });
+/** The claim does not apply, so nothing can be wrong. */
 export const skipped = (message: string): Finding => ({ outcome: "skipped", message });
-export const notChecked = (why: string): Finding => skipped(`could not be checked: ${why}`);
+/** The claim applies, but the evidence for it is missing. */
+export const notChecked = (why: string): Finding => ({
+  ...skipped(`could not be checked: ${why}`),
+  unverified: true,
+});
 
 /**
  * Combines findings into the most serious one, and counts the others of its kind. A failure of the cluster comes
  * first, because it may have caused the framework's. Returns `otherwise` if there are no findings.
  */
 export function worstOf(findings: readonly Finding[], otherwise: Finding): Finding {
-  const rank = ({ outcome, blame }: Finding): number =>
-    blame === "cluster" ? 0 : ["failed", "skipped", "passed"].indexOf(outcome) + 1;
+  const rank = (finding: Finding): number =>
+    finding.blame === "cluster"
+      ? 0
+      : ["failed", "unverified", "skipped", "passed"].indexOf(outcomeWord(finding)) + 1;
   const [first = otherwise, ...others] = findings.toSorted((a, b) => rank(a) - rank(b));
   const more = others.filter(({ outcome }) => outcome === first.outcome).length;
   return more === 0 ? first : { ...first, message: `${first.message} (and ${more} more)` };

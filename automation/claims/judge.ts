@@ -3,7 +3,15 @@ import type { ReadinessNode } from "../../plan/types";
 import { isAboutCluster } from "../report/claims";
 import type { Claim } from "../report/run-report";
 import { clip } from "../report/text";
-import { clusterFailed, everyMaster, type Facts, type Finding, passed, sinceFault, skipped } from "./facts";
+import {
+  clusterFailed,
+  everyMaster,
+  type Facts,
+  type Finding,
+  notChecked,
+  passed,
+  sinceFault,
+} from "./facts";
 import { outcomeClaim, type OutcomeFacts, outcomeTitle } from "./outcome";
 import { straysClaim } from "./strays";
 import { subscriptionClaim } from "./subscription";
@@ -33,7 +41,7 @@ export function judgeClaims(facts: Facts): Claim[] {
   ];
 }
 
-const tooOld = skipped("masters before Mesos 1.2 do not report enough to check this");
+const tooOld = notChecked("masters before Mesos 1.2 report too little");
 
 /** Checks the one claim that is judged again after the drill. */
 export function judgeOutcome(facts: OutcomeFacts, { nodes, waive }: Pick<Facts, "nodes" | "waive">): Claim {

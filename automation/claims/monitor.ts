@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import type { ClaimId } from "../../config/drills/drill-spec";
 import { withRemedy } from "../../config/problems/wording";
 import type { Asked } from "../../engine/authorized-get";
 import type { HostLinks } from "../../engine/hosts";
@@ -10,7 +11,7 @@ import { gentlePause, waitFor } from "../../readiness/wait";
 import type { DrillResult } from "../report/run-report";
 import { drilledFrameworks, type ExpectedTasks, type Facts } from "./facts";
 import { noHistory, withObservation, withNoResponse } from "./history";
-import { awaitedClaim, reportsRecovery } from "./judge";
+import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
 import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
 import { drillResult } from "./result";
 import { hasReacted } from "./subscription";
@@ -155,6 +156,7 @@ async function settle(
 ): Promise<DrillResult> {
   let stableSince: number | undefined;
   let reported: string | undefined;
+  let doubtedSince = new Map<ClaimId, number>();
   const { value } = await waitFor(
     async () => {
       const facts = await collectFacts();
@@ -167,7 +169,12 @@ async function settle(
       const undecided =
         testEnded?.aborted !== true &&
         owedUpdates(facts).some(({ since }) => since < end && !isOverdue(since, facts));
-      return { state: facts.after.at >= end && !undecided ? "ready" : "waiting", value: facts };
+      // One late answer must not leave a claim unverified, so its evidence has to stay missing for a while.
+      const doubted = judgeClaims(facts).filter(({ unverified }) => unverified);
+      doubtedSince = new Map(doubted.map(({ id }) => [id, doubtedSince.get(id) ?? facts.after.at]));
+      const isSettled =
+        facts.after.at >= Math.max(end, Math.max(...doubtedSince.values()) + stableMilliseconds);
+      return { state: isSettled && !undecided ? "ready" : "waiting", value: facts };
     },
     { timeoutSeconds: within, pauseMilliseconds: 500, isGentle: true, signal },
   );

@@ -3,6 +3,7 @@ import type { HostLinks } from "../../engine/hosts";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import { askNode, contentOf, type NodeRequest, queryTarget, send } from "../../readiness/ask";
 import { judge } from "../../readiness/judge";
+import type { NodeObservation } from "../../readiness/observation";
 import { observe, observeContainers } from "../../readiness/observe";
 import type { OperatorState, OperatorTask } from "../../readiness/operator-state";
 import type { Aftermath } from "./facts";
@@ -60,7 +61,18 @@ export async function observeAftermath(plan: ReadinessPlan, links: HostLinks): P
     leader: leader?.key,
     missing: missing.map(({ condition }) => condition),
     agentTasks: new Map(lists.flat()),
+    unacknowledged: unacknowledgedAt(seen.find(({ node }) => node === leader)?.metrics),
   };
+}
+
+/**
+ * A master counts an update as valid only if it forwarded it to a connected framework. Source: apache/mesos
+ * src/master/master.cpp, `statusUpdate` and `acknowledge`.
+ */
+function unacknowledgedAt(metrics: NodeObservation["metrics"] = {}): number | undefined {
+  const updates = metrics["master/valid_status_updates"];
+  const acknowledgements = metrics["master/valid_status_update_acknowledgements"];
+  return updates === undefined || acknowledgements === undefined ? undefined : updates - acknowledgements;
 }
 
 /**

@@ -8,9 +8,9 @@ import {
   failed,
   type Finding,
   isSubscribed,
+  notChecked,
   passed,
   shown,
-  skipped,
   worstOf,
 } from "./facts";
 import { type TaskHistory, taskKey } from "./history";
@@ -30,7 +30,7 @@ export function straysClaim(facts: Facts): Finding {
   return worstOf(
     [
       ...running.flatMap(({ agent, task }) => doubtAbout(task, agent, facts) ?? []),
-      ...silent.map(({ key }) => skipped(`${key} did not answer GET_STATE`)),
+      ...silent.map(({ key }) => notChecked(`${key} did not answer GET_STATE`)),
     ],
     passed(
       `the agents run ${running.length} ${running.length === 1 ? "task" : "tasks"} of the test, and none is orphaned or already replaced`,
@@ -74,7 +74,9 @@ function doubtAbout(running: OperatorTask, agent: string, facts: Facts): Finding
       `${beside(replacement)} of the same ${replacement.name === task.name ? "name" : "id"}; kill one of the two, or waive "strays" if both are wanted`,
     );
   const other = surplusAmong(siblings, loss.at);
-  return other && skipped(`${beside(other)}, which has another name and may or may not be its replacement`);
+  return (
+    other && notChecked(`${beside(other)}, which has another name and may or may not be its replacement`)
+  );
 }
 
 /**

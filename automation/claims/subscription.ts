@@ -78,7 +78,7 @@ function subscriptionOf(framework: FrameworkHistory, facts: Facts): Finding {
   if (state === "disconnected") {
     if (again !== undefined) return failed(`${name} subscribed again, but then disconnected; ${stay}`);
     const elected = term !== before.leaders.at(-1)?.term;
-    if (facts.after.leader === undefined) return skipped("there is no leader to subscribe to");
+    if (facts.after.leader === undefined) return notChecked("there is no leader to subscribe to");
     if (drill.name === "scheduler-dies")
       return failed(
         `${name} did not subscribe again; save the id from SUBSCRIBED, and subscribe with it after a restart`,

@@ -7,6 +7,7 @@ import {
   failed,
   type Finding,
   isSubscribed,
+  notChecked,
   passed,
   shown,
   skipped,
@@ -90,7 +91,7 @@ function lossOf(
   // election, but the task's agent still lists it.
   const listed = facts.after.agentTasks.get(agent);
   if (listed === undefined)
-    return skipped(`the master does not list ${subject}, and ${agent} did not answer GET_STATE`);
+    return notChecked(`the master does not list ${subject}, and ${agent} did not answer GET_STATE`);
   const remembered = listed.find((one) => taskKey(one) === key);
   if (remembered === undefined) return unexpected("vanished from the master and from its agent");
   return isLost(remembered) ? unexpected(`became ${remembered.state}`) : undefined;

@@ -1,3 +1,4 @@
+import { count } from "../../plan/changes/wording";
 import { oneLine } from "../report/text";
 import {
   failed,
@@ -25,7 +26,7 @@ export function updatesClaim(facts: Facts): Finding {
   const subscribed = ownFrameworks(facts).filter(isSubscribed);
   if (subscribed.length === 0)
     return skipped("no framework of the test is subscribed, so none receives updates");
-  if ("missing" in testimony) return notChecked(testimony.missing);
+  if ("missing" in testimony) return byCounters(facts, testimony.missing);
   const overdue = owedUpdates(facts).filter(({ since }) => isOverdue(since, facts));
   const findings = overdue.map(({ owner, update: { state, task, refusal, misdirected } }) => {
     const what = `${shown(state)} of task ${shown(task)}`;
@@ -47,6 +48,19 @@ export function updatesClaim(facts: Facts): Finding {
       any ? "no missing acknowledgement holds up a task" : "no acknowledgement fell due during the drill",
     ),
   );
+}
+
+/**
+ * Without a complete record, as under TLS, the leader's counters can still show that the claim holds. They cannot show
+ * that it fails, because the missing acknowledgement may be of another framework, or of an update lost in the fault.
+ */
+function byCounters({ after: { leader, unacknowledged } }: Facts, missing: string): Finding {
+  if (leader === undefined || unacknowledged === undefined) return notChecked(missing);
+  return unacknowledged > 0
+    ? notChecked(
+        `${leader} counts ${count(unacknowledged, "update")} without an acknowledgement, and ${missing}`,
+      )
+    : passed(`${leader} counts as many acknowledgements as updates`);
 }
 
 export function isOverdue(since: number, { testimony }: Facts): boolean {

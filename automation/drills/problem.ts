@@ -1,4 +1,6 @@
 import { failedClaims, isAboutCluster } from "../report/claims";
+import type { DrillResult } from "../report/run-report";
+import { groupBy } from "../system/group-by";
 import type { DrillOutcome } from "../worker/protocol";
 import { clusterNotReady } from "./moment";
 
@@ -36,4 +38,17 @@ export function drillProblem({
   if (ofCluster.length > 0) return { of: "cluster", reason: ofCluster.join("\n") };
   if (failed.length === 0) return undefined;
   return { of: "framework", reason: failed.map(({ message }) => message).join("\n") };
+}
+
+/** Names the claims that could not be checked. They leave a drill unverified, and fail it only if it is strict. */
+export function drillDoubt(result: DrillResult | undefined): string | undefined {
+  const unverified = result?.claims.filter((claim) => claim.unverified) ?? [];
+  if (unverified.length === 0) return undefined;
+  const lines = [...groupBy(unverified, ({ message }) => message)].map(
+    ([message, claims]) =>
+      `the ${claims.length === 1 ? "claim" : "claims"} ${claims.map(({ id }) => id).join(", ")} ${message}`,
+  );
+  return [...lines, `to accept that, waive ${unverified.length === 1 ? "the claim" : "those claims"}`].join(
+    "\n",
+  );
 }

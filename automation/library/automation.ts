@@ -16,7 +16,7 @@ export type {
   ReleasedMatrix as MatrixSpec,
 } from "../matrix/released";
 export { ClusterError, withCluster, type RunningCluster, type WithClusterOptions } from "./cluster";
-export { DrillError, type DrillConfig } from "./drill";
+export { DrillError, type DrillConfig, type DrillOptions } from "./drill";
 export { clusterSpec, matrixSpec, type ClusterConfig, type MatrixConfig } from "./specs";
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import these names
 export type { ClusterWords, MatrixWords } from "./specs";

@@ -4,7 +4,7 @@ import type { Endpoints } from "../cluster/endpoints";
 import { defaultIdleTimeout } from "../matrix/warm/policy";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import type { DrillResult } from "../report/run-report";
-import type { DrillConfig } from "./drill";
+import type { DrillConfig, DrillOptions } from "./drill";
 import { lendCluster, type Loan } from "./lending/lend";
 
 export { ClusterError } from "./lending/cluster-error";
@@ -20,10 +20,11 @@ export interface RunningCluster {
   /**
    * Injects a fault once a task is running, undoes it, and checks that the cluster and its frameworks recover
    * (docs/drills.md).
-   * @throws DrillError if a recovery check fails or the drill is never triggered
+   * @throws DrillError if a recovery check fails or the drill is never triggered; with `strict`, also if a claim
+   * could not be checked
    * @throws PreconditionError if the drill is impossible on this cluster
    */
-  readonly drill: (drill: DrillConfig) => Promise<DrillResult>;
+  readonly drill: (drill: DrillConfig, options?: DrillOptions) => Promise<DrillResult>;
 }
 
 export interface WithClusterOptions {
@@ -63,8 +64,8 @@ export async function withCluster<Result>(
   const use = async ({ cluster, endpoints, env, reused, saveEvidence }: Loan): Promise<Result> => {
     const finished = new AbortController();
     const drills: Promise<unknown>[] = [];
-    const drill: RunningCluster["drill"] = (config) => {
-      const options = { signal: AbortSignal.any([signal, finished.signal]), say };
+    const drill: RunningCluster["drill"] = (config, { strict = false } = {}) => {
+      const options = { signal: AbortSignal.any([signal, finished.signal]), say, strict };
       const result = import("./drill.js").then(({ drillInProgram }) =>
         drillInProgram(cluster, config, options),
       );

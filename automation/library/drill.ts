@@ -5,11 +5,12 @@ import { ConfigError } from "../../config/problems/problem";
 import { checkSchema } from "../../config/problems/schema-check";
 import { readSource } from "../../config/yaml/source";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
-import { drillProblem } from "../drills/problem";
+import { drillDoubt, drillProblem } from "../drills/problem";
 import { drillCluster, type SiteOptions } from "../drills/running-cluster";
 import { registryOf } from "../images/registry/look-up";
 import { located } from "../inventory/host-addresses";
 import type { DrillResult } from "../report/run-report";
+import type { DrillOutcome } from "../worker/protocol";
 
 /** A drill in the same format as `test.drill` in a matrix file. Durations include a unit, such as `"20s"`. */
 export type DrillConfig =
@@ -25,6 +26,11 @@ export type DrillConfig =
       /** The container that `scheduler-dies` kills. Defaults to `scheduler`. */
       readonly container?: string;
     };
+
+export interface DrillOptions {
+  /** Whether a claim that could not be checked fails the drill. Otherwise it causes a process warning. */
+  readonly strict?: boolean;
+}
 
 /** Thrown if a drill (a fault injection) was never triggered, or one of its recovery checks failed. */
 export class DrillError extends Error {
@@ -46,7 +52,7 @@ export class DrillError extends Error {
 export async function drillInProgram(
   { spec, plan }: PreparedCluster,
   words: DrillConfig,
-  options: Omit<SiteOptions, "registry">,
+  { strict = false, ...options }: Omit<SiteOptions, "registry"> & DrillOptions,
 ): Promise<DrillResult> {
   const { say } = options;
   const outcome = await drillCluster(located(plan), checked(words), {
@@ -55,10 +61,19 @@ export async function drillInProgram(
     onStep: say,
     onWaiting: say,
   });
+  return resultOf(outcome, strict);
+}
+
+/** @throws DrillError if the drill did not pass */
+export function resultOf(outcome: DrillOutcome, strict: boolean): DrillResult {
+  const { name, result } = outcome;
   const problem = drillProblem(outcome);
-  if (problem !== undefined || outcome.result === undefined)
-    throw new DrillError(problem?.reason ?? "", outcome.result);
-  return outcome.result;
+  if (problem !== undefined || result === undefined) throw new DrillError(problem?.reason ?? "", result);
+  const doubt = drillDoubt(result);
+  if (doubt === undefined) return result;
+  if (strict) throw new DrillError(doubt, result);
+  process.emitWarning(`the drill ${name} is unverified: ${doubt}`, "DrillWarning");
+  return result;
 }
 
 function checked(words: DrillConfig): DrillSpec {

@@ -1,12 +1,20 @@
 import type { CellResult, Claim, DrillResult, TestCase } from "./run-report";
 import { duration } from "./text";
 
-/** The symbol for each outcome of a claim (a recovery check in a drill). */
-export const claimMarks: Readonly<Record<Claim["outcome"], string>> = {
+/** How a claim (a recovery check in a drill) is labelled. The report stores the last three as `skipped`. */
+type OutcomeWord = "passed" | "failed" | "unverified" | "waived" | "skipped";
+
+const claimMarks: Readonly<Record<OutcomeWord, string>> = {
   passed: "✓",
   failed: "✗",
+  unverified: "!",
+  waived: "–",
   skipped: "–",
 };
+
+export function claimMark(claim: Claim): string {
+  return claimMarks[outcomeWord(claim)];
+}
 
 /**
  * Whether the cluster, rather than the framework, is to blame if this recovery check fails. The ids are needed for
@@ -17,8 +25,12 @@ export function isAboutCluster({ id, blame }: Claim): boolean {
 }
 
 /** Returns the word that is shown for a claim's outcome. */
-export function outcomeWord({ outcome, waived }: Claim): Claim["outcome"] | "waived" {
-  return waived === true ? "waived" : outcome;
+export function outcomeWord({
+  outcome,
+  waived,
+  unverified,
+}: Pick<Claim, "outcome" | "waived" | "unverified">): OutcomeWord {
+  return waived === true ? "waived" : unverified === true ? "unverified" : outcome;
 }
 
 /** Builds a note for each claim that a run's drills waived. */
@@ -38,9 +50,9 @@ export function drillSummary({ name, targets, seconds }: DrillResult): string {
 
 /** Counts a drill's recovery checks by outcome, such as `5 claims held, 1 skipped`. */
 export function claimCounts({ claims }: DrillResult): string {
-  const count = (wanted: ReturnType<typeof outcomeWord>): number =>
+  const count = (wanted: OutcomeWord): number =>
     claims.filter((claim) => outcomeWord(claim) === wanted).length;
-  const others = (["failed", "waived", "skipped"] as const).flatMap((one) =>
+  const others = (["failed", "unverified", "waived", "skipped"] as const).flatMap((one) =>
     count(one) === 0 ? [] : [`${count(one)} ${one}`],
   );
   return [`${count("passed")} of ${claims.length} claims held`, ...others].join(", ");
@@ -48,9 +60,9 @@ export function claimCounts({ claims }: DrillResult): string {
 
 /** Formats two lines for each of a drill's recovery checks: the check's title, then what was observed. */
 export function claimLines({ claims }: DrillResult): string[] {
-  return claims.flatMap(({ title, outcome, message }) => [
-    `${claimMarks[outcome]} ${title}`,
-    ...message.split("\n").map((line) => `    ${line}`),
+  return claims.flatMap((claim) => [
+    `${claimMark(claim)} ${claim.title}`,
+    ...claim.message.split("\n").map((line) => `    ${line}`),
   ]);
 }
 

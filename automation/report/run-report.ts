@@ -147,6 +147,10 @@ const claim = z.strictObject({
     .optional()
     .describe("present if it failed because of the cluster, not the framework"),
   waived: z.literal(true).optional().describe("present if the user waived it; its outcome is then skipped"),
+  unverified: z
+    .literal(true)
+    .optional()
+    .describe("present if it applies, but could not be checked; its outcome is then skipped"),
 });
 
 const lane = z.strictObject({

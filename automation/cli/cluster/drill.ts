@@ -1,6 +1,6 @@
 import { buildDrill, type DrillInput } from "../../../config/drills/drill-schema";
 import { momentTexts } from "../../drills/moment";
-import { drillProblem } from "../../drills/problem";
+import { drillDoubt, drillProblem } from "../../drills/problem";
 import { recordedRegistry } from "../../drills/registry";
 import { drillCluster, momentSeconds } from "../../drills/running-cluster";
 import { deployedPlan } from "../../inventory/deployed";
@@ -10,12 +10,13 @@ import { answer, rest, say, warn, working } from "../messages";
 
 export interface DrillCommandOptions extends Omit<DrillInput, "name"> {
   readonly json?: boolean;
+  readonly strict?: boolean;
 }
 
 /**
  * `mesos-matrix drill NAME DRILL`: injects a fault into a running cluster, undoes it, and checks the
  * recovery. Exits with 5 if the framework failed a check or the drill never started, and with 4 if the
- * cluster did not recover.
+ * cluster did not recover. With `--strict`, a claim that could not be checked counts as failed.
  */
 export async function drillCommand(
   cluster: string,
@@ -38,18 +39,24 @@ export async function drillCommand(
   }).finally(rest);
   const { result, missed } = outcome;
   const problem = drillProblem(outcome);
+  const doubt = problem === undefined ? drillDoubt(result) : undefined;
+  const passed = problem === undefined && (doubt === undefined || options.strict !== true);
   const lines =
     result === undefined
       ? []
       : [`${drillSummary(result)}: ${claimCounts(result)}`, ...claimLines(result), ""];
-  const reason = problem?.reason ?? "";
+  const reason = problem?.reason ?? doubt ?? "";
   answer(
     options,
-    { cluster, passed: problem === undefined, reason, drill: result ?? null },
+    { cluster, passed, ...(doubt === undefined ? {} : { unverified: true }), reason, drill: result ?? null },
     lines.join("\n"),
   );
   if (missed !== undefined && problem?.of === "framework")
     warn(`${reason}\nstart your framework within ${momentSeconds} s of this command, or add --when now`);
   else if ((missed ?? outcome.ineffective) !== undefined) warn(`${reason}\nsee mesos-matrix logs ${cluster}`);
-  return problem === undefined ? 0 : problem.of === "cluster" ? 4 : 5;
+  else if (doubt !== undefined)
+    warn(
+      `the drill is unverified, because a claim could not be checked\n${passed ? "--strict makes that a failure, and " : ""}--waive accepts it`,
+    );
+  return passed ? 0 : problem?.of === "cluster" ? 4 : 5;
 }

@@ -1,5 +1,5 @@
 import { count } from "../../../plan/changes/wording";
-import { drillProblem } from "../../drills/problem";
+import { drillDoubt, drillProblem } from "../../drills/problem";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
 import type {
@@ -81,7 +81,7 @@ function judgeWork({ up, test, upgrade, drill, containers }: AttemptFacts, polic
     const remedy = 'keep it running until the file "upgraded" appears in MESOS_MATRIX_OUT';
     return failed(`the test ended before the upgrade to ${upgrade.to} finished`, remedy, lastStep(upgrade));
   }
-  return judgeSuccess(test, containers, policy, upgradeNote(upgrade));
+  return judgeSuccess(test, { drill, containers }, policy, upgradeNote(upgrade));
 }
 
 /** A reason not to take a test's exit code of 0 at its word. */
@@ -95,13 +95,14 @@ interface Doubt {
 /** Judges a test that exited with 0. Missing facts have the effect that the worst of their values could have. */
 function judgeSuccess(
   test: TestOutcome,
-  containers: ContainersAfterTest | undefined,
+  { drill, containers }: Pick<AttemptFacts, "drill" | "containers">,
   policy: VerdictPolicy,
   note: string,
 ): Judged {
   const doubts = [
     ...failedCases(test, policy),
     ...crashedContainers(containers, policy),
+    ...unverifiedClaims(drill, policy),
     ...missingEvidence(test, policy),
     ...missingResults(test, policy),
   ];
@@ -124,8 +125,11 @@ function failedCases(test: TestOutcome, { strict }: VerdictPolicy): Doubt[] {
     : [];
 }
 
-/** The exit code of a process that got SIGKILL. */
-const killed = 137;
+/** A claim that could not be checked may hide a failure. One that does not apply, or is waived, cannot. */
+function unverifiedClaims(drill: DrillOutcome | undefined, { strict }: VerdictPolicy): Doubt[] {
+  const text = drillDoubt(drill?.result);
+  return text === undefined ? [] : [{ mark: "unverified", text, fails: strict }];
+}
 
 /** A test need not notice that the scheduler or its database has crashed. */
 function crashedContainers(containers: ContainersAfterTest | undefined, { strict }: VerdictPolicy): Doubt[] {

@@ -1,4 +1,4 @@
-import { claimCounts, claimMarks, drillSummary, outcomeWord } from "../claims";
+import { claimCounts, claimMark, drillSummary, outcomeWord } from "../claims";
 import type { CellResult, DrillResult, Lane } from "../run-report";
 import { marks, needsReason, standingOf } from "../summary";
 import { duration, oneLine } from "../text";
@@ -19,7 +19,7 @@ export function claimList(cell: CellResult): Markup {
   if (drill === undefined) return markup``;
   const items = drill.claims.map(
     (claim) =>
-      markup`<li class="v-${claim.outcome}"><span class="word"><span aria-hidden="true">${claimMarks[claim.outcome]}</span> ${outcomeWord(claim)}</span><span>${oneLine(claim.title, longestName)}<span class="seen">${oneLine(claim.message, longestMessage)}</span></span></li>\n`,
+      markup`<li class="v-${claim.unverified ? "unverified" : claim.outcome}"><span class="word"><span aria-hidden="true">${claimMark(claim)}</span> ${outcomeWord(claim)}</span><span>${oneLine(claim.title, longestName)}<span class="seen">${oneLine(claim.message, longestMessage)}</span></span></li>\n`,
   );
   return markup`<h4>Drill</h4>
 <p class="message">${oneLine(drillSummary(drill), longestName)}: ${claimCounts(drill)} (<a href="#drill-${anchor(cell)}">timeline</a>)</p>

@@ -1,5 +1,5 @@
 import { stepAxis, withoutStep } from "../../../config/axes/axis-names";
-import { claimCounts, claimMarks } from "../claims";
+import { claimCounts, claimMark } from "../claims";
 import { printableLines } from "../../../config/problems/wording";
 import type { CellResult, RunReport } from "../run-report";
 import { explanation } from "../explanation";
@@ -57,7 +57,7 @@ export function verdictTable(
         .split("\n")
         .map((l) => `  ${l}`),
       ...(doubtOf(cell) === undefined ? [] : lastLines(cell, columns)),
-      ...(cell.drill?.claims ?? []).map(({ outcome, title }) => `  ${claimMarks[outcome]} ${title}`),
+      ...(cell.drill?.claims ?? []).map((claim) => `  ${claimMark(claim)} ${claim.title}`),
       ...(cell.evidence.length > 0 && exists(`${out}/${cell.name}`) ? [`  logs: ${out}/${cell.name}`] : []),
     ]);
   const seconds = Math.round((Date.parse(ended) - Date.parse(started)) / 1000);

@@ -299,7 +299,7 @@ describe("the orphaned task check after a drill", () => {
   it("does not guess whether a later task with another name is a replacement", () => {
     assert.match(
       partition(false, [task("a.1"), task("b.1", "RUNNING", 2)]),
-      /^skipped: .* b\.1, which has another name/,
+      /^skipped: could not be checked: .* b\.1, which has another name/,
     );
   });
 
@@ -330,7 +330,7 @@ describe("the orphaned task check after a drill", () => {
     const after = { agentTasks: new Map([["agent-1", []]]) };
     assert.equal(
       verdict("strays", "leader-dies", [baseline], { after }),
-      "skipped: agent-2 did not answer GET_STATE",
+      "skipped: could not be checked: agent-2 did not answer GET_STATE",
     );
   });
 

@@ -145,7 +145,7 @@ describe("a claim without evidence", () => {
     const steps = [baseline, { second: 3, master: "master-2", frameworks: [web] }];
     assert.match(
       verdict("tasks", "leader-dies", steps, { after: { agentTasks: new Map() } }),
-      /^skipped: the master does not list task a\.1/,
+      /^skipped: could not be checked: the master does not list task a\.1/,
     );
   });
 });

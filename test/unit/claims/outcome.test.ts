@@ -170,9 +170,13 @@ describe("the claim about the outcome", () => {
         { ...facts, testimony: book, state: undefined },
       ].map(outcomeClaim),
       [
-        { outcome: "skipped", message: "could not be checked: they differ" },
-        { outcome: "skipped", message: "could not be checked: some packets were lost" },
-        { outcome: "skipped", message: "could not be checked: no leading master answered GET_STATE" },
+        { outcome: "skipped", message: "could not be checked: they differ", unverified: true },
+        { outcome: "skipped", message: "could not be checked: some packets were lost", unverified: true },
+        {
+          outcome: "skipped",
+          message: "could not be checked: no leading master answered GET_STATE",
+          unverified: true,
+        },
       ],
     );
   });

@@ -70,6 +70,14 @@ describe("the claim that every status update is acknowledged", () => {
     for (const wire of [[], [running]])
       assert.equal(updates(wire, { missing }), `skipped: could not be checked: ${missing}`);
   });
+
+  it("holds without a complete record only if the leader's counters agree", () => {
+    assert.match(updates([], { missing, after: { unacknowledged: 0 } }), /^passed: master-1 counts as many/);
+    assert.equal(
+      updates([], { missing, after: { unacknowledged: 2 } }),
+      `skipped: could not be checked: master-1 counts 2 updates without an acknowledgement, and ${missing}`,
+    );
+  });
 });
 
 describe("a framework that is removed after it has subscribed again", () => {
