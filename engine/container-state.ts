@@ -8,6 +8,7 @@ export interface ContainerState {
   /** Docker's container status, such as `created`, `running`, `restarting` or `exited`. */
   readonly status: string;
   readonly exitCode: number;
+  readonly outOfMemory?: true;
   readonly restarts: number;
   /** When it was created and last started, in milliseconds on its engine's clock. */
   readonly times?: { readonly created: number; readonly started: number };
@@ -70,6 +71,7 @@ export function stateOf(container: DockerContainer): ContainerState {
     ...(gateway === "" ? {} : { network: { cluster, name, gateway } }),
     status: container.State.Status,
     exitCode: container.State.ExitCode,
+    ...(container.State.OOMKilled ? { outOfMemory: true } : {}),
     restarts: container.RestartCount,
     times: { created: Date.parse(container.Created), started: Date.parse(container.State.StartedAt) },
     published,

@@ -26,7 +26,14 @@ export interface DockerContainer {
     } | null;
   };
   readonly Args: readonly string[];
-  readonly Config: { readonly Env: readonly string[] | null; readonly Labels?: Labels | null };
+  readonly Config: {
+    readonly Env: readonly string[] | null;
+    readonly Labels?: Labels | null;
+    /** `Test` begins with `CMD`, `CMD-SHELL` or `NONE`. */
+    readonly Healthcheck?: { readonly Test?: readonly string[] | null } | null;
+    /** The shell for `CMD-SHELL`, if the image names one. */
+    readonly Shell?: readonly string[] | null;
+  };
   readonly HostConfig: {
     readonly NetworkMode: string;
     readonly PidMode?: string;

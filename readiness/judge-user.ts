@@ -3,6 +3,7 @@ import type { ContainerState } from "../engine/container-state";
 import type { ReadinessNode } from "../plan/types";
 import { withDependencies } from "../plan/user-dependencies";
 import type { Missing, NodeObservation } from "./observation";
+import { troubleOf } from "./user-trouble";
 
 /** Whether one of the user's containers is ready. Without a health check, it only has to run. */
 export function isUserReady({ user }: ReadinessNode, container: ContainerState | undefined): boolean {
@@ -17,9 +18,9 @@ export function hasFinished({ node, container }: NodeObservation): boolean {
 
 /** Whether waiting for one of the user's containers is pointless. */
 export function isUserFailure({ node, container }: NodeObservation): boolean {
-  if (container === undefined) return true;
-  if (container.status === "running") return !node.user?.finishes && container.health?.status === "unhealthy";
-  return ["exited", "dead"].includes(container.status) && !isUserReady(node, container);
+  const vitals = container && { ...container, health: container.health?.status };
+  const isJob = node.user?.finishes === true;
+  return troubleOf(vitals, { isJob, isTesting: false, faulted: false }) !== undefined;
 }
 
 /** Lists what the user's containers lack. Those that only wait for another come last. */

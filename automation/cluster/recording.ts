@@ -9,7 +9,7 @@ import { Decoder } from "../exchange/capture/decoder";
 import { ExchangeRecord, type RecordOptions } from "../exchange/capture/record";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
-import type { ForwardedPort, Reach, Recorder, Recording } from "../exchange/recording";
+import type { Reach, Recorder, Recording } from "../exchange/recording";
 import { deliver } from "../images/deliver";
 import { located } from "../inventory/host-addresses";
 
@@ -106,8 +106,8 @@ class ClusterRecording implements Recording {
     this.#timer = setInterval(() => this.#release(), 200).unref();
   }
 
-  async beginCommand(forwarded: readonly ForwardedPort[]): Promise<void> {
-    const late = await this.#inTime(limits.catchUp, this.#contact.beginCommand(forwarded));
+  async beginCommand(): Promise<void> {
+    const late = await this.#inTime(limits.catchUp, this.#contact.beginCommand());
     if (late !== undefined) this.#contact.miss(`the capture did not answer: ${late}`);
   }
 

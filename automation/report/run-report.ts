@@ -266,12 +266,12 @@ const cell = z.strictObject({
   reached: z
     .boolean()
     .optional()
-    .describe("whether the test sent a request to any node; absent if that was not observed"),
+    .describe("whether a request of the test led to Mesos; absent if that was not observed"),
   untested: z
     .literal(true)
     .optional()
     .describe(
-      "present if the test exited with 0, but reached no node, ran no test case, or had a framework only elsewhere in the run",
+      "present if the test exited with 0, but did not reach Mesos, ran no test case, or had a framework only elsewhere in the run",
     ),
   unverified: z
     .literal(true)

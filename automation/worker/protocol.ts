@@ -165,11 +165,8 @@ export type ContainersAfterTest =
 
 export interface TroubledContainer {
   readonly key: string;
-  /** Undefined if it still runs. */
-  readonly exitCode: number | undefined;
-  readonly outOfMemory: boolean;
-  /** Whether a drill or `kill` was aimed at it during the test. */
-  readonly faulted: boolean;
+  /** What is wrong, to continue a sentence that begins with its name. */
+  readonly trouble: string;
   readonly lastLines: readonly string[];
 }
 
@@ -264,7 +261,7 @@ export interface TestOutcome {
   readonly contact?: Contact | undefined;
   /** The same since the command began, if the user's containers were started before it. */
   readonly commandContact?: Contact | undefined;
-  /** Whether the test sent any request to its cluster. */
+  /** Whether the test sent any request to Mesos. */
   readonly reach: Reach;
   readonly warnings: readonly Warning[];
 }

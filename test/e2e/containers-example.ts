@@ -28,11 +28,12 @@ export function exampleContainers(): { readonly db: Container; readonly schedule
 export const debian = "mesos-matrix/debian:bookworm";
 
 const greet = [
+  String.raw`IO::Socket::INET->new($ENV{MESOS_MATRIX_MASTER})->print("GET /health HTTP/1.0\r\n\r\n");`,
   "$s = IO::Socket::INET->new(LocalPort => 80, Listen => 9);",
   String.raw`while ($c = $s->accept) { sysread $c, $_, 999; print $c "HTTP/1.0 200 OK\r\n\r\nhello"; close $c }`,
 ];
 
-/** A container that needs no build, and answers every HTTP request with "hello". */
+/** A container that needs no build. Like a scheduler, it contacts the master, and then answers every HTTP request with "hello". */
 export const greeter: Container = {
   image: debian,
   command: ["perl", "-MIO::Socket::INET", "-e", greet.join(" ").replaceAll("$", () => "$$")],

@@ -10,7 +10,7 @@ import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
 import { inOrder } from "../in-order";
 import { assertPassed, callsOf, debian, exampleContainers, exampleTest } from "./containers-example";
-import { runMatrix, textsBelow, type Ran } from "./containers-example";
+import { greeter, runMatrix, textsBelow, type Ran } from "./containers-example";
 import { cli, labelled, objectsOfRun, quietOptions, Scratch, start, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";
 
@@ -153,6 +153,31 @@ describe("the user's containers @long", function () {
     assert.match(
       cell?.reason ?? "",
       /^your container cache exited with code 7.*\n\| giving up\nthe test reached no node/,
+    );
+  });
+
+  it("count as contact if the test runs in one and asks the master, but not if it uses only a database", async () => {
+    using scratch = new Scratch();
+    // The greeter's health check runs a command in a container that has contacted Mesos, but is not the test's.
+    const containers = {
+      greeter: { ...greeter, healthcheck: { test: "true" } },
+      db: { image: debian, command: "sleep 600" },
+    };
+    const ask = String.raw`exec 3<>"/dev/tcp/$(tr : / <<<$MESOS_MATRIX_MASTER)"; printf 'GET /health HTTP/1.0\r\n\r\n' >&3; grep 200 <&3`;
+    const script = `case $MESOS_MATRIX_MESOS_VERSION in 1.11.0) set -- "$1" ;; *) set -- "sleep 3" ;; esac
+      docker exec "$MESOS_MATRIX_CLUSTER-db" bash -c "$1"`;
+    const command = ["sh", scratch.file("test.sh", script), ask];
+    const { report } = await runMatrix(scratch, {
+      versions: ["1.4.3", "1.11.0"],
+      command,
+      cluster: { containers },
+    });
+    assert.deepEqual(
+      report.cells.map(({ verdict, reason }) => [verdict, reason]),
+      [
+        ["failed", "the test reached only your container db, which did not contact Mesos"],
+        ["passed", ""],
+      ],
     );
   });
 

@@ -1,4 +1,5 @@
 import { withoutLogNoise } from "../../../mesos/log-noise";
+import { failsHealthCheck, troubleOf } from "../../../readiness/user-trouble";
 import type { Evidence, NodeEvidence } from "../evidence";
 import { nodesWithRole, type Cause } from "./cause";
 
@@ -10,35 +11,32 @@ export const userContainerFailed: Cause = {
   title: "one of your own containers exited, or did not become healthy",
   source: "docker: exit code and health status",
   find: (evidence) => {
-    const own = nodesWithRole(evidence, "user");
-    const exited = own
-      .filter((node) => hasCrashed(node, evidence))
-      .toSorted((a, b) => endOf(a, evidence).localeCompare(endOf(b, evidence)));
-    const node =
-      exited[0] ?? own.find(({ fate }) => fate?.status === "running" && isFailing(fate.health, evidence));
-    if (node?.fate === undefined) return undefined;
-    const { status, exitCode, outOfMemory, error } = node.fate;
-    const ending = outOfMemory ? "ran out of memory" : `exited with code ${exitCode}`;
-    const what =
-      status === "running" ? "fails its health check" : error === "" ? ending : `cannot start (${error})`;
+    const troubled = nodesWithRole(evidence, "user").flatMap((node) => {
+      const what = troubleIn(node, evidence);
+      return what === undefined ? [] : [{ node, what }];
+    });
+    const exited = troubled
+      .filter(({ node }) => node.fate?.status !== "running")
+      .toSorted((a, b) => endOf(a.node, evidence).localeCompare(endOf(b.node, evidence)));
+    const first = exited[0] ?? troubled[0];
+    if (first === undefined) return undefined;
+    const { node, what } = first;
     const lines = withoutLogNoise(node.log.map(({ text }) => text)).slice(-quotedLines);
     const output = lines.length === 0 ? "It printed nothing" : `Its last lines: ${lines.join(" | ")}`;
     return `your container ${node.plan.key} ${what}. ${output}\n  read ${node.plan.name}.log`;
   },
 };
 
-function hasCrashed({ plan, fate }: NodeEvidence, { plan: cluster, test }: Evidence): boolean {
-  if (fate?.status === "created") return fate.error !== "";
-  if (fate?.status !== "exited") return false;
-  if (test?.faults?.some(({ nodes }) => nodes.includes(plan.key)) === true) return false;
-  // A scheduler may exit with 0 during the test, because its work is done.
-  const mayFinish =
-    test !== undefined || cluster.readiness.nodes.some((n) => n.key === plan.key && n.user?.finishes);
-  return fate.exitCode !== 0 || !mayFinish;
-}
-
-function isFailing(health: string | undefined, { up }: Evidence): boolean {
-  return health === "unhealthy" || (health === "starting" && up.kind === "not-ready");
+function troubleIn({ plan, fate }: NodeEvidence, { plan: cluster, test, up }: Evidence): string | undefined {
+  // The engine may merely have failed to describe the container.
+  if (fate === undefined) return undefined;
+  const trouble = troubleOf(fate, {
+    isJob: cluster.readiness.nodes.some(({ key, user }) => key === plan.key && user?.finishes),
+    isTesting: test !== undefined,
+    faulted: test?.faults?.some(({ nodes }) => nodes.includes(plan.key)) === true,
+  });
+  const isOverdue = fate.status === "running" && fate.health === "starting" && up.kind === "not-ready";
+  return trouble ?? (isOverdue ? failsHealthCheck : undefined);
 }
 
 /** The first container to exit probably took the others with it. */

@@ -1,38 +1,56 @@
 import { errorMessage } from "../../../engine/error-message";
 import type { ClusterPlan } from "../../../plan/types";
-import type { ForwardedPort, Reach } from "../recording";
+import type { Reach } from "../recording";
 import type { AgentTraffic } from "./agent-traffic";
 import { Capture, type CaptureSite } from "./capture";
+import { watchExecs, type ExecWatch } from "./container-execs";
+import { ContactGraph, type Link, mesos, theTest } from "./contact-graph";
 import { requestFilter, TestRequests } from "./test-requests";
 
 interface WatchedHost {
   readonly key: string;
+  readonly engine: string | undefined;
   readonly requests: TestRequests;
   readonly agents: AgentTraffic | undefined;
   readonly capture: Promise<Capture | undefined>;
 }
 
 /**
- * Watches for the test's first request to any node, and passes on its traffic with the agents. It captures in each
+ * Watches for the test's first request to Mesos, and passes on its traffic with the agents. It captures in each
  * host's network namespace, so one container serves all the nodes there, and outlasts their restarts.
  */
 export class ContactWatch {
   readonly #plan: ClusterPlan;
   readonly #start: typeof Capture.start;
+  readonly #watchExecs: typeof watchExecs;
   readonly #hosts: WatchedHost[] = [];
+  readonly #graph = new ContactGraph();
+  /** Aborts when the commands in the user's containers no longer matter. */
+  readonly #decided = new AbortController();
+  #execs: ExecWatch | undefined;
   #isOpen = false;
   #seen = false;
   #gap: string | undefined;
 
-  /** @param start only tests replace it */
-  constructor(plan: ClusterPlan, start: typeof Capture.start = (site, sink) => Capture.start(site, sink)) {
-    [this.#plan, this.#start] = [plan, start];
+  /** Only tests replace `start` and `execs`. */
+  constructor(
+    plan: ClusterPlan,
+    start: typeof Capture.start = (site, sink) => Capture.start(site, sink),
+    execs = watchExecs,
+  ) {
+    [this.#plan, this.#start, this.#watchExecs] = [plan, start, execs];
   }
 
   /** The result for the time from `begin` to the last `catchUp`. */
   get reach(): Reach {
     const gap = this.#gap ?? (this.#hosts.length === 0 ? "no capture was started" : undefined);
-    return this.#seen || gap === undefined ? { seen: this.#seen } : { seen: false, gap };
+    if (this.#seen) return { seen: true };
+    if (gap !== undefined) return { seen: false, gap };
+    if (this.#execs === undefined) return { seen: false };
+    const own = [...this.#execs.addresses];
+    const reached = own.flatMap(([key, address]) => (this.#graph.leads(theTest, address) ? key : []));
+    const clients = own.flatMap(([key, address]) => (this.#graph.leads(address, mesos) ? key : []));
+    return { seen: false, containers: { reached, clients } };
   }
 
   /** Starts to capture on a host. Resolves when the container is gone. */
@@ -40,9 +58,8 @@ export class ContactWatch {
     const requests = new TestRequests(this.#plan);
     const add = (packet: Buffer, at: number): void => {
       agents?.add(packet, at);
-      if (this.#seen || !requests.add(packet) || !this.#isOpen) return;
-      this.#seen = true;
-      for (const host of this.#hosts) this.#narrow(host);
+      const link = this.#seen ? undefined : requests.add(packet);
+      if (link !== undefined && (this.#isOpen || link.from !== theTest)) this.#add(link);
     };
     const target = { network: "host", args: ["--filter", this.#filter({ key, requests, agents })] };
     const sink = { add, pause: () => undefined, end: () => agents?.end() };
@@ -50,12 +67,13 @@ export class ContactWatch {
       this.miss(`the capture on ${key} did not start (${errorMessage(error)})`);
       return undefined;
     });
-    const host = { key, requests, agents, capture };
+    const host = { key, engine: site.engine, requests, agents, capture };
     this.#hosts.push(host);
     if (this.#seen) this.#narrow(host);
     await (
       await capture
     )?.ended;
+    await this.#execs?.ended;
   }
 
   /** Waits until every host's packets are being captured, or cannot be. Only later requests count. */
@@ -65,10 +83,12 @@ export class ContactWatch {
   }
 
   /** Starts to count in a cluster with the user's containers, so that nothing from their start counts. */
-  async beginCommand(forwarded: readonly ForwardedPort[]): Promise<void> {
+  async beginCommand(): Promise<void> {
     const prepare = async (host: WatchedHost): Promise<void> => {
-      host.requests.forwarded = forwarded.filter((one) => one.host === host.key);
-      if (host.requests.forwarded.length > 0) await (await host.capture)?.refilter(this.#filter(host));
+      if (this.#plan.containers.some((one) => one.role === "user" && one.host === host.key))
+        await this.#watchContainers(host).catch((error: unknown) =>
+          this.miss(`could not inspect your containers (${errorMessage(error)})`),
+        );
       await this.#sync(host, "stopped");
     };
     await Promise.all(this.#hosts.map(prepare));
@@ -79,6 +99,7 @@ export class ContactWatch {
   async catchUp(): Promise<void> {
     const hosts = this.#hosts.filter(({ agents }) => !this.#seen || agents !== undefined);
     await Promise.all(hosts.map((host) => this.#sync(host, "stopped")));
+    if (!this.#seen) await this.#execs?.catchUp();
     // Nodes on ssh hosts are in the host's namespace, but a network's bridge may be elsewhere. If it is here, the
     // capture has at least seen our own requests.
     for (const host of this.#plan.network === undefined ? [] : hosts)
@@ -91,11 +112,31 @@ export class ContactWatch {
   }
 
   close(): void {
+    this.#decided.abort();
     for (const { capture } of this.#hosts) void capture.then((running) => running?.close());
   }
 
-  #filter({ key, requests, agents }: Omit<WatchedHost, "capture">): string {
-    const parts = [requestFilter(this.#plan, key, requests.forwarded), agents?.filter ?? []].flat();
+  async #watchContainers(host: WatchedHost): Promise<void> {
+    this.#execs = await this.#watchExecs(this.#plan, {
+      engine: host.engine,
+      signal: this.#decided.signal,
+      onExec: (address) => this.#add({ from: theTest, to: address }),
+      onGap: (why) => this.miss(why),
+    });
+    if (this.#plan.network !== undefined) return;
+    host.requests.own = this.#execs.addresses;
+    await (await host.capture)?.refilter(this.#filter(host));
+  }
+
+  #add(link: Link): void {
+    if (this.#seen || !this.#graph.add(link) || !this.#graph.leads(theTest, mesos)) return;
+    this.#seen = true;
+    this.#decided.abort();
+    for (const host of this.#hosts) this.#narrow(host);
+  }
+
+  #filter({ key, requests, agents }: Pick<WatchedHost, "key" | "requests" | "agents">): string {
+    const parts = [requestFilter(this.#plan, key, requests.own.values()), agents?.filter ?? []].flat();
     return `(${parts.join(") or (")})`;
   }
 

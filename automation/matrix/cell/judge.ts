@@ -138,18 +138,16 @@ function crashedContainers(containers: ContainersAfterTest | undefined, { strict
     const what = "could not observe your containers after the test";
     return [{ mark: "unverified", text: lines(what, containers.gap), fails: strict }];
   }
-  // A fault kills a container or makes it unhealthy. Any other end is the container's own.
-  const isIntended = ({ faulted, outOfMemory, exitCode = killed }: TroubledContainer): boolean =>
-    faulted && !outOfMemory && exitCode === killed;
   // If the cell fails for this, no evidence is missing, so it gets no mark.
-  return containers.troubled
-    .filter((one) => !isIntended(one))
-    .map((one) => ({ ...(strict ? {} : { mark: "unverified" }), text: crashText(one), fails: strict }));
+  return containers.troubled.map((one) => ({
+    ...(strict ? {} : { mark: "unverified" }),
+    text: crashText(one),
+    fails: strict,
+  }));
 }
 
-function crashText({ key, exitCode, outOfMemory, lastLines }: TroubledContainer): string {
-  const ending = exitCode === undefined ? "became unhealthy" : `exited with code ${exitCode}`;
-  const what = `your container ${key} ${outOfMemory ? "ran out of memory" : ending}, although the test passed`;
+function crashText({ key, trouble, lastLines }: TroubledContainer): string {
+  const what = `your container ${key} ${trouble}, although the test passed`;
   return lines(what, ...lastLines.map((line) => `| ${line.slice(0, 200)}`));
 }
 
@@ -164,8 +162,9 @@ export function ignoredFailures({ code, tests }: Pick<TestOutcome, "code" | "tes
 function missingEvidence(test: TestOutcome, policy: VerdictPolicy): Doubt[] {
   if (policy.framework === false) return [];
   const { tests, unread, reach } = test;
-  // A scheduler in a container subscribes whatever the command does.
-  const contact = test.commandContact ?? test.contact;
+  const { reached = [], clients = [] } = reach.containers ?? {};
+  // A scheduler in a container subscribes whatever the command does, and may do so after the command has begun.
+  const contact = clients.length > 0 ? undefined : (test.commandContact ?? test.contact);
   const fails = failsUntested(policy);
   const doubts: Doubt[] = [];
   if (unread.length > 0 && (tests?.total ?? 0) === unrunCases(tests))
@@ -178,10 +177,17 @@ function missingEvidence(test: TestOutcome, policy: VerdictPolicy): Doubt[] {
   if (reach.seen || contact === "framework") return doubts;
   const ofContact: Pick<Doubt, "mark" | "text"> =
     reach.gap === undefined
-      ? { mark: "untested", text: "the test reached no node of its cluster" }
+      ? { mark: "untested", text: noContact(reached) }
       : { mark: "unverified", text: `could not observe whether the test reached its cluster\n${reach.gap}` };
   // With `record: false`, the user has chosen not to have this observed.
   return [...doubts, { ...ofContact, fails: fails && policy.record !== false }];
+}
+
+/** @param reached the keys of the user's containers that the test did reach */
+function noContact(reached: readonly string[]): string {
+  if (reached.length === 0) return "the test reached no node of its cluster";
+  const which = `${reached.length === 1 ? "container" : "containers"} ${reached.join(", ")}`;
+  return `the test reached only your ${which}, which did not contact Mesos`;
 }
 
 /** Results that are missing may hide a failure. If all are, they may also hide that no test case ran. */

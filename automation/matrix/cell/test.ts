@@ -139,7 +139,7 @@ async function testAt(
     }
     const copyJunit = trackProjectJunit(test, { project: process.cwd(), out }, options.secrets);
     const contactSoFar = test.framework === false ? undefined : await observeContact(located(plan).readiness);
-    if (options.baseline !== undefined) await options.recording?.beginCommand(options.baseline.forwarded);
+    if (options.baseline !== undefined) await options.recording?.beginCommand();
     options.onStart?.();
     const end = await (container === undefined
       ? runChild({ ...common, argv: command, env: { ...commandPath(), ...env } })

@@ -5,11 +5,11 @@ import { errorMessage } from "../../../engine/error-message";
 import { linkOf, withHosts } from "../../../engine/hosts";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
-import { bridgeOf } from "../../../plan/user-places";
+import { troubleOf } from "../../../readiness/user-trouble";
 import { observeContact } from "../../cluster/contact";
 import { startUserContainers } from "../../cluster/prove-again";
 import { recordEarlier } from "../../drills/earlier";
-import type { ForwardedPort } from "../../exchange/recording";
+import { containerStatusOf } from "../../evidence/inspect";
 import type { IntendedFault } from "../../inventory/fault-log";
 import { located } from "../../inventory/host-addresses";
 import type { Contact } from "../../report/run-report";
@@ -23,7 +23,6 @@ export interface Baseline extends Disposable {
   readonly contact: (() => Promise<Contact>) | undefined;
   /** Set if the user's containers did not become healthy. */
   readonly failure: UpOutcome | undefined;
-  readonly forwarded: readonly ForwardedPort[];
 }
 
 export function hasUserContainers({ containers }: ClusterPlan): boolean {
@@ -48,8 +47,7 @@ export async function startForTest(
     const contact = test.framework === false ? undefined : await observeContact(plan.readiness);
     let failure = await startUserContainers(plan, signal, say);
     if ((await afterFault?.()) === true) failure = await startUserContainers(plan, signal, say);
-    const forwarded = failure === undefined && test.record !== false ? await forwardedPorts(plan) : [];
-    return { contact, failure, forwarded, [Symbol.dispose]: release };
+    return { contact, failure, [Symbol.dispose]: release };
   } catch (error) {
     release();
     throw error;
@@ -63,12 +61,15 @@ export async function observeAfterTest(
   secrets: SecretFilter,
 ): Promise<ContainersAfterTest> {
   try {
-    const troubled = await eachUserContainer(located(plan), async (node, { State }, engine) => {
-      const trouble = troubleIn(State);
+    const troubled = await eachUserContainer(located(plan), async (node, container, engine) => {
+      const trouble = troubleOf(container && containerStatusOf(container), {
+        isJob: node.user?.finishes === true,
+        isTesting: true,
+        faulted: faults.some(({ nodes }) => nodes.includes(node.key)),
+      });
       if (trouble === undefined) return [];
-      const lastLines = (await quoteLines(node, quotedLines, engine)).map((line) => secrets.text(line));
-      const faulted = faults.some(({ nodes }) => nodes.includes(node.key));
-      return [{ key: node.key, ...trouble, faulted, lastLines }];
+      const lastLines = container === undefined ? [] : await quoteLines(node, quotedLines, engine);
+      return [{ key: node.key, trouble, lastLines: lastLines.map((line) => secrets.text(line)) }];
     });
     return { troubled };
   } catch (error) {
@@ -76,34 +77,15 @@ export async function observeAfterTest(
   }
 }
 
-/** Returns undefined for a container that runs well, or that has exited with 0 because its work is done. */
-export function troubleIn({
-  Status: status,
-  ExitCode: code,
-  OOMKilled: outOfMemory,
-  Health: health,
-}: DockerContainer["State"]): Pick<TroubledContainer, "exitCode" | "outOfMemory"> | undefined {
-  const hasEnded = status === "exited" || status === "dead";
-  // Docker also calls a container unhealthy once it has exited.
-  const isWell = !outOfMemory && (hasEnded ? code === 0 : health?.Status !== "unhealthy");
-  return isWell ? undefined : { exitCode: hasEnded ? code : undefined, outOfMemory };
-}
-
-/** On an ssh host, Docker rewrites the destination of a tunnel's packets before a capture sees them. */
-async function forwardedPorts(plan: ClusterPlan): Promise<ForwardedPort[]> {
-  const bridge = bridgeOf(plan);
-  if (bridge === undefined) return [];
-  return eachUserContainer(plan, ({ host, user }, { NetworkSettings }) => {
-    const address = NetworkSettings.Networks?.[bridge.name]?.IPAddress ?? "";
-    return address === "" ? [] : (user?.ports ?? []).map(([port]) => ({ host, address, port }));
-  });
-}
-
 /** All of the user's containers are on one host. */
-async function eachUserContainer<T>(
+async function eachUserContainer(
   { readiness }: ClusterPlan,
-  work: (node: ReadinessNode, container: DockerContainer, engine: string | undefined) => T[] | Promise<T[]>,
-): Promise<T[]> {
+  work: (
+    node: ReadinessNode,
+    container: DockerContainer | undefined,
+    engine: string | undefined,
+  ) => Promise<TroubledContainer[]>,
+): Promise<TroubledContainer[]> {
   const nodes = readiness.nodes.filter(({ role }) => role === "user");
   const host = nodes[0]?.host ?? "";
   const hosts = readiness.hosts.filter(({ key }) => key === host);
@@ -111,10 +93,13 @@ async function eachUserContainer<T>(
     const { engine } = linkOf(links, host);
     const names = nodes.map(({ container }) => container);
     const inspected = await inspectContainers(names, { engine });
-    const results = nodes.map(async (node) => {
-      const container = inspected.find(({ Name }) => Name === `/${node.container}`);
-      return container === undefined ? [] : await work(node, container, engine);
-    });
+    const results = nodes.map((node) =>
+      work(
+        node,
+        inspected.find(({ Name }) => Name === `/${node.container}`),
+        engine,
+      ),
+    );
     return (await Promise.all(results)).flat();
   });
 }

@@ -25,6 +25,11 @@ describe("a container of the user's as the cause", () => {
     assert.equal(causeWith({ health: "unhealthy" }).id, "container-failed");
   });
 
+  it("is in trouble by the same rules as in the verdict", () => {
+    assert.match(causeWith({ outOfMemory: true }).text, /^your container db ran out of memory/);
+    assert.match(causeWith({ status: "dead", exitCode: 1 }).text, /^your container db exited with code 1/);
+  });
+
   it("is not blamed if it is healthy, or has finished its work", () => {
     assert.equal(causeWith({ health: "healthy" }).id, "unknown");
     assert.equal(causeWith({ status: "exited" }).id, "unknown");

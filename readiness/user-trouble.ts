@@ -1,0 +1,43 @@
+// The one definition of trouble in a user's container, for the readiness check, the verdict and the likely cause.
+
+/** The part of a container's state that shows whether it is well. */
+export interface Vitals {
+  readonly status: string;
+  readonly exitCode: number;
+  readonly outOfMemory?: boolean | undefined;
+  /** Why the engine could not start it; usually empty. */
+  readonly error?: string | undefined;
+  readonly health?: string | undefined;
+}
+
+export interface Circumstances {
+  /** Whether it is a job, such as a migration, that another container waits for. */
+  readonly isJob: boolean;
+  /** Whether the test has begun. From then on, any container may exit with 0 because its work is done. */
+  readonly isTesting: boolean;
+  /** Whether a drill or `kill` was aimed at it. */
+  readonly faulted: boolean;
+}
+
+/** The exit code of a process that got SIGKILL. */
+const killed = 137;
+
+/**
+ * Returns what is wrong with a container, to continue a sentence that begins with its name. Undefined if it is well.
+ * @param vitals undefined if the container does not exist
+ */
+export function troubleOf(vitals: Vitals | undefined, circumstances: Circumstances): string | undefined {
+  if (vitals === undefined) return "no longer exists";
+  const { status, exitCode, outOfMemory = false, error = "", health } = vitals;
+  const { isJob, isTesting, faulted } = circumstances;
+  if (error !== "" && status !== "running") return `cannot start (${error})`;
+  if (outOfMemory) return "ran out of memory";
+  // A fault kills a container or makes it unhealthy. Any other end is the container's own.
+  if (status === "exited" || status === "dead") {
+    const isExpected = exitCode === 0 ? isJob || isTesting : exitCode === killed && faulted;
+    return isExpected ? undefined : `exited with code ${exitCode}`;
+  }
+  return health === "unhealthy" && !isJob && !faulted ? failsHealthCheck : undefined;
+}
+
+export const failsHealthCheck = "fails its health check";

@@ -1,0 +1,40 @@
+import assert from "node:assert/strict";
+import { type Circumstances, troubleOf, type Vitals } from "../../../readiness/user-trouble";
+
+const running = { status: "running", exitCode: 0 };
+/** Docker also calls a container unhealthy once it has exited. */
+const exited = (exitCode: number): Vitals => ({ status: "exited", exitCode, health: "unhealthy" });
+const unhealthy = { ...running, health: "unhealthy" };
+
+describe("trouble in one of the user's containers", () => {
+  const scenes: readonly (readonly [string, Vitals | undefined, Partial<Circumstances>, string?])[] = [
+    ["runs", { ...running, health: "starting" }, {}],
+    ["waits to be started", { status: "created", exitCode: 0 }, {}],
+    ["cannot start", { status: "created", exitCode: 127, error: "no sh" }, {}, "cannot start (no sh)"],
+    ["was removed", undefined, {}, "no longer exists"],
+    ["crashed", exited(7), {}, "exited with code 7"],
+    ["is dead", { status: "dead", exitCode: 1 }, {}, "exited with code 1"],
+    ["finished during the test", exited(0), {}],
+    ["finished before the test", exited(0), { isTesting: false }, "exited with code 0"],
+    ["finished as a job", exited(0), { isTesting: false, isJob: true }],
+    ["was killed", exited(137), {}, "exited with code 137"],
+    ["was killed by a fault", exited(137), { faulted: true }],
+    ["crashed after a fault", exited(7), { faulted: true }, "exited with code 7"],
+    [
+      "ran out of memory after a fault",
+      { ...exited(137), outOfMemory: true },
+      { faulted: true },
+      "ran out of memory",
+    ],
+    ["is unhealthy", unhealthy, {}, "fails its health check"],
+    ["is unhealthy after a fault", unhealthy, { faulted: true }],
+    ["is a job whose image has a server's health check", unhealthy, { isJob: true }],
+  ];
+  for (const [title, vitals, circumstances, expected] of scenes)
+    it(`is ${expected === undefined ? "not " : ""}reported if it ${title}`, () => {
+      assert.equal(
+        troubleOf(vitals, { isJob: false, isTesting: true, faulted: false, ...circumstances }),
+        expected,
+      );
+    });
+});
