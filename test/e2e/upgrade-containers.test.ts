@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { localBase } from "../../automation/images/debian-base";
+import { docker } from "../../engine/docker";
+import { inOrder } from "../in-order";
+import { addressOf, leadingState } from "../integration/mesos";
+import { cli, Scratch, uniqueName } from "./harness";
+
+describe("an upgrade of a cluster with the user's containers", function () {
+  this.timeout(900_000);
+  inOrder(this);
+  const name = uniqueName("upgrade-db");
+  const scratch = new Scratch();
+  const upgrade = ["upgrade", name, "--to", "1.11.0"];
+  const file = (version: string): string => {
+    const idle = { image: localBase, command: ["sleep", "infinity"] };
+    const cluster = {
+      mesos: { version, image: "apache" },
+      libmesos: true,
+      agents: [{ version, resources: "cpus:1;mem:512" }],
+      containers: { db: idle, scheduler: { ...idle, environment: { V: "${MESOS_MATRIX_MESOS_VERSION}" } } },
+    };
+    const text = JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster });
+    return scratch.file("cluster.yaml", text);
+  };
+  const versions = async (): Promise<unknown[]> => {
+    const state = await leadingState([await addressOf(`${name}-master-1`, 5050)]);
+    return [state?.version, ...(state?.slaves ?? []).map(({ version }) => version)];
+  };
+  const row = (): Promise<string> => docker(["exec", `${name}-db`, "ls", "/row"]);
+
+  before(async () => {
+    const { code, stderr } = await cli(["up", file("1.4.3")], { seconds: 600 });
+    assert.equal(code, 0, stderr);
+    await docker(["exec", `${name}-db`, "touch", "/row"]);
+  });
+  after(async () => {
+    await cli(["down", name], { seconds: 300 });
+    scratch[Symbol.dispose]();
+  });
+
+  it("is refused if it must recreate one of them, and names only that one", async () => {
+    const { code, stderr } = await cli(upgrade, { seconds: 600 });
+    assert.equal(code, 2, stderr);
+    assert.match(stderr, /lose the files outside their volumes \(containers\.scheduler\)/);
+    assert.deepEqual(await versions(), ["1.4.3", "1.4.3"]);
+  });
+
+  it("changes agents that have their own version too, and leaves the database alone", async () => {
+    const { code, stderr } = await cli([...upgrade, "--yes"], { seconds: 300 });
+    assert.equal(code, 0, stderr);
+    assert.deepEqual(await versions(), ["1.11.0", "1.11.0"]);
+    assert.match(await row(), /^\/row/);
+    assert.match(stderr, /the earlier libmesos stays in db\n/);
+  });
+
+  it("leaves nothing to change for a file with the new version", async () => {
+    const { code, stdout, stderr } = await cli(["preview", file("1.11.0"), "--detailed-exitcode"]);
+    assert.equal(code, 0, stdout + stderr);
+  });
+});
