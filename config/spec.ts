@@ -384,8 +384,6 @@ export interface CellSpec {
   readonly drill?: DrillSpec;
   /** The release of `test.upgrade`. `refused` and `warnings` cover the cluster both before and after that upgrade. */
   readonly upgradeTo?: string;
-  /** Set by a run for cells that share their warm clusters, which then go by this name. */
-  readonly family?: string;
   /** The compatibility violations that prevent this cell from being started. Empty if the cell can run. */
   readonly refused: readonly RuleNote[];
   readonly warnings: readonly RuleNote[];

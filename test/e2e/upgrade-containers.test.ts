@@ -3,6 +3,7 @@ import { localBase } from "../../automation/images/debian-base";
 import { docker } from "../../engine/docker";
 import { inOrder } from "../in-order";
 import { addressOf, leadingState } from "../integration/mesos";
+import { withImages } from "../quick/images";
 import { cli, Scratch, uniqueName } from "./harness";
 
 describe("an upgrade of a cluster with the user's containers", function () {
@@ -28,6 +29,7 @@ describe("an upgrade of a cluster with the user's containers", function () {
   };
   const row = (): Promise<string> => docker(["exec", `${name}-db`, "ls", "/row"]);
 
+  withImages();
   before(async () => {
     const { code, stderr } = await cli(["up", file("1.4.3")], { seconds: 600 });
     assert.equal(code, 0, stderr);
