@@ -7,48 +7,75 @@ import { ownAddress } from "../../engine/ssh/own-address";
 import { sshTunnels } from "../../engine/ssh/tunnels";
 import type { ClusterPlan, SshHostPlan } from "../../plan/types";
 import { provideRelayImage } from "../images/sources/relay";
+import { located } from "../inventory/host-addresses";
 import { findEndpoints, type Endpoints } from "./endpoints";
+import { withoutLeader } from "./stopped-nodes";
 import { throughTunnels } from "./tunnels";
 
 /** A cluster's endpoints as seen from this process. */
 export interface Reached {
-  /** Undefined unless exactly one master is the leader. */
-  readonly endpoints: Endpoints | undefined;
+  readonly endpoints: Endpoints;
   /** The cluster's direct endpoints, for use by a container on the cluster's network, which needs no tunnels. */
-  readonly own: Endpoints | undefined;
-  /**
-   * Resolves when a tunnel's connection is lost, and gives the connection's name, such as `host a`. Never
-   * resolves if there are no tunnels.
-   */
-  readonly lost: Promise<string>;
+  readonly own: Endpoints;
+}
+
+export interface ReachOptions {
+  readonly signal: AbortSignal | undefined;
+  /** The key of a master that is known to be the leader, if any. */
+  readonly leader?: string | undefined;
+  /** Builds the error for a cluster without a leader. Default: a PreconditionError that lists the stopped nodes. */
+  readonly noLeader?: () => Error;
+  /** Receives a sentence if the tunnels' connection is lost while they are in use. */
+  readonly onLost?: (text: string) => void;
 }
 
 /**
  * Finds a cluster's endpoints and runs `work` with them. If this process cannot reach the cluster directly,
  * tunnels stay open until `work` is done: over ssh for remote hosts, or through a relay container for the
  * local engine.
- * @param leader the key of a master that is known to be the leader, if any
  */
 export async function reachCluster<T>(
-  plan: ClusterPlan,
+  unlocated: ClusterPlan,
+  options: ReachOptions,
   work: (reached: Reached) => Promise<T>,
-  signal?: AbortSignal,
-  leader?: string,
 ): Promise<T> {
-  const own = await findEndpoints(plan, leader);
+  const { signal, onLost } = options;
+  const plan = located(unlocated);
+  const own = await requireEndpoints(plan, options);
+  const workThrough = async (endpoints: Endpoints, lost: Promise<string>): Promise<T> => {
+    let isInUse = true;
+    void lost.then((connection) => {
+      if (isInUse) onLost?.(`the connection to ${connection} was lost, and its tunnels with it`);
+    });
+    return work({ endpoints, own }).finally(() => (isInUse = false));
+  };
   const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
-  if (own !== undefined && remote.length > 0)
-    return withLinks(remote, async (links) => work(await overSsh(plan, own, links)), signal);
-  const image = own?.unrouted === true ? await relayImageFor(own, signal) : undefined;
-  if (own === undefined || image === undefined || plan.network === undefined)
-    return work({ endpoints: own, own, lost: new Promise(() => undefined) });
+  if (remote.length > 0) {
+    const overLinks = async (links: readonly SshLink[]): Promise<T> => {
+      const lost = Promise.race(links.map((link) => link.ended.then(() => `host ${link.host.key}`)));
+      return workThrough(await overSsh(plan, own, links), lost);
+    };
+    return withLinks(remote, overLinks, signal);
+  }
+  const image = own.unrouted === true ? await relayImageFor(own, signal) : undefined;
+  if (image === undefined || plan.network === undefined) return work({ endpoints: own, own });
   const tunnels = new RelayTunnels(await Relay.open({ ...plan.network, cluster: plan.cluster }, image));
   try {
-    const endpoints = await throughTunnels(plan, own, () => tunnels);
-    return await work({ endpoints, own, lost: tunnels.relay.ended.then(() => "the relay") });
+    const lost = tunnels.relay.ended.then(() => "the relay");
+    return await workThrough(await throughTunnels(plan, own, () => tunnels), lost);
   } finally {
     await tunnels.close();
   }
+}
+
+/** Finds a cluster's endpoints without opening tunnels. Throws unless exactly one master is the leader. */
+export async function requireEndpoints(
+  plan: ClusterPlan,
+  { leader, noLeader }: Pick<ReachOptions, "leader" | "noLeader">,
+): Promise<Endpoints> {
+  const endpoints = await findEndpoints(plan, leader);
+  if (endpoints === undefined) throw noLeader?.() ?? (await withoutLeader(plan));
+  return endpoints;
 }
 
 /**
@@ -69,7 +96,7 @@ async function relayImageFor(
   }
 }
 
-async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLink[]): Promise<Reached> {
+async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLink[]): Promise<Endpoints> {
   const [first] = links;
   if (first === undefined) throw new Error("the cluster has no hosts");
   const [endpoints, { address }] = await Promise.all([
@@ -79,9 +106,5 @@ async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLin
       plan.hosts.flatMap((host) => (host.kind === "ssh" ? host.ip : [])),
     ),
   ]);
-  return {
-    endpoints: { ...endpoints, hostIp: address },
-    own,
-    lost: Promise.race(links.map((link) => link.ended.then(() => `host ${link.host.key}`))),
-  };
+  return { ...endpoints, hostIp: address };
 }

@@ -1,18 +1,14 @@
-import { writeFileSync } from "node:fs";
-import * as path from "node:path";
 import { zookeeperUrl } from "../../plan/cluster";
-import type { TestLibmesos } from "../../plan/test-libmesos";
 import { mesosKind, type MesosKind } from "../../plan/mesos-kind";
 import type { ClusterPlan, ReadinessNode } from "../../plan/types";
-import { judge } from "../../readiness/judge";
+import { leaderAmong } from "../../readiness/judge";
 import { withHosts } from "../../engine/hosts";
 import { getFromNode } from "../../engine/authorized-get";
 import { isRouted } from "../../engine/routed";
 import { leadingMarathon } from "../../readiness/marathon";
 import type { NodeObservation } from "../../readiness/observation";
 import { observe } from "../../readiness/observe";
-import { withProxyBypass } from "./proxy-bypass";
-import { containerEndpoints, containerVariables, type ContainerEndpoints } from "./container-endpoints";
+import { containerEndpoints, type ContainerEndpoints } from "./container-endpoints";
 
 /** The addresses of one master or agent. */
 export interface NodeEndpoint {
@@ -86,7 +82,7 @@ export async function findEndpoints(plan: ClusterPlan, proven?: string): Promise
   const seen = await withHosts(readiness.hosts, (links) =>
     observe(readiness, links, undefined, known === undefined ? ["agent"] : ["agent", "master"]),
   );
-  const leader = known ?? judge(seen).leader;
+  const leader = known ?? leaderAmong(seen)?.node;
   const endpoint = (node: ReadinessNode): NodeEndpoint => {
     const published = seen.find((one) => one.node.key === node.key)?.container?.published[node.port];
     return {
@@ -195,44 +191,4 @@ function serviceEndpoints(
     loadBalancer:
       balancer === undefined ? undefined : { ...at(balancer, http), page: at(balancer, balancer.node.port) },
   };
-}
-
-/**
- * Builds the environment variables for a test command. They contain the cluster's internal addresses if the
- * test can reach those, and otherwise the addresses of tunnels or published ports.
- * @param about.tag the version as the user wrote it
- * @param about.inside the test's address if it runs in a container next to the cluster
- */
-export function testEnvironment(
-  endpoints: Endpoints,
-  about: { cell: string; tag: string; out: string; inside?: string; libmesos?: TestLibmesos | undefined },
-): Record<string, string> {
-  const direct = endpoints.socks === undefined && (endpoints.unrouted !== true || about.inside !== undefined);
-  const reach = (node: ServiceEndpoint): string => (direct ? node.address : (node.published ?? node.address));
-  // Any Marathon instance will do, because non-leaders forward requests to the leader.
-  const marathon = endpoints.marathon?.leader ?? endpoints.marathon?.all[0];
-  const file = path.join(about.out, "cluster.json");
-  writeFileSync(file, `${JSON.stringify(endpoints, null, 2)}\n`);
-  const hostIp = about.inside ?? endpoints.hostIp;
-  const { library, setsAddress = false } = about.libmesos ?? {};
-  const variables = {
-    MESOS_MATRIX_MASTER: reach(endpoints.leader),
-    MESOS_MATRIX_MASTERS: endpoints.masters.map(reach).join(","),
-    MESOS_MATRIX_ZK: endpoints.zookeeper,
-    ...(endpoints.dns === undefined ? {} : { MESOS_MATRIX_DNS: reach(endpoints.dns) }),
-    ...(endpoints.loadBalancer === undefined ? {} : { MESOS_MATRIX_LB: reach(endpoints.loadBalancer) }),
-    MESOS_MATRIX_MESOS_VERSION: about.tag,
-    ...(marathon === undefined ? {} : { MESOS_MATRIX_MARATHON: `http://${reach(marathon)}` }),
-    ...containerVariables(endpoints.containers, reach),
-    MESOS_MATRIX_HOST_IP: hostIp,
-    MESOS_MATRIX_CELL: about.cell,
-    MESOS_MATRIX_CLUSTER: endpoints.cluster,
-    MESOS_MATRIX_OUT: about.out,
-    MESOS_MATRIX_CLUSTER_FILE: file,
-    ...(endpoints.socks === undefined ? {} : { MESOS_MATRIX_PROXY: `socks5h://${endpoints.socks}` }),
-    ...(library === undefined ? {} : { MESOS_NATIVE_JAVA_LIBRARY: library }),
-    ...(setsAddress ? { LIBPROCESS_IP: hostIp } : {}),
-  };
-  // Ignore this process's environment if the test runs in a container, because the test does not inherit it.
-  return withProxyBypass(variables, endpoints, about.inside === undefined ? process.env : {});
 }

@@ -27,6 +27,7 @@ const warningIds = [
   "incomplete-exchange",
   "incomplete-log",
   "incomplete-evidence",
+  "unanswered-node",
   "test-files",
   "unfiltered-file",
   "other",

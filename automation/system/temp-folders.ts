@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { startGuard } from "./guard";
 import { livenessOf, ownProcess } from "./process-name";
 
 const prefix = "mesos-matrix-";
@@ -15,6 +16,19 @@ export function tempFolder(kind: string): string {
   const folder = mkdtempSync(path.join(os.tmpdir(), `${prefix}${kind}-`));
   writeFileSync(path.join(folder, marker), ownProcess());
   return folder;
+}
+
+/** Creates a temporary folder that is removed at the end of its scope, or as soon as this process dies. */
+export function guardedFolder(kind: string): Disposable & { readonly path: string } {
+  const folder = path.resolve(tempFolder(kind));
+  const guard = startGuard(["rm", "-rf", folder]);
+  return {
+    path: folder,
+    [Symbol.dispose]: () => {
+      removeTempFolder(folder);
+      guard.dismiss();
+    },
+  };
 }
 
 /** Lists the temporary folders that were created by a mesos-matrix process that has since exited. */

@@ -95,6 +95,8 @@ needsLab.describe("MesosCluster with a remote machine", () => {
     const query = 'curl -sS --noproxy "*" "http://$MESOS_MATRIX_MASTER/state"';
     const connected = await cli(["connect", first, "--", "sh", "-c", query]);
     assert.match(connected.stdout, /"activated_slaves":1\b/, connected.stderr);
+    const env = await cli(["env", first]);
+    assert.match(env.stdout, new RegExp(`^export MESOS_MATRIX_CLUSTER='?${first}'?$`, "m"), env.stderr);
     await stack.destroy();
     assert.deepEqual([await listed(), (await cli(["status", first])).code], [[], 3]);
     assert.equal(await lab.host(1).must("docker", "ps", "--all", "--quiet"), "");

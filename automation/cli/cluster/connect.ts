@@ -1,19 +1,14 @@
-import { mkdirSync } from "node:fs";
-import * as path from "node:path";
-import { runChild, shellCode } from "../../system/child-process";
-import { testEnvironment, urlOf, type Endpoints } from "../../cluster/endpoints";
-import { withoutLeader } from "../../cluster/stopped-nodes";
-import { testAccess } from "../../cluster/test-access";
-import { visiblePlan } from "../../inventory/deployed";
-import { workFolder } from "../../inventory/program-record";
 import { aborted } from "../../../engine/aborted";
 import { PreconditionError } from "../../../engine/precondition";
+import { localCommand, withAccess } from "../../cluster/access";
 import { reachCluster } from "../../cluster/connect";
+import { containerRows } from "../../cluster/container-endpoints";
+import { urlOf, type Endpoints } from "../../cluster/endpoints";
+import { runChild, shellCode } from "../../system/child-process";
 import type { Interruption } from "../interruption";
 import { print } from "../messages";
-import { libmesosOfRunning } from "./libmesos";
 import { rowFormat } from "./ready-text";
-import { containerRows } from "../../cluster/container-endpoints";
+import { manualTest, runningPlan } from "./running";
 
 /**
  * `mesos-matrix connect NAME [-- CMD...]`: opens tunnels to every node of a cluster and a SOCKS proxy into
@@ -24,38 +19,27 @@ export async function connectCommand(
   command: readonly string[],
   interruption: Interruption,
 ): Promise<number> {
-  const { signal } = interruption;
-  const plan = await visiblePlan(name);
-  return reachCluster(
-    plan,
-    async ({ endpoints, lost }) => {
-      if (endpoints === undefined) {
-        throw await withoutLeader(plan);
-      }
-      const broken = lost.then((connection) => {
-        throw new PreconditionError(
-          `the connection to ${connection} was lost\nrun connect again when it is back`,
-        );
-      });
-      if (command.length === 0) {
-        print(describe(endpoints));
-        // Start a timer to keep the process alive, because an abort listener alone would let it exit.
-        using _alive = setInterval(() => undefined, 60_000);
-        await Promise.race([aborted(signal), broken]);
-        return 0;
-      }
-      const tag = plan.readiness.nodes.find((node) => node.role === "master")?.version ?? "";
-      const out = path.join(workFolder(name), "out");
-      mkdirSync(out, { recursive: true });
-      const libmesos = await libmesosOfRunning(plan, endpoints, signal);
-      using access = await testAccess(plan, endpoints);
-      const env = { ...testEnvironment(endpoints, { cell: name, tag, out, libmesos }), ...access.variables };
-      const ended = runChild({ argv: command, env, timeout: undefined, signal, log: undefined });
-      const code = shellCode(await Promise.race([ended, broken]));
-      return signal.aborted ? 130 : code;
-    },
-    signal,
+  const plan = await runningPlan(name);
+  const lost = new AbortController();
+  const signal = AbortSignal.any([interruption.signal, lost.signal]);
+  const onLost = (text: string): void =>
+    lost.abort(new PreconditionError(`${text}\nrun connect again when it is back`));
+  if (command.length === 0) {
+    await reachCluster(plan, { signal, onLost }, async ({ endpoints }) => {
+      print(describe(endpoints));
+      // Start a timer to keep the process alive, because an abort listener alone would let it exit.
+      using _alive = setInterval(() => undefined, 60_000);
+      await aborted(signal);
+    });
+    if (!interruption.signal.aborted) lost.signal.throwIfAborted();
+    return 0;
+  }
+  const end = await withAccess(plan, { ...manualTest(plan, signal), onLost }, (access) =>
+    runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),
   );
+  if (interruption.signal.aborted) return 130;
+  lost.signal.throwIfAborted();
+  return shellCode(end);
 }
 
 function describe(endpoints: Endpoints): string {

@@ -1,27 +1,24 @@
-import { rmSync } from "node:fs";
 import * as path from "node:path";
-import type { ClusterChange } from "../../../plan/cluster-change";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { runChild, shellCode } from "../../system/child-process";
 import { engineFacts } from "../../cluster/engine-review";
-import { findEndpoints, testEnvironment } from "../../cluster/endpoints";
+import { localCommand, withAccess } from "../../cluster/access";
 import { planChange } from "../../cluster/change";
 import { dangerRefusal } from "../../cluster/danger-text";
 import { prepareLibmesos } from "../../cluster/libmesos";
 import { proveAgain } from "../../cluster/prove-again";
-import { recordEarlier } from "../../drills/earlier";
 import { changeRecord } from "../../inventory/cluster-record";
 import { localPlan } from "../../inventory/deployed";
 import { same } from "../../../plan/changes/same";
-import { tempFolder } from "../../system/temp-folders";
+import { guardedFolder } from "../../system/temp-folders";
 import { clusterNotes } from "../../../plan/notes";
 import { PreconditionError } from "../../../engine/precondition";
 import { isKnown } from "../../pulumi/backend";
 import { installPlugins } from "../../pulumi/plugins";
-import { reachCluster } from "../../cluster/connect";
+import { requireEndpoints } from "../../cluster/connect";
 import { leftoversOf } from "../../inventory/engine-labels";
-import { commandWithVariables } from "../../matrix/cell/test-variables";
+import { startTest } from "../../matrix/cell/test-start";
 import { requireNeverWarm } from "../../matrix/warm/blueprint";
 import { newOwnership } from "../../inventory/ownership";
 import { after } from "../../inventory/expiry";
@@ -29,10 +26,8 @@ import { extendCluster } from "../../inventory/lease";
 import { holdCluster, requireHoldable } from "../../inventory/hold";
 import { located } from "../../inventory/host-addresses";
 import { requireOpenssl } from "../../cluster/authority";
-import { testAccess } from "../../cluster/test-access";
-import { observeContact } from "../../cluster/contact";
 import { keptClusterLines, noFramework } from "../../report/summary";
-import type { UpOutcome } from "../../worker/protocol";
+import type { UpJob, UpOutcome } from "../../worker/protocol";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { deployedUnlessAbandoned } from "./abandoned";
 import { clusterOf, exitCodes, type ClusterOptions } from "./cluster-options";
@@ -108,7 +103,12 @@ export async function upCommand(
   // Skip the worker process only if nothing changed and the Pulumi backend is local. With a remote backend, the
   // worker is still needed to update the local cluster record, which `status` and `env` depend on.
   const skip = change.unchanged && isKnown(spec.name) === true;
-  const up = skip ? await checkReady(change.after, signal) : await bringUp(change, keep, interruption);
+  const isFresh = existing === undefined && !skip;
+  // As in a cell, a new cluster's own containers start with the test.
+  const deferred = isFresh && given.command.length > 0 ? { startsContainers: true as const } : {};
+  const up = skip
+    ? await checkReady(change.after, signal)
+    : await bringUp({ kind: "up", change, keepFailed: keep, ...deferred }, interruption);
   const prepared = (up.kind === "ready" ? up.moved : undefined) ?? change.after;
   // Commands such as `upgrade` read the recorded file, so it must be the one that the cluster's plan came from.
   if (up.kind === "ready" || (up.kind !== "locked" && same(localPlan(spec.name), prepared.plan))) {
@@ -134,24 +134,22 @@ export async function upCommand(
     if (expires !== undefined) say(`${spec.name} lives until ${expires}`);
   }
   if (given.command.length === 0) {
-    const endpoints = (await findEndpoints(located(prepared.plan), up.leader)) ?? lostLeader(spec.name);
+    const noLeader = (): Error => lostLeader(spec.name);
+    const endpoints = await requireEndpoints(located(prepared.plan), { leader: up.leader, noLeader });
     answer(options, endpoints, readyText(endpoints));
     return 0;
   }
-  const end = await runCommandOn(
-    prepared,
-    { leader: up.leader, libmesos, isFresh: existing === undefined },
-    given.command,
-    signal,
-  ).catch((error: unknown) => ({
-    error,
-  }));
-  if (options.keep === true) keptClusterLines(spec.name).forEach(say);
+  const test = { command: given.command, leader: up.leader, libmesos, isFresh };
+  const end = await runCommandOn(prepared, test, signal).catch((error: unknown) => ({ error }));
+  if ("message" in end) warn(end.message);
+  else if (options.keep === true) keptClusterLines(spec.name).forEach(say);
   if (!keep) working(`removing ${spec.name}`);
   const removed = keep || (await remove(spec.name, interruption));
   if (signal.aborted) return 130;
-  if (typeof end !== "number") throw end.error;
-  return end === 0 && !removed ? 1 : end;
+  if ("error" in end) throw end.error;
+  if ("code" in end) return end.code === 0 && !removed ? 1 : end.code;
+  if (keep || removed) say(inspectionHint(spec.name, keep));
+  return exitCodes[end.kind];
 }
 
 /** Suggests how to investigate a cluster that did not become ready. */
@@ -161,8 +159,8 @@ function inspectionHint(name: string, kept: boolean): string {
   return `it still exists; inspect it with ${status} or ${logs}\nto remove it: ${down}`;
 }
 
-function lostLeader(name: string): never {
-  throw new PreconditionError(`${name} lost its leading master right after it became ready\nrun up again`);
+function lostLeader(name: string): Error {
+  return new PreconditionError(`${name} lost its leading master right after it became ready\nrun up again`);
 }
 
 /** Checks whether an existing cluster is ready. Used if there are no changes to apply. */
@@ -174,12 +172,8 @@ async function checkReady(cluster: PreparedCluster, signal: AbortSignal): Promis
   }
 }
 
-async function bringUp(
-  change: ClusterChange,
-  keepFailed: boolean,
-  interruption: Interruption,
-): Promise<UpOutcome> {
-  const worker = startWorker({ kind: "up", change, keepFailed }, ({ text, warning }) => {
+async function bringUp(job: UpJob, interruption: Interruption): Promise<UpOutcome> {
+  const worker = startWorker(job, ({ text, warning }) => {
     if (text !== "") (warning === true ? warn : working)(text);
   });
   const end = await withSignalForwarding(worker, interruption);
@@ -189,40 +183,31 @@ async function bringUp(
     : { kind: "error", message: `the worker process ended unexpectedly (${end.died})` };
 }
 
+interface CommandTest {
+  readonly command: readonly string[];
+  readonly leader: string | undefined;
+  readonly libmesos: TestLibmesos | undefined;
+  /** Whether this command created the cluster. */
+  readonly isFresh: boolean;
+}
+
+/** Returns the command's exit code, or why the user's containers did not become healthy. */
 async function runCommandOn(
-  { spec, ownership, plan }: PreparedCluster,
-  {
-    leader,
-    libmesos,
-    isFresh,
-  }: {
-    readonly leader: string | undefined;
-    readonly isFresh: boolean;
-    readonly libmesos: TestLibmesos | undefined;
-  },
-  command: readonly string[],
+  { spec, plan }: PreparedCluster,
+  { command, leader, libmesos, isFresh }: CommandTest,
   signal: AbortSignal,
-): Promise<number> {
-  using _earlier = await recordEarlier(plan, { isFresh, signal });
-  const out = tempFolder("up");
-  try {
-    const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
-    return await reachCluster(
-      located(plan),
-      async ({ endpoints = lostLeader(spec.name) }) => {
-        using access = await testAccess(plan, endpoints);
-        const env = { ...testEnvironment(endpoints, about), ...access.variables };
-        const argv = commandWithVariables(command, env);
-        const contactSoFar = await observeContact(located(plan).readiness);
-        const code = shellCode(await runChild({ argv, env, timeout: undefined, signal, log: undefined }));
-        if (code === 0 && (await contactSoFar()) === "none")
-          say(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
-        return code;
-      },
-      signal,
-      leader,
-    );
-  } finally {
-    rmSync(out, { recursive: true, force: true });
-  }
+): Promise<{ readonly code: number } | Exclude<UpOutcome, { kind: "ready" }>> {
+  // A container that was running before may be the command's framework, and then no new one registers.
+  const observesContact = isFresh || plan.containers.every(({ role }) => role !== "user");
+  using test = await startTest(plan, { isFresh, observesContact, signal, say: working }).finally(rest);
+  if (test.failure !== undefined) return test.failure;
+  using out = guardedFolder("up");
+  const noLeader = (): Error => lostLeader(spec.name);
+  const options = { out: out.path, leader, libmesos, signal, noLeader, onLost: warn };
+  const end = await withAccess(plan, options, (access) =>
+    runChild({ ...localCommand(command, access), timeout: undefined, signal, log: undefined }),
+  );
+  if (end.code === 0 && (await test.contact?.()) === "none")
+    say(`${noFramework}; the master's address was in MESOS_MATRIX_MASTER`);
+  return { code: shellCode(end) };
 }

@@ -55,10 +55,10 @@ export async function saveEvidence(
     ]);
     learnPlan(plan, filter);
     learnVariablesOf(spec, filter);
-    if (test !== undefined) await learnFromNodes(source.plan, filter);
+    const unasked = test === undefined ? [] : await learnFromNodes(source.plan, filter);
     const { cause, warnings } = await keepEvidence(source, up, test, filter);
     const likely = cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
-    return [...warnings, ...sweepFolder(folder, filter), ...likely, `evidence: ${folder}`];
+    return [...unasked, ...warnings, ...sweepFolder(folder, filter), ...likely, `evidence: ${folder}`];
   } catch (error) {
     return [`the evidence could not be saved: ${failureMessage(error)}`];
   }

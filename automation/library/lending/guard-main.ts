@@ -1,4 +1,4 @@
-// Cleans up after a process that died while it had a temporary cluster (see guard.ts).
+// Cleans up after a process that died while it had a temporary cluster (see guardCluster in lend.ts).
 import "../../system/one-pulumi";
 import { waitFor } from "../../../readiness/wait";
 import { removeCluster } from "../../cluster/remove";
@@ -6,7 +6,6 @@ import { readRecord } from "../../inventory/cluster-record";
 import { readWarm } from "../../inventory/warm-record";
 import { ensureCaretaker } from "../../matrix/warm/caretaker";
 import { endLeftoverProcesses, workerOf } from "../../system/leftover-processes";
-import { removeTempFolder } from "../../system/temp-folders";
 
 /**
  * How many seconds a worker that was still creating the cluster gets to stop. Containers can be found by their
@@ -17,8 +16,7 @@ const stopSeconds = { containers: 5, machines: 300 };
 /** How long a failed removal is retried. After that, the cluster is left to `gc`. */
 const retrySeconds = 120;
 
-async function main(name: string, out: string): Promise<void> {
-  removeTempFolder(out);
+async function main(name: string): Promise<void> {
   const grace = readRecord(name)?.target === "gcp" ? stopSeconds.machines : stopSeconds.containers;
   await until(() => Promise.resolve(workerOf(name) === undefined), grace);
   if (workerOf(name) !== undefined) endLeftoverProcesses(name);
@@ -40,5 +38,5 @@ async function until(isDone: () => Promise<boolean>, timeoutSeconds: number): Pr
   });
 }
 
-const [name, out] = process.argv.slice(2);
-if (name !== undefined && out !== undefined) void main(name, out);
+const [name] = process.argv.slice(2);
+if (name !== undefined) void main(name);

@@ -5,24 +5,21 @@ import { clientAddress } from "../../../engine/docker-address";
 import { LABEL } from "../../../plan/labels";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
+import { withAccess } from "../../cluster/access";
 import { requireOpenssl } from "../../cluster/authority";
-import { reachCluster } from "../../cluster/connect";
-import { testEnvironment, type Endpoints } from "../../cluster/endpoints";
+import type { Endpoints } from "../../cluster/endpoints";
 import { engineFacts } from "../../cluster/engine-review";
 import { secretsToHide } from "../../cluster/keys";
 import { prepareLibmesos } from "../../cluster/libmesos";
-import { testAccess } from "../../cluster/test-access";
-import { recordEarlier } from "../../drills/earlier";
 import { listenToEngine } from "../../evidence/engine-events";
-import { located } from "../../inventory/host-addresses";
-import { removeTempFolder, tempFolder } from "../../system/temp-folders";
+import { startTest } from "../../matrix/cell/test-start";
+import { type Guard, startGuard } from "../../system/guard";
+import { guardedFolder } from "../../system/temp-folders";
 import type { Progress, UpOutcome } from "../../worker/protocol";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
 import { ClusterError } from "./cluster-error";
 import type { FailedLoan } from "./evidence";
-import { guardCluster } from "./guard";
 import { holdNew, holdWarm, type HeldCluster, type Reuse } from "./source";
-import { startUserContainers } from "../../cluster/prove-again";
 
 /** A ready cluster, as its borrower sees it. */
 export interface Loan {
@@ -71,39 +68,45 @@ export async function lendCluster<Result>(
   await requireOpenssl([spec]);
   const libmesos = await prepareLibmesos(spec, { image: undefined, env: process.env }, options);
   if (reuse !== undefined && !isLocal) say("only clusters on this machine can be reused; this one is new");
-  const out = tempFolder("lend");
+  using folder = guardedFolder("lend");
+  const out = folder.path;
+  const held = await (reuse !== undefined && isLocal
+    ? holdWarm(spec, reuse, options)
+    : holdNew(spec, options));
+  const { name } = held.change.after.spec;
+  const guard = guardCluster(name, engine);
+  const events =
+    evidence === undefined || !isLocal
+      ? undefined
+      : listenToEngine(`${LABEL.cluster}=${name}`, path.dirname(out), path.basename(out));
+  const end = { warm: false };
   try {
-    const held = await (reuse !== undefined && isLocal
-      ? holdWarm(spec, reuse, options)
-      : holdNew(spec, options));
-    const { name } = held.change.after.spec;
-    const guard = guardCluster(name, out, engine);
-    const events =
-      evidence === undefined || !isLocal
-        ? undefined
-        : listenToEngine(`${LABEL.cluster}=${name}`, path.dirname(out), path.basename(out));
-    const end = { warm: false };
-    try {
-      const { cluster, leader } = await readyCluster(held, out, options);
-      end.warm = await held.prepareReuse(cluster.plan);
-      signal.throwIfAborted();
-      return await lendReady(
-        cluster,
-        use,
-        { leader, reused: held.leader !== undefined, out, libmesos },
-        options,
-      );
-    } finally {
-      events?.stop();
-      const left = end.warm ? [] : await remove(name, options);
-      held.release(end.warm);
-      // If anything is left, the guard tries again once this process has ended.
-      requireRemoved(left);
-      guard.dismiss();
-    }
+    const { cluster, leader } = await readyCluster(held, out, options);
+    end.warm = await held.prepareReuse(cluster.plan);
+    signal.throwIfAborted();
+    return await lendReady(
+      cluster,
+      use,
+      { leader, reused: held.leader !== undefined, out, libmesos },
+      options,
+    );
   } finally {
-    removeTempFolder(out);
+    events?.stop();
+    const left = end.warm ? [] : await remove(name, options);
+    held.release(end.warm);
+    // If anything is left, the guard tries again once this process has ended.
+    requireRemoved(left);
+    guard.dismiss();
   }
+}
+
+/**
+ * Starts a process that removes the cluster if this one dies.
+ * @param engine the local engine's address, which is pinned because the user may switch Docker contexts
+ */
+function guardCluster(name: string, engine: string | undefined): Guard {
+  const pinned = engine === undefined ? {} : { DOCKER_HOST: engine, DOCKER_CONTEXT: undefined };
+  return startGuard([process.execPath, path.join(__dirname, "guard-main.js"), name], pinned);
 }
 
 /** Creates the cluster unless it is warm. `leader` is the key of the leading master, if it is known. */
@@ -151,37 +154,20 @@ async function lendReady<Result>(
   }: { leader: string | undefined; reused: boolean; out: string; libmesos: TestLibmesos | undefined },
   options: LendOptions,
 ): Promise<Result> {
-  const { spec, plan, ownership } = cluster;
-  using _earlier = await recordEarlier(plan, { isFresh: true, signal: options.signal });
-  const failure = await startUserContainers(located(plan), options.signal, options.say);
-  if (failure !== undefined) throw await startError(cluster, failure, out, options);
-  return await reachCluster(
-    located(plan),
-    async ({ endpoints, lost }) => {
-      if (endpoints === undefined)
-        throw new ClusterError(
-          "not-ready",
-          `${spec.name} lost its leading master right after it became ready`,
-        );
-      using access = await testAccess(plan, endpoints);
-      const about = { cell: ownership.cell, tag: spec.masters.version, out, libmesos };
-      const env = { ...testEnvironment(endpoints, about), ...access.variables };
-      // The borrower may remove the containers that have the keys.
-      const keys = options.evidence === undefined ? [] : await secretsToHide(plan);
-      const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out, keys };
-      const saveEvidence = async (): Promise<void> =>
-        (await evidenceOf(failed, options)).forEach(options.warn);
-      let inUse = true;
-      void lost.then((connection) => {
-        if (inUse) options.warn(`the connection to ${connection} was lost, and its tunnels with it`);
-      });
-      return await use({ cluster, endpoints, env, reused, saveEvidence }).finally(() => {
-        inUse = false;
-      });
-    },
-    options.signal,
-    leader,
-  );
+  const { spec, plan } = cluster;
+  const { signal, say, warn } = options;
+  using test = await startTest(plan, { isFresh: true, observesContact: false, signal, say });
+  if (test.failure !== undefined) throw await startError(cluster, test.failure, out, options);
+  const noLeader = (): Error =>
+    new ClusterError("not-ready", `${spec.name} lost its leading master right after it became ready`);
+  const borrower = { out, leader, libmesos, signal, noLeader, onLost: warn };
+  return await withAccess(plan, borrower, async ({ endpoints, env }) => {
+    // The borrower may remove the containers that have the keys.
+    const keys = options.evidence === undefined ? [] : await secretsToHide(plan);
+    const failed = { cluster, up: { kind: "ready" as const }, since: new Date().toISOString(), out, keys };
+    const saveEvidence = async (): Promise<void> => (await evidenceOf(failed, options)).forEach(warn);
+    return use({ cluster, endpoints, env, reused, saveEvidence });
+  });
 }
 
 /** Loads the code that collects evidence only if it is needed, so that a warm cluster is lent sooner. */

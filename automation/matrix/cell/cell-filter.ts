@@ -72,14 +72,17 @@ export class CellFilter implements Disposable {
   }
 }
 
-/** Learns all that a test has sent so far: from the record, or from the nodes' state if that is incomplete. */
+/**
+ * Learns all that a test has sent so far: from the record, or from the nodes' state if that is incomplete.
+ * @returns a warning if a node did not answer
+ */
 export async function learnWhatWasSent(
   plan: ClusterPlan,
   recording: Recording | undefined,
   filter: SecretFilter,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string[]> {
   await recording?.catchUp();
-  if (signal.aborted || recording?.gaps.every(({ minor }) => minor === true) === true) return;
-  await learnFromNodes(located(plan), filter, signal);
+  if (signal.aborted || recording?.gaps.every(({ minor }) => minor === true) === true) return [];
+  return learnFromNodes(located(plan), filter, signal);
 }

@@ -46,7 +46,7 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
   const tested: Tested =
     up.kind === "ready" && !signal.aborted
       ? await testCluster(job, { ...context, up, secrets, recording: recorder.start() })
-      : { facts: { up }, builds: [] };
+      : { facts: { up }, builds: [], warnings: [] };
   await using _gate = tested.gate;
   const [gaps, foundStop] = await Promise.all([
     recorder.stop(),
@@ -71,7 +71,7 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
   const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder });
   // If the engine stopped, that explains the gaps already.
   const warnings = [
-    ...(engineStop === undefined ? gaps : []),
+    ...(engineStop === undefined ? [...gaps, ...tested.warnings] : []),
     ...warningsWith("unfiltered-file", unfiltered),
   ];
   return { facts, judged, builds: tested.builds, evidence, warnings, ...cleanup };

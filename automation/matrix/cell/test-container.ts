@@ -1,11 +1,11 @@
 import * as path from "node:path";
 import { LABEL } from "../../../plan/labels";
 import type { MountSpec } from "../../../config/spec";
-import { Addresses } from "../../../plan/subnet";
 import type { ClusterPlan } from "../../../plan/types";
 import { bindMountArgs, isMissingBindSource } from "../../../engine/bind-mount";
 import { docker } from "../../../engine/docker";
 import { PreconditionError } from "../../../engine/precondition";
+import { testAddress } from "../../cluster/access";
 import { copyBack, copyInto, forwardMarkerFiles } from "./test-files-copy";
 import { reclaimFiles } from "./test-files-owner";
 
@@ -22,14 +22,6 @@ export interface TestContainer {
   readonly folders: { readonly source: string; readonly out: string };
   /** The user's additional mounts. */
   readonly mounts: readonly MountSpec[];
-}
-
-/**
- * Returns the test container's address on the cluster's network, which the masters use to connect to the
- * framework. Returns undefined if the cluster uses host networking.
- */
-export function testAddress({ network }: ClusterPlan): string | undefined {
-  return network === undefined ? undefined : new Addresses(network.subnet).test();
 }
 
 /** A test's container that has been created. */

@@ -6,19 +6,22 @@ import { TestLines } from "../../evidence/test-lines";
 import type { Recording } from "../../exchange/recording";
 import { intendedFaults } from "../../inventory/fault-log";
 import type { Build } from "../../report/run-report";
+import type { Warning } from "../../report/warnings";
 import type { AttemptFacts, CellJob, UpOutcome } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { reportedBuilds } from "./builds";
 import { watchCrashLoops } from "./crash-loop-watch";
 import type { CellDrill } from "./drill";
 import { runTest } from "./test";
+import { type StartedTest, startTest } from "./test-start";
 import { upgradeDuringTest } from "./upgrade";
-import { hasUserContainers, observeAfterTest, startForTest, type Baseline } from "./user-containers";
+import { hasUserContainers, observeAfterTest } from "./user-containers";
 
 /** The results of a cell's test phase. */
 export interface Tested {
   readonly facts: Omit<AttemptFacts, "interrupted" | "engineStop">;
   readonly builds: readonly Build[];
+  readonly warnings: readonly Warning[];
   readonly evidence?: TestEvidence;
   /** A drill's gate, which is to stay until the evidence has been collected. */
   readonly gate?: AsyncDisposable | undefined;
@@ -36,25 +39,27 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const { plan } = job.change.after;
   const news = (text: string): void => progress("test", text);
   news("");
-  const [builds] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
+  const [reported] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
   // A drill at a message may strike while the user's containers start.
   const faultsSince = new Date().toISOString();
   let drilling: CellDrill | undefined;
-  let baseline: Baseline | undefined;
+  let withContainers: StartedTest | undefined;
   let failure: UpOutcome | undefined;
   try {
     secrets.declare(await secretsToHide(plan));
     drilling =
       job.drill &&
       (await (await import("./drill.js")).drillDuringTest(job, job.drill, { signal, say: news, recording }));
-    if (hasUserContainers(plan)) baseline = await startForTest(job, signal, news, drilling?.afterFault);
-    failure = baseline?.failure;
+    const observesContact = job.test.framework !== false;
+    const how = { isFresh: true, observesContact, signal, say: news, afterFault: drilling?.afterFault };
+    if (hasUserContainers(plan)) withContainers = await startTest(plan, how);
+    failure = withContainers?.failure;
   } catch (error) {
     failure = failed(error);
   }
-  using _baseline = baseline;
+  using _withContainers = withContainers;
   if (failure !== undefined)
-    return { facts: { up: failure, drill: await drilling?.end() }, builds, gate: drilling?.gate };
+    return { facts: { up: failure, drill: await drilling?.end() }, ...reported, gate: drilling?.gate };
   const started = new Date().toISOString();
   const output = new TestLines();
   const upgrading = job.upgrade && upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
@@ -66,7 +71,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
       onStart: drilling?.begin,
       secrets,
       recording,
-      baseline,
+      started: withContainers,
       leader: up.leader,
       onLine: (line) => output.add(line),
       onLines: (batch) => progress("test", batch.lines.at(-1) ?? "", batch),
@@ -78,16 +83,19 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const ended = new Date().toISOString();
   const upgrade = await upgrading?.end();
   const drill = await drilling?.end();
-  const upgraded = upgrade?.over === true ? await reportedBuilds(plan, job.upgrade?.images) : [];
+  const upgraded = upgrade?.over === true ? await reportedBuilds(plan, job.upgrade?.images) : undefined;
   const { command } = job.test;
   const faults = intendedFaults(plan.cluster, faultsSince);
   // The evidence of a test that failed covers the containers.
   const mayPass = ran.test?.code === 0 && !signal.aborted;
   const after =
-    baseline !== undefined && mayPass ? { containers: await observeAfterTest(plan, faults, secrets) } : {};
+    withContainers !== undefined && mayPass
+      ? { containers: await observeAfterTest(plan, faults, secrets) }
+      : {};
   return {
     facts: { ...ran, upgrade, drill, ...after },
-    builds: [...builds, ...upgraded],
+    builds: [...reported.builds, ...(upgraded?.builds ?? [])],
+    warnings: [...reported.warnings, ...(upgraded?.warnings ?? [])],
     gate: drilling?.gate,
     evidence: {
       command,

@@ -6,52 +6,15 @@ import { linkOf, withHosts } from "../../../engine/hosts";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { troubleOf } from "../../../readiness/user-trouble";
-import { observeContact } from "../../cluster/contact";
-import { startUserContainers } from "../../cluster/prove-again";
-import { recordEarlier } from "../../drills/earlier";
 import { containerStatusOf } from "../../evidence/inspect";
 import type { IntendedFault } from "../../inventory/fault-log";
 import { located } from "../../inventory/host-addresses";
-import type { Contact } from "../../report/run-report";
-import type { CellJob, ContainersAfterTest, TroubledContainer, UpOutcome } from "../../worker/protocol";
+import type { ContainersAfterTest, TroubledContainer } from "../../worker/protocol";
 
 const quotedLines = 3;
 
-/** The cluster's state before any of the user's containers ran. Dispose of it when the test has ended. */
-export interface Baseline extends Disposable {
-  /** Whether a framework has contacted Mesos since. Undefined if that was not observed. */
-  readonly contact: (() => Promise<Contact>) | undefined;
-  /** Set if the user's containers did not become healthy. */
-  readonly failure: UpOutcome | undefined;
-}
-
 export function hasUserContainers({ containers }: ClusterPlan): boolean {
   return containers.some(({ role }) => role === "user");
-}
-
-/**
- * Starts the user's containers as the first part of the test. A scheduler among them is then the test's framework, and
- * a recording that has begun sees its subscription.
- * @param afterFault resolves to true once a drill's fault, which may have hit a starting container, is undone
- */
-export async function startForTest(
-  { change, test }: CellJob,
-  signal: AbortSignal,
-  say: (text: string) => void,
-  afterFault?: () => Promise<boolean>,
-): Promise<Baseline> {
-  const plan = located(change.after.plan);
-  const earlier = await recordEarlier(change.after.plan, { isFresh: true, signal });
-  const release = (): void => earlier[Symbol.dispose]();
-  try {
-    const contact = test.framework === false ? undefined : await observeContact(plan.readiness);
-    let failure = await startUserContainers(plan, signal, say);
-    if ((await afterFault?.()) === true) failure = await startUserContainers(plan, signal, say);
-    return { contact, failure, [Symbol.dispose]: release };
-  } catch (error) {
-    release();
-    throw error;
-  }
 }
 
 /** Inspects the user's containers once, and quotes the logs of those that are in trouble. Never rejects. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { withVariables } from "../../../automation/matrix/cell/test-variables";
+import { withVariables } from "../../../automation/cluster/test-variables";
 
 describe("variable expansion in a test command", () => {
   const known = { MESOS_MATRIX_MASTER: "10.0.0.1:5050", MESOS_MATRIX_CELL: "a $& b" };

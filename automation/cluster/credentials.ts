@@ -9,7 +9,7 @@ import { usesTls } from "../../plan/scheme";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import { located } from "../inventory/host-addresses";
 import { accessFolder } from "../inventory/program-record";
-import { removeTempFolder, tempFolder } from "../system/temp-folders";
+import { guardedFolder } from "../system/temp-folders";
 import type { Endpoints } from "./endpoints";
 import { hasGeneratedLogins, passwordsIn } from "./passwords";
 
@@ -17,7 +17,7 @@ type Variables = Readonly<Record<string, string>>;
 type Reader = (file: string) => Promise<string>;
 
 /** A test's certificates and credentials for a secured cluster. Disposing of it deletes its files. */
-export interface TestAccess extends Disposable {
+interface TestCredentials extends Disposable {
   readonly variables: Variables;
   /** The folder with the files that the variables name, if there are any. */
   readonly mounts: readonly MountSpec[];
@@ -34,16 +34,14 @@ const unsecured: Variables = {
   [passwordVariable]: "",
 };
 
-/** Prepares the access for a test that ends before this process. No file is written into a run's folder. */
-export async function testAccess(plan: ClusterPlan, { leader }: Endpoints): Promise<TestAccess> {
-  const parent = usesTls(plan) ? tempFolder("access") : undefined;
-  const remove = (): void => {
-    if (parent !== undefined) removeTempFolder(parent);
-  };
-  const folder = path.join(parent ?? "", "tls");
+/** Copies the credentials for a test that ends before this process. No file is written into a run's folder. */
+export async function testCredentials(plan: ClusterPlan, { leader }: Endpoints): Promise<TestCredentials> {
+  const parent = usesTls(plan) ? guardedFolder("access") : undefined;
+  const remove = (): void => parent?.[Symbol.dispose]();
+  const folder = path.join(parent?.path ?? "", "tls");
   try {
     return {
-      variables: await accessVariables(plan, leader.key, folder, true),
+      variables: await credentialVariables(plan, leader.key, folder, true),
       mounts: parent === undefined ? [] : [{ source: folder, target: folder, readOnly: true }],
       [Symbol.dispose]: remove,
     };
@@ -53,16 +51,16 @@ export async function testAccess(plan: ClusterPlan, { leader }: Endpoints): Prom
   }
 }
 
-/** Prepares the access for a shell. Its files stay until the cluster is removed, so it gets a key only if it needs one. */
-export function shellAccess(plan: ClusterPlan, { leader }: Endpoints): Promise<Variables> {
+/** Copies the credentials for a shell. Its files stay until the cluster is removed, so it gets a key only if it needs one. */
+export function shellCredentials(plan: ClusterPlan, { leader }: Endpoints): Promise<Variables> {
   const parent = accessFolder(plan.cluster);
   if (usesTls(plan)) mkdirSync(parent, { recursive: true, mode: 0o700 });
   const needsKey =
     plan.libmesos !== undefined || plan.readiness.nodes.some(({ tls }) => tls?.key !== undefined);
-  return accessVariables(plan, leader.key, path.join(parent, "tls"), needsKey);
+  return credentialVariables(plan, leader.key, path.join(parent, "tls"), needsKey);
 }
 
-async function accessVariables(
+async function credentialVariables(
   plan: ClusterPlan,
   leader: string,
   folder: string,
@@ -75,7 +73,7 @@ async function accessVariables(
   return withHosts(hosts, async (links) => {
     const read: Reader = (file) => fileText(master.name, file, linkOf(links, master.host).engine);
     const [tls, passwords] = await Promise.all([
-      usesTls(plan) ? tlsAccess(master, read, folder, withKey) : {},
+      usesTls(plan) ? tlsVariables(master, read, folder, withKey) : {},
       hasLogin ? read(flagFilePath("credentials")).then(passwordsIn) : undefined,
     ]);
     const login = passwords && { MESOS_MATRIX_PRINCIPAL: "test", [passwordVariable]: passwords.test ?? "" };
@@ -86,7 +84,7 @@ async function accessVariables(
 }
 
 /** Gives the test the master's own TLS settings, because libmesos is both a client and a server. */
-async function tlsAccess(
+async function tlsVariables(
   { env }: ContainerPlan,
   read: Reader,
   folder: string,

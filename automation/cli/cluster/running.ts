@@ -1,0 +1,46 @@
+import { mkdirSync } from "node:fs";
+import * as path from "node:path";
+import type { TestLibmesos } from "../../../plan/test-libmesos";
+import type { ClusterPlan } from "../../../plan/types";
+import type { AccessOptions } from "../../cluster/access";
+import type { Endpoints } from "../../cluster/endpoints";
+import { LibmesosError, prepareLibmesos, relayOnlyError } from "../../cluster/libmesos";
+import { visiblePlan } from "../../inventory/deployed";
+import { requireOwnEngine } from "../../inventory/own-engine";
+import { workFolder } from "../../inventory/program-record";
+import { say, warn } from "../messages";
+
+/** Finds a cluster by its name, whether the CLI or a Pulumi program created it. */
+export async function runningPlan(name: string): Promise<ClusterPlan> {
+  await requireOwnEngine(name);
+  return visiblePlan(name);
+}
+
+/** Describes a test that the user runs by hand, on a cluster that another command created. */
+export function manualTest(plan: ClusterPlan, signal?: AbortSignal): AccessOptions {
+  const out = path.join(workFolder(plan.cluster), "out");
+  mkdirSync(out, { recursive: true });
+  return { out, signal, libmesos: (endpoints) => libmesosOfRunning(plan, endpoints, signal) };
+}
+
+/**
+ * Prepares libmesos for a command on this machine. A failure only prints a warning, because the running
+ * cluster is still usable without the library.
+ */
+async function libmesosOfRunning(
+  { libmesos, network }: ClusterPlan,
+  endpoints: Endpoints,
+  signal?: AbortSignal,
+): Promise<TestLibmesos | undefined> {
+  if (libmesos === undefined) return undefined;
+  const cluster = { libmesos, target: { kind: network === undefined ? "ssh" : "local" } } as const;
+  try {
+    const prepared = await prepareLibmesos(cluster, { image: undefined, env: process.env }, { say, signal });
+    if (prepared?.setsAddress === true && endpoints.unrouted === true) throw relayOnlyError();
+    return prepared;
+  } catch (error) {
+    if (!(error instanceof LibmesosError)) throw error;
+    warn(error.message);
+    return undefined;
+  }
+}
