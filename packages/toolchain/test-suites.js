@@ -53,6 +53,11 @@ const scriptSuite = (about, argv, setUp = product) => ({
   jobs: (context) => script(context, ...argv),
 });
 
+/** A suite of test/releases/frameworks.js. @param {string} name @param {string} about */
+const exampleSuite = (name, about) => ({
+  [name]: scriptSuite(about, ["node", "test/releases/frameworks.js", name], forExamples),
+});
+
 /** @type {Record<string, Suite>} */
 const checks = {
   format: {
@@ -142,21 +147,9 @@ const release = {
     ["sh", "-c", 'cd test/libmesos && ./build.sh && ../../bin/mesos-matrix run matrix.yaml "$@"', "sh"],
     forTests,
   ),
-  frameworks: scriptSuite(
-    "the example frameworks on each release",
-    ["node", "test/releases/frameworks.js"],
-    forExamples,
-  ),
-  secured: scriptSuite(
-    "TLS and authentication on each release, and with Go and Java clients",
-    ["node", "test/releases/secured.js"],
-    forExamples,
-  ),
-  "frameworks-twice": scriptSuite(
-    "two runs of each example framework show no difference",
-    ["node", "test/releases/frameworks-twice.js"],
-    forExamples,
-  ),
+  ...exampleSuite("frameworks", "the example frameworks on each release"),
+  ...exampleSuite("secured", "TLS and authentication on each release, and with Go and Java clients"),
+  ...exampleSuite("frameworks-twice", "two runs of each example framework show no difference"),
   differences: scriptSuite(
     "the summary names ten planted differences between releases",
     ["node", "test/differences/main.js"],
@@ -167,11 +160,7 @@ const release = {
     ["node", "test/explanations/main.js"],
     forTests,
   ),
-  "framework-drills": scriptSuite(
-    "three example frameworks in every drill",
-    ["node", "test/releases/framework-drills.js"],
-    forExamples,
-  ),
+  ...exampleSuite("framework-drills", "three example frameworks in every drill"),
   drills: dockerSuite("every drill ten times, on 1.4.3, and on ssh hosts", "test/drills"),
   sweeps: dockerSuite(
     "faults at every step of the example scheduler, and their exactness",
@@ -179,11 +168,7 @@ const release = {
     forTests,
     { hours: 4 },
   ),
-  "framework-sweeps": scriptSuite(
-    "faults at every step of services on mesos-go and pymesos",
-    ["node", "test/releases/framework-sweeps.js"],
-    forExamples,
-  ),
+  ...exampleSuite("framework-sweeps", "faults at every step of services on mesos-go and pymesos"),
   warm: scriptSuite(
     "50 tests in a row on the same warm clusters",
     ["node", "dist/test/warm/rounds.js"],
