@@ -1,34 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { recordsOf } from "../integration/record-io";
+import { type Offer, scalars, type SchedulerEvent, TestScheduler } from "../integration/scheduler";
+import { until } from "../integration/until";
 
-interface Event {
-  readonly type: string;
-  readonly subscribed?: { readonly framework_id: Value };
-  readonly offers?: { readonly offers: readonly Offer[] };
-  readonly update?: { readonly status: Status };
-}
-
-interface Value {
-  readonly value: string;
-}
-
-interface Offer {
-  readonly id: Value;
-  readonly agent_id: Value;
-}
-
-interface Status {
-  readonly task_id: Value;
-  readonly agent_id?: Value;
-  readonly state: string;
-  readonly message?: string;
-  readonly uuid?: string;
-}
-
-const resources = [
-  { name: "cpus", type: "SCALAR", scalar: { value: 0.05 } },
-  { name: "mem", type: "SCALAR", scalar: { value: 32 } },
-];
+const resources = scalars({ cpus: 0.05, mem: 32 });
 
 /**
  * A v1 HTTP framework that follows the leading master and records every status update. It never relaunches a
@@ -41,7 +15,7 @@ export class SteadyFramework implements AsyncDisposable {
   subscribedTo: string | undefined;
   readonly #cancel = new AbortController();
   readonly #work: Promise<void>;
-  #id: Value | undefined;
+  #id: object | undefined;
   #launched = 0;
 
   /**
@@ -85,36 +59,37 @@ export class SteadyFramework implements AsyncDisposable {
    * ends.
    */
   async #listen(master: string): Promise<void> {
-    const id = this.#id === undefined ? {} : { id: this.#id };
-    const { checkpoint } = this;
-    const framework = {
-      ...{ user: this.user, name: checkpoint ? "steady" : "hasty", checkpoint },
-      ...{ failover_timeout: checkpoint ? 600 : 0, ...id },
+    const { checkpoint, user } = this;
+    const info = {
+      ...{ user, name: checkpoint ? "steady" : "hasty", checkpoint },
+      ...{ failover_timeout: checkpoint ? 600 : 0, id: this.#id },
     };
-    const subscribe = { type: "SUBSCRIBE", subscribe: { framework_info: framework } };
-    const response = await this.#call(master, undefined, subscribe);
-    if (response.status !== 200 || response.body === null) return;
-    const stream = response.headers.get("Mesos-Stream-Id") ?? "";
-    for await (const event of recordsOf<Event>(response.body)) await this.#take(event, master, stream);
+    using scheduler = await TestScheduler.subscribe(master, info, {
+      signal: this.#cancel.signal,
+      // A call that fails ends the subscription, because the master may no longer lead.
+      onEvent: (event, own) => void this.#take(event, master, own).catch(() => own[Symbol.dispose]()),
+    });
+    await until("the end of the subscription", () => scheduler.ended || undefined, Infinity);
   }
 
-  async #take({ subscribed, offers, update }: Event, master: string, stream: string): Promise<void> {
+  async #take(
+    { subscribed, offers, update }: SchedulerEvent,
+    master: string,
+    scheduler: TestScheduler,
+  ): Promise<void> {
     if (subscribed !== undefined) {
       this.#id = subscribed.framework_id;
       this.subscribedTo = master;
       // Reconcile the tasks, to learn about state changes that happened while the framework was disconnected.
-      await this.#call(master, stream, { type: "RECONCILE", reconcile: { tasks: [] } });
+      await scheduler.call({ type: "RECONCILE", reconcile: { tasks: [] } });
     }
-    for (const offer of offers?.offers ?? []) await this.#answer(offer, master, stream);
-    const status = update?.status;
-    if (status === undefined) return;
-    this.updateLines.push([status.task_id.value, status.state, status.message ?? ""].join(" ").trim());
-    const { agent_id, task_id, uuid } = status;
-    if (uuid !== undefined)
-      await this.#call(master, stream, { type: "ACKNOWLEDGE", acknowledge: { agent_id, task_id, uuid } });
+    for (const offer of offers?.offers ?? []) await scheduler.call(this.#answerTo(offer));
+    if (update === undefined) return;
+    const { task_id, state, message = "" } = update.status;
+    this.updateLines.push([task_id.value, state, message].join(" ").trim());
   }
 
-  async #answer({ id, agent_id }: Offer, master: string, stream: string): Promise<void> {
+  #answerTo({ id, agent_id }: Offer): Record<string, unknown> {
     const count = Math.min(this.perOffer, this.tasks - this.#launched);
     const task_infos = Array.from({ length: count }, () => {
       const name = `task-${++this.#launched}`;
@@ -128,23 +103,8 @@ export class SteadyFramework implements AsyncDisposable {
     const operations = [{ type: "LAUNCH", launch: { task_infos } }];
     // Refuse further offers for the rest of the test.
     const filters = { refuse_seconds: 3600 };
-    await this.#call(
-      master,
-      stream,
-      count === 0
-        ? { type: "DECLINE", decline: { offer_ids: [id], filters } }
-        : { type: "ACCEPT", accept: { offer_ids: [id], operations, filters } },
-    );
-  }
-
-  #call(master: string, stream: string | undefined, body: object): Promise<Response> {
-    const id = stream === undefined ? {} : { "Mesos-Stream-Id": stream };
-    return fetch(`http://${master}/api/v1/scheduler`, {
-      method: "POST",
-      redirect: "manual",
-      headers: { "Content-Type": "application/json", Accept: "application/json", ...id },
-      body: JSON.stringify(this.#id === undefined ? body : { ...body, framework_id: this.#id }),
-      signal: this.#cancel.signal,
-    });
+    return count === 0
+      ? { type: "DECLINE", decline: { offer_ids: [id], filters } }
+      : { type: "ACCEPT", accept: { offer_ids: [id], operations, filters } };
   }
 }

@@ -5,13 +5,11 @@ import type { RunReport } from "../../automation/report/run-report";
 import { cli, clustersIn, objectsOfRun, patient, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 
-/** Subscribes, and disconnects at the first event. Without a failover timeout, Mesos then removes the framework. */
+/** Subscribes, and disconnects at once. Without a failover timeout, Mesos then removes the framework. */
 const framework = `
-const call = { type: "SUBSCRIBE", subscribe: { framework_info: { user: "root", name: "brief" } } };
-const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(call) };
-const response = await fetch("http://" + process.env.MESOS_MATRIX_MASTER + "/api/v1/scheduler", request);
-await response.body.getReader().read();
-process.exit(response.ok ? 0 : 1);`;
+import { TestScheduler } from ${JSON.stringify(path.join(__dirname, "../integration/scheduler.js"))};
+await TestScheduler.subscribe(process.env.MESOS_MATRIX_MASTER, { name: "brief", failover_timeout: 0 });
+process.exit(0);`;
 
 const script = `
 case $MESOS_MATRIX_MESOS_VERSION in

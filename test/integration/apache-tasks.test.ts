@@ -9,7 +9,7 @@ import { fileServer, observe } from "../behaviours/behaviour";
 import { cli, labelled, Scratch, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";
 import { addressOf } from "./mesos";
-import { runTasks, type TaskUpdate } from "./run-tasks";
+import { runTasks, type TaskUpdate } from "./small-frameworks";
 import { until } from "./until";
 
 const of = (updates: readonly TaskUpdate[], id: string): TaskUpdate[] =>

@@ -19,7 +19,7 @@ import { patient, quietOptions, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { ForeignClient, foreignKinds } from "./foreign-client";
-import { declineOffers } from "./planted-framework";
+import { declineOffers } from "./small-frameworks";
 import { eventually, leadingState } from "./mesos";
 import { PlantedCluster } from "./planted";
 

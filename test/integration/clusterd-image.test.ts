@@ -7,7 +7,7 @@ import { docker } from "../../engine/docker";
 import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";
 import { addressOf } from "./mesos";
 import { clusterdPackage, PackageRepository } from "./package-repository";
-import { runTasks } from "./run-tasks";
+import { runTasks } from "./small-frameworks";
 
 const release = "1.11.0-0.9.0";
 

@@ -1,5 +1,7 @@
+// The tests' client of the v1 scheduler API. Build other test frameworks on it.
 import assert from "node:assert/strict";
 import { request, type IncomingMessage } from "node:http";
+import { text } from "node:stream/consumers";
 import { until } from "./until";
 
 /** A master's address. */
@@ -7,9 +9,11 @@ interface Listening {
   /** Defaults to 127.0.0.1. */
   readonly host?: string;
   readonly port: number;
+  /** Aborts the request to it. */
+  readonly signal?: AbortSignal | undefined;
 }
 
-interface Offer {
+export interface Offer {
   readonly id: { readonly value: string };
   readonly agent_id: { readonly value: string };
   readonly resources: readonly { readonly name: string }[];
@@ -50,47 +54,55 @@ export interface SchedulerEvent {
   readonly update?: { readonly status: TaskStatus };
 }
 
+interface SubscribeOptions {
+  readonly acknowledges?: boolean;
+  /** Called for every event from SUBSCRIBED on, so possibly before `subscribe` returns. */
+  readonly onEvent?: (event: SchedulerEvent, scheduler: TestScheduler) => void;
+  /** Closes the subscription, even if the master has not answered yet. */
+  readonly signal?: AbortSignal;
+}
+
 /** A test framework that uses the v1 scheduler API with JSON. It acknowledges status updates by default. */
 export class TestScheduler implements Disposable {
   readonly updates: TaskStatus[] = [];
   readonly offers: Offer[] = [];
   /** Whether the master has closed the event stream or the connection has failed. */
   ended = false;
+  readonly events: SchedulerEvent[] = [];
+  readonly stream: string | undefined;
 
   private constructor(
     private readonly master: Listening,
-    readonly stream: string | undefined,
     readonly response: IncomingMessage,
-    readonly events: SchedulerEvent[],
-    private readonly acknowledges: boolean,
-  ) {}
+    private readonly options: SubscribeOptions,
+  ) {
+    this.stream = response.headers["mesos-stream-id"]?.toString();
+    readRecords(response, (record) => this.take(JSON.parse(record) as SchedulerEvent));
+    response.on("error", () => (this.ended = true));
+    response.on("close", () => (this.ended = true));
+  }
 
-  /** Subscribes, with `info` overriding the default FrameworkInfo. Fails unless the master returns 200. */
+  /**
+   * Subscribes, with `info` overriding the default FrameworkInfo. Fails unless the master sends SUBSCRIBED.
+   * @param address the master, also as `host:port`
+   */
   static async subscribe(
-    master: Listening,
+    address: Listening | string,
     info: Record<string, unknown> = {},
-    { acknowledges = true } = {},
+    options: SubscribeOptions = {},
   ): Promise<TestScheduler> {
+    const master = typeof address === "string" ? listeningAt(address) : address;
     const framework_info = { user: "root", name: "test", failover_timeout: 60, ...info };
-    const response = await post(master, {
-      framework_id: info.id,
-      type: "SUBSCRIBE",
-      subscribe: { framework_info },
+    const call = { framework_id: info.id, type: "SUBSCRIBE", subscribe: { framework_info } };
+    const response = await post({ ...master, signal: options.signal }, call);
+    if (response.statusCode !== 200)
+      assert.fail(`SUBSCRIBE got ${response.statusCode!}: ${await text(response)}`);
+    const scheduler = new TestScheduler(master, response, options);
+    await until("SUBSCRIBED", () => {
+      if (scheduler.events.some(({ type }) => type === "SUBSCRIBED")) return true;
+      assert.ok(!scheduler.ended, `the stream ended before SUBSCRIBED: ${JSON.stringify(scheduler.events)}`);
+      return undefined;
     });
-    assert.equal(response.statusCode, 200);
-    const stream = response.headers["mesos-stream-id"];
-    const events: SchedulerEvent[] = [];
-    const scheduler = new TestScheduler(
-      master,
-      typeof stream === "string" ? stream : undefined,
-      response,
-      events,
-      acknowledges,
-    );
-    readRecords(response, (record) => scheduler.take(JSON.parse(record) as SchedulerEvent));
-    response.on("error", () => (scheduler.ended = true));
-    response.on("close", () => (scheduler.ended = true));
-    await until("SUBSCRIBED", () => events.find((event) => event.type === "SUBSCRIBED"));
     return scheduler;
   }
 
@@ -103,8 +115,8 @@ export class TestScheduler implements Disposable {
   /** Sends a scheduler call and asserts that the response status is 202. */
   async call(call: Record<string, unknown>): Promise<void> {
     const response = await post(this.master, { framework_id: this.id, ...call }, this.stream);
-    response.resume();
-    assert.equal(response.statusCode, 202, JSON.stringify(call));
+    const answer = await text(response);
+    assert.equal(response.statusCode, 202, `${JSON.stringify(call)} got ${response.statusCode!}: ${answer}`);
   }
 
   /** Launches a shell command on the next offer, and returns the agent's id. */
@@ -114,10 +126,7 @@ export class TestScheduler implements Disposable {
       name: id,
       task_id: { value: id },
       agent_id: offer.agent_id,
-      resources: [
-        { name: "cpus", type: "SCALAR", scalar: { value: cpus } },
-        { name: "mem", type: "SCALAR", scalar: { value: 32 } },
-      ],
+      resources: scalars({ cpus, mem: 32 }),
       command: { value },
       ...more,
     };
@@ -142,12 +151,18 @@ export class TestScheduler implements Disposable {
     this.events.push(event);
     this.offers.push(...(event.offers?.offers ?? []));
     const status = event.update?.status;
+    if (status !== undefined) this.updates.push(status);
+    this.options.onEvent?.(event, this);
     if (status === undefined) return;
-    this.updates.push(status);
     const { uuid, agent_id, task_id } = status;
-    if (uuid === undefined || !this.acknowledges) return;
+    if (uuid === undefined || this.options.acknowledges === false) return;
     this.call({ type: "ACKNOWLEDGE", acknowledge: { agent_id, task_id, uuid } }).catch(() => undefined);
   }
+}
+
+/** Converts amounts such as `{ cpus: 0.1 }` to Mesos' resources. */
+export function scalars(amounts: Readonly<Record<string, number>>): object[] {
+  return Object.entries(amounts).map(([name, value]) => ({ name, type: "SCALAR", scalar: { value } }));
 }
 
 /** Splits a RecordIO stream into records. Each record is preceded by its length in bytes and a newline. */
@@ -181,12 +196,18 @@ export function postCall(
       path,
       method: "POST",
       agent: false,
+      signal: master.signal,
       headers: { ...headers, ...(stream === undefined ? {} : { "Mesos-Stream-Id": stream }) },
     });
     outgoing.on("error", reject);
     outgoing.on("response", resolve);
     outgoing.end(body);
   });
+}
+
+function listeningAt(address: string): Listening {
+  const colon = address.lastIndexOf(":");
+  return { host: address.slice(0, colon), port: Number(address.slice(colon + 1)) };
 }
 
 function post(master: Listening, call: Record<string, unknown>, stream?: string): Promise<IncomingMessage> {

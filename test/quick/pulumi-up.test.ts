@@ -3,7 +3,7 @@ import { typeAndName } from "../../plan/logical-names";
 import { docker } from "../../engine/docker";
 import { cli, labelled, vendorMesos } from "../e2e/harness";
 import { addressOf, leadingState } from "../integration/mesos";
-import { subscribeOnce } from "../integration/scheduler-client";
+import { subscribeOnce } from "../integration/small-frameworks";
 import { changes, TestStack } from "../integration/stack";
 import { readNode, writeNode } from "../integration/zookeeper-client";
 import { withImages } from "./images";

@@ -1,5 +1,5 @@
-import { request, type IncomingMessage } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
+import { type SchedulerEvent, TestScheduler } from "../integration/scheduler";
 
 /** A JSON object in a message of the v1 scheduler API. */
 export type Json = Readonly<Record<string, unknown>>;
@@ -21,13 +21,13 @@ export interface Status {
   readonly labels?: Json;
   readonly check_status?: Json;
   readonly container_status?: {
-    readonly container_id?: { readonly value: string; readonly parent?: Json };
+    readonly container_id?: { readonly value: string; readonly parent?: object };
     readonly network_infos?: readonly { readonly ip_addresses: readonly { readonly ip_address: string }[] }[];
   };
 }
 
 export interface Offer {
-  readonly id: Json;
+  readonly id: { readonly value: string };
   readonly agent_id: { readonly value: string };
   readonly hostname: string;
   readonly url: { readonly address: { readonly ip: string; readonly port: number } };
@@ -40,9 +40,7 @@ export class Framework {
   readonly updates: Status[] = [];
   readonly #offers: Offer[] = [];
   #id: Json | undefined;
-  #stream = "";
-  #leader = "";
-  #subscription: IncomingMessage | undefined;
+  #scheduler: TestScheduler | undefined;
 
   /** @param info FrameworkInfo fields that override the defaults */
   constructor(
@@ -53,20 +51,19 @@ export class Framework {
   /** Subscribes to the current leading master, reusing the framework's id if it already has one. */
   async subscribe(): Promise<void> {
     await eventually("a leading master to subscribe to", async () => {
-      this.#subscription?.destroy();
+      this.#scheduler?.[Symbol.dispose]();
       this.#offers.length = 0;
-      this.#leader = await leaderOf(this.masters);
       const info = {
-        ...{ user: "root", name: "releases", checkpoint: true, failover_timeout: 600, roles: ["*"] },
+        ...{ name: "releases", checkpoint: true, failover_timeout: 600, roles: ["*"] },
         ...(this.#id === undefined ? {} : { id: this.#id }),
         capabilities: [{ type: "MULTI_ROLE" }],
         ...this.info,
       };
-      const answer = await this.#post({ type: "SUBSCRIBE", subscribe: { framework_info: info } });
-      this.#stream = String(answer.headers["mesos-stream-id"]);
-      this.#subscription = answer;
-      this.#read(answer);
-      await eventually("SUBSCRIBED", () => Promise.resolve(this.#id !== undefined), 10);
+      await TestScheduler.subscribe(await leaderOf(this.masters), info, {
+        // Acknowledge through `call`, which a subclass may intercept.
+        acknowledges: false,
+        onEvent: (event, scheduler) => this.#take(event, scheduler),
+      });
       return true;
     });
   }
@@ -110,7 +107,9 @@ export class Framework {
   }
 
   async call(call: Json): Promise<void> {
-    (await this.#post(call)).resume();
+    if (this.#scheduler === undefined)
+      throw new Error(`${String(call.type)}: the framework has not subscribed`);
+    await this.#scheduler.call({ ...call, framework_id: this.#id });
   }
 
   get id(): Json {
@@ -119,56 +118,14 @@ export class Framework {
 
   async close(): Promise<void> {
     await this.call({ type: "TEARDOWN" });
-    this.#subscription?.destroy();
+    this.#scheduler?.[Symbol.dispose]();
   }
 
-  #post(call: Json): Promise<IncomingMessage> {
-    return new Promise((resolve, reject) => {
-      const headers = {
-        ...{ "Content-Type": "application/json", Accept: "application/json" },
-        ...(call.type === "SUBSCRIBE" ? {} : { "Mesos-Stream-Id": this.#stream }),
-      };
-      const sent = request(`http://${this.#leader}/api/v1/scheduler`, {
-        method: "POST",
-        headers,
-        agent: false,
-      });
-      sent.on("error", reject).on("response", (answer) => {
-        if (answer.statusCode === 200 || answer.statusCode === 202) {
-          resolve(answer);
-          return;
-        }
-        answer.resume();
-        reject(new Error(`${String(call.type)}: ${answer.statusCode ?? 0} ${answer.statusMessage ?? ""}`));
-      });
-      const own = this.#id === undefined ? {} : { framework_id: this.#id };
-      sent.end(JSON.stringify({ ...call, ...own }));
-    });
-  }
-
-  /** Reads events in RecordIO format: each event is preceded by its length in bytes and a newline. */
-  #read(answer: IncomingMessage): void {
-    let rest = Buffer.alloc(0);
-    // Ignore the connection error that occurs when a master is killed. Callers resubscribe if they need the
-    // new leader.
-    answer.on("error", () => undefined);
-    answer.on("data", (data: Buffer) => {
-      rest = Buffer.concat([rest, data]);
-      for (;;) {
-        const line = rest.indexOf("\n");
-        const end = line + 1 + Number(rest.subarray(0, Math.max(line, 0)).toString());
-        if (line < 0 || rest.length < end) return;
-        this.#take(JSON.parse(rest.subarray(line + 1, end).toString()) as Json);
-        rest = rest.subarray(end);
-      }
-    });
-  }
-
-  #take(event: Json): void {
-    if (event.type === "SUBSCRIBED") this.#id = (event.subscribed as { framework_id: Json }).framework_id;
-    if (event.type === "OFFERS") this.#offers.push(...(event.offers as { offers: Offer[] }).offers);
-    if (event.type !== "UPDATE") return;
-    const { status } = event.update as { status: Status };
+  #take({ subscribed, offers, update }: SchedulerEvent, scheduler: TestScheduler): void {
+    if (subscribed !== undefined) [this.#id, this.#scheduler] = [subscribed.framework_id, scheduler];
+    this.#offers.push(...((offers?.offers ?? []) as readonly Offer[]));
+    if (update === undefined) return;
+    const { status } = update;
     this.updates.push(status);
     if (status.uuid === undefined) return;
     const acknowledge = { agent_id: status.agent_id, task_id: status.task_id, uuid: status.uuid };

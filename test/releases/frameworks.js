@@ -68,7 +68,12 @@ const suites = {
     axis: "mesos",
     isExpected: (cell, framework) => alwaysFailing[framework]?.test(cell.reason) ?? passes(cell),
   },
-  secured: { file: "secured.yaml", axis: "mesos", frameworks: ["sample", "mesos-go", "java"], isExpected: passes },
+  secured: {
+    file: "secured.yaml",
+    axis: "mesos",
+    frameworks: ["sample", "mesos-go", "java"],
+    isExpected: passes,
+  },
   "frameworks-twice": { file: "matrix.yaml", axis: "mesos", run: runTwice, isExpected: passes },
   "framework-drills": {
     file: "drills.yaml",
@@ -87,7 +92,8 @@ const suites = {
     isExpected: ({ coordinates, verdict, reason }) =>
       coordinates.when === "before ACCEPT"
         ? verdict === "failed" && /^Mesos runs 1 task .* but 2 without the fault/.test(reason)
-        : verdict === "passed" || (verdict === "failed" && /^Mesos runs task .* has not asked about it/.test(reason)),
+        : verdict === "passed" ||
+          (verdict === "failed" && /^Mesos runs task .* has not asked about it/.test(reason)),
   },
 };
 
@@ -107,13 +113,18 @@ function main() {
   const { file, axis, isExpected, options, run = runExample } = suite;
   const withFile = fs.readdirSync(examples).filter((one) => fs.existsSync(path.join(examples, one, file)));
   const frameworks = asked.length > 0 ? asked : (suite.frameworks ?? withFile);
-  const results = frameworks.map((framework) => ({ framework, cells: run(framework, file, { ...options, ...values }) }));
+  const results = frameworks.map((framework) => ({
+    framework,
+    cells: run(framework, file, { ...options, ...values }),
+  }));
   printResults(results, axis);
 
   const problems = results.flatMap(({ framework, cells }) =>
     cells.length === 0
       ? [`${framework} gave no result`]
-      : cells.filter((cell) => !isExpected(cell, framework)).map((cell) => `${framework}, ${cell.name}: ${cell.verdict}`),
+      : cells
+          .filter((cell) => !isExpected(cell, framework))
+          .map((cell) => `${framework}, ${cell.name}: ${cell.verdict}`),
   );
   const checked = results.reduce((sum, { cells }) => sum + Math.max(cells.length, 1), 0);
   for (const problem of problems) console.error(`unexpected: ${problem}`);
@@ -151,11 +162,17 @@ function runExample(framework, file, options) {
  * direction. The two failures of a framework that always fails must not differ either.
  * @type {typeof runExample}
  */
-function runTwice(framework, file, { mesos = "1.11.0", out = path.join(examples, framework, ".mesos-matrix") }) {
+function runTwice(
+  framework,
+  file,
+  { mesos = "1.11.0", out = path.join(examples, framework, ".mesos-matrix") },
+) {
   const runs = path.resolve(out, "twice", framework);
   fs.rmSync(runs, { recursive: true, force: true });
   const only = `mesos=${mesos}`;
-  const verdicts = [1, 2].map(() => runExample(framework, file, { only, out: runs })[0]?.verdict ?? "no result");
+  const verdicts = [1, 2].map(
+    () => runExample(framework, file, { only, out: runs })[0]?.verdict ?? "no result",
+  );
   const expected = framework in alwaysFailing ? "failed" : "passed";
   const problems = verdicts.every((verdict) => verdict === expected)
     ? differencesIn(runs, only)
@@ -186,8 +203,12 @@ function printResults(results, axis) {
   const row = (/** @type {string[]} */ ...columns) => console.log(`| ${columns.join(" | ")} |`);
   row(axis, ...results.map(({ framework }) => framework));
   row("---", ...results.map(() => "---"));
-  for (const value of new Set(results.flatMap(({ cells }) => cells.map(({ coordinates }) => coordinates[axis])))) {
-    const verdicts = results.map(({ cells }) => cells.find((cell) => cell.coordinates[axis] === value)?.verdict ?? "-");
+  for (const value of new Set(
+    results.flatMap(({ cells }) => cells.map(({ coordinates }) => coordinates[axis])),
+  )) {
+    const verdicts = results.map(
+      ({ cells }) => cells.find((cell) => cell.coordinates[axis] === value)?.verdict ?? "-",
+    );
     row(value ?? "", ...verdicts.map((verdict) => marks[verdict] ?? verdict));
   }
   for (const { framework, cells } of results)
