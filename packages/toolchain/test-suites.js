@@ -1,6 +1,7 @@
 // @ts-check
 // Every test suite, and the command that runs it. test/README.md describes them for people.
 "use strict";
+const { randomInt } = require("node:crypto");
 const { checkTaskPrograms } = require("./task-programs");
 const { tool, check, script, inParts, fileByFile, goTests } = require("./test-jobs");
 
@@ -10,7 +11,8 @@ const { tool, check, script, inParts, fileByFile, goTests } = require("./test-jo
  * @property {(context: import("./test-jobs").Context) => import("./test-jobs").Job[]} jobs
  * @property {boolean} [mocha] whether --file and --grep apply to it
  * @property {string[][]} [setUp] the arguments of each call of setup.js that it needs
- * @property {number | undefined} [minutes] how long to expect it to take, after its set-up
+ * @property {number} [minutes] how long to expect it to take, after its set-up
+ * @property {string} [subject] for a release suite outside the gate: the change that calls for it
  */
 
 /** What `npm start` sets up. */
@@ -127,6 +129,18 @@ const release = {
     mocha: true,
     setUp: [...forTests, ...only("lab-stable,browser,gradle")],
     jobs: (context) => fileByFile(context, ["test/e2e", "test/integration"], { long: true }),
+  },
+  pairs: {
+    about: "seeded combinations that cover every pair of features",
+    mocha: true,
+    setUp: product,
+    jobs(context) {
+      // Two processes share the combinations, so they need the same seed.
+      const { SEED: wanted = "1", PAIRS } = process.env;
+      const SEED = wanted === "new" ? String(randomInt(2 ** 31)) : wanted;
+      const parts = PAIRS === undefined ? ["1/2", "2/2"] : ["1/1"];
+      return parts.flatMap((PART) => fileByFile(context, ["test/pairs"], { env: { SEED, PART }, hours: 3 }));
+    },
   },
   releases: scriptSuite("tasks, restarts and failover on all 14 releases", [
     "node",
@@ -256,43 +270,49 @@ const release = {
   ),
 };
 
-/**
- * How many minutes each release suite took after its set-up, on two cores that it shared with another suite.
- * @type {Record<string, number>}
- */
-const minutes = {
+// The minutes below are how long each suite took after its set-up, on two cores that it shared with another suite.
+
+/** The suites that run before every release. @type {Record<string, number>} */
+const gate = {
   long: 95,
   releases: 10,
   candidates: 4,
   behaviours: 4,
-  libmesos: 11,
-  frameworks: 28,
   secured: 8,
-  "frameworks-twice": 24,
   differences: 5,
   explanations: 10,
-  "framework-drills": 19,
-  "framework-sweeps": 18,
-  sweeps: 102,
-  drills: 47,
-  warm: 53,
-  "build-tools": 12,
   images: 2,
-  "old-images": 7,
-  install: 31,
   "released-stacks": 18,
   current: 22,
-  podman: 52,
-  "docker-29": 17,
-  gcp: 32,
-  "gcp-boot": 22,
-  arm64: 28,
-  "command-plugin": 1,
-  "simulator-all": 8,
-  explore: 14,
-  faults: 54,
 };
-for (const [name, suite] of Object.entries(release)) suite.minutes = minutes[name];
+
+/** The suites that run when their subject changes. @type {Record<string, [minutes: number, subject: string]>} */
+const bySubject = {
+  libmesos: [11, "the JNI library in images/mesos/jni"],
+  frameworks: [28, "examples/frameworks, our executors, or the list of releases"],
+  "frameworks-twice": [24, "how exchanges are recorded or compared"],
+  "framework-drills": [19, "the claims, or the services in examples/frameworks"],
+  drills: [47, "how a drill causes or undoes its fault"],
+  sweeps: [102, "faults at a message, baselines, or the claim outcome"],
+  "framework-sweeps": [18, "the steps of a sweep, or the services in examples/frameworks"],
+  warm: [53, "how warm clusters are kept and reset"],
+  "build-tools": [12, "what init writes, or how JUnit files are read"],
+  "old-images": [7, "the conversion of schema 1 images"],
+  install: [31, "package.json, launch/, or the CI examples"],
+  podman: [52, "how we detect or call the engine"],
+  "docker-29": [17, "how we call the engine, or the proxy for Docker tasks"],
+  gcp: [32, "target: gcp, or the set-up of ssh hosts"],
+  "gcp-boot": [22, "the startup script of a Google machine"],
+  arm64: [28, "the recipes of our images, or the choice of a platform"],
+  "command-plugin": [1, "packages/toolchain/resource-command"],
+  "simulator-all": [8, "the simulator, or the tables in mesos/"],
+  explore: [14, "code that a property-based test covers"],
+  faults: [54, "test/faults/faults.json, or a file that it names"],
+};
+
+for (const [name, minutes] of Object.entries(gate)) Object.assign(release[name] ?? {}, { minutes });
+for (const [name, [minutes, subject]] of Object.entries(bySubject))
+  Object.assign(release[name] ?? {}, { minutes, subject });
 
 /** The suites of each npm script. @type {Record<string, Record<string, Suite>>} */
 const commands = { check: checks, test: quick, "test:full": full, "test:release": release };

@@ -1,7 +1,7 @@
 // @ts-check
 // The test runner behind `npm run check`, `npm test`, `npm run test:full` and `npm run test:release`. It sets up what
 // the chosen suites need, and runs them in parallel where possible.
-// Usage: test.js SCRIPT [SUITE...] [--list] [--file PATTERN] [--grep TEXT] [--repeat N] [-- ARGUMENTS OF A SUITE]
+// Usage: test.js SCRIPT [SUITE...] [--all] [--list] [--file PATTERN] [--grep TEXT] [--repeat N] [-- ARGUMENTS OF A SUITE]
 "use strict";
 const { setMaxListeners } = require("node:events");
 const path = require("node:path");
@@ -60,7 +60,7 @@ function readRequest(all) {
   const { values, positionals } = parseArgs({
     args: all.slice(0, end),
     allowPositionals: true,
-    options: { list: { type: "boolean" }, file: text, grep: text, repeat: text },
+    options: { all: { type: "boolean" }, list: { type: "boolean" }, file: text, grep: text, repeat: text },
   });
   const [command = "", ...names] = positionals;
   const offered = Object.hasOwn(commands, command) ? commands[command] : undefined;
@@ -74,25 +74,37 @@ function readRequest(all) {
   const { list = false, file, grep, repeat = "1" } = values;
   if (!/^[1-9]\d*$/.test(repeat)) throw new Error(`--repeat ${repeat} is not a positive whole number`);
   const filtered = file !== undefined || grep !== undefined;
-  const suites = Object.entries(offered).filter(([name, { mocha }]) =>
-    names.length > 0 ? names.includes(name) : !filtered || mocha,
-  );
+  const suites = Object.entries(offered).filter(([name, { mocha, subject }]) => {
+    if (names.length > 0) return names.includes(name);
+    return filtered ? mocha : subject === undefined || values.all || list;
+  });
   const unfiltered = suites.find(([, { mocha }]) => filtered && !mocha);
   if (unfiltered)
     throw new Error(`--file and --grep do not apply to ${unfiltered[0]}; put its own arguments after --`);
   return { command, suites, list, file, grep, repeat: Number(repeat), args: all.slice(end + 1) };
 }
 
-/** @param {Request} request */
+/** Lists the suites. Those of a release are in two groups, each with its total time. @param {Request} request */
 function suiteList({ command, suites }) {
   const width = Math.max(...suites.map(([name]) => name.length));
-  const time = (/** @type {number | undefined} */ minutes) =>
-    command === "test:release"
-      ? (minutes === undefined ? "not timed" : `${minutes} min`).padStart(9).padEnd(11)
-      : "";
-  return suites
-    .map(([name, { about, minutes }]) => `${name.padEnd(width)}  ${time(minutes)}${about}`)
-    .join("\n");
+  if (command !== "test:release")
+    return suites.map(([name, { about }]) => `${name.padEnd(width)}  ${about}`).join("\n");
+
+  /** @param {string} heading @param {Request["suites"]} members */
+  const group = (heading, members) => {
+    const total = members.reduce((sum, [, { minutes = 0 }]) => sum + minutes, 0);
+    const rows = members.flatMap(([name, { about, minutes, subject }]) => [
+      `  ${name.padEnd(width)}  ${(minutes === undefined ? "not timed" : `${minutes} min`).padStart(9)}  ${about}`,
+      ...(subject === undefined ? [] : [`${" ".repeat(width + 15)}subject: ${subject}`]),
+    ]);
+    return members.length === 0 ? [] : [[`${heading}: ${total} min`, ...rows].join("\n")];
+  };
+  const inGate = suites.filter(([, { subject }]) => subject === undefined);
+  const others = suites.filter((suite) => !inGate.includes(suite));
+  return [
+    ...group("in the gate of every release", inGate),
+    ...group("to run by name when their subject changes", others),
+  ].join("\n\n");
 }
 
 /** @param {Request} request @param {AbortSignal} signal */

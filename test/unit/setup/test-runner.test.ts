@@ -8,7 +8,15 @@ import { load } from "./machine";
 const { commands } = load("packages/toolchain/test-suites.js") as {
   commands: Record<
     string,
-    Record<string, { mocha?: boolean; jobs: (context: object) => { work(): unknown }[] }>
+    Record<
+      string,
+      {
+        mocha?: boolean;
+        minutes?: number;
+        subject?: string;
+        jobs: (context: object) => { work(): unknown }[];
+      }
+    >
   >;
 };
 const { countsIn } = load("packages/toolchain/test-counts.js") as {
@@ -46,9 +54,22 @@ describe("the test suites", () => {
   });
 
   it("can be listed without running them", () => {
-    const { status, stdout, stderr } = runner("test:release", "gcp", "faults", "--list");
+    const { status, stdout, stderr } = runner("test:release", "gcp", "images", "--list");
     assert.deepEqual([status, stdout], [0, ""]);
-    assert.match(stderr, /^gcp +\d+ min {2}Google Cloud.*\nfaults .*\n$/);
+    assert.match(
+      stderr,
+      /^in the gate .*: (\d+) min\n +images +\1 min .*\n\nto run by name .*\n +gcp +\d+ min {2}Google Cloud.*\n +subject: .+\n$/,
+    );
+  });
+
+  it("in the gate of a release take at most 210 minutes", () => {
+    const suites = Object.entries(commands["test:release"] ?? {});
+    const gate = suites.reduce((sum, [, { minutes = 0, subject }]) => sum + (subject ? 0 : minutes), 0);
+    assert.ok(gate > 0 && gate <= 210, `the gate takes ${gate} minutes`);
+    assert.match(
+      runner("test:release", "--list").stderr,
+      new RegExp(`^in the gate .*: ${gate} min\n[^]* gcp `),
+    );
   });
 
   it("are refused, with the valid names, if a name is unknown", () => {
