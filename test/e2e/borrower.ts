@@ -14,7 +14,11 @@ export class Borrower implements Disposable {
   readonly ended: Promise<Ended>;
   readonly #output = { stdout: "", stderr: "" };
 
-  constructor(project: Project, [program = "", ...args]: readonly string[], cwd = project.scratch.path) {
+  constructor(
+    project: Pick<Project, "scratch" | "env">,
+    [program = "", ...args]: readonly string[],
+    cwd = project.scratch.path,
+  ) {
     const inherited = Object.entries(process.env).filter(([name]) => !/^(PULUMI|MESOS_MATRIX)_/.test(name));
     const PATH = [path.join(root, "bin"), project.env.PATH ?? process.env.PATH].join(path.delimiter);
     const env = { ...Object.fromEntries(inherited), ...project.env, PATH };

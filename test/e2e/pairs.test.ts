@@ -1,0 +1,12 @@
+// One short configuration of the release suite `pairs`, which also keeps that suite's own code working.
+import { tryConfiguration } from "../pairs/commands";
+import { configuration } from "../pairs/features";
+
+const title =
+  "tls=on authentication=on tasks=docker container=database ending=fails strict=on keep=on-failure";
+
+describe("features work together", function () {
+  this.timeout(600_000);
+
+  it(title, () => tryConfiguration(configuration(title)));
+});
