@@ -22,8 +22,13 @@ export function withEarlierLibmesos(
     const old = before.containers.find(({ key }) => key === now.key);
     const [library, earlier] = [libraryOf(now), old && libraryOf(old)];
     if (old === undefined || library === undefined || earlier === undefined) return now;
-    const hostMounts = now.hostMounts.map((mount) => (mount === library ? earlier : mount));
-    return same({ ...now, hostMounts }, old) && isAvailable(earlier.source) ? old : now;
+    // Take only the path from the stored plan. Its keys are in another order, which would change a label's hash.
+    const { source } = earlier;
+    const kept = {
+      ...now,
+      hostMounts: now.hostMounts.map((one) => (one === library ? { ...one, source } : one)),
+    };
+    return same(kept, old) && isAvailable(source) ? kept : now;
   });
   return { ...plan, containers };
 }

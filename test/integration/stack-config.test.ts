@@ -22,8 +22,17 @@ describe("the config of a stack", () => {
 
   it("is read from --config-file, and its secrets stay hidden", async () => {
     const file = scratch.file("other.yaml", JSON.stringify({ config: { [key]: await cluster(2) } }));
-    const secret = "planted-in-another-file";
-    await stack.must("config", "set", "--config-file", file, "--secret", "--path", `${key}.masters.env.TOKEN`, secret);
+    const secret = "tester planted-in-another-file";
+    await stack.must(
+      "config",
+      "set",
+      "--config-file",
+      file,
+      "--secret",
+      "--path",
+      `${key}.masters.env.MESOS_CREDENTIALS`,
+      secret,
+    );
     const preview = await stack.must("preview", "--diff", `--config-file=${file}`);
     assert.match(preview, /agent-2/);
     assert.ok(!preview.includes(secret));
