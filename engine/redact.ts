@@ -1,6 +1,5 @@
 import { createHmac, randomBytes } from "node:crypto";
 import { SecretFilter } from "../plan/hidden/filter";
-import { ownPhrasesWith } from "./own-phrases";
 
 /** The values to hide: all that a filter knows, or just some declared secrets, which become a plain `[secret]`. */
 export type Secrets = SecretFilter | readonly string[];
@@ -13,7 +12,7 @@ export function newKey(): string {
 /** Returns a filter whose marks are equal for equal values, in every process that has the key. */
 export function keyedFilter(key: string, show?: readonly string[]): SecretFilter {
   const digest = (value: string): string => createHmac("sha256", key).update(value).digest("hex").slice(0, 8);
-  return new SecretFilter({ digest, show, ownPhrasesWith });
+  return new SecretFilter({ digest, show });
 }
 
 export function filterOf(secrets: Secrets): SecretFilter {

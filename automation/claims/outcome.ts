@@ -105,8 +105,6 @@ function liveTasks(
     const known = book.get(framework, id);
     const isDying = task.state !== "TASK_RUNNING" || until - (known?.killed ?? 0) < killMilliseconds;
     if (!ids.includes(framework) || (known?.killed !== undefined && isDying)) return [];
-    // Prefer the record's name, in which the same values are hidden as in the runs without a fault.
-    const name = known === undefined || known.name === "" ? task.name : known.name;
-    return { id, kind: kindOf(name ?? ""), mentioned: known?.mentioned === true };
+    return { id, kind: kindOf(task.name ?? known?.name ?? ""), mentioned: known?.mentioned === true };
   });
 }

@@ -1,6 +1,5 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from "node:fs";
 import * as path from "node:path";
-import { filterOf, type Secrets } from "../../engine/redact";
 
 /** How many bytes are read from the end of a log file to find its last lines. */
 const window = 64 * 1024;
@@ -24,21 +23,17 @@ export function filesOf(folder: string): string[] {
 }
 
 /** The last lines of a file, or none if it is unreadable. Invalid UTF-8 becomes replacement characters. */
-export function tail(file: string, lines: number, secrets: Secrets): string[] {
-  // Read a few extra bytes before the window, so that a secret that spans the boundary is still redacted. The
-  // extra bytes are dropped afterwards.
-  const filter = filterOf(secrets);
-  const margin = filter.longest;
+export function tail(file: string, lines: number): string[] {
   const text = readable(() => {
     const fd = openSync(file, "r");
     try {
       const { size } = fstatSync(fd);
-      const start = Math.max(0, size - window - margin);
+      const start = Math.max(0, size - window);
       const buffer = Buffer.alloc(size - start);
       const read = readSync(fd, buffer, 0, buffer.length, start);
-      const text = filter.text(buffer.subarray(0, read).toString("utf8"));
-      // Drop the first line, which may be incomplete because reading started in the middle of the file.
-      return start === 0 ? text : text.slice(margin).replace(/^[^\n]*\n/, "");
+      const text = buffer.subarray(0, read).toString("utf8");
+      // Drop the first line, which may be incomplete. Of a single line, drop the first word: it may be the end of a secret.
+      return start === 0 ? text : text.replace(/^[^\n]*\n(?!$)|^\S*/, "");
     } finally {
       closeSync(fd);
     }

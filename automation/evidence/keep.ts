@@ -2,7 +2,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { errorMessage } from "../../engine/error-message";
 import { filterOf, type Secrets } from "../../engine/redact";
-import { readableLine } from "../report/text";
+import type { SecretFilter } from "../../plan/hidden/filter";
+import { clip, readableLine } from "../report/text";
 import { causeLabel } from "../report/explanation";
 import { unknownCause } from "../report/summary";
 import type { CellEvent } from "../report/run-report";
@@ -38,39 +39,46 @@ export async function keepEvidence(
   secrets: Secrets,
 ): Promise<KeptEvidence> {
   const filter = filterOf(secrets);
-  const gathered = await gather(cell, up, test);
+  const found = await gather(cell, up, test);
+  const gathered = {
+    ...found,
+    evidence: { ...found.evidence, testLogs: test === undefined ? [] : testLogs(cell) },
+  };
   const shared = hideInEvidence(gathered, filter);
-  const cause = causeOf(gathered.evidence, shared.evidence, test === undefined ? [] : testLogs(cell, filter));
-  const story = storyOf(shared.evidence, filter);
-  const clean = (text: string): string => filter.text(text);
+  const cause = causeOf(gathered.evidence, shared.evidence, filter);
+  const story = storyOf(shared.evidence);
+  const clean = (file: string, text: string): string => {
+    // JSON has been filtered value by value, which keeps it valid.
+    if (file.endsWith(".json")) return text;
+    return file.endsWith(".log") ? filter.text(text) : filter.sentence(text);
+  };
   const warnings = [...gathered.warnings];
   for (const [file, text] of evidenceFiles(shared, cause, story)) {
     try {
       const target = path.join(cell.out, file);
       mkdirSync(path.dirname(target), { recursive: true });
-      // JSON has been filtered value by value, which keeps it valid.
-      writeFileSync(target, file.endsWith(".json") ? text : clean(text));
+      writeFileSync(target, clean(file, text));
     } catch (error) {
       warnings.push(`${file} could not be saved: ${errorMessage(error)}`);
     }
   }
   return {
-    cause: { ...cause, text: clean(cause.text).slice(0, maxCauseLength) },
-    story: shortened(story, maxEvents).map((event) => ({ ...event, text: clean(event.text) })),
+    cause: { ...cause, text: clip(cause.text, maxCauseLength) },
+    story: shortened(story, maxEvents),
     warnings,
   };
 }
 
-/** Hiding must not change which cause is found. But a cause shortens what it quotes, which could leave half a value. */
-function causeOf(raw: Evidence, filtered: Evidence, logs: NonNullable<Evidence["testLogs"]>): LikelyCause {
-  const cause = likelyCause({ ...raw, testLogs: logs });
+/** Hiding must not change which cause is found. Its text is worded from the filtered evidence if possible. */
+function causeOf(raw: Evidence, filtered: Evidence, filter: SecretFilter): LikelyCause {
+  const cause = likelyCause(raw);
   if (cause.id === unknownCause) return cause;
-  const worded = likelyCause({ ...filtered, testLogs: logs });
-  return worded.id === cause.id ? worded : cause;
+  const worded = likelyCause(filtered);
+  return { ...cause, text: worded.id === cause.id ? filter.error(worded.text) : filter.quote(cause.text) };
 }
 
 /** Reads the ends of the logs that the test wrote into the cell's folder in this attempt. */
-function testLogs({ plan, out }: EvidenceSource, secrets: Secrets): NonNullable<Evidence["testLogs"]> {
+function testLogs({ plan, out }: EvidenceSource): NonNullable<Evidence["testLogs"]> {
   const isOurs = (file: string): boolean =>
     /^(?:test\.log$|cell\.log$|task-.*-std(?:out|err)\.log$)/.test(file) ||
     plan.containers.some(({ name }) => file === `${name}.log`);
@@ -78,9 +86,7 @@ function testLogs({ plan, out }: EvidenceSource, secrets: Secrets): NonNullable<
     .filter((file) => file.endsWith(".log") && !isOurs(file))
     .map((file) => ({
       file,
-      lines: tail(path.join(out, file), linesOfLog, secrets).map((line) =>
-        readableLine(line, longestLogLine),
-      ),
+      lines: tail(path.join(out, file), linesOfLog).map((line) => readableLine(line, longestLogLine)),
     }));
 }
 

@@ -1,4 +1,3 @@
-import { redaction, type Secrets } from "../../engine/redact";
 import type { CellEvent } from "../report/run-report";
 import { moment, type Evidence, type LogLine, type NodeEvidence } from "./evidence";
 import { clip } from "../report/text";
@@ -86,10 +85,9 @@ const notableActions: ReadonlySet<string> = new Set([
 ]);
 
 /** Builds a cell's timeline of elections, registrations, offers, tasks, container exits and test events. */
-export function storyOf(evidence: Evidence, secrets: Secrets = []): CellEvent[] {
-  const clean = redaction(secrets);
+export function storyOf(evidence: Evidence): CellEvent[] {
   const allEvents = [
-    ...evidence.nodes.flatMap((node) => fromLog(node, clean)),
+    ...evidence.nodes.flatMap(fromLog),
     ...evidence.engine
       .filter(({ action }) => notableActions.has(action))
       .map(({ at, node, action, exitCode, signal }) => ({
@@ -121,12 +119,12 @@ export function shortened(events: readonly CellEvent[], limit: number): CellEven
   ];
 }
 
-function fromLog({ plan, log }: NodeEvidence, clean: (text: string) => string): CellEvent[] {
+function fromLog({ plan, log }: NodeEvidence): CellEvent[] {
   return log.flatMap((line) => {
     const text = withoutPrefix(line.text);
     const row = rows.find(({ roles, pattern }) => roles.includes(plan.role) && pattern.test(text));
     if (row === undefined) return [];
-    const shown = clip(clean(text), longestText);
+    const shown = clip(text, longestText);
     return [{ at: moment(line.at), source: plan.key, text: `${row.topic}: ${shown}` }];
   });
 }

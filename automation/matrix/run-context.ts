@@ -4,6 +4,7 @@ import type { MatrixSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
 import { keyedFilter, newKey } from "../../engine/redact";
 import type { SecretFilter } from "../../plan/hidden/filter";
+import type { BaselineFacts } from "../claims/baseline-facts";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import type { CellResult } from "../report/run-report";
 import { LockedError, takeLock, type Lock } from "../system/lock-file";
@@ -31,6 +32,8 @@ export interface Run {
   readonly record: RunRecord;
   /** That record, and the baselines' own if there are any. */
   readonly records: RunRecord[];
+  /** What the last attempt at each baseline has shown, by the cell's name. Nothing is hidden in it. */
+  readonly baselineFacts: Map<string, BaselineFacts | undefined>;
   /** Takes over the values that each cell learns to hide. */
   readonly filter: SecretFilter;
   /** The key for the marks of hidden values. It must never be written. */
@@ -76,6 +79,7 @@ export async function openRun(matrix: MatrixSpec, given: RunOptions): Promise<Ru
   if (options.earlier.some(hadFramework)) frameworkSeen.abort();
   return {
     ...{ id, matrix, options, project, cells, record, records: [record], key, workers, frameworkSeen },
+    baselineFacts: new Map(),
     filter: keyedFilter(key, matrix.test.show),
     emit: options.onEvent,
     note: (text) => options.onEvent({ kind: "note", text }),

@@ -21,7 +21,7 @@ import type { RunOptions } from "./run-options";
 import { scheduleCells, testSlots, type Work } from "./schedule";
 import { forBaselines, readBaselines, withBaselineEvidence } from "./steps/baseline-runs";
 import { baselineCells, planCells, type Baselines } from "./steps/cells";
-import { sweepRun } from "./sweep";
+import { hideInRun } from "./hide-secrets";
 
 export type { RunOptions };
 
@@ -103,7 +103,7 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
 async function tidyUp(run: PreparedRun): Promise<void> {
   await run.images.close();
   for (const record of run.records) {
-    for (const changed of sweepRun(record.out, record.results(), run.filter, run.test.junit))
+    for (const changed of hideInRun(record.out, record.results(), run.filter, run.test.junit))
       record.add(changed);
     if (record !== run.record) record.end();
   }

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { claimIds } from "../../config/drills/drill-spec";
+import { caseName, quote, sentence, verbatim } from "./free-text";
 
 /** The report format's version. Increment it when an older reader would misread a report. */
 export const reportSchema = 1;
@@ -40,7 +41,7 @@ const time = z
   .regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/)
   .describe("UTC, with milliseconds");
 const seconds = z.number().min(0).describe("seconds, measured by a monotonic clock");
-const lines = z.array(z.string()).describe("lines as they were written; they may hold terminal escapes");
+const lines = z.array(quote).describe("lines as they were written; they may hold terminal escapes");
 
 const file = z
   .string()
@@ -52,38 +53,38 @@ const phaseSpan = z.strictObject({ phase: z.enum(phases), started: time, seconds
 
 const event = z.strictObject({
   at: time,
-  source: z.string().describe("the source of the event: a phase, or a node"),
-  text: z.string(),
+  source: verbatim.describe("the source of the event: a phase, or a node"),
+  text: sentence,
 });
 
 const image = z.strictObject({
-  role: z.string().describe("zookeeper, masters or agents[0]"),
-  reference: z.string(),
-  id: z.string().describe("sha256:..."),
+  role: verbatim.describe("zookeeper, masters or agents[0]"),
+  reference: verbatim,
+  id: verbatim.describe("sha256:..."),
   simulated: z.boolean().describe("whether it is the simulator, not a real Mesos"),
   sameCommit: z
-    .strictObject({ version: z.string(), as: z.string() })
+    .strictObject({ version: verbatim, as: verbatim })
     .optional()
     .describe("present if the image was made for another tag (as) of the requested version's commit"),
 });
 
 const build = z.strictObject({
   role: z.enum(["masters", "agents"]),
-  version: z.string(),
-  commit: z.string().optional().describe("absent if Mesos was not built from a git checkout"),
-  built: z.string().optional().describe("the build date, as Mesos reports it"),
-  image: z.string().describe("the id of the image, sha256:..."),
+  version: verbatim,
+  commit: verbatim.optional().describe("absent if Mesos was not built from a git checkout"),
+  built: verbatim.optional().describe("the build date, as Mesos reports it"),
+  image: verbatim.describe("the id of the image, sha256:..."),
   upgraded: z.literal(true).optional().describe("present if the nodes ran it only after test.upgrade"),
 });
 
 const project = z.strictObject({
-  commit: z.string().describe("HEAD of the git repository in which the run started"),
+  commit: verbatim.describe("HEAD of the git repository in which the run started"),
   changed: z.boolean().describe("whether tracked files differed from that commit"),
 });
 
 const cause = z.strictObject({
-  id: z.string().describe("a row of the table of causes, or unknown"),
-  text: z.string().describe("one sentence"),
+  id: verbatim.describe("a row of the table of causes, or unknown"),
+  text: sentence.describe("one sentence"),
 });
 
 const contact = z
@@ -92,14 +93,14 @@ const contact = z
   .describe("whether a new framework contacted Mesos during the test; absent if that was not observed");
 
 const testCase = z.strictObject({
-  suite: z.string(),
-  classname: z.string(),
-  name: z.string(),
+  suite: caseName,
+  classname: caseName,
+  name: caseName,
   outcome: z.enum(["passed", "failed", "error", "skipped"]),
   started: time.optional().describe("an estimate; absent if the JUnit file does not allow one"),
   seconds: z.number().min(0).describe("seconds, as the test's own tool says"),
-  message: z.string(),
-  detail: z.string().describe("a failure's text, such as a stack trace; cut if it is long"),
+  message: quote,
+  detail: quote.describe("a failure's text, such as a stack trace; cut if it is long"),
   flaky: z
     .literal(true)
     .optional()
@@ -113,8 +114,8 @@ const testCase = z.strictObject({
 });
 
 const unreadFile = z.strictObject({
-  file: z.string().describe("as the pattern test.junit matched it"),
-  reason: z.string().describe("continues a sentence that begins with the file's name"),
+  file: caseName.describe("as the pattern test.junit matched it"),
+  reason: quote.describe("continues a sentence that begins with the file's name"),
 });
 
 const tests = z.strictObject({
@@ -130,7 +131,7 @@ const tests = z.strictObject({
 
 const attempt = z.strictObject({
   verdict: z.enum(verdicts),
-  reason: z.string(),
+  reason: sentence,
   started: time,
   seconds,
   testTail: lines.describe("the last lines of the test's output in this attempt"),
@@ -140,9 +141,9 @@ const attempt = z.strictObject({
 
 const claim = z.strictObject({
   id: z.enum(claimIds),
-  title: z.string(),
+  title: verbatim,
   outcome: z.enum(["passed", "failed", "skipped"]),
-  message: z.string().describe("one sentence: what was observed and, after a failure, what to do"),
+  message: sentence.describe("one sentence: what was observed and, after a failure, what to do"),
   blame: z
     .literal("cluster")
     .optional()
@@ -156,15 +157,15 @@ const claim = z.strictObject({
 
 const lane = z.strictObject({
   kind: z.enum(["leader", "framework", "task"]),
-  name: z.string(),
+  name: quote,
   changes: z
-    .array(z.strictObject({ at: time, state: z.string() }))
+    .array(z.strictObject({ at: time, state: verbatim }))
     .describe("a master's key or none; subscribed, disconnected or removed; a task state or unknown"),
 });
 
 const drill = z.strictObject({
-  name: z.string(),
-  targets: z.array(z.string()).describe("the nodes that the fault hit"),
+  name: verbatim,
+  targets: z.array(verbatim).describe("the nodes that the fault hit"),
   started: time,
   seconds: seconds.describe("from the start of the fault until it was undone"),
   ended: time.describe("when the claims were judged"),
@@ -176,11 +177,11 @@ const drill = z.strictObject({
 const messageId = z.int().min(0).optional();
 
 const finding = z.strictObject({
-  text: z.string().describe("one sentence"),
+  text: sentence.describe("one sentence"),
   message: messageId.describe("id in this cell's exchange.jsonl; absent if the message was never sent"),
   counterpart: messageId.describe("id of the corresponding message in the other cell's exchange.jsonl"),
   change: z
-    .strictObject({ since: z.string(), fact: z.string(), source: z.string() })
+    .strictObject({ since: verbatim, fact: verbatim, source: verbatim })
     .optional()
     .describe("the known change between the two releases that accounts for it"),
   reaction: messageId.describe("id of the call with which the framework reacted"),
@@ -188,7 +189,7 @@ const finding = z.strictObject({
     .enum(["stopped", "named"])
     .optional()
     .describe("present if the test stopped at it, or if its failure names it"),
-  case: z.string().optional().describe("the failed test case that it is tied to"),
+  case: caseName.optional().describe("the failed test case that it is tied to"),
   confirmed: z
     .literal(true)
     .optional()
@@ -196,7 +197,7 @@ const finding = z.strictObject({
 });
 
 const difference = z.strictObject({
-  against: z.strictObject({ name: z.string().regex(/^[a-z0-9-]{1,40}$/), displayName: z.string() }),
+  against: z.strictObject({ name: z.string().regex(/^[a-z0-9-]{1,40}$/), displayName: verbatim }),
   outcome: z
     .enum(["found", "minor", "none", "unknown"])
     .describe(
@@ -204,11 +205,11 @@ const difference = z.strictObject({
     ),
   findings: z.array(finding).describe("the most relevant first"),
   omitted: z.int().min(1).optional().describe("how many further findings were left out"),
-  notes: z.array(z.string()).describe("what the records lack, and how the framework's own calls differed"),
+  notes: z.array(sentence).describe("what the records lack, and how the framework's own calls differed"),
 });
 
 const refusal = z.strictObject({
-  text: z.string().describe("what was refused, with Mesos' status and words"),
+  text: sentence.describe("what was refused, with Mesos' status and words"),
   message: z.int().min(0).describe("id of the last such message in this cell's exchange.jsonl"),
   count: z.int().min(1),
 });
@@ -219,8 +220,8 @@ const cell = z.strictObject({
     .string()
     .regex(/^[a-z0-9-]{1,40}$/)
     .describe("name of its stack, containers and folder"),
-  displayName: z.string(),
-  coordinates: z.record(z.string(), z.string()).describe("its value on each axis, in the order of the axes"),
+  displayName: verbatim,
+  coordinates: z.record(verbatim, verbatim).describe("its value on each axis, in the order of the axes"),
   fingerprint: z
     .string()
     .regex(/^[0-9a-f]{16}$/)
@@ -234,7 +235,7 @@ const cell = z.strictObject({
   builds: z.array(build).optional().describe("what the masters and agents reported about themselves"),
   project: project.optional().describe("absent if the run did not start in a git repository"),
   verdict: z.enum(verdicts),
-  reason: z.string().describe("why, in words; usually empty when it passed"),
+  reason: sentence.describe("why, in words; usually empty when it passed"),
   exitCode: z.int().describe("the exit code that this cell alone would give"),
   cause: cause.nullable().describe("why a cell did not pass, as far as its evidence shows"),
   kept: z.boolean().describe("whether its cluster was left running on purpose"),
@@ -258,7 +259,7 @@ const cell = z.strictObject({
   drill: drill.optional().describe("present if a drill was performed"),
   logs: z.array(z.strictObject({ file, tail: lines })).describe("the last lines of the containers' logs"),
   evidence: z.array(file).describe("every file that was kept, sorted"),
-  warnings: z.array(z.string()).describe("what went wrong without changing the verdict"),
+  warnings: z.array(sentence).describe("what went wrong without changing the verdict"),
   warningIds: z
     .array(z.enum(warningIds))
     .optional()
@@ -292,18 +293,15 @@ const cell = z.strictObject({
     .describe(
       "for a passing cell that is not a release: what its framework saw differently than on a release",
     ),
-  confirm: z
-    .string()
-    .optional()
-    .describe("for a cell that failed once: the command that would confirm a lead"),
+  confirm: verbatim.optional().describe("for a cell that failed once: the command that would confirm a lead"),
 });
 
 /** The schema of `report.json`. */
 export const runReportSchema = z.strictObject({
   schema: z.literal(reportSchema),
-  run: z.string().min(1),
-  matrix: z.string().min(1),
-  out: z.string().describe("the run's folder on the machine that wrote this"),
+  run: verbatim.min(1),
+  matrix: verbatim.min(1),
+  out: verbatim.describe("the run's folder on the machine that wrote this"),
   started: time,
   ended: time,
   images: z
@@ -312,7 +310,7 @@ export const runReportSchema = z.strictObject({
     .describe("until the last cell's images were prepared; null: the run ended before the first cell's were"),
   total: z.int().min(0).describe("cells of the run, those of all its shards together"),
   cells: z.array(cell).describe("by index"),
-  warnings: z.array(z.string()),
+  warnings: z.array(sentence),
   exitCode: z.int(),
   strict: z.literal(true).optional().describe("present if the run used --strict"),
   untested: z.literal("fail").optional().describe("present if the matrix has test.untested: fail"),

@@ -16,6 +16,7 @@ import type {
   DrillResult,
   UnreadFile,
 } from "../report/run-report";
+import type { BaselineFacts } from "../claims/baseline-facts";
 import type { Warning } from "../report/warnings";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
@@ -179,6 +180,8 @@ export interface CellOutcome extends Cleanup {
   readonly judged: Judged;
   /** The builds of Mesos that the masters and agents reported. */
   readonly builds: readonly Build[];
+  /** Set for a baseline whose exchange was recorded. */
+  readonly baseline?: BaselineFacts | undefined;
   /** The evidence that was collected to diagnose a failure. Undefined if the cell passed. */
   readonly evidence: KeptEvidence | undefined;
   /** Problems that do not affect the verdict, such as a log that could not be saved. */

@@ -2,7 +2,7 @@ import { tlsVariables } from "../containers/security";
 import { readingsOf } from "./escapes";
 import { bySyntax, cutLogins, type Found, inCommand, maySuggestValue, quotedInput } from "./in-text";
 import { Matcher, type Occurrence, type Span } from "./matcher";
-import { declaredPartsOf, formsOf, isDistinctive, partsOf, shortest } from "./values";
+import { declaredPartsOf, formsOf, isDistinctive, mayBeOurWords, partsOf, shortest } from "./values";
 
 const plainMark = "[secret]";
 const marks = /\[secret(?::[\da-f]{8})?\]/g;
@@ -21,8 +21,6 @@ export interface FilterOptions {
   readonly digest?: ((value: string) => string) | undefined;
   /** The names of the variables and labels whose values are not hidden. */
   readonly show?: readonly string[] | undefined;
-  /** Returns the phrases of our own sentences that contain a value. */
-  readonly ownPhrasesWith?: ((value: string) => readonly string[]) | undefined;
 }
 
 /** The values that a filter has learned, as they are sent to another process's filter. */
@@ -60,11 +58,6 @@ export class SecretFilter {
 
   constructor(options: FilterOptions = {}) {
     this.#options = options;
-  }
-
-  /** The length of the longest text that it searches for. */
-  get longest(): number {
-    return this.#matcher.longest;
   }
 
   /** Whether a variable stays readable: the user named it, or it has the value that `tls: true` gives it. */
@@ -148,25 +141,27 @@ export class SecretFilter {
   }
 
   /**
-   * Like `text`, for what we have worded or shortened. Our own phrases stay as they are, and the beginning of a value is
-   * hidden too if an ellipsis follows it.
+   * Like `text`, for a quotation that we may have shortened: the beginning of a value before an ellipsis is hidden too.
    * @param names the names of test cases, in which only declared secrets are hidden
    */
+  quote(text: string, names: readonly string[] = []): string {
+    return replaced(text, this.#hitsInQuote(text, names));
+  }
+
+  /**
+   * Like `quote`, for a sentence of ours. It leaves a value that could be our own words, so whatever the sentence quotes
+   * must have been filtered before it was worded.
+   */
   sentence(text: string, names: readonly string[] = []): string {
-    const isSpared = (hit: Hit): boolean => {
-      const value = text.slice(hit.start, hit.end);
-      const phrases = this.#options.ownPhrasesWith?.(value) ?? [];
-      // A password may be a word that we use too, so it takes a second word to show that the phrase is ours.
-      const spared = hit.isDeclared
-        ? phrases.filter((phrase) => /[a-z]{2}/i.test(phrase.replace(value, " ")))
-        : [...phrases, ...names];
-      return spared.some((phrase) => isWithin(phrase, text, hit));
-    };
-    const hits = [...this.#hits(text, [...bySyntax(text), ...cutLogins(text)]), ...this.#cutShort(text)];
     return replaced(
       text,
-      hits.filter((hit) => !isSpared(hit)),
+      this.#hitsInQuote(text, names).filter((hit) => !readsAsOurs(text, hit)),
     );
+  }
+
+  /** For an error that is already worded. Such messages quote others after a colon, or on lines that begin with `|`. */
+  error(text: string): string {
+    return this.sentence(text.replace(/(?<=: |\| ).+/g, (quoted) => this.quote(quoted)));
   }
 
   /** CI systems follow a test case by its name, so only declared secrets are hidden, with the same mark in every run. */
@@ -257,6 +252,11 @@ export class SecretFilter {
     return hits;
   }
 
+  #hitsInQuote(text: string, names: readonly string[]): Hit[] {
+    const hits = [...this.#hits(text, [...bySyntax(text), ...cutLogins(text)]), ...this.#cutShort(text)];
+    return hits.filter((hit) => hit.isDeclared || !names.some((name) => isWithin(name, text, hit)));
+  }
+
   #cutShort(text: string): Hit[] {
     return [...text.matchAll(/…/g)]
       .flatMap(({ index }) => this.#matcher.findCutAt(text, index))
@@ -292,8 +292,18 @@ function replaced(text: string, hits: Pick<Hit, "start" | "end" | "mark">[]): st
   return clean + text.slice(at);
 }
 
+/** Whether a stretch of a sentence is ordinary words, and not a part of an id or a path, or in quotation marks. */
+function readsAsOurs(text: string, { start, end }: Span): boolean {
+  return (
+    mayBeOurWords(text.slice(start, end)) &&
+    /(?:^|\s)\(?[a-z.-]*$/i.test(text.slice(Math.max(0, start - 64), start)) &&
+    /^[a-z.-]*(?:'s)?[,:;)]*(?:\s|$)/i.test(text.slice(end, end + 64))
+  );
+}
+
 /** Whether a stretch of a text lies within an occurrence of a phrase. */
 function isWithin(phrase: string, text: string, { start, end }: Span): boolean {
+  if (phrase.length < end - start) return false;
   return text.slice(Math.max(0, end - phrase.length), start + phrase.length).includes(phrase);
 }
 

@@ -30,17 +30,11 @@ export class Matcher<T> {
   #bits: Int32Array | undefined;
   /** The strings by their first characters. Built when it is needed, which is seldom. */
   #heads: Map<string, string[]> | undefined;
-  #longest = 0;
-
-  get longest(): number {
-    return this.#longest;
-  }
 
   /** Adds a string, or replaces its item. */
   set(text: string, item: T): void {
     const { size } = this.#items;
     if (this.#items.set(text, item).size === size) return;
-    this.#longest = Math.max(this.#longest, text.length);
     this.#heads = undefined;
     if (text.length < window || size < few) this.#unindexed.push(text);
     else this.#index(text);

@@ -8,6 +8,9 @@ const shortestDeclared = 4;
 /** Longer data is not split into words, because it is a document. Docker tasks report `docker inspect` as data. */
 const longestSplit = 2048;
 
+/** More words than fit in this many characters are taken for a passphrase. */
+const longestPhrase = 24;
+
 const word = /^(?:[A-Za-z][a-z]{0,11}|[A-Z]{1,12})$/;
 const pathPart = /^(?:[A-Za-z][a-z]{0,11}\d{0,2}|\d{0,5})$/;
 const time = /^\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?$/;
@@ -26,6 +29,12 @@ export function isDistinctive(value: string): boolean {
   if (!/\p{L}/u.test(value) && value.replace(/\D/g, "").length <= 13) return false;
   const path = value.replace(address, "");
   return !/^(?:\/|$)/.test(path) || !path.split(/[/._:-]/).every((part) => pathPart.test(part));
+}
+
+/** Whether a value could be a part of our own wording: a few ordinary words, a key or a file, or one of our names. */
+export function mayBeOurWords(value: string): boolean {
+  if (/^(?:mesos-matrix|MESOS_MATRIX_[A-Z_]+)$/.test(value)) return true;
+  return value.length <= longestPhrase && value.split(/[ .]/).every((one) => word.test(one));
 }
 
 /** Returns the parts of a value that a program may print alone: lines, JSON strings and words that look generated. */

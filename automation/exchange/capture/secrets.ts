@@ -35,7 +35,7 @@ export class LineFilter {
   }
 
   hide(line: Message | Gap, wire?: WireBody): CleanLine {
-    if (line.kind === "gap") return { line: { ...line, text: this.#filter.sentence(line.text) } };
+    if (line.kind === "gap") return { line: { ...line, text: this.#filter.error(line.text) } };
     const clean: { -readonly [Key in keyof Message]: Message[Key] } = { ...line };
     const { type, pid, framework, url, headers, body } = line;
     if (headers !== undefined) clean.headers = this.#headers(headers);

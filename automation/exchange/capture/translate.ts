@@ -57,23 +57,18 @@ export class Translator {
   translate(part: Part): Translated {
     const { wire } = part.request;
     const { fields, content } = wire === undefined ? this.#ofHttp(part) : this.#ofLibmesos(part, wire);
-    const { kind, protocol, type, ...rest } = fields;
+    const { kind } = fields;
     const { size } = part.body;
     const id = ++this.#messages;
     const matters = kind === "call" || kind === "event";
-    const message: Message = {
-      kind,
-      id,
-      at: this.#time(part.at),
-      ...part.connection.place,
-      connection: (part.connection.number ??= ++this.#connections),
-      protocol,
-      type,
-      ...rest,
-      ...(content.value === undefined
+    const connection = (part.connection.number ??= ++this.#connections);
+    const message: Message = Object.assign(
+      { kind, id, at: this.#time(part.at), ...part.connection.place, connection },
+      fields,
+      content.value === undefined
         ? (size > 0 || part.cut === true) && { clipped: size }
-        : { body: content.value }),
-    };
+        : { body: content.value },
+    );
     if (part.role === "request") Object.assign(part.request, { id, type: message.type });
     return {
       message,

@@ -8,7 +8,7 @@ import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { keepEvidence } from "../../evidence/keep";
 import { learnFromNodes } from "../../evidence/values-on-nodes";
 import { located } from "../../inventory/host-addresses";
-import { sweepFolder } from "../../matrix/sweep";
+import { hideInFolder } from "../../matrix/hide-secrets";
 import { unknownCause } from "../../report/summary";
 import { generatedSecrets, readContents } from "../../system/secrets";
 import type { UpOutcome } from "../../worker/protocol";
@@ -58,7 +58,7 @@ export async function saveEvidence(
     const unasked = test === undefined ? [] : await learnFromNodes(source.plan, filter);
     const { cause, warnings } = await keepEvidence(source, up, test, filter);
     const likely = cause.id === unknownCause ? [] : [`likely cause: ${cause.text}`];
-    return [...unasked, ...warnings, ...sweepFolder(folder, filter), ...likely, `evidence: ${folder}`];
+    return [...unasked, ...warnings, ...hideInFolder(folder, filter), ...likely, `evidence: ${folder}`];
   } catch (error) {
     return [`the evidence could not be saved: ${failureMessage(error)}`];
   }

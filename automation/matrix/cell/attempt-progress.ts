@@ -1,5 +1,6 @@
 import { addAbortListener } from "node:events";
 import type { Phase, Progress } from "../../worker/protocol";
+import { hideInProgress } from "../hide-secrets";
 import type { Stage } from "../next-step";
 import type { PreparedRun } from "../prepare-run";
 import type { QueuedMatrixCell } from "../queued-cells";
@@ -51,8 +52,9 @@ export function followAttempt(
         const needsSpare = overlap !== "none" && warm === undefined && options.keep !== "always";
         if (needsSpare && !options.signal.aborted) run.workers.addSpare(turn.queued(), run.room.slots);
       }
-      if (news.warning === true) run.note(`${displayName}: ${news.text}`);
-      else run.emit({ ...news, kind: "phase", cell: displayName });
+      const shown = hideInProgress(news, run.filter);
+      if (shown.warning === true) run.note(`${displayName}: ${shown.text}`);
+      else run.emit({ ...shown, kind: "phase", cell: displayName });
     },
     [Symbol.dispose]: () => listeners.forEach((listener) => listener[Symbol.dispose]()),
   };

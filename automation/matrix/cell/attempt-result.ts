@@ -1,6 +1,5 @@
 import { noteLine } from "../../../config/compatibility/review";
 import type { RuleNote } from "../../../config/spec";
-import type { SecretFilter } from "../../../plan/hidden/filter";
 import { mergeByTime } from "../../evidence/story";
 import type { CellResult } from "../../report/run-report";
 import { type Warning, warningFields, warningsWith } from "../../report/warnings";
@@ -22,7 +21,6 @@ export interface Ended {
 export function resultOf(
   attempt: QueuedMatrixCell & { readonly folder: string; readonly record: CellRecord },
   { outcome, checkout, images }: Ended,
-  filter: SecretFilter,
 ): CellResult {
   const { cell, about, folder, record } = attempt;
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
@@ -30,7 +28,7 @@ export function resultOf(
   const { test, upgrade, drill } = outcome.facts;
   const { project, ...basics } = about;
   const times = record.end();
-  const files = keptFiles(folder, verdict, filter);
+  const files = keptFiles(folder, verdict);
   // Keep the schema's field order, so that reading and rewriting a report does not change it.
   return {
     ...basics,

@@ -38,7 +38,7 @@ import type { PreparedRun } from "../prepare-run";
 import type { QueuedMatrixCell } from "../queued-cells";
 import { CellRecord, steadyClock } from "../results/timeline";
 import type { Turn } from "../schedule";
-import { hideInResult, sweepFolder } from "../sweep";
+import { hideInResult, hideInFolder } from "../hide-secrets";
 import type { Checkout } from "../warm/warm-clusters";
 import { clearForAttempt } from "./attempt-folders";
 import { followAttempt } from "./attempt-progress";
@@ -76,7 +76,8 @@ export async function attemptCell(
   const first = await startCell(attempt);
   const ended = turn.isAhead && !record.has("test") ? await startInTurn(attempt, first) : first;
   restoreEarlier();
-  return hideInResult(resultOf(attempt, ended, run.filter), run.filter);
+  if (queued.cell.isBaseline === true) run.baselineFacts.set(queued.about.name, ended.outcome.baseline);
+  return hideInResult(resultOf(attempt, ended), run.filter);
 }
 
 /** Plans the cell's cluster, or checks out a warm one, and has a worker run the cell. */
@@ -152,14 +153,8 @@ async function runInWorker(attempt: Attempt, job: CellJob): Promise<CellOutcome>
   const log = path.join(job.out, "cell.log");
   mkdirSync(job.out, { recursive: true });
   const onProgress = (news: Progress): void => {
-    const { text, output } = news;
-    const progress = {
-      ...news,
-      text: filter.text(text),
-      ...(output && { output: { ...output, lines: output.lines.map((line) => filter.text(line)) } }),
-    };
-    record.progress(progress.phase, progress.text);
-    attempt.onProgress(progress);
+    record.progress(news.phase, news.text);
+    attempt.onProgress(news);
   };
   const worker = run.workers.start(job, log, onProgress, {
     onLearned: (learned) => filter.adopt(learned),
@@ -174,7 +169,7 @@ async function runInWorker(attempt: Attempt, job: CellJob): Promise<CellOutcome>
   const end = await withSignalForwarding(worker, { signal, giveUp: run.options.giveUp });
   if ("answer" in end) return end.answer;
   // The worker did not get to filter its files.
-  const warnings = warningsWith("unfiltered-file", sweepFolder(job.out, filter, job.test.junit));
+  const warnings = warningsWith("unfiltered-file", hideInFolder(job.out, filter, job.test.junit));
   if (end.killed) endLeftoverProcesses(spec.name);
   if (end.killed) return { ...outcomeOf({ up: { kind: "ready" }, interrupted: true }, job.policy), warnings };
   const message = `the cell's process ended unexpectedly (${end.died})\nsee ${log}`;

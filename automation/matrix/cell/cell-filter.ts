@@ -8,10 +8,10 @@ import type { Recording } from "../../exchange/recording";
 import { located } from "../../inventory/host-addresses";
 import type { CellJob } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
-import { sweepLog } from "../sweep";
+import { hideInLog } from "../hide-secrets";
 
 /** Filtering `test.log` again may take one part in this many of a test's time. */
-const sweepShare = 20;
+const filterShare = 20;
 
 /**
  * A cell's filter, in its worker. What it learns reaches the runner and `test.log` within about a second, because
@@ -24,7 +24,7 @@ export class CellFilter implements Disposable {
   readonly #share: JobContext["share"];
   readonly #log: string;
   readonly #timer: NodeJS.Timeout;
-  #swept: { readonly size: number; readonly next: number };
+  #filtered: { readonly size: number; readonly next: number };
 
   constructor({ change, test, key, out, names }: CellJob, context: JobContext) {
     this.filter = keyedFilter(key, test.show);
@@ -34,17 +34,19 @@ export class CellFilter implements Disposable {
     learnVariables(test.env, this.filter);
     this.#share = context.share;
     this.#log = path.join(out, "test.log");
-    this.#swept = { size: this.filter.size, next: 0 };
+    this.#filtered = { size: this.filter.size, next: 0 };
     this.#timer = setInterval(() => this.#tick(), 1000);
     this.context = {
       ...context,
-      progress: (...args) => {
+      progress: (phase, text, output) => {
+        const clean = this.filter.error(text);
         this.#tell();
-        context.progress(...args);
+        context.progress(phase, clean, output);
       },
-      warn: (...args) => {
+      warn: (phase, text) => {
+        const clean = this.filter.error(text);
         this.#tell();
-        context.warn(...args);
+        context.warn(phase, clean);
       },
     };
   }
@@ -62,13 +64,13 @@ export class CellFilter implements Disposable {
   #tick(): void {
     this.#tell();
     const start = performance.now();
-    if (this.filter.size === this.#swept.size || start < this.#swept.next) return;
+    if (this.filter.size === this.#filtered.size || start < this.#filtered.next) return;
     try {
-      sweepLog(this.#log, this.filter);
+      hideInLog(this.#log, this.filter);
     } catch {
       // The log may not exist yet. Any other problem is reported when the cell's folder is filtered.
     }
-    this.#swept = { size: this.filter.size, next: start + (performance.now() - start) * sweepShare };
+    this.#filtered = { size: this.filter.size, next: start + (performance.now() - start) * filterShare };
   }
 }
 

@@ -1,4 +1,3 @@
-import { redact, type Secrets } from "../../../engine/redact";
 import type { ClusterPlan } from "../../../plan/types";
 import { type CrashLoop, CrashLoops, loopRounds, loopText } from "../../evidence/crash-loops";
 import { lastLineOfFailed } from "../../evidence/task-output";
@@ -11,7 +10,7 @@ const maxReports = 5;
 /** Reports a crash loop while the test runs: when it has become one, and again whenever it is ten times as long. */
 export function watchCrashLoops(
   recording: Recording | undefined,
-  { plan, secrets }: { readonly plan: ClusterPlan; readonly secrets: Secrets },
+  plan: ClusterPlan,
   warn: (text: string) => void,
 ): Disposable {
   const loops = new CrashLoops();
@@ -21,8 +20,7 @@ export function watchCrashLoops(
     const line = await lastLineOfFailed(located(plan), new Set(loop.tasks), stop.signal).catch(
       () => undefined,
     );
-    // Redact before the line is shortened, which could leave a part of a secret.
-    if (!stop.signal.aborted) warn(loopText(loop, line && redact(line, secrets)));
+    if (!stop.signal.aborted) warn(loopText(loop, line));
   };
   const listening = recording?.listen((message) => {
     const loop = message.kind === "gap" ? undefined : loops.add(message);

@@ -2,6 +2,7 @@ import { count } from "../../../plan/changes/wording";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import type { CellTests } from "../../report/run-report";
 import { badTests, caseLine, unrunCases } from "../../report/summary";
+import { clip } from "../../report/text";
 import type {
   AttemptFacts,
   CellOutcome,
@@ -148,7 +149,7 @@ function crashedContainers(containers: ContainersAfterTest | undefined, { strict
 
 function crashText({ key, trouble, lastLines }: TroubledContainer): string {
   const what = `your container ${key} ${trouble}, although the test passed`;
-  return lines(what, ...lastLines.map((line) => `| ${line.slice(0, 200)}`));
+  return lines(what, ...lastLines.map((line) => `| ${clip(line, 200)}`));
 }
 
 /** Describes the failed test cases of a test that exited with 0, if it has any. */

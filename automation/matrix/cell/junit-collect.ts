@@ -1,6 +1,5 @@
 import * as path from "node:path";
 import { errorMessage } from "../../../engine/error-message";
-import { redaction, type Secrets } from "../../../engine/redact";
 import type { CellTests, TestCase, UnreadFile } from "../../report/run-report";
 import { noJunit } from "../../report/summary";
 import { matchingPaths, unreadableFolders } from "./glob";
@@ -23,13 +22,7 @@ export interface CollectedTests {
  * @param succeeded whether the test exited with code 0. If not, a failed case stays failed even if a later case with
  * the same name passed, because that may be a different test rather than a rerun.
  */
-export function collectTests(
-  folder: string,
-  glob: string,
-  secrets: Secrets,
-  succeeded = true,
-): CollectedTests {
-  const clean = redaction(secrets);
+export function collectTests(folder: string, glob: string, succeeded = true): CollectedTests {
   const read = limitedReader();
   const found = matchingPaths(folder, glob)
     .filter((file) => statOf(path.join(folder, file))?.isDirectory() !== true)
@@ -41,12 +34,12 @@ export function collectTests(
     try {
       const full = path.join(folder, file);
       const written = Math.min(statOf(full)?.mtimeMs ?? Infinity, Date.now());
-      tests = withFile(tests, readJunit(read(full), clean, succeeded, written));
+      tests = withFile(tests, readJunit(read(full), succeeded, written));
     } catch (error) {
       unread.push({ file, reason: errorMessage(error) });
     }
   }
-  return { tests, unread: reportedFiles(unread, clean), warnings };
+  return { tests, unread: reportedFiles(unread), warnings };
 }
 
 function withFile(before: CellTests | undefined, cases: readonly TestCase[]): CellTests {

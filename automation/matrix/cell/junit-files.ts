@@ -46,16 +46,13 @@ export function statOf(file: string): Stats | undefined {
   }
 }
 
-/**
- * Shortens a list of unread files for a report. The last entry says how many were left out.
- * @param clean redacts secrets
- */
-export function reportedFiles(unread: readonly UnreadFile[], clean: (text: string) => string): UnreadFile[] {
+/** Shortens a list of unread files for a report. The last entry says how many were left out. */
+export function reportedFiles(unread: readonly UnreadFile[]): UnreadFile[] {
   const more = unread.length - maxNamed;
   const rest = `; ${more} more ${more === 1 ? "file was" : "files were"} not read either`;
   return unread.slice(0, maxNamed).map(({ file, reason }, index) => ({
-    file: clean(file),
-    reason: shownText(reason, longestReason, clean) + (more > 0 && index === maxNamed - 1 ? rest : ""),
+    file,
+    reason: shownText(reason, longestReason) + (more > 0 && index === maxNamed - 1 ? rest : ""),
   }));
 }
 

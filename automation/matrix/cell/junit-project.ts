@@ -2,11 +2,10 @@ import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { TestSpec } from "../../../config/spec";
 import { errorMessage } from "../../../engine/error-message";
-import { redaction, type Secrets } from "../../../engine/redact";
 import type { UnreadFile } from "../../report/run-report";
 import { matchingPaths, unreadableFolders } from "./glob";
 import { limitedReader, reportedFiles, statOf, unreadableFolder } from "./junit-files";
-import { redactedJunit } from "./junit-redact";
+import { decoded } from "./junit-text";
 
 /**
  * Supports tools that write their JUnit files into the project, such as Maven and sbt. Call this before the test,
@@ -16,7 +15,6 @@ import { redactedJunit } from "./junit-redact";
 export function trackProjectJunit(
   { junit, parallel }: Pick<TestSpec, "junit" | "parallel">,
   { project, out }: { readonly project: string; readonly out: string },
-  secrets: Secrets,
 ): () => UnreadFile[] {
   if (junit === undefined || parallel !== false) return () => [];
   const results = path.dirname(out) + path.sep;
@@ -41,17 +39,20 @@ export function trackProjectJunit(
     for (const file of changed(files())) {
       try {
         const original = path.join(project, file);
-        writeCopy(path.join(out, file), redactedJunit(read(original), secrets), statOf(original)?.mtime);
+        const content = read(original);
+        // The copy is filtered with the cell's other files, which is impossible if it cannot be decoded.
+        decoded(content);
+        writeCopy(path.join(out, file), content, statOf(original)?.mtime);
       } catch (error) {
         unread.push({ file, reason: errorMessage(error) });
       }
     }
-    return reportedFiles(unread, redaction(secrets));
+    return reportedFiles(unread);
   };
 }
 
 /** @param written the time of the original, from which the times of its test cases are estimated */
-function writeCopy(file: string, content: Uint8Array | string, written = new Date()): void {
+function writeCopy(file: string, content: Uint8Array, written = new Date()): void {
   try {
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, content);

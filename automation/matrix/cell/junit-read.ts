@@ -22,21 +22,15 @@ const statuses: readonly (readonly [RegExp, Outcome])[] = [
 /**
  * Parses a JUnit file as Ant, Maven, Gradle, pytest, Go and JavaScript tools write it: `testcase` elements
  * inside arbitrarily nested `testsuite` elements. Custom entities are not expanded.
- * @param clean redacts secrets
  * @param mayBeReruns whether test cases with the same name in one suite may be attempts of one test
  * @param written when the file was written, in milliseconds. Without it, the cases get no start times.
  * @throws Error if it is not well-formed XML, not JUnit, or past a limit
  */
-export function readJunit(
-  bytes: Uint8Array,
-  clean: (text: string) => string,
-  mayBeReruns = true,
-  written?: number,
-): TestCase[] {
+export function readJunit(bytes: Uint8Array, mayBeReruns = true, written?: number): TestCase[] {
   // Names repeat in every case of a suite, and may be long.
   const names = new Map<string, string>();
   const shownName = (name: string): string => {
-    const shown = names.get(name) ?? shownText(name, longestName, clean);
+    const shown = names.get(name) ?? shownText(name, longestName);
     names.set(name, shown);
     return shown;
   };
@@ -49,8 +43,8 @@ export function readJunit(
     suite: shownName(one.suite),
     classname: shownName(one.classname),
     name: shownName(one.name),
-    message: one.message && shownText(one.message, longestMessage, clean),
-    detail: one.detail && shownText(one.detail, longestDetail, clean),
+    message: one.message && shownText(one.message, longestMessage),
+    detail: one.detail && shownText(one.detail, longestDetail),
   }));
 }
 

@@ -1,7 +1,10 @@
-import { redaction, type Secrets } from "../../../engine/redact";
+import type { SecretFilter } from "../../../plan/hidden/filter";
 import { xmlEscaped } from "../../../plan/hidden/values";
 import { declaredEncoding, decoded } from "./junit-text";
 import { parseJunit, type XmlElement } from "./junit-xml";
+
+/** The attributes by which CI systems follow a test case from run to run. */
+const naming: ReadonlySet<string> = new Set(["name", "classname", "package", "file"]);
 
 /**
  * Redacts secrets in a JUnit file. Works on the parsed values, because a tool may have written part of a secret as
@@ -9,11 +12,9 @@ import { parseJunit, type XmlElement } from "./junit-xml";
  * @returns the original bytes if they contain no secret, and otherwise text to be written as UTF-8
  * @throws Error if the encoding is not supported
  */
-export function redactedJunit(bytes: Uint8Array, secrets: Secrets): Uint8Array | string {
-  if (Array.isArray(secrets) && secrets.length === 0) return bytes;
-  const clean = redaction(secrets);
+export function redactedJunit(bytes: Uint8Array, filter: SecretFilter): Uint8Array | string {
   const text = decoded(bytes);
-  const cleaned = clean(text);
+  const cleaned = filter.text(text);
   let root: XmlElement;
   try {
     root = parseJunit(bytes);
@@ -22,10 +23,8 @@ export function redactedJunit(bytes: Uint8Array, secrets: Secrets): Uint8Array |
     return cleaned === text ? bytes : cleaned.replace(declaredEncoding, "$1UTF-8");
   }
   let found = cleaned !== text;
-  const rewritten = xmlOf(root, (value, attribute) => {
-    // CI systems follow a test by its name, so `test[/a?b=1]` must not get a mark that differs in each run.
-    const isName = attribute === "name" || attribute === "classname";
-    const redacted = isName && "known" in secrets ? secrets.known(value) : clean(value);
+  const rewritten = xmlOf(root, (value, attribute = "") => {
+    const redacted = naming.has(attribute) ? filter.caseName(value) : filter.text(value);
     found ||= redacted !== value;
     return redacted;
   });

@@ -51,15 +51,10 @@ export function* legalPieces(xml: string): Generator<string> {
   }
 }
 
-/**
- * Prepares a text from a JUnit file for a report: without colour codes, raw control characters and secrets.
- * @param clean redacts secrets
- */
-export function shownText(text: string, longest: number, clean: (text: string) => string): string {
-  // Only the start can be shown. The margin is for colour codes, and for a secret that crosses the limit.
-  const start = withControls(text.slice(0, longest + 65_536));
-  // Redact twice: escaping changes a secret with a control character, and colour codes may have split another.
-  return clip(clean(readable(clean(start), Infinity)), longest);
+/** Prepares a text from a JUnit file for a report: without colour codes and raw control characters. */
+export function shownText(text: string, longest: number): string {
+  // Only the start can be shown. The margin is for colour codes.
+  return clip(readable(withControls(text.slice(0, longest + 65_536)), Infinity), longest);
 }
 
 function substitute(code: number): string | undefined {

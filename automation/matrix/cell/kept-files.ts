@@ -1,5 +1,4 @@
 import * as path from "node:path";
-import type { Secrets } from "../../../engine/redact";
 import { filesOf, tail } from "../../evidence/files";
 import type { CellResult } from "../../report/run-report";
 
@@ -7,26 +6,22 @@ import type { CellResult } from "../../report/run-report";
 const linesOfTest = 60;
 const linesOfLog = 30;
 
-/**
- * Summarises a finished cell's folder for its report.
- * @param secrets what to hide in quoted lines, because a test may write its own logs
- */
+/** Summarises a finished cell's folder for its report. */
 export function keptFiles(
   folder: string,
   verdict: CellResult["verdict"],
-  secrets: Secrets,
 ): Pick<CellResult, "testTail" | "logs" | "evidence"> {
   const cell = path.basename(folder);
   const evidence = filesOf(folder).map((file) => `${cell}/${file}`);
   const passed = verdict === "passed";
   const logs = evidence.filter((file) => file.endsWith(".log") && path.posix.basename(file) !== "test.log");
   return {
-    testTail: tail(path.join(folder, "test.log"), linesOfTest, secrets),
+    testTail: tail(path.join(folder, "test.log"), linesOfTest),
     logs: passed
       ? []
       : logs.map((file) => ({
           file,
-          tail: tail(path.join(path.dirname(folder), file), linesOfLog, secrets),
+          tail: tail(path.join(path.dirname(folder), file), linesOfLog),
         })),
     evidence,
   };

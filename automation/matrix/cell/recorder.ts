@@ -1,6 +1,7 @@
 import * as path from "node:path";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import { usesTls } from "../../../plan/scheme";
+import { type BaselineFacts, observeBaseline } from "../../claims/baseline-facts";
 import { recordExchange } from "../../cluster/recording";
 import { exchangeFile, type Gap } from "../../exchange/message";
 import type { Recording } from "../../exchange/recording";
@@ -15,6 +16,8 @@ export class CellRecorder implements AsyncDisposable {
   readonly #signal: AbortSignal;
   readonly #filter: SecretFilter;
   #recording: Recording | undefined;
+  /** For a baseline, returns what the exchange has shown so far. */
+  baseline: (() => BaselineFacts) | undefined;
 
   constructor(job: CellJob, filter: SecretFilter, signal: AbortSignal) {
     this.#filter = filter;
@@ -24,15 +27,17 @@ export class CellRecorder implements AsyncDisposable {
 
   /** Starts the capture, or returns the one that has been started. */
   start(): Recording | undefined {
-    const { recorder, change, test, out } = this.#job;
-    if (recorder === undefined) return undefined;
-    return (this.#recording ??= recordExchange(change.after.plan, {
+    const { recorder, change, test, out, isBaseline } = this.#job;
+    if (recorder === undefined || this.#recording !== undefined) return this.#recording;
+    this.#recording = recordExchange(change.after.plan, {
       recorder,
       secrets: this.#filter.declare(cellSecrets(change.after.spec, test)),
       file: path.join(out, exchangeFile),
       watchesContact: true,
       signal: this.#signal,
-    }));
+    });
+    if (isBaseline === true) this.baseline = observeBaseline(this.#recording);
+    return this.#recording;
   }
 
   /** Completes the record. Returns a warning if something is missing from it. */

@@ -7,12 +7,12 @@ import { cellSecrets } from "../../system/secrets";
 import type { AttemptFacts, CellJob, CellOutcome, KeptEvidence } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { isPass } from "../results/verdicts";
-import { sweepFolder } from "../sweep";
+import { hideInFolder, judgeAndWord } from "../hide-secrets";
 import { saveBlueprint } from "../warm/blueprint";
 import { awaitSignature } from "../warm/signature";
 import { CellFilter } from "./cell-filter";
 import { cleanUp, discard } from "./cleanup";
-import { judgeAttempt, outcomeOf } from "./judge";
+import { outcomeOf } from "./judge";
 import { CellRecorder } from "./recorder";
 import { testCluster, type Tested } from "./test-phase";
 import { waitForTurn } from "./wait-for-turn";
@@ -36,8 +36,9 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
 
   const up = job.isAhead === true ? await waitForTurn(job, created, context) : created;
   if (job.isAhead === true && (up.kind !== "ready" || signal.aborted)) {
-    const outcome = outcomeOf(redacted({ up, interrupted: signal.aborted }, secrets), job.policy);
-    const warnings = warningsWith("unfiltered-file", sweepFolder(job.out, secrets, job.test.junit));
+    const untested = { up, interrupted: signal.aborted };
+    const outcome = { ...outcomeOf(untested, job.policy), ...judgeAndWord(untested, job.policy, secrets) };
+    const warnings = warningsWith("unfiltered-file", hideInFolder(job.out, secrets, job.test.junit));
     const { judged } = outcome;
     const cleanup = await discard(job, { ...context, judged, engineStop: undefined, up, stack, recorder });
     return { ...outcome, warnings, ...cleanup };
@@ -54,18 +55,15 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
   ]);
   if (tested.facts.test?.contact === "framework") context.frameworkSeen.abort();
   const frameworkSeen = context.frameworkSeen.signal.aborted;
-  const facts = redacted(
-    { ...tested.facts, frameworkSeen, engineStop: foundStop, interrupted: signal.aborted },
-    secrets,
-  );
+  const found = { ...tested.facts, frameworkSeen, engineStop: foundStop, interrupted: signal.aborted };
 
-  const judged = judgeAttempt(facts, job.policy);
+  const { facts, judged } = judgeAndWord(found, job.policy, secrets);
 
   const evidence =
     isPass(judged) || up.kind === "precondition"
       ? undefined
       : await collectEvidence(job, tested, facts, secrets);
-  const unfiltered = sweepFolder(job.out, secrets, job.test.junit);
+  const unfiltered = hideInFolder(job.out, secrets, job.test.junit);
   // An engine that was merely too busy to answer must not cost a passed cell its cluster.
   const engineStop = isPass(judged) ? undefined : foundStop;
   const cleanup = await cleanUp(job, { ...context, judged, engineStop, up, stack, recorder });
@@ -74,7 +72,15 @@ export async function runCell(job: CellJob, outer: JobContext): Promise<CellOutc
     ...(engineStop === undefined ? [...gaps, ...tested.warnings] : []),
     ...warningsWith("unfiltered-file", unfiltered),
   ];
-  return { facts, judged, builds: tested.builds, evidence, warnings, ...cleanup };
+  return {
+    facts,
+    judged,
+    builds: tested.builds,
+    baseline: recorder.baseline?.(),
+    evidence,
+    warnings,
+    ...cleanup,
+  };
 }
 
 /**
@@ -103,11 +109,6 @@ async function clusterFor(
     await saveBlueprint(plan, (await awaitSignature(plan, undefined)).frameworks);
   }
   return created;
-}
-
-function redacted(facts: AttemptFacts, secrets: SecretFilter): AttemptFacts {
-  const { up } = facts;
-  return up.kind === "ready" ? facts : { ...facts, up: { ...up, message: secrets.text(up.message) } };
 }
 
 async function collectEvidence(

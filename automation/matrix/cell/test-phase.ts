@@ -65,7 +65,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   const upgrading = job.upgrade && upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
   let ran: Pick<AttemptFacts, "up" | "test">;
   try {
-    using _loops = watchCrashLoops(recording, { plan, secrets }, (text) => context.warn("test", text));
+    using _loops = watchCrashLoops(recording, plan, (text) => context.warn("test", text));
     const test = await runTest(job, {
       signal,
       onStart: drilling?.begin,
@@ -89,9 +89,7 @@ export async function testCluster(job: CellJob, context: TestContext): Promise<T
   // The evidence of a test that failed covers the containers.
   const mayPass = ran.test?.code === 0 && !signal.aborted;
   const after =
-    withContainers !== undefined && mayPass
-      ? { containers: await observeAfterTest(plan, faults, secrets) }
-      : {};
+    withContainers !== undefined && mayPass ? { containers: await observeAfterTest(plan, faults) } : {};
   return {
     facts: { ...ran, upgrade, drill, ...after },
     builds: [...reported.builds, ...(upgraded?.builds ?? [])],

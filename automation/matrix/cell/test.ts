@@ -114,7 +114,7 @@ async function runAndObserve(
   const { started, recording, secrets, signal } = options;
 
   // Note what exists before the command, so that only its own work counts.
-  const copyJunit = trackProjectJunit(test, { project: process.cwd(), out }, secrets);
+  const copyJunit = trackProjectJunit(test, { project: process.cwd(), out });
   const contactSoFar = test.framework === false ? undefined : await observeContact(located(plan).readiness);
   if (started !== undefined) await recording?.beginCommand();
 
@@ -142,7 +142,7 @@ async function runAndObserve(
   const { tests, unread, warnings } =
     test.junit === undefined
       ? { tests: undefined, unread: [], warnings: [] }
-      : collectTests(out, test.junit, secrets, end.code === 0);
+      : collectTests(out, test.junit, end.code === 0);
 
   return {
     code: end.code,

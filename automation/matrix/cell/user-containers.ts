@@ -3,7 +3,6 @@ import { inspectContainers } from "../../../engine/docker-queries";
 import type { DockerContainer } from "../../../engine/docker-types";
 import { errorMessage } from "../../../engine/error-message";
 import { linkOf, withHosts } from "../../../engine/hosts";
-import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { troubleOf } from "../../../readiness/user-trouble";
 import { containerStatusOf } from "../../evidence/inspect";
@@ -21,7 +20,6 @@ export function hasUserContainers({ containers }: ClusterPlan): boolean {
 export async function observeAfterTest(
   plan: ClusterPlan,
   faults: readonly IntendedFault[],
-  secrets: SecretFilter,
 ): Promise<ContainersAfterTest> {
   try {
     const troubled = await eachUserContainer(located(plan), async (node, container, engine) => {
@@ -32,11 +30,11 @@ export async function observeAfterTest(
       });
       if (trouble === undefined) return [];
       const lastLines = container === undefined ? [] : await quoteLines(node, quotedLines, engine);
-      return [{ key: node.key, trouble, lastLines: lastLines.map((line) => secrets.text(line)) }];
+      return [{ key: node.key, trouble, lastLines }];
     });
     return { troubled };
   } catch (error) {
-    return { gap: secrets.text(errorMessage(error)) };
+    return { gap: errorMessage(error) };
   }
 }
 

@@ -1,11 +1,9 @@
 // What the baselines' phase of a run reads and writes. learn.ts and cells.ts have its decisions.
 import * as path from "node:path";
 import { removeCluster } from "../../cluster/remove";
-import { readExchange } from "../../exchange/message";
 import { runReportSchema, type CellResult } from "../../report/run-report";
 import type { RunEvent } from "../events";
 import type { PreparedRun } from "../prepare-run";
-import { recordOf } from "../results/differences";
 import { copyCell } from "../results/run-folder";
 import { RunRecord } from "../results/run-record";
 import type { Obstacle, PlannedCells } from "../run-cell";
@@ -35,7 +33,7 @@ export function forBaselines(run: PreparedRun): PreparedRun {
 
 /** @param strict whether a baseline that passed only on a retry counts as failed */
 export async function readBaselines(
-  { record }: PreparedRun,
+  { record, baselineFacts }: PreparedRun,
   { cells }: PlannedCells,
   strict: boolean,
 ): Promise<Baselines> {
@@ -43,10 +41,7 @@ export async function readBaselines(
   const baselines = new Map<string, Baseline>();
   for (const family of new Set(families)) {
     const results = record.results().filter(({ index }) => families[index] === family);
-    const runs = results.map((cell) => {
-      const stored = { cell, out: record.out };
-      return { ...stored, exchange: readExchange(recordOf(stored)) };
-    });
+    const runs = results.map((cell) => ({ cell, out: record.out, facts: baselineFacts.get(cell.name) }));
     const baseline = baselineOf(runs, strict);
     baselines.set(family, baseline);
     // The run's report names only the cluster of the result that it shows.

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, utimesSync } from "node:fs";
 import * as path from "node:path";
+import { baselineFacts } from "../../../automation/claims/baseline-facts";
 import { previousReport } from "../../../automation/matrix/results/previous-runs";
 import { chooseCells, type Selection } from "../../../automation/matrix/selection";
 import {
@@ -43,7 +44,7 @@ const [sweep] = withDrill("{ when: every }").cells as [CellSpec];
 const run = (wire: readonly Sent[], result: Partial<CellResult> = {}) => ({
   cell: cellResult(result),
   out: "without-fault",
-  exchange: exchangeOf(0, wire),
+  facts: baselineFacts(exchangeOf(0, wire)),
 });
 const failure = { verdict: "failed", reason: "it exited with 1", exitCode: 5 } as const;
 const baselinesOf = (cells: readonly CellSpec[]) =>
@@ -140,7 +141,7 @@ describe("a sweep", () => {
     const libmesos = usual.map((one) => ({ ...one, protocol: "libmesos" as const }));
     const obstacles = [
       baselineOf([run(usual), run(usual, failure)], false),
-      baselineOf([run(usual), { ...run(usual), exchange: exchangeOf(0, usual, [gap]) }], false),
+      baselineOf([run(usual), { ...run(usual), facts: baselineFacts(exchangeOf(0, usual, [gap])) }], false),
       lesson(libmesos),
     ].flatMap((one) => cellsAfter(sweep, one).map(({ obstacle }) => obstacle?.judged.reason));
     assert.deepEqual(obstacles, [

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { readEngineEvents } from "../../../automation/evidence/engine-events";
-import { withoutSecretValues } from "../../../automation/evidence/inspect";
+import { withoutSecretValues } from "../../../automation/evidence/hide";
 import { shortened, storyOf } from "../../../automation/evidence/story";
 import { SecretFilter } from "../../../plan/hidden/filter";
 import { TestLines } from "../../../automation/evidence/test-lines";
@@ -69,9 +69,12 @@ describe("the timeline of a matrix cell", () => {
   });
 
   it("leaks no part of a secret when a long line is truncated", () => {
-    const log = logLines(`Launching task ${"x".repeat(280)}planted-secret`);
+    const log = logLines(`Launching task ${"x".repeat(275)}planted-secret`);
     const scene = evidence({ test: undefined, nodes: { "master-1": { log } } });
-    assert.doesNotMatch(storyOf(scene, ["planted-secret"])[0]?.text ?? "", /plan/);
+    assert.doesNotMatch(
+      new SecretFilter().declare(["planted-secret"]).sentence(storyOf(scene)[0]!.text),
+      /plan/,
+    );
   });
 
   it("collapses a node's repeated messages into one with a count", () => {

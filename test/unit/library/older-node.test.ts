@@ -21,14 +21,14 @@ describe("on a Node without the functions of Node 22", () => {
       using scratch = new Scratch();
       using _ = without(fs, "globSync");
       const out = path.join(scratch.path, "results", "cell");
-      const copy = trackProjectJunit({ junit, parallel: false }, { project: scratch.path, out }, []);
+      const copy = trackProjectJunit({ junit, parallel: false }, { project: scratch.path, out });
       const written = ["target/TEST-a.xml", "target/deep/TEST-b.xml", "target/TEST-c.txt"];
       for (const file of [...written, "target/node_modules/TEST-d.xml"]) {
         fs.mkdirSync(path.join(scratch.path, path.dirname(file)), { recursive: true });
         scratch.file(file, `<testsuite name="s"><testcase name="${path.basename(file)}"/></testsuite>`);
       }
       assert.deepEqual(copy(), []);
-      const { tests } = collectTests(out, junit, []);
+      const { tests } = collectTests(out, junit);
       assert.deepEqual(
         tests?.cases.map(({ name }) => name),
         ["TEST-a.xml", "TEST-b.xml"],

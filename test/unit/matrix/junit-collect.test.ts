@@ -4,6 +4,8 @@ import fs from "node:fs";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/matrix/cell/junit-collect";
 import { trackProjectJunit } from "../../../automation/matrix/cell/junit-project";
+import { hideInFolder } from "../../../automation/matrix/hide-secrets";
+import { filterOf } from "../../../engine/redact";
 import type { UnreadFile } from "../../../automation/report/run-report";
 import { Scratch } from "../../e2e/harness";
 
@@ -15,7 +17,7 @@ const sentences = (unread: readonly UnreadFile[]): string[] =>
 
 let scratch: Scratch;
 const at = (name: string): string => path.join(scratch.path, name);
-const unreadOf = (glob = "**/*.xml"): string[] => sentences(collectTests(scratch.path, glob, []).unread);
+const unreadOf = (glob = "**/*.xml"): string[] => sentences(collectTests(scratch.path, glob).unread);
 
 function useScratch(): void {
   beforeEach(() => void (scratch = new Scratch()));
@@ -45,7 +47,7 @@ describe("the JUnit files of a cell", function () {
     scratch.file("b.xml", passing.slice(0, -12));
     fs.writeFileSync(at("c.xml"), Buffer.from("fffe00003c000000", "hex"));
     execFileSync("mkfifo", [at("d.xml")]);
-    const { tests, unread, warnings } = collectTests(scratch.path, "*.xml", []);
+    const { tests, unread, warnings } = collectTests(scratch.path, "*.xml");
     assert.deepEqual([tests, warnings], [undefined, []]);
     assert.deepEqual(sentences(unread), [
       "a.xml is empty",
@@ -121,7 +123,7 @@ describe("the JUnit files of a cell", function () {
     scratch.file("a.xml", suite(`<testcase name="skipped"><skipped/></testcase>`.repeat(1500)));
     scratch.file("b.xml", suite(`<testcase name="flaky"><flakyError/></testcase>`));
     scratch.file("c.xml", suite(`<testcase name="failed"><failure/></testcase>`));
-    const { tests } = collectTests(scratch.path, "*.xml", []);
+    const { tests } = collectTests(scratch.path, "*.xml");
     assert.deepEqual(
       { ...tests, cases: tests?.cases.slice(0, 3).map(({ name }) => name) },
       {
@@ -139,7 +141,7 @@ describe("the JUnit files of a cell", function () {
   it("show a rerun by a repeated name only if the test succeeded", () => {
     scratch.file("a.xml", suite(`<testcase name="a"><failure/></testcase><testcase name="a"/>`));
     const counts = (succeeded: boolean): unknown[] => {
-      const { tests } = collectTests(scratch.path, "*.xml", [], succeeded);
+      const { tests } = collectTests(scratch.path, "*.xml", succeeded);
       return [tests?.total, tests?.failures, tests?.flaky];
     };
     assert.deepEqual(counts(true), [1, 0, 1]);
@@ -150,14 +152,14 @@ describe("the JUnit files of a cell", function () {
 describe("the JUnit files that a test wrote into the project", () => {
   useScratch();
   const out = (): string => at("results/cell");
-  const track = (secrets: string[] = []): (() => UnreadFile[]) =>
-    trackProjectJunit({ junit: "**/*.xml", parallel: false }, { project: scratch.path, out: out() }, secrets);
+  const track = (): (() => UnreadFile[]) =>
+    trackProjectJunit({ junit: "**/*.xml", parallel: false }, { project: scratch.path, out: out() });
   const copied = (content: Buffer | string, secret: string): unknown[] => {
-    const copy = track([secret]);
+    const copy = track();
     fs.writeFileSync(at("a.xml"), content);
-    assert.deepEqual(copy(), []);
+    assert.deepEqual([...copy(), ...hideInFolder(out(), filterOf([secret]), "*.xml")], []);
     assert.doesNotMatch(fs.readFileSync(path.join(out(), "a.xml"), "utf8").replaceAll("\0", ""), /hunter/);
-    const { tests, unread } = collectTests(out(), "*.xml", []);
+    const { tests, unread } = collectTests(out(), "*.xml");
     return [
       ...(tests?.cases.map(({ name, message }) => `${name}: ${message}`) ?? []),
       ...unread.map(({ file }) => file),

@@ -15,7 +15,7 @@ function testsWith(...contents: string[]): CellTests {
   const cases = contents.map((inside, i) => `<testcase name="t${i}">${inside}</testcase>`).join("");
   const counts = `tests="${contents.length}" skipped="${contents.length}"`;
   writeFileSync(path.join(scratch.path, "a.xml"), `<testsuite name="s" ${counts}>${cases}</testsuite>`);
-  return collectTests(scratch.path, "*.xml", []).tests!;
+  return collectTests(scratch.path, "*.xml").tests!;
 }
 
 const standing = (inside: string): string => {

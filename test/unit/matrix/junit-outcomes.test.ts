@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readJunit } from "../../../automation/matrix/cell/junit-read";
 
 const read = (text: string): string[] =>
-  readJunit(Buffer.from(text), (same) => same).map(({ name, outcome, flaky, message }) =>
+  readJunit(Buffer.from(text)).map(({ name, outcome, flaky, message }) =>
     [name, flaky ? "flaky" : outcome, message].join(" ").trim(),
   );
 const suite = (inside: string, attributes = ""): string =>

@@ -4,8 +4,11 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/matrix/cell/junit-collect";
 import { readJunit } from "../../../automation/matrix/cell/junit-read";
+import { hideInResult } from "../../../automation/matrix/hide-secrets";
+import type { CellResult } from "../../../automation/report/run-report";
+import { filterOf } from "../../../engine/redact";
 
-const read = (text: string): ReturnType<typeof readJunit> => readJunit(Buffer.from(text), (same) => same);
+const read = (text: string): ReturnType<typeof readJunit> => readJunit(Buffer.from(text));
 
 describe("readJunit", () => {
   it("returns the outcome, duration and message of test cases at any nesting depth", () => {
@@ -31,7 +34,7 @@ describe("readJunit", () => {
 
   it("decodes the file in its declared encoding", () => {
     const text = `<?xml version="1.0" encoding="ISO-8859-1"?><testsuite name="s"><testcase name="Zürich"/></testsuite>`;
-    assert.equal(readJunit(Buffer.from(text, "latin1"), (same) => same)[0]?.name, "Zürich");
+    assert.equal(readJunit(Buffer.from(text, "latin1"))[0]?.name, "Zürich");
   });
 
   it("rejects a truncated file, other kinds of XML, and plain text", () => {
@@ -70,7 +73,7 @@ describe("collectTests", () => {
     write("deep/b.xml", `<testsuite name="b"><testcase name="3"><skipped/></testcase></testsuite>`);
     write("c.xml", "Killed\n");
     symlinkSync("/etc/passwd", path.join(folder, "d.xml"));
-    const { tests, unread, warnings } = collectTests(folder, "**/*.xml", []);
+    const { tests, unread, warnings } = collectTests(folder, "**/*.xml");
     assert.deepEqual(
       { ...tests, cases: tests?.cases.map(({ name }) => name) },
       {
@@ -97,7 +100,7 @@ describe("collectTests", () => {
       (_, i) => `<testcase name="${i}">${i === 2999 ? "<error/>" : ""}</testcase>`,
     );
     write("a.xml", `<testsuite name="a">${cases.join("")}</testsuite>`);
-    const { tests } = collectTests(folder, "*.xml", []);
+    const { tests } = collectTests(folder, "*.xml");
     assert.deepEqual([tests?.total, tests?.errors, tests?.cases.length], [3000, 1, 1000]);
     assert.equal(tests?.cases[0]?.name, "2999");
   });
@@ -113,7 +116,9 @@ describe("collectTests", () => {
       </testcase></testsuite>`,
     );
     write("b.xml", "<hunter2>");
-    const { tests, unread } = collectTests(folder, "*.xml", [secret, "hunter2"]);
+    const found = collectTests(folder, "*.xml");
+    const result = { tests: found.tests, unreadJunit: found.unread } as CellResult;
+    const { tests, unreadJunit: unread = [] } = hideInResult(result, filterOf([secret, "hunter2"]));
     assert.equal(tests?.failures, 1);
     assert.equal(tests.cases[0]?.suite, "[secret]");
     assert.match(unread[0]?.reason ?? "", /^is not a JUnit file: its root is \[secret\]/);
@@ -121,7 +126,7 @@ describe("collectTests", () => {
   });
 
   it("warns if no JUnit file is found", () => {
-    const { tests, warnings } = collectTests(folder, "*.xml", []);
+    const { tests, warnings } = collectTests(folder, "*.xml");
     assert.equal(tests, undefined);
     assert.match(warnings[0] ?? "", /no file matches \*\.xml below/);
   });

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readJunit } from "../../../automation/matrix/cell/junit-read";
-import { redaction } from "../../../engine/redact";
+import { filterOf } from "../../../engine/redact";
 
 const file = (message: string, before = ""): string =>
   `<testsuite>${before}<testcase name="a"><failure message="${message}"/></testcase></testsuite>`;
-const messageOf = (bytes: Uint8Array | string, secrets: string[] = []): string | undefined =>
-  readJunit(Buffer.from(bytes), redaction(secrets))[0]?.message;
+const messageOf = (bytes: Uint8Array | string): string | undefined =>
+  readJunit(Buffer.from(bytes))[0]?.message;
 
 describe("the text of a JUnit file", () => {
   const declared = (encoding: string): string =>
@@ -47,6 +47,6 @@ describe("the text of a JUnit file", () => {
   });
 
   it("is redacted even if a colour code splits the secret", () => {
-    assert.equal(messageOf(file("hun#x1B[1mter22#x1B[0m"), ["hunter22"]), "[secret]");
+    assert.equal(filterOf(["hunter22"]).quote(messageOf(file("hun#x1B[1mter22#x1B[0m"))!), "[secret]");
   });
 });

@@ -4,7 +4,7 @@ import { readJunit } from "../../../automation/matrix/cell/junit-read";
 describe("the estimated start of a test case", () => {
   const written = Date.parse("2026-01-31T12:00:50Z");
   const secondsOf = (xml: string): (string | undefined)[] =>
-    readJunit(Buffer.from(xml), (text) => text, true, written).map(({ started }) => started?.slice(17, 21));
+    readJunit(Buffer.from(xml), true, written).map(({ started }) => started?.slice(17, 21));
   const suite = (attributes: string, ...times: number[]): string =>
     `<testsuite ${attributes}>${times.map((time, i) => `<testcase name="${i}" time="${time}"/>`).join("")}</testsuite>`;
 

@@ -56,7 +56,7 @@ const outcomes: Readonly<Record<string, string>> = {
 };
 
 function casesOf(name: string): readonly TestCase[] {
-  const { tests, unread } = collectTests(folder, `${name}.xml`, []);
+  const { tests, unread } = collectTests(folder, `${name}.xml`);
   assert.deepEqual(unread, []);
   assert.ok(tests);
   return tests.cases;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, utimesSync } from "node:fs";
+import { mkdirSync, utimesSync } from "node:fs";
 import * as path from "node:path";
 import { collectTests } from "../../../automation/matrix/cell/junit-collect";
 import { trackProjectJunit } from "../../../automation/matrix/cell/junit-project";
@@ -30,31 +30,24 @@ describe("test.parallel: false", () => {
     const out = path.join(project.path, "results/run/cell");
     writeResult(project, "a/reports", "stale");
     utimesSync(writeResult(project, "a/reports", "rewritten"), 1, 1);
-    const collect = trackProjectJunit({ junit, parallel: false }, { project: project.path, out }, [
-      "hunter22",
-    ]);
+    const collect = trackProjectJunit({ junit, parallel: false }, { project: project.path, out });
     writeResult(project, "a/reports", "rewritten");
     writeResult(project, "b c/reports", "new");
     writeResult(project, "node_modules/x/reports", "foreign");
     writeResult(project, "results/run/cell/reports", "own");
     assert.deepEqual(collect(), []);
     assert.deepEqual(
-      collectTests(out, junit, []).tests?.cases.map(({ name }) => name),
+      collectTests(out, junit).tests?.cases.map(({ name }) => name),
       ["rewritten", "new", "own"],
     );
-    assert.doesNotMatch(readFileSync(path.join(out, "b c/reports/new.xml"), "utf8"), /hunter22/);
   });
 
   it("is required for that, because a parallel test could have written the files", () => {
     using project = new Scratch();
     using out = new Scratch();
-    const collect = trackProjectJunit(
-      { junit },
-      { project: project.path, out: path.join(out.path, "cell") },
-      [],
-    );
+    const collect = trackProjectJunit({ junit }, { project: project.path, out: path.join(out.path, "cell") });
     writeResult(project, "reports", "anyone");
     collect();
-    assert.equal(collectTests(path.join(out.path, "cell"), junit, []).tests, undefined);
+    assert.equal(collectTests(path.join(out.path, "cell"), junit).tests, undefined);
   });
 });

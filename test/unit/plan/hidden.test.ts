@@ -321,12 +321,21 @@ describe("a value in which any characters are escaped", () => {
 describe("hiding in what we have worded", () => {
   const plain = (text: string): string => text.replace(/\[secret:\w+\]/g, "[secret]");
 
-  it("leaves our own words, and hides the same words in what a sentence quotes", () => {
-    const filter = keyedFilter(newKey()).declare(["test", "code"]);
-    filter.learn("ended with");
+  it("leaves what could be our own words in a sentence, but not an id or anything less ordinary", () => {
+    const filter = new SecretFilter().declare(["test", "hunter2"]);
+    for (const value of ["exit code", "mesos-matrix", "correct-horse"]) filter.learn(value);
+    const ours = "the test's exit code is untested; see test.log, or run mesos-matrix (test)";
+    assert.equal(filter.sentence(ours), ours);
     assert.equal(
-      plain(filter.sentence("the test ended with exit code 1: wrong password test, it ended with code")),
-      "the test ended with exit code 1: wrong password [secret], it [secret] [secret]",
+      filter.sentence("task test-1 of 'test' has hunter2 and correct-horse"),
+      "task [secret]-1 of '[secret]' has [secret] and [secret]",
+    );
+  });
+
+  it("hides even an ordinary word in what an error quotes", () => {
+    assert.equal(
+      new SecretFilter().declare(["test"]).error("the test cannot start: wrong password test\n  | got test"),
+      "the test cannot start: wrong password [secret]\n  | got [secret]",
     );
   });
 

@@ -3,6 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import * as os from "node:os";
 import * as path from "node:path";
 import { keptFiles } from "../../../automation/matrix/cell/kept-files";
+import { hideInResult } from "../../../automation/matrix/hide-secrets";
+import type { CellResult } from "../../../automation/report/run-report";
+import { filterOf } from "../../../engine/redact";
 import { CellRecord } from "../../../automation/matrix/results/timeline";
 import { PreconditionError } from "../../../engine/precondition";
 import { readReport } from "../../../automation/matrix/results/run-folder";
@@ -167,18 +170,19 @@ describe("keptFiles", () => {
     writeFileSync(path.join(folder, "cell-1-agent-1.log"), "started\nKilled\n");
     writeFileSync(path.join(folder, "shots", "a.txt"), "");
     symlinkSync("/etc/passwd", path.join(folder, "link.log"));
-    const failed = keptFiles(folder, "failed", []);
+    const failed = keptFiles(folder, "failed");
     assert.deepEqual(failed.evidence, ["cell-1/cell-1-agent-1.log", "cell-1/shots/a.txt", "cell-1/test.log"]);
     assert.equal(failed.testTail.length, 60);
     assert.equal(failed.testTail.at(-1), "line 99");
     assert.deepEqual(failed.logs, [{ file: "cell-1/cell-1-agent-1.log", tail: ["started", "Killed"] }]);
-    assert.deepEqual(keptFiles(folder, "passed", []).logs, []);
+    assert.deepEqual(keptFiles(folder, "passed").logs, []);
   });
 
   it("redacts secrets even if only the end of a long line is read", () => {
     const secret = "planted-0123456789";
     writeFileSync(path.join(folder, "own.log"), `token ${secret} sent\n`);
-    const quoted = (): readonly string[] => keptFiles(folder, "failed", [secret]).logs[0]?.tail ?? [];
+    const quoted = (): readonly string[] =>
+      hideInResult(keptFiles(folder, "failed") as CellResult, filterOf([secret])).logs[0]?.tail ?? [];
     assert.deepEqual(quoted(), ["token [secret] sent"]);
     for (let more = -secret.length; more <= secret.length; more++) {
       const line = `${"x".repeat(100)}${secret}${"x".repeat((64 << 10) + more)}`;
@@ -189,11 +193,11 @@ describe("keptFiles", () => {
 
   it("handles an 8 MB line, binary data and a missing folder", () => {
     writeFileSync(path.join(folder, "test.log"), `${"x".repeat(8 << 20)}\nlast\n`);
-    assert.deepEqual(keptFiles(folder, "failed", []).testTail.at(-1), "last");
-    assert.ok(JSON.stringify(keptFiles(folder, "failed", [])).length < 100_000);
+    assert.deepEqual(keptFiles(folder, "failed").testTail.at(-1), "last");
+    assert.ok(JSON.stringify(keptFiles(folder, "failed")).length < 100_000);
     writeFileSync(path.join(folder, "test.log"), Buffer.from([0xc3, 0x28, 0xff, 0x0a]));
-    assert.deepEqual(keptFiles(folder, "failed", []).testTail, ["\ufffd(\ufffd"]);
+    assert.deepEqual(keptFiles(folder, "failed").testTail, ["\ufffd(\ufffd"]);
     rmSync(folder, { recursive: true });
-    assert.deepEqual(keptFiles(folder, "failed", []), { testTail: [], logs: [], evidence: [] });
+    assert.deepEqual(keptFiles(folder, "failed"), { testTail: [], logs: [], evidence: [] });
   });
 });

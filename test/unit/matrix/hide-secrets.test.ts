@@ -7,7 +7,7 @@ import { readExchange } from "../../../automation/exchange/message";
 import { CellFilter } from "../../../automation/matrix/cell/cell-filter";
 import { PacedLines } from "../../../automation/matrix/cell/line-batches";
 import { unstarted } from "../../../automation/matrix/results/cell-basics";
-import { sweepFolder, sweepRun } from "../../../automation/matrix/sweep";
+import { hideInFolder, hideInRun } from "../../../automation/matrix/hide-secrets";
 import { OutputFile } from "../../../automation/system/output-file";
 import type { CellJob } from "../../../automation/worker/protocol";
 import { SecretFilter } from "../../../plan/hidden/filter";
@@ -48,20 +48,20 @@ describe("a value that is learned after it was written", () => {
     write("exchange.jsonl", lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
     write("state/master-1.json", JSON.stringify({ message: value }));
     write("attempt-1/logs/own.log", `a ${value}\n`);
-    write("attempt-1/a.xml", '<testsuite name="hush &quot;&#233;&quot; &lt;hush>"/>');
-    assert.deepEqual(sweepFolder(scratch.path, knowing(value), "*.xml"), []);
+    write("attempt-1/a.xml", '<testsuite message="hush &quot;&#233;&quot; &lt;hush>"/>');
+    assert.deepEqual(hideInFolder(scratch.path, knowing(value), "*.xml"), []);
     const body = { message: "[secret]" };
     assert.deepEqual(readExchange(at("exchange.jsonl")), { messages: [{ ...message, body }], gaps: [] });
     assert.deepEqual(JSON.parse(read("state/master-1.json")), body);
     assert.equal(read("attempt-1/logs/own.log"), "a [secret]\n");
-    assert.match(read("attempt-1/a.xml"), /<testsuite name="\[secret\]">/);
+    assert.match(read("attempt-1/a.xml"), /<testsuite message="\[secret\]">/);
   });
 
   it("is removed from a large log that is still being written, and no other byte changes", () => {
     const [before, after] = [Buffer.alloc(2 ** 21 - 5, "\xff a\n", "latin1"), Buffer.alloc(2 ** 21, "b")];
     const log = new OutputFile(at("test.log"));
     log.write(Buffer.concat([before, Buffer.from(value), after]));
-    sweepFolder(scratch.path, knowing(value));
+    hideInFolder(scratch.path, knowing(value));
     log.write(Buffer.from("end"));
     log.close();
     assert.ok(
@@ -75,7 +75,7 @@ describe("a value that is learned after it was written", () => {
     for (const file of ["cell/own.txt", "outside/a.log"]) write(file, value);
     symlinkSync(at("outside/a.log"), at("cell/test.log"));
     symlinkSync(at("outside"), at("cell/logs"));
-    sweepFolder(at("cell"), knowing(value), "**/*.log");
+    hideInFolder(at("cell"), knowing(value), "**/*.log");
     assert.deepEqual([read("cell/own.txt"), read("outside/a.log")], [value, value]);
   });
 
@@ -94,7 +94,7 @@ describe("a value that is learned after it was written", () => {
     });
     write("a/test.log", value);
     write("build.log", value);
-    const changed = sweepRun(scratch.path, [cell("a", value), cell("b", "")], knowing(value), undefined);
+    const changed = hideInRun(scratch.path, [cell("a", value), cell("b", "")], knowing(value), undefined);
     assert.deepEqual(changed, [cell("a", "[secret]")]);
     assert.deepEqual([read("a/test.log"), read("build.log")], ["[secret]", "[secret]"]);
   });

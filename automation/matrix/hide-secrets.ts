@@ -1,4 +1,5 @@
-// A value may be written before we learn that it is one to hide. These functions go over such text again.
+// Hides secrets in results and files. A value may be written before we learn that it is one to hide, so they are filtered
+// when their cell ends, and again when the run does.
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -7,20 +8,30 @@ import type { SecretFilter } from "../../plan/hidden/filter";
 import { hideInJson } from "../../plan/hidden/in-json";
 import { jsonIn } from "../../plan/hidden/values";
 import { exchangeFile } from "../exchange/message";
-import type { CellResult } from "../report/run-report";
+import { mapTexts } from "../report/free-text";
+import { type CellResult, type DrillResult, runReportSchema } from "../report/run-report";
 import { warningFields, warningsOf, warningsWith } from "../report/warnings";
 import { rewriteFile } from "../system/rewrite-file";
+import type {
+  AttemptFacts,
+  CellOutcome,
+  Progress,
+  TroubledContainer,
+  VerdictPolicy,
+} from "../worker/protocol";
 import { matchingPaths } from "./cell/glob";
+import { judgeAttempt } from "./cell/judge";
 import { redactedJunit } from "./cell/junit-redact";
 
-const textFile = /\.log$|^(?:story|zookeeper|exit-codes)\.txt$|^engine-events\.jsonl$/;
+const textFile = /\.log$|^(?:zookeeper\.txt|engine-events\.jsonl)$/;
+const wordedFile = /^(?:story|exit-codes)\.txt$/;
 const jsonFile = /^(?:cluster|containers|(?:state|metrics)\/[^/]+)\.json$/;
 
 /**
  * Filters a run's files and results for the values that other cells and later attempts have revealed.
  * @returns the results that have changed
  */
-export function sweepRun(
+export function hideInRun(
   out: string,
   results: readonly CellResult[],
   filter: SecretFilter,
@@ -30,13 +41,13 @@ export function sweepRun(
   // A run's only attempt has already been filtered for all that is known.
   const isOnly = results.length === 1 && results[0]?.attempts.length === 0;
   try {
-    sweepLog(path.join(out, "build.log"), filter);
+    hideInLog(path.join(out, "build.log"), filter);
   } catch {
     // Most runs have no build.
   }
   return results.flatMap((result) => {
     const folder = path.join(out, result.name);
-    const unfiltered = isOnly ? [] : sweepFolder(folder, filter, junit);
+    const unfiltered = isOnly ? [] : hideInFolder(folder, filter, junit);
     const warnings = [...warningsOf(result), ...warningsWith("unfiltered-file", unfiltered)];
     const clean = hideInResult(
       unfiltered.length === 0 ? result : { ...result, ...warningFields(warnings) },
@@ -51,7 +62,7 @@ export function sweepRun(
  * files. Returns a warning for each file that could not be filtered.
  * @param junit the glob of the JUnit files
  */
-export function sweepFolder(folder: string, filter: SecretFilter, junit?: string): string[] {
+export function hideInFolder(folder: string, filter: SecretFilter, junit?: string): string[] {
   const files = filesBelow(folder);
   const attempts = new Set(files.map((file) => /^attempt-\d+\//.exec(file)?.[0] ?? ""));
   const results = new Set(
@@ -65,7 +76,9 @@ export function sweepFolder(folder: string, filter: SecretFilter, junit?: string
     const [name, full] = [file.replace(/^attempt-\d+\//, ""), path.join(folder, file)];
     try {
       if (results.has(file)) rewriteFile(full, (bytes) => inJunit(bytes, filter), true);
-      else if (textFile.test(name)) sweepLog(full, filter);
+      else if (textFile.test(name)) hideInLog(full, filter);
+      else if (wordedFile.test(name))
+        rewriteFile(full, (bytes) => Buffer.from(filter.sentence(bytes.toString())));
       else if (jsonFile.test(name)) rewriteFile(full, (bytes) => inJsonFile(bytes, filter), true);
       else if (name === exchangeFile && filter.size > 0)
         rewriteFile(full, (bytes) => inRecord(bytes, filter));
@@ -77,28 +90,85 @@ export function sweepFolder(folder: string, filter: SecretFilter, junit?: string
 }
 
 /** @throws Error if the file cannot be read or written */
-export function sweepLog(file: string, filter: SecretFilter): void {
+export function hideInLog(file: string, filter: SecretFilter): void {
   rewriteFile(file, (bytes) => inText(bytes, filter));
 }
 
-/** The fields of a result that hold free text. The others are names, numbers and words that the schema fixes. */
-const freeText = /^(?:reason|text|message|detail|suite|classname|testTail|tail|warnings)$/;
+const cellSchema = runReportSchema.shape.cells.element;
 
-/** Filters all the free text in a cell's result. */
-export function hideInResult(result: CellResult, filter: SecretFilter): CellResult {
-  const hide = (value: unknown, isFree: boolean): unknown => {
-    if (typeof value === "string") return isFree ? filter.text(value) : value;
-    if (Array.isArray(value)) return value.map((item: unknown) => hide(item, isFree));
-    if (typeof value !== "object" || value === null) return value;
-    const hasOwnName = "classname" in value || "changes" in value;
-    return Object.fromEntries(
-      Object.entries(value).map(([key, inner]) => [
-        key,
-        key === "coordinates" ? inner : hide(inner, freeText.test(key) || (key === "name" && hasOwnName)),
-      ]),
-    );
+/** Filters the fields of a cell's result that the report's schema marks as free text. */
+export function hideInResult<T extends Partial<CellResult>>(result: T, filter: SecretFilter): T {
+  const found = new Set<string>();
+  const named = mapTexts(cellSchema, result, (text, kind) => {
+    if (kind !== "case name") return text;
+    const name = filter.caseName(text);
+    found.add(name);
+    return name;
+  });
+  const names = [...found];
+  return mapTexts(cellSchema, named, (text, kind) =>
+    kind === "case name" ? text : filter[kind](text, names),
+  );
+}
+
+/**
+ * Judges an attempt by its facts as they were, and words the reason from a filtered copy, which is returned too. A finished
+ * sentence no longer shows which words it quotes, so a secret that is an ordinary word has to be hidden before that.
+ */
+export function judgeAndWord(
+  facts: AttemptFacts,
+  policy: VerdictPolicy,
+  filter: SecretFilter,
+): Pick<CellOutcome, "facts" | "judged"> {
+  const shown = hideInFacts(facts, filter);
+  return {
+    facts: shown,
+    judged: { ...judgeAttempt(facts, policy), reason: judgeAttempt(shown, policy).reason },
   };
-  return { ...(hide(result, false) as CellResult), name: result.name };
+}
+
+function hideInFacts(facts: AttemptFacts, filter: SecretFilter): AttemptFacts {
+  const { up, test, containers, upgrade, drill } = facts;
+  const { tests, unreadJunit } = hideInResult(
+    { tests: test?.tests ?? null, unreadJunit: test?.unread ?? [] },
+    filter,
+  );
+  const inTrouble = (one: TroubledContainer): TroubledContainer => ({
+    ...one,
+    lastLines: one.lastLines.map((line) => filter.quote(line)),
+  });
+  return {
+    ...facts,
+    up: up.kind === "ready" ? up : { ...up, message: filter.error(up.message) },
+    test: test && { ...test, tests: tests ?? undefined, unread: unreadJunit },
+    containers:
+      containers && "troubled" in containers ? { troubled: containers.troubled.map(inTrouble) } : containers,
+    upgrade: upgrade && { ...upgrade, failure: upgrade.failure && filter.error(upgrade.failure) },
+    drill: drill && {
+      ...drill,
+      ...(drill.error !== undefined && { error: filter.error(drill.error) }),
+      ...(drill.result && { result: inClaims(drill.result, filter) }),
+    },
+  };
+}
+
+/** A claim quotes the names of frameworks and the ids of tasks, which are also those of the drill's lanes. */
+function inClaims(drill: DrillResult, filter: SecretFilter): DrillResult {
+  const words = /[\w.-]+/g;
+  const names = drill.lanes.flatMap(({ kind, name }) =>
+    kind === "leader" ? [] : name.replace(/ on [^]*/, ""),
+  );
+  const quoted = new Set(names.join(" ").match(words));
+  const inMessage = (text: string): string =>
+    filter.sentence(text).replace(words, (word) => (quoted.has(word) ? filter.known(word) : word));
+  return { ...drill, claims: drill.claims.map((claim) => ({ ...claim, message: inMessage(claim.message) })) };
+}
+
+export function hideInProgress(progress: Progress, filter: SecretFilter): Progress {
+  const { text, output } = progress;
+  if (output === undefined) return { ...progress, text: filter.sentence(text) };
+  const lines = output.lines.map((line) => filter.text(line));
+  return { ...progress, text: filter.text(text), output: { ...output, lines } };
 }
 
 /** Latin-1 keeps every byte as it is, and a log need not be valid UTF-8. */
