@@ -1,18 +1,26 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import { zookeeperUrl } from "../plan/cluster";
+import { COMMAND } from "../plan/logical-names";
 import type { ClusterPlan, ContainerPlan, Role } from "../plan/types";
 import { ChildNames } from "./child-names";
+import { clientAccess, type ClientAccess } from "./client-access";
 import { ClusterInfrastructure, type ClusterInfrastructureArgs } from "./infrastructure";
 import { MarathonApp } from "./marathon-app";
 import { MesosNode, type NodeRole } from "./mesos-node";
 import { Readiness } from "./readiness";
+import { beginUpdate, type UpdateSteps } from "./update-start";
 import { ZookeeperEnsemble } from "./zookeeper-ensemble";
 
 export const clusterType = "mesos:cluster:MesosCluster";
 
+export interface ClusterNodesArgs extends ClusterInfrastructureArgs {
+  /** Set in a Pulumi program. */
+  readonly update?: UpdateSteps | undefined;
+}
+
 /** The outputs of a cluster. The library's `MesosCluster` documents each property. */
-export interface ClusterNodes {
+export interface ClusterNodes extends ClientAccess {
   readonly masterUrls: Readonly<Record<string, pulumi.Output<string>>>;
   readonly agentUrls: Readonly<Record<string, pulumi.Output<string>>>;
   readonly marathonUrls: Readonly<Record<string, pulumi.Output<string>>>;
@@ -24,23 +32,33 @@ export interface ClusterNodes {
   readonly network: docker.Network | undefined;
 }
 
+/** A cluster's outputs, and the check that tells when they can be used. */
+export interface DeclaredCluster {
+  readonly outputs: ClusterNodes;
+  readonly ready: Readiness;
+}
+
 /**
  * Declares every resource in a cluster's plan. The containers are created in parallel.
- * @param after resources that must exist before any of the cluster's resources is created
+ * @param checked must resolve before any of the cluster's resources is created
  */
 export function declareNodes(
-  args: ClusterInfrastructureArgs,
+  args: ClusterNodesArgs,
   parent: pulumi.Resource,
-  after: pulumi.Input<pulumi.Resource[]> = [],
-): ClusterNodes {
-  const { plan, hosts } = args;
+  checked: Promise<void> = Promise.resolve(),
+): DeclaredCluster {
+  const { plan, hosts, update } = args;
   const names = new ChildNames(plan.cluster, args.adoptUnprefixed);
   const child = (key: string): pulumi.ComponentResourceOptions => names.options(key, { parent });
 
-  const infrastructure = new ClusterInfrastructure(names.name("ground"), args, {
-    ...child("ground"),
-    dependsOn: after,
-  });
+  const after = (step: Promise<void>): Promise<pulumi.Resource[]> => step.then(() => []);
+  const begun =
+    update && beginUpdate(names.name(COMMAND.update), update, { parent, dependsOn: after(checked) });
+  const infrastructure = new ClusterInfrastructure(
+    names.name("ground"),
+    { ...args, hostSteps: update },
+    { ...child("ground"), dependsOn: after(checked.then(() => begun)) },
+  );
   const servers = withRole(plan, "zookeeper");
   const ensemble = new ZookeeperEnsemble(
     names.name("zookeeper"),
@@ -86,7 +104,8 @@ export function declareNodes(
       );
   }
 
-  return {
+  const outputs = {
+    ...clientAccess(plan, infrastructure),
     masterUrls: urls(masters),
     agentUrls: urls(agents),
     marathonUrls: urls(marathons),
@@ -97,6 +116,7 @@ export function declareNodes(
     containers,
     network: infrastructure.network,
   };
+  return { outputs, ready };
 }
 
 interface Node {

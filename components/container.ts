@@ -2,7 +2,7 @@ import { LABEL } from "../plan/labels";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { serviceAddress } from "../plan/cluster";
-import { asCreated } from "../plan/living-containers";
+import { asCreated, asRecreated } from "../plan/living-containers";
 import type { ContainerPlan, Role, UploadPlan } from "../plan/types";
 import type { ClusterInfrastructure } from "./infrastructure";
 import { labelList } from "./hosts/docker-host";
@@ -17,6 +17,12 @@ const containerOptions: pulumi.CustomResourceOptions = {
   replaceOnChanges: ["mounts", "tmpfs", "healthcheck", "init"],
   deleteBeforeReplace: true,
 };
+
+/**
+ * The arguments that differ from a container's own once Mesos has been changed in place. Pulumi ignores them only while
+ * the container stays, so a container that is created anew gets the current release and flags.
+ */
+const changedInPlace = ["image", "entrypoints", "command", "labels"];
 
 /**
  * Java 8 allocates a table with an entry for every possible descriptor, and Python 2 closes each one, so old services
@@ -44,25 +50,30 @@ export function planContainer(
   parent: pulumi.Resource,
   sharing?: docker.Container,
 ): docker.Container {
-  const plan = asCreated(planned);
+  const plan = asCreated(asRecreated(planned));
   const host = infrastructure.host(plan.host);
   const turn = host.turn();
   const isLimited = limitedRoles.includes(plan.role);
   const openFiles = Math.min(mostOpenFiles, host.connection.openFiles ?? Infinity);
   const ignored = ignoredSettings(plan, host.connection.onPodman === true);
-  // Keep a container that was created without the limit. It gets the limit when something else replaces it.
-  const ignoreChanges = [...(isLimited ? ["ulimits"] : []), ...ignored.ignoreChanges];
+  const ignoreChanges = [
+    // Keep a container that was created without the limit. It gets the limit when something else replaces it.
+    ...(isLimited ? ["ulimits"] : []),
+    ...(planned.madeWith === undefined ? [] : changedInPlace),
+    ...ignored.ignoreChanges,
+  ];
   const volumes = plan.mounts.map(({ volume, ...mount }) => ({
     made: infrastructure.volume(volume, turn),
     ...mount,
   }));
   const delivery = host.image(plan.image, imageName(plan));
-  const next = plan === planned ? undefined : host.image(planned.image, imageName(planned));
+  // The cleanup after an agent runs in the image that its container was created with.
+  const original = host.image(asCreated(planned).image, imageName(asCreated(planned)));
   const after = [
     infrastructure.retired(plan.host),
-    ...(next === undefined ? [] : [next]),
+    ...infrastructure.orphans(plan.host),
     ...turn,
-    ...(delivery === undefined ? [] : [delivery]),
+    ...new Set([delivery, original].filter((image) => image !== undefined)),
     ...infrastructure.tasks(
       plan,
       volumes.map(({ made }) => made),
@@ -205,7 +216,7 @@ function variablesOf(
   return secret.length === 0 ? plain : pulumi.all([...plain, ...secret]);
 }
 
-function contentOf(upload: UploadPlan, infrastructure: ClusterInfrastructure): pulumi.Input<string> {
+export function contentOf(upload: UploadPlan, infrastructure: ClusterInfrastructure): pulumi.Input<string> {
   if ("content" in upload) return upload.content;
   return "file" in upload ? infrastructure.file(upload.file) : infrastructure.secret(upload.secret);
 }

@@ -8,9 +8,12 @@ import { ChildNames } from "./child-names";
 import { labelList, DockerHost, type Delivery } from "./hosts/docker-host";
 import type { HostConnection } from "./hosts/connection";
 import { GeneratedValues } from "./generated-values";
+import { knownValue } from "./known-value";
 import { SshHost } from "./hosts/ssh-host";
+import { orphanRemoval } from "./orphan-removal";
 import { retirement } from "./retirement";
 import { taskRemoval } from "./task-removal";
+import type { HostSteps } from "./update-start";
 import { COMMAND } from "../plan/logical-names";
 import { bridgeOf } from "../plan/user-places";
 
@@ -37,6 +40,8 @@ export interface ClusterInfrastructureArgs {
    * prefix. `prepareCluster` determines this from the Pulumi state. Default: true.
    */
   readonly adoptUnprefixed?: boolean;
+  /** `MesosCluster` sets this in a Pulumi program, whose `destroy` must then remove orphans. */
+  readonly hostSteps?: HostSteps | undefined;
 }
 
 /**
@@ -67,7 +72,9 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
   readonly #plan: ClusterPlan;
   readonly #hosts: ReadonlyMap<string, DockerHost>;
   readonly #retired: ReadonlyMap<string, pulumi.Resource>;
+  readonly #orphans: ReadonlyMap<string, Promise<pulumi.Resource>>;
   readonly #volumes = new Map<string, docker.Volume>();
+  readonly #steps: HostSteps | undefined;
   readonly #secrets: ClusterInfrastructureArgs["secrets"];
   readonly #files: ClusterInfrastructureArgs["files"];
 
@@ -76,6 +83,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     const { plan, hosts, delivery } = args;
     const names = new ChildNames(plan.cluster, args.adoptUnprefixed);
     this.names = names;
+    this.#steps = args.hostSteps;
     this.#plan = plan;
     this.#secrets = args.secrets;
     this.#files = args.files;
@@ -107,6 +115,8 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
         ];
       }),
     );
+    const hostsOfProgram = this.#steps === undefined ? [] : [...this.#hosts];
+    this.#orphans = new Map(hostsOfProgram.map(([key, host]) => [key, this.#removeOrphans(host)]));
     this.registerOutputs({});
   }
 
@@ -129,11 +139,18 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return retired;
   }
 
+  /** Returns the resource that removes a host's unrecorded containers when the cluster is destroyed, if it has one. */
+  orphans(host: string): Promise<pulumi.Resource>[] {
+    return [this.#orphans.get(host) ?? []].flat();
+  }
+
   /** Declares the Docker volume that has the given key in the cluster's plan, unless another container has. */
-  volume(key: string, after: readonly pulumi.Resource[]): docker.Volume {
+  volume(key: string, turn: readonly pulumi.Resource[]): docker.Volume {
     const volume = this.#plan.volumes.find((one) => one.key === key);
     if (volume === undefined) throw new Error(`the plan mounts volume ${key} but has none of that key`);
     const host = this.host(volume.host);
+    // With an orphan removal, all volumes come before all containers, so a volume can wait only for another volume.
+    const after = this.#orphans.size === 0 ? turn : host.turn(this.#volumesOn(host));
     const made =
       this.#volumes.get(key) ??
       new docker.Volume(
@@ -202,6 +219,31 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return { ...connection, dependsOn: [...dependsOn, ready] };
   }
 
+  /** Clears a host once it is set up, which the host's provider waits for. */
+  async #cleared({ plan, provider }: DockerHost): Promise<pulumi.Resource[]> {
+    await knownValue(provider.urn);
+    await this.#steps?.clearHost(plan.key);
+    return [];
+  }
+
+  #volumesOn({ plan }: DockerHost): docker.Volume[] {
+    const keys = this.#plan.volumes.filter(({ host }) => host === plan.key).map(({ key }) => key);
+    return [...this.#volumes].filter(([key]) => keys.includes(key)).map(([, volume]) => volume);
+  }
+
+  async #removeOrphans(host: DockerHost): Promise<pulumi.Resource> {
+    // The volumes are declared later, with their containers.
+    const used = this.#cleared(host).then(() => [
+      ...[this.network, this.bridge].filter((network) => network !== undefined),
+      ...this.#volumesOn(host),
+    ]);
+    const name = this.names.name(host.key(COMMAND.orphans));
+    const removal = orphanRemoval(name, this.#plan.cluster, host, used);
+    // Leave a note on the host only once the state has the resource that deletes it.
+    if ((await knownValue(removal.id)) !== undefined) await this.#steps?.noteContainers(host.plan.key);
+    return removal;
+  }
+
   #makeBridge(plan: ClusterPlan): docker.Network | undefined {
     const bridge = bridgeOf(plan);
     if (bridge === undefined) return undefined;
@@ -209,7 +251,7 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return new docker.Network(
       this.names.name(host.key(bridge.key)),
       { name: bridge.name, labels: labelList(plan.labels) },
-      { parent: this, ...host.options },
+      { parent: this, ...host.options, dependsOn: this.#cleared(host) },
     );
   }
 

@@ -1,11 +1,12 @@
-import * as path from "node:path";
 import * as command from "@pulumi/command";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { helperCommand } from "../engine/helper-command";
 import type { ReadinessPlan } from "../plan/types";
 import type { ChildNames } from "./child-names";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
+import { disposable } from "./protection";
 import { COMMAND } from "../plan/logical-names";
 
 export interface ReadinessArgs {
@@ -24,20 +25,28 @@ export interface ReadinessArgs {
 export class Readiness extends pulumi.ComponentResource {
   /** The master that was the leader when the cluster became ready, such as `master-1`. */
   readonly leader: pulumi.Output<string>;
+  /** The nodes that the last check covered. They differ from the plan's if the update left out the check. */
+  readonly checked: pulumi.Output<ReadinessPlan["nodes"]>;
 
   constructor(name: string, args: ReadinessArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:cluster:Readiness", name, {}, opts);
     const proof = new command.local.Command(
       args.names.name(COMMAND.readiness),
       {
-        interpreter: [process.execPath, path.join(__dirname, "..", "readiness", "main.js")],
+        interpreter: helperCommand("readiness/main"),
         create: "wait",
         stdin: withLogins(args.plan, args.hosts),
         triggers: args.containers.map((container) => container.id),
       },
-      args.names.options(COMMAND.readiness, { parent: this }),
+      args.names.options(COMMAND.readiness, { parent: this, ...disposable }),
     );
-    this.leader = proof.stdout.apply((text) => (JSON.parse(text) as { leader: string }).leader);
+    // Pulumi's mocks run no command, so they may give no output.
+    this.leader = proof.stdout.apply((text: string | undefined) =>
+      text === undefined ? "master-1" : (JSON.parse(text) as { leader: string }).leader,
+    );
+    this.checked = pulumi
+      .unsecret(proof.stdin)
+      .apply((text) => (text === undefined ? [] : (JSON.parse(text) as ReadinessPlan).nodes));
     this.registerOutputs({ leader: this.leader });
   }
 }

@@ -105,6 +105,16 @@ export function asCreated(container: ContainerPlan): ContainerPlan {
   return made === undefined ? container : { ...plan, ...made };
 }
 
+/**
+ * Returns a container's plan for the case that it is created anew, which gives it the current release and flags. A
+ * master that joined a running cluster is created idle again, because it may not have joined yet.
+ */
+export function asRecreated(container: ContainerPlan): ContainerPlan {
+  const { madeWith: made, ...plan } = container;
+  if (made === undefined) return container;
+  return made.entrypoint.includes(waiting.program) ? { ...plan, madeWith: idleSettings(plan) } : plan;
+}
+
 function volumesOf({ volumes }: ClusterPlan, { mounts }: ContainerPlan): VolumePlan[] {
   return volumes.filter(({ key }) => mounts.some(({ volume }) => volume === key));
 }

@@ -29,6 +29,12 @@ const kinds: Readonly<Record<string, ResourceKind>> = {
 export const COMMAND = {
   readiness: "ready",
   retirement: "retired",
+  /** Removes the containers that a killed update created but did not record. */
+  orphans: "orphans",
+  /** Counts a Pulumi program's updates. */
+  update: "update",
+  /** Holds the plan that a Pulumi program has applied. */
+  appliedPlan: "applied-plan",
   /** Submits an app to Marathon. */
   app: (app: string): string => `${app}-applied`,
   /** Removes an agent's Docker tasks. */

@@ -23,6 +23,7 @@ export interface StoredContainer extends Pick<
   ContainerPlan,
   "image" | "entrypoint" | "argv" | "labels" | "env" | "hostMounts" | "capabilities" | "hostProcesses"
 > {
+  readonly id: string | undefined;
   readonly role: Role;
   /** Undefined if the container has no address of its own. */
   readonly address: string | undefined;
@@ -61,7 +62,8 @@ export function recoveredPlan(wanted: ClusterPlan, remains: Remains): ClusterPla
   };
 }
 
-function asStored(wanted: ContainerPlan, stored: StoredContainer): ContainerPlan {
+/** Returns the plan that a container was created with, as far as its resource shows it. */
+export function asStored(wanted: ContainerPlan, stored: StoredContainer): ContainerPlan {
   const { image, labels, hostProcesses, extraHosts } = stored;
   // A secret variable has a file too. Its value must not get into a plan.
   const env = Object.fromEntries(

@@ -2,16 +2,23 @@ import * as pulumi from "@pulumi/pulumi";
 import { noteLine } from "../../config/compatibility/review";
 import type { ClusterSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
+import { contentChanges } from "../../plan/changes/contents";
+import { dangersOf } from "../../plan/changes/dangers";
 import type { ClusterChange } from "../../plan/cluster-change";
+import { contentsOf } from "../../plan/contents";
 import { billingNotes, buildNotes } from "../../plan/notes";
+import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { readDeployed, readRemains } from "../inventory/deployed";
 import { recordProgramPlan } from "../inventory/program-record";
 import { refuseDeadAgent } from "../pulumi/ssh-agent";
-import { readyToChange } from "./before-change";
+import { readContents } from "../system/secrets";
 import { type ChangeOptions, planChange } from "./change";
-import { dangerWarning } from "./danger-text";
+import { changeSummary, dangerWarning } from "./danger-text";
 import { failingNodes } from "./failing-nodes";
+import { killForgottenProcesses } from "./forgotten-processes";
+import { earlierCredentials } from "./generated";
 import { recovered, recoveryRefusal } from "./lost-plan";
+import { programUpdate, type ProgramUpdate } from "./program-update";
 
 /**
  * If this environment variable is set and not empty, the Pulumi program resolves its images again. A variable
@@ -32,13 +39,21 @@ export interface ProgramOwner {
   readonly expires?: string | undefined;
 }
 
+/** A cluster that a Pulumi program has planned. */
+export interface ProgramCluster extends PreparedCluster {
+  readonly update: ProgramUpdate;
+}
+
 /**
- * Plans the change to one cluster from inside a Pulumi program, and warns if data or tasks could be lost. Unless
- * this is a preview, it also prepares the running cluster for the change, so the caller must then declare the
- * resources of the returned `after` cluster. A program may call this for several clusters with different names.
+ * Plans the change to one cluster from inside a Pulumi program, logs a summary, and warns if data or tasks could be
+ * lost. The caller declares the resources of the returned `after` cluster. A program may call this for several clusters
+ * with different names.
  * @throws PreconditionError if the change cannot begin
  */
-export async function changeInProgram(spec: ClusterSpec, owner: ProgramOwner = {}): Promise<ClusterChange> {
+export async function changeInProgram(
+  spec: ClusterSpec,
+  owner: ProgramOwner = {},
+): Promise<ClusterChange & { readonly after: ProgramCluster }> {
   const { run = `stack-${spec.name}`, cell = spec.name, expires } = owner;
   const say = (line: string): void => void pulumi.log.info(line);
   if (spec.target.kind === "gcp") await refuseDeadAgent();
@@ -54,14 +69,33 @@ export async function changeInProgram(spec: ClusterSpec, owner: ProgramOwner = {
     deployed,
     onReview: ({ warnings }) => warnings.forEach((note) => void pulumi.log.warn(noteLine(note))),
   });
-  const change = deployed === undefined ? await withRecoveredPlan(planned, options) : planned;
+  const change = await withContents(
+    deployed === undefined ? await withRecoveredPlan(planned, options) : planned,
+  );
   [...buildNotes(spec), ...billingNotes(spec)].forEach(say);
-  const warning = dangerWarning(change);
+  const [summary, warning] = [changeSummary(change), dangerWarning(change)];
+  if (summary !== undefined) await pulumi.log.info(summary);
   if (warning !== undefined) await pulumi.log.warn(warning);
-  if (pulumi.runtime.isDryRun()) return change;
-  await readyToChange(change, { onProgress: say });
-  recordProgramPlan(change.after.plan);
-  return change;
+  const update = await programUpdate(change, say);
+  if (!pulumi.runtime.isDryRun()) {
+    // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
+    if (change.before !== undefined && update.begin === undefined) await killForgottenProcesses(spec.name);
+    // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
+    recordProgramPlan(deployed?.plan ?? change.after.plan);
+  }
+  return { ...change, after: { ...change.after, update } };
+}
+
+/** Adds the containers whose secrets or files have changed. Only a program sees the earlier contents, in its state. */
+async function withContents(change: ClusterChange): Promise<ClusterChange> {
+  const { before, after, diff, review } = change;
+  const remains = before?.applied && (await readRemains(after.spec.name));
+  if (remains === undefined) return change;
+  const { secrets, files } = readContents(contentsOf(after.spec));
+  const contents = { ...files, ...secrets, ...(await earlierCredentials(after, secrets)) };
+  const changes = [...diff.changes, ...contentChanges(after.plan, diff.operations, remains, contents)];
+  const dangers = dangersOf(changes, review).filter(({ id }) => !after.spec.confirm.includes(id));
+  return { ...change, diff: { ...diff, changes }, dangers };
 }
 
 /** Plans a seemingly new cluster again if the stack already has its containers. */

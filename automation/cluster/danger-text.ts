@@ -1,5 +1,7 @@
 import { printableLines } from "../../config/problems/wording";
 import type { Danger } from "../../mesos/dangers";
+import type { Change } from "../../plan/changes/types";
+import { count } from "../../plan/changes/wording";
 import type { ClusterChange } from "../../plan/cluster-change";
 
 type Risks = Pick<ClusterChange, "after" | "diff" | "dangers" | "tasksAtRisk">;
@@ -28,20 +30,40 @@ export function dangerRefusal(change: Risks): string | undefined {
 export function dangerWarning(change: Risks): string | undefined {
   const { lines, ids } = unconfirmed(change);
   if (lines.length === 0) return undefined;
-  const risky = change.diff.changes.filter(({ dangers }) =>
-    change.dangers.some(({ id }) => dangers.includes(id)),
-  );
   return [
     `this change to ${change.after.spec.name} is dangerous:`,
     ...lines,
-    ...risky.flatMap(({ subject, reasons, consequences }) => [
-      `  ${subject}: ${reasons.map(({ what }) => what).join(", ")}`,
-      ...consequences.map(({ text }) => `    ${text}`),
-    ]),
+    ...change.diff.changes.filter((one) => isRisky(one, change)).flatMap(changeLines),
     `if that is intended, write confirm: [${ids}] to hide this warning`,
   ]
     .map(printableLines)
     .join("\n");
+}
+
+/**
+ * Returns the summary that `pulumi preview` and `pulumi up` print for the changes that `dangerWarning` does not
+ * describe, or undefined if there are none.
+ */
+export function changeSummary(change: Risks & Pick<ClusterChange, "before">): string | undefined {
+  const { name, masters, agents } = change.after.spec;
+  if (change.before?.applied === undefined) {
+    const versions = new Set([masters, ...agents].map(({ version }) => version));
+    const agentCount = agents.reduce((sum, group) => sum + group.count, 0);
+    return `${name} is a new cluster: Mesos ${[...versions].join(", ")} with ${count(masters.count, "master")} and ${count(agentCount, "agent")}`;
+  }
+  const lines = change.diff.changes.filter((one) => !isRisky(one, change)).flatMap(changeLines);
+  return lines.length === 0 ? undefined : printableLines([`changes to ${name}:`, ...lines].join("\n"));
+}
+
+function isRisky({ dangers }: Change, change: Risks): boolean {
+  return change.dangers.some(({ id }) => dangers.includes(id));
+}
+
+function changeLines({ subject, reasons, consequences }: Change): string[] {
+  return [
+    `  ${subject}: ${reasons.map(({ what }) => what).join(", ")}`,
+    ...consequences.map(({ text }) => `    ${text}`),
+  ];
 }
 
 /**

@@ -1,7 +1,9 @@
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import type { ClientAccess } from "../../components/client-access";
 import { MesosCluster, type MesosClusterArgs } from "../../components/mesos-cluster";
 import type { GcpHosts, PoolHost } from "../../components/hosts/gcp-hosts";
+import { clusterInputs } from "../../plan/cluster-inputs";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { gcpConnections } from "../hosts/gcp/connections";
 import { declareMachines, type MachineOptions } from "../hosts/gcp/machines";
@@ -13,10 +15,12 @@ import { withRemoteCommands } from "../hosts/remote-commands";
 import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
 import { contentsOf } from "../../plan/contents";
 import { usesTls } from "../../plan/scheme";
+import type { ProgramCluster } from "./change-in-program";
 import { earlierCredentials, generatedInProgram } from "./generated";
+import { storePlan } from "./store-plan";
 
-/** A stack's outputs once its cluster is ready. */
-export interface ClusterOutputs {
+/** A stack's outputs once its cluster is ready. Only a user's own stack has those of `ClientAccess`. */
+export interface ClusterOutputs extends Partial<ClientAccess> {
   readonly mesos: string;
   readonly leader: pulumi.Output<string>;
   readonly zookeeper: string;
@@ -76,13 +80,22 @@ export async function clusterArgs(
  * @param isNew true if none of the resources exists yet; the flag is passed to helper programs in `newClusterVariable`
  */
 export async function declareCluster(
-  prepared: PreparedCluster,
+  prepared: PreparedCluster | ProgramCluster,
   isNew = false,
   own?: InOwnStack,
 ): Promise<ClusterOutputs> {
   const { spec } = prepared;
   const made = await machinesOf(prepared);
-  const cluster = new MesosCluster(spec.name, { ...(await clusterArgs(prepared, made, own)), isNew });
+  const args = await clusterArgs(prepared, made, own);
+  const update = "update" in prepared ? prepared.update : undefined;
+  const inProgram: Partial<MesosClusterArgs> | undefined = update && {
+    inputs: clusterInputs(spec),
+    update,
+    store: (parent, declared) =>
+      storePlan(parent, spec.name, Promise.resolve({ ...declared, plan: args.plan, update })),
+  };
+  const cluster = new MesosCluster(spec.name, { ...args, ...inProgram, isNew });
+  const { scheme, caCertificate, clientCertificate, login, containerAddresses } = cluster;
   return {
     mesos: spec.masters.version,
     leader: cluster.leader,
@@ -93,6 +106,8 @@ export async function declareCluster(
     ...(cluster.mesosDns === undefined ? {} : { mesosDns: cluster.mesosDns }),
     ...(cluster.loadBalancer === undefined ? {} : { loadBalancer: cluster.loadBalancer }),
     ...(made === undefined ? {} : { hosts: made.pool }),
+    ...(own && { scheme, caCertificate, clientCertificate, login }),
+    ...(own && spec.containers && { containerAddresses }),
   };
 }
 

@@ -3,11 +3,12 @@
 // state takes precedence, unless the record shows that its plan was never applied.
 import type { Stack } from "@pulumi/pulumi/automation";
 import { PreconditionError } from "../../engine/precondition";
+import { withReplacements } from "../../plan/applied-plan";
 import { same } from "../../plan/changes/same";
 import type { Deployed } from "../../plan/cluster-change";
 import { generatedType } from "../../plan/generated";
 import type { Ownership } from "../../plan/inputs";
-import { COMMAND, ownerOf, typeAndName } from "../../plan/logical-names";
+import { COMMAND, logicalName, ownerOf, typeAndName } from "../../plan/logical-names";
 import type { Remains } from "../../plan/recovered-plan";
 import type { ClusterPlan, ReadinessNode } from "../../plan/types";
 import { isKnown, readStateFile } from "../pulumi/backend";
@@ -18,7 +19,15 @@ import { findOwnership, ownershipIn } from "./find-cluster";
 import { located } from "./host-addresses";
 import { findProgramCluster, programPlan } from "./program-record";
 import { remainsIn } from "./remains";
-import { checkState } from "./state-check";
+import { checkState, withRecreated } from "./state-check";
+import {
+  deployedApps,
+  plansIn,
+  storedFor,
+  type StoredForComponent,
+  type Updates,
+  updatesIn,
+} from "./stored-plans";
 
 /**
  * Selects which Pulumi stack to read:
@@ -62,9 +71,15 @@ export async function readGenerated(name: string): Promise<Readonly<Record<strin
 }
 
 /** Returns the plan that a component of the running program has stored, whichever release wrote it. */
-export async function storedPlan(urn: string): Promise<unknown> {
+export async function readStoredFor(urn: string, name: string): Promise<StoredForComponent> {
   const { ownState } = await import("../pulumi/program-state.js");
-  return (await ownState()).find((resource) => resource.urn === urn)?.outputs?.plan;
+  return storedFor(await ownState(), urn, name);
+}
+
+/** Reads how far the running program's earlier updates of a cluster got. */
+export async function readUpdates(name: string): Promise<Updates> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  return updatesIn(await ownState(), name);
 }
 
 /**
@@ -140,15 +155,17 @@ type Stored = Omit<Deployed, "ownership">;
 
 /** Merges the stack's state with the local record. */
 export function reconcile(state: StackState | undefined, record: RecordedPlan | undefined): Stored {
-  const found = planIn(state?.resources ?? []);
+  const stored = planIn(state?.resources ?? []);
+  const found = typeof stored === "object" ? withRecreated(stored, state ?? {}) : stored;
+  const recorded = record && withRecreated(record.plan, state ?? {});
   const checked = checkState(state ?? {}, found);
   const inState = typeof found === "object" ? found : undefined;
   // Records from earlier releases do not say whether the update finished. In that case, assume that it finished if
   // the record and the stack's state contain the same plan.
-  const reachedState = record !== undefined && (record.applied ?? same(record.plan, inState));
-  const attempted = reachedState ? undefined : record?.plan;
+  const reachedState = record !== undefined && (record.applied ?? same(recorded, inState));
+  const attempted = reachedState ? undefined : recorded;
   const isAhead = attempted !== undefined && inState !== undefined && checked.doubts.length === 0;
-  const plan = attempted ?? inState ?? record?.plan;
+  const plan = attempted ?? inState ?? recorded;
   return {
     ...checked,
     ...untrackedApps(plan, state?.resources ?? []),
@@ -173,18 +190,20 @@ async function readStores(name: string, source: Source): Promise<Stored> {
 }
 
 /**
- * Reads what is deployed from inside a Pulumi program. A program sees only its resources' outputs, so the
- * plan cannot be checked against their inputs.
+ * Reads what is deployed from inside a Pulumi program. A program sees only its resources' outputs, so it tells
+ * from the containers' ids which of them have changed since the plan was stored.
  */
 async function inProgram(name: string): Promise<Stored> {
   const { ownState } = await import("../pulumi/program-state.js");
   const resources = await ownState();
-  const found = planIn(resources, name);
-  const plan = typeof found === "object" ? found : undefined;
+  const stored = plansIn(resources).find(({ plan }) => plan.cluster === name);
+  const remains = remainsIn(resources, name);
+  const plan = stored && isReadable(stored.plan) ? withReplacements(stored, remains) : undefined;
+  const containers = plan?.containers.filter((one) => remains?.containers.has(logicalName(plan, one))) ?? [];
   return {
     ...untrackedApps(plan, resources),
     plan,
-    applied: plan,
+    applied: plan && { ...plan, containers, apps: deployedApps(resources, name) },
     attempted: undefined,
     unknown: [],
     doubts: [],
@@ -204,16 +223,14 @@ async function exported(stack: Stack): Promise<StackState> {
   return ((await stack.exportStack()).deployment ?? {}) as StackState;
 }
 
-/** Extracts the plan from the state. `MesosCluster` registers it as an output once the cluster is ready. */
-function planIn(
-  resources: readonly Pick<StateResource, "type" | "outputs">[],
-  cluster?: string,
-): ClusterPlan | "unreadable" | undefined {
-  const plan = resources
-    .filter(({ type }) => type === "mesos:cluster:MesosCluster")
-    .map(({ outputs }) => outputs?.plan as ClusterPlan | undefined)
-    .find((found) => cluster === undefined || found?.cluster === cluster);
-  return plan === undefined || (plan.schema as number) === knownSchema ? plan : "unreadable";
+/** Extracts the plan from the state of a stack with one cluster. It is stored once the cluster is ready. */
+function planIn(resources: readonly StateResource[]): ClusterPlan | "unreadable" | undefined {
+  const plan = plansIn(resources)[0]?.plan;
+  return plan === undefined || isReadable(plan) ? plan : "unreadable";
+}
+
+function isReadable({ schema }: ClusterPlan): boolean {
+  return (schema as number) === knownSchema;
 }
 
 function untrackedApps(

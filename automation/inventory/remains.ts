@@ -8,6 +8,7 @@ type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
 
 /** The outputs of a Docker container or volume, as the provider writes them. */
 interface DockerOutputs {
+  readonly id?: string;
   readonly name?: string;
   readonly image?: string;
   readonly pidMode?: string | null;
@@ -65,6 +66,7 @@ function storedContainer(outputs: DockerOutputs, resources: readonly Resource[])
     | string[]
     | undefined;
   return {
+    id: outputs.id,
     role: labels[LABEL.role] as Role,
     image: delivery?.[0] ?? image,
     entrypoint: outputs.entrypoints ?? [],

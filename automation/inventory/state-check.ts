@@ -1,6 +1,7 @@
 import { same } from "../../plan/changes/same";
 import type { Deployed } from "../../plan/cluster-change";
-import { asCreated } from "../../plan/living-containers";
+import { LABEL } from "../../plan/labels";
+import { asCreated, asRecreated } from "../../plan/living-containers";
 import { kindOf, logicalName, typeAndName } from "../../plan/logical-names";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import type { StackState } from "../pulumi/state";
@@ -63,6 +64,23 @@ export function checkState(state: StackState, plan: ClusterPlan | "unreadable" |
     doubts: [...cutOff, ...(odd.length === 0 ? [] : [notEnded])],
     interrupted,
   };
+}
+
+/**
+ * Corrects a plan for the containers that Pulumi has created anew since Mesos was changed in place, for example because
+ * they had been removed by hand.
+ */
+export function withRecreated(plan: ClusterPlan, { resources = [] }: StackState): ClusterPlan {
+  const inputs = new Map(resources.map(({ urn, inputs }) => [idOf(...typeAndName(urn)), inputs]));
+  const containers = plan.containers.map((container) => {
+    const { command, labels } = inputs.get(`container ${logicalName(plan, container)}`) ?? {};
+    const anew = asCreated(asRecreated(container));
+    const hasImage = (labels as readonly { readonly value: string }[] | undefined)?.some(
+      ({ value }) => value === anew.labels[LABEL.image],
+    );
+    return hasImage === true && same(command, anew.argv) ? asRecreated(container) : container;
+  });
+  return { ...plan, containers };
 }
 
 /** Compares only the inputs that the state holds in clear text. */

@@ -4,6 +4,7 @@ import { inspectNetworks } from "../../engine/docker-queries";
 import { errorMessage } from "../../engine/error-message";
 import { PreconditionError } from "../../engine/precondition";
 import { localHost } from "../../plan/host-choice";
+import { isMocked } from "./mocked-cluster";
 import type { MesosClusterArgs } from "./prepare-cluster";
 
 /** A cluster's arguments, updated with the Docker provider from its resource options. */
@@ -34,7 +35,7 @@ export function withDockerProvider(args: MesosClusterArgs, cluster: pulumi.Resou
   }
   return {
     args: { ...args, hosts: { [localHost]: { ...args.hosts[localHost], engine: undefined, provider } } },
-    checked: requireSameEngine(provider),
+    checked: isMocked() ? Promise.resolve() : requireSameEngine(provider),
   };
 }
 

@@ -7,7 +7,8 @@ import { newestRelease } from "../../mesos/versions";
 import { planGcp } from "../../plan/hosts/gcp";
 import { sshRanges } from "../hosts/gcp/ports";
 import { checkProject } from "../hosts/gcp/project-check";
-import { refusal } from "./refusal";
+import { refusal } from "../pulumi/program-refusal";
+import { isMocked } from "./mocked-cluster";
 import type { GcpHostsSettings } from "./settings";
 import { physicalName } from "./settings-spec";
 
@@ -29,6 +30,8 @@ function planned(resource: string, settings: GcpHostsSettings): GcpHostsArgs {
   const { name, target } = checked(resource, settings);
   if (target.kind !== "gcp") throw new Error("the settings of GcpHosts produced a different kind of target");
   const plan = planGcp(name, target, [], { run: `stack-${name}`, cell: name, expires: undefined });
+  // In a unit test, ask neither Google nor the service that reports this machine's address.
+  if (isMocked()) return { plan, sshFrom: [...(target.sshFrom ?? ["192.0.2.1/32"])], adoptUnprefixed: false };
   const check = (hosts: pulumi.Resource): Promise<void> =>
     checkProject(plan, target, hosts).catch(async (error: unknown) => {
       if (!isPrecondition(error)) throw error;

@@ -1,18 +1,24 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { clusterType, declareNodes, type ClusterNodes } from "../../components/cluster-nodes";
+import type { ClientAccess, ClientCertificate, Login } from "../../components/client-access";
+import {
+  clusterType,
+  declareNodes,
+  type ClusterNodes,
+  type DeclaredCluster,
+} from "../../components/cluster-nodes";
 import { GcpHosts } from "../../components/hosts/gcp-hosts";
 import { valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
 import { isPrecondition } from "../../engine/precondition";
-import type { ClusterPlan } from "../../plan/types";
-import { storedPlan } from "../inventory/deployed";
+import { storePlan } from "../cluster/store-plan";
+import { refusal } from "../pulumi/program-refusal";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf, settled } from "./inputs";
+import { isMocked } from "./mocked-cluster";
 import { prepareInside, type MesosClusterArgs } from "./prepare-cluster";
-import { refusal } from "./refusal";
 import type { MesosClusterSettings } from "./settings";
-import { specOf } from "./settings-spec";
+import { inputsOf, specOf } from "./settings-spec";
 
 type ArgumentKey = keyof MesosClusterArgs | keyof MesosClusterSettings;
 
@@ -28,10 +34,10 @@ type Urls<Keys extends ArgumentKey> = Known<
   Readonly<Record<string, pulumi.Output<string>>>,
   Record<string, string>
 >;
-type OptionalUrl<Keys extends ArgumentKey> = Known<
+type Optional<Keys extends ArgumentKey, Value = string> = Known<
   Keys,
-  pulumi.Output<string> | undefined,
-  string | undefined
+  pulumi.Output<Value> | undefined,
+  Value | undefined
 >;
 
 /** The type of a `MesosCluster` that was created from settings. Intended for use in type annotations. */
@@ -60,9 +66,9 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
   /** Marathon's HTTP addresses by key (`marathon-1`); empty without Marathon. */
   declare readonly marathonUrls: Urls<Keys>;
   /** The HTTP API of Mesos-DNS, if the cluster has it. */
-  declare readonly mesosDns: OptionalUrl<Keys>;
+  declare readonly mesosDns: Optional<Keys>;
   /** The health page of the load balancer, if the cluster has one. */
-  declare readonly loadBalancer: OptionalUrl<Keys>;
+  declare readonly loadBalancer: Optional<Keys>;
   /** The masters' ZooKeeper URL: `zk://host:port,.../mesos`. */
   declare readonly zookeeper: Known<Keys, string>;
   /** The key of the master that was the leader when the cluster became ready. */
@@ -71,6 +77,16 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
   declare readonly containers: Known<Keys, Readonly<Record<string, docker.Container>>>;
   /** The cluster's Docker network. Undefined on ssh hosts, where containers use the host network. */
   declare readonly network: Known<Keys, docker.Network | undefined>;
+  /** The scheme of the masters' URLs. */
+  declare readonly scheme: Known<Keys, ClientAccess["scheme"]>;
+  /** The certificate to verify the nodes with, as PEM. Undefined without TLS. */
+  declare readonly caCertificate: Optional<Keys>;
+  /** A certificate and key that the masters accept, if they require one from their clients. Secret. */
+  declare readonly clientCertificate: Optional<Keys, ClientCertificate>;
+  /** The credential of the principal `test`, if the cluster has `authentication: true`. Secret. */
+  declare readonly login: Optional<Keys, Login>;
+  /** The `host:port` of your own containers inside the cluster, by name and port: `containerAddresses.db["5432"]`. */
+  declare readonly containerAddresses: Known<Keys, ClientAccess["containerAddresses"]>;
   readonly #declared: Promise<void> | undefined;
 
   constructor(
@@ -82,19 +98,19 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
     const pool = poolOf(given);
     const dependsOn = pool?.hosts.map(({ prepared }) => prepared);
     const options = pulumi.mergeOptions(opts, {
-      ...keepOutputs,
+      ...("plan" in given && given.update === undefined ? keepOutputs : {}),
       ...(dependsOn === undefined ? {} : { dependsOn }),
     });
-    super(clusterType, name, "plan" in given ? {} : registeredInputs(withPoolHosts(given, pool)), options);
+    const inputs = "plan" in given ? { ...given.inputs } : registeredInputs(name, withPoolHosts(given, pool));
+    super(clusterType, name, inputs, options);
 
     if ("plan" in given) {
       const { args: own, checked } = withDockerProvider(given, this);
-      const after = checked.then(
-        () => [],
-        (error: unknown) => this.#fail(error),
-      );
-      Object.assign(this, declareNodes(own, this, after), { clusterName: given.plan.cluster });
-      this.registerOutputs({ plan: given.plan, leader: this.leader });
+      const after = checked.catch((error: unknown) => this.#fail(error));
+      const [{ plan, update }, nodes] = [given, declareNodes(own, this, after)];
+      Object.assign(this, nodes.outputs, { clusterName: plan.cluster });
+      const stored = update && storePlan(this, name, Promise.resolve({ ...nodes, plan, update }));
+      this.registerOutputs({ plan: stored ?? plan, leader: this.leader });
       return;
     }
 
@@ -108,15 +124,16 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
     });
     const lift = (pick: (done: Declared) => unknown): pulumi.Output<unknown> =>
       declared.apply(() => result && pulumi.output(pick(result)));
-    Object.assign(this, Object.fromEntries(outputs.map((key) => [key, lift((done) => done[key])])));
+    Object.assign(this, Object.fromEntries(outputs.map((key) => [key, lift((done) => done.outputs[key])])));
     this.#declared = settled(declared).then(async () => {
       if (result === undefined) await pulumi.log.warn(unknownInPreview, this);
     });
-    // The settings can be unknown even in an update, such as one with --target. Keep the stored plan in that case.
-    const plan = this.urn.apply(async (urn) => {
-      await settled(declared);
-      return result?.plan ?? (await storedPlan(urn));
-    });
+    // After a refusal, which the other outputs report, the stored plan stays as it is.
+    const declaration = settled(declared).then(
+      () => result?.update && { ...result, update: result.update },
+      () => undefined,
+    );
+    const plan = isMocked() ? lift((done) => done.plan) : storePlan(this, name, declaration);
     this.registerOutputs({ plan, leader: this.leader });
   }
 
@@ -141,7 +158,9 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
       const connection = hosts[key];
       if (connection !== undefined) hosts[key] = { ...connection, onMachine };
     }
-    return { ...declareNodes({ ...args, hosts }, this), plan: args.plan, clusterName: args.plan.cluster };
+    const { plan, update } = args;
+    const { outputs: nodes, ready } = declareNodes({ ...args, hosts }, this);
+    return { outputs: { ...nodes, clusterName: plan.cluster }, ready, plan, update };
   }
 
   /** Reports invalid settings or a missing prerequisite without a stack trace. */
@@ -152,19 +171,21 @@ export class MesosCluster<Keys extends ArgumentKey = keyof MesosClusterArgs>
 }
 
 /**
- * If a component's inputs change, Pulumi drops its outputs until they are registered again, and the plan would be
- * missing both during the update and after a failure. Stacks from 8f4ca927 have the settings as their inputs.
+ * If a component's inputs change, Pulumi drops its outputs until they are registered again. A cluster that the user
+ * planned without `prepareCluster` has its plan only there.
  */
 const keepOutputs = { ignoreChanges: ["*"] };
 
-interface Declared extends ClusterNodes {
-  readonly plan: ClusterPlan;
-  readonly clusterName: string;
+interface Declared extends DeclaredCluster {
+  readonly outputs: ClusterNodes & { readonly clusterName: string };
+  readonly plan: MesosClusterArgs["plan"];
+  readonly update: MesosClusterArgs["update"];
 }
 
 const outputs = [
   ...["clusterName", "masterUrls", "agentUrls", "marathonUrls", "mesosDns", "loadBalancer"],
   ...["zookeeper", "leader", "containers", "network"],
+  ...["scheme", "caCertificate", "clientCertificate", "login", "containerAddresses"],
 ] as const;
 
 const unknownInPreview =
@@ -183,9 +204,13 @@ function withPoolHosts(settings: MesosClusterSettings, pool: GcpHosts | undefine
 }
 
 /**
- * Returns an input that has the settings' dependencies but not their values, which may be secret. Pulumi then deletes
- * the cluster before the machines that its settings refer to.
+ * Returns the component's inputs, which have no secret but all of the settings' dependencies. Pulumi then deletes the
+ * cluster before the machines that its settings refer to.
  */
-function registeredInputs(settings: pulumi.Inputs): pulumi.Inputs {
-  return { settings: pulumi.unsecret(pulumi.output(settings).apply(() => "omitted")) };
+function registeredInputs(name: string, settings: pulumi.Inputs): pulumi.Inputs {
+  const inputs = pulumi.unsecret(pulumi.output(settings).apply(() => inputsOf(name, settings)));
+  return {
+    version: inputs.apply((known) => known?.version),
+    settings: inputs.apply((known) => known?.settings),
+  };
 }

@@ -2,10 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ClusterInfrastructureArgs } from "../../components/infrastructure";
 import type { ClusterSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
+import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
 import { changeInProgram } from "../cluster/change-in-program";
 import { clusterArgs, machinesOf } from "../cluster/program";
+import type { ProgramUpdate } from "../cluster/program-update";
 import { plannedExpiry } from "../inventory/planned-expiry";
 import { resourceHistory } from "../inventory/resource-history";
+import { isMocked, mockedArgs } from "./mocked-cluster";
 
 /** A planned cluster, as `prepareCluster` returns it. */
 export interface MesosClusterArgs extends ClusterInfrastructureArgs {
@@ -14,6 +17,10 @@ export interface MesosClusterArgs extends ClusterInfrastructureArgs {
    * exists with its own provider. Default: false.
    */
   readonly acceptsProvider?: boolean;
+  /** The component's inputs, for policies. */
+  readonly inputs?: ClusterInputs;
+  /** Decides whether an update has applied the plan. Without it, every update that succeeds stores the plan. */
+  readonly update?: ProgramUpdate;
 }
 
 /** The ownership labels that a program puts on every resource of a cluster. */
@@ -28,8 +35,7 @@ export interface ProgramOwnership {
 
 /**
  * Resolves a cluster's images and network, and returns the arguments for `new MesosCluster(name, ...)`. If the
- * cluster already exists, this warns about dangerous changes. It also prepares the existing cluster for the
- * update, except during a preview.
+ * cluster already exists, this logs the changes and warns about dangerous ones.
  * @throws PreconditionError if this machine cannot run the cluster, an image is unavailable, or the update
  * cannot begin
  */
@@ -46,7 +52,7 @@ export function prepareCluster(
  */
 export async function prepareInside(spec: ClusterSpec, cluster: pulumi.Resource): Promise<MesosClusterArgs> {
   reserveName(spec.name);
-  return prepare(spec, { expires: await plannedExpiry(spec) }, cluster);
+  return prepare(spec, { expires: isMocked() ? undefined : await plannedExpiry(spec) }, cluster);
 }
 
 async function prepare(
@@ -54,6 +60,7 @@ async function prepare(
   owner: Parameters<typeof changeInProgram>[1],
   parent: pulumi.Resource | undefined,
 ): Promise<MesosClusterArgs> {
+  if (isMocked()) return mockedArgs(spec);
   const { after } = await inTurn(() => changeInProgram(spec, owner));
   const { adoptUnprefixed, ownProvider } = await resourceHistory(spec.name);
   const machines = await machinesOf(after, { adoptUnprefixed, parent });
@@ -61,6 +68,8 @@ async function prepare(
     ...(await clusterArgs(after, machines, { parent })),
     adoptUnprefixed,
     acceptsProvider: !ownProvider,
+    inputs: clusterInputs(spec),
+    update: after.update,
   };
 }
 

@@ -16,6 +16,8 @@ export type {
   SshLoginSettings,
   SshTargetSettings,
 } from "./settings";
+export type { ClientCertificate, Login } from "../../components/client-access";
+export type { ClusterInputs } from "../../plan/cluster-inputs";
 export type { GcpHostsArgs, MadeHost, PoolHost } from "../../components/hosts/gcp-hosts";
 export { ConfigError, type Problem } from "../../config/problems/problem";
 export { PreconditionError } from "../../engine/precondition";

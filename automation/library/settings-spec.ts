@@ -3,9 +3,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { nearestName } from "../../config/fields/name";
 import { loadSettings } from "../../config/load";
 import { isMapping, startsWith, valueAt } from "../../config/problems/document-part";
+import { ConfigError } from "../../config/problems/problem";
+import { parseSettings, type Settings } from "../../config/settings";
 import type { ClusterSpec } from "../../config/spec";
+import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
 import { keyFile } from "../hosts/hosts-of-stack";
 import { resolveInputs } from "./inputs";
+import { isMocked } from "./mocked-cluster";
 
 /**
  * Builds the default name of a cluster or host pool, such as `ci-3f9a2c1`. As with Pulumi's auto-naming, the suffix
@@ -24,29 +28,48 @@ export function physicalName(resource: string): string {
  * @throws ConfigError
  */
 export async function specOf(resource: string, settings: unknown): Promise<ClusterSpec> {
+  return loadSettings(await resolved(resource, settings, isMocked() ? noFile : keyFile));
+}
+
+/**
+ * Returns the inputs of the `MesosCluster` named `resource`, or undefined if its settings are invalid. It reads no file,
+ * because a resource in `dependsOn` may still have to write it.
+ */
+export async function inputsOf(resource: string, settings: unknown): Promise<ClusterInputs | undefined> {
+  try {
+    return clusterInputs(parseSettings(await resolved(resource, settings, noFile)));
+  } catch (error) {
+    if (error instanceof ConfigError) return undefined;
+    throw error;
+  }
+}
+
+const noFile: typeof keyFile = () => "unwritten-key";
+
+async function resolved(resource: string, settings: unknown, write: typeof keyFile): Promise<Settings> {
   const { value, secrets } = await resolveInputs(settings);
   const defaultName = physicalName(resource);
-  return loadSettings({
-    value: withKeyFiles(value, defaultName),
+  return {
+    value: withKeyFiles(value, defaultName, write),
     // Do not treat the hosts as secret. Pulumi marks the whole list as secret if it contains a private key,
     // but the hosts' addresses and public keys are not sensitive.
     secrets: secrets.filter((path) => !startsWith(path, ["target", "hosts"])),
     shown: `MesosCluster ${JSON.stringify(resource)}`,
     defaultName,
-  });
+  };
 }
 
 /**
  * Replaces each host's `privateKey` with the path of a key file (`identity`), because ssh reads keys only from
  * files.
  */
-function withKeyFiles(settings: unknown, owner: string): unknown {
+function withKeyFiles(settings: unknown, owner: string, write: typeof keyFile): unknown {
   const hosts = valueAt(settings, ["target", "hosts"]);
   if (!isMapping(settings) || !isMapping(settings.target) || !Array.isArray(hosts)) return settings;
   const withFile = (host: unknown, i: number): unknown => {
     if (!isMapping(host) || typeof host.privateKey !== "string") return host;
     const { privateKey, ...rest } = host;
-    return { ...rest, identity: keyFile(owner, i, privateKey) };
+    return { ...rest, identity: write(owner, i, privateKey) };
   };
   return { ...settings, target: { ...settings.target, hosts: hosts.map(withFile) } };
 }

@@ -38,6 +38,8 @@ export function compare(
     const our = ours.get(id);
     if (our?.operation === found.operation || (our === undefined && onlyPathChanged(found))) continue;
     if (onlyTransportChanged(found, pulumi)) continue;
+    // An agent that was created anew after an upgrade is cleaned up with another image. The update runs nothing.
+    if (found.kind === "tasks" && found.operation === "update" && our === undefined) continue;
     const change = explanation(found, uncertain, circumstances);
     if (change !== undefined) {
       more.push(change);

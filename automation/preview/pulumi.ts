@@ -1,6 +1,6 @@
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
 import type { Operation, ResourceKind } from "../../plan/changes/types";
-import { kindOf, typeAndName } from "../../plan/logical-names";
+import { COMMAND, kindOf, typeAndName } from "../../plan/logical-names";
 import { idOf, isComponent } from "../inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */
@@ -23,6 +23,9 @@ const operations: Readonly<Record<string, Operation>> = {
   "create-replacement": "replace",
   "delete-replaced": "replace",
 };
+
+/** The commands that run nothing when they are created or updated. */
+const bookkeeping: readonly string[] = [COMMAND.update, COMMAND.appliedPlan, COMMAND.orphans];
 
 /**
  * Runs `pulumi preview`.
@@ -53,6 +56,7 @@ function operationOf(event: EngineEvent): PulumiOperation | undefined {
   const operation = operations[metadata.op];
   if (operation === undefined) return undefined;
   const [type, name] = typeAndName(metadata.urn);
+  if (type === "command:local:Command" && bookkeeping.includes(name.replace(/@.*$/, ""))) return undefined;
   const properties = metadata.diffs ?? [];
   if (operation === "update" && onlyPluginChanged(type, properties)) return undefined;
   return {

@@ -1,4 +1,4 @@
-import { getStack, RunError } from "@pulumi/pulumi";
+import { getStack, type Resource, ResourceError, RunError } from "@pulumi/pulumi";
 import { isPrecondition } from "../../engine/precondition";
 
 /** The errors that inline programs threw, keyed by stack name. */
@@ -20,10 +20,19 @@ export function catchRefusal<Outputs>(program: () => Promise<Outputs>): () => Pr
   };
 }
 
+/** Creates an error that Pulumi reports as it is, without a stack trace, for a problem that the user can fix. */
+export function refusal(message: string, resource?: Resource): ResourceError {
+  // Overwrite `stack` as well as hiding it, because the SDK prints `stack` for any error that is thrown after the
+  // user's program has returned.
+  const error = Object.assign(new ResourceError(message, resource, true), { stack: message });
+  // The SDK prefixes the message with `error serializing property` for each input or output that awaits the error.
+  return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
+}
+
 /** Returns the error that `catchRefusal` saved for the stack named in these Pulumi arguments, if any. */
 export function takeRefusal(args: readonly string[]): Error | undefined {
   const stack = args[args.indexOf("--stack") + 1] ?? "";
-  const refusal = refusals.get(stack);
+  const error = refusals.get(stack);
   refusals.delete(stack);
-  return refusal;
+  return error;
 }

@@ -53,9 +53,10 @@ export class DockerHost {
   /**
    * Returns the resources that the next container and its volumes must wait for. This limits how many containers are
    * created at once on a remote host.
+   * @param declared the resources to take turns with
    */
-  turn(): pulumi.Resource[] {
-    const earlier = this.#containers.at(-maxConcurrent);
+  turn(declared: readonly pulumi.Resource[] = this.#containers): pulumi.Resource[] {
+    const earlier = declared.at(-maxConcurrent);
     return this.plan.kind === "local" || earlier === undefined ? [] : [earlier];
   }
 

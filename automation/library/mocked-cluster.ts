@@ -1,0 +1,29 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { ClusterSpec } from "../../config/spec";
+import { planCluster } from "../../plan/cluster";
+import { clusterInputs } from "../../plan/cluster-inputs";
+import { contentsOf } from "../../plan/contents";
+import { recipesOf, withPasswords } from "../../plan/generated";
+import { unresolvedInputs } from "../../plan/sample-inputs";
+import { readContents } from "../system/secrets";
+import type { MesosClusterArgs } from "./prepare-cluster";
+
+/** Whether the program runs in a unit test, after `pulumi.runtime.setMocks`. */
+export function isMocked(): boolean {
+  const monitor = pulumi.runtime.getMonitor() as object | undefined;
+  // Do not use `instanceof`, because the test may have another copy of the SDK.
+  return monitor !== undefined && "mocks" in monitor;
+}
+
+/**
+ * Plans a cluster for a unit test, without contacting an engine, a registry or a host, and without writing a file.
+ * Images keep their names, and addresses, keys and passwords are placeholders.
+ */
+export function mockedArgs(spec: ClusterSpec): MesosClusterArgs {
+  const plan = planCluster(spec, unresolvedInputs(spec));
+  const { secrets, files } = readContents(contentsOf(spec));
+  for (const [name, recipe] of recipesOf(plan))
+    secrets[name] =
+      recipe.kind === "text" ? withPasswords(recipe.template, () => "mock-password") : `mock ${recipe.kind}`;
+  return { plan, secrets, files, hosts: {}, inputs: clusterInputs(spec), acceptsProvider: true };
+}

@@ -1,0 +1,36 @@
+import * as command from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { storedInput } from "./known-value";
+import { disposable } from "./protection";
+
+/** What a Pulumi program does on each host about orphans (see engine/orphans.ts). Each function takes the host's key. */
+export interface HostSteps {
+  /** Runs once the host is set up, before its network is created. */
+  readonly clearHost: (key: string) => Promise<void>;
+  /** Runs before the host's containers are created. */
+  readonly noteContainers: (key: string) => Promise<void>;
+}
+
+/** What a Pulumi program does to a cluster besides declaring its resources. The CLI does this before it starts Pulumi. */
+export interface UpdateSteps extends HostSteps {
+  /** Counts the cluster's updates that had steps to take, including this one if it has any. */
+  readonly number: number;
+  /** Runs before any of the cluster's resources changes. Undefined if this update has no steps to take. */
+  readonly begin: (() => Promise<void>) | undefined;
+}
+
+/**
+ * Takes an update's first step if Pulumi really updates the cluster. A program cannot ask for that: it runs in the same
+ * way for `refresh --run-program`, `destroy --run-program` and `up --target` of another resource. So it changes the
+ * input of a command that runs nothing, and sees whether Pulumi has stored the new value.
+ */
+export async function beginUpdate(
+  name: string,
+  { number, begin }: UpdateSteps,
+  options: pulumi.CustomResourceOptions,
+): Promise<void> {
+  const stdin = String(number);
+  const counter = new command.local.Command(name, { stdin }, { ...options, ...disposable });
+  if (begin === undefined || pulumi.runtime.isDryRun()) return;
+  if ((await storedInput(counter)) === stdin) await begin();
+}

@@ -1,0 +1,83 @@
+// If Pulumi is killed while it creates a container, the container exists but is not in the state: it is an orphan. The
+// cluster's labels do not prove that, because another stack may have a cluster of the same name. So an update first
+// notes which containers exist, and deletes the note once Pulumi has recorded the new ones. The note is an empty volume,
+// so that the next update finds it from any machine.
+import { LABEL } from "../plan/labels";
+import type { ClusterPlan } from "../plan/types";
+import { docker } from "./docker";
+import { type ContainerSummary, listContainers, listNetworks, listVolumes } from "./docker-queries";
+
+/** The label of the note. Its value lists the short ids of the containers that existed before the update. */
+const existingLabel = "mesos-matrix.existing";
+
+/** Notes that an update is about to create containers on an engine. */
+export async function beginCreation(
+  { cluster, labels }: Pick<ClusterPlan, "cluster" | "labels">,
+  engine: string | undefined,
+): Promise<void> {
+  const existing = (await nodesOf(cluster, engine)).map(shortId).join(" ");
+  const options = Object.entries({ ...labels, [existingLabel]: existing }).flatMap(([name, value]) => [
+    "--label",
+    `${name}=${value}`,
+  ]);
+  await docker(["volume", "create", ...options, noteName(cluster)], { engine });
+}
+
+export async function endCreation(cluster: string, engine: string | undefined): Promise<void> {
+  await docker(["volume", "rm", "--force", noteName(cluster)], { engine });
+}
+
+/**
+ * Removes the containers that an unfinished update created on an engine, and that update's note. Their volumes stay.
+ * @param recorded the ids of the containers that are in the stack's state
+ * @returns the names of the removed containers
+ */
+export async function removeOrphans(
+  cluster: string,
+  recorded: ReadonlySet<string>,
+  engine: string | undefined,
+): Promise<string[]> {
+  const [note] = await listVolumes({ label: [`${LABEL.cluster}=${cluster}`, existingLabel] }, { engine });
+  if (note === undefined) return [];
+  const existing = note.Labels?.[existingLabel]?.split(" ") ?? [];
+  const orphans = (await nodesOf(cluster, engine)).filter(
+    (node) => !recorded.has(node.id) && !existing.includes(shortId(node)),
+  );
+  // Podman keeps a proxy until the agent that shares its network is gone.
+  const isProxy = ({ labels }: ContainerSummary): number => Number(labels[LABEL.role] === "docker-proxy");
+  for (const { id } of orphans.toSorted((a, b) => isProxy(a) - isProxy(b)))
+    await docker(["container", "rm", "--force", "--volumes", id], {
+      engine,
+      ignoreError: /no such container/i,
+    });
+  await endCreation(cluster, engine);
+  return orphans.map(({ name }) => name);
+}
+
+/**
+ * Removes the cluster's network if it is not in the stack's state, unless another stack's containers use it.
+ * @param recorded the ids of the networks that are in the stack's state
+ */
+export async function removeOrphanedNetwork(
+  cluster: string,
+  name: string,
+  recorded: ReadonlySet<string>,
+  engine: string | undefined,
+): Promise<void> {
+  const networks = await listNetworks({ label: [`${LABEL.cluster}=${cluster}`] }, { engine });
+  if (!networks.some(({ Id, Name }) => Name === name && !recorded.has(Id))) return;
+  if ((await nodesOf(cluster, engine)).every((node) => !node.networks.includes(name)))
+    await docker(["network", "rm", name], { engine });
+}
+
+function nodesOf(cluster: string, engine: string | undefined): Promise<ContainerSummary[]> {
+  return listContainers({ label: [`${LABEL.cluster}=${cluster}`, LABEL.node] }, { engine });
+}
+
+function shortId({ id }: ContainerSummary): string {
+  return id.slice(0, 12);
+}
+
+function noteName(cluster: string): string {
+  return `${cluster}-unfinished-update`;
+}

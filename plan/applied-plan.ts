@@ -1,0 +1,81 @@
+import { differences } from "./changes/differences";
+import { same } from "./changes/same";
+import type { ResourceOperation } from "./changes/types";
+import { asCreated, asRecreated } from "./living-containers";
+import { logicalName } from "./logical-names";
+import { asStored, type Remains } from "./recovered-plan";
+import type { ClusterPlan, ContainerPlan, ReadinessNode } from "./types";
+
+/** The type of the Pulumi component that keeps a program's plan. Changing it would lose that plan. */
+export const storedPlanType = "mesos:cluster:StoredPlan";
+
+/** The last plan that a Pulumi program applied completely. */
+export interface AppliedPlan {
+  readonly plan: ClusterPlan;
+  /** The ids that its containers had then, by key. Earlier releases stored none. */
+  readonly containerIds?: Readonly<Record<string, string>>;
+  /** The number of the update that applied it. */
+  readonly update?: number;
+}
+
+/** What Pulumi reported for a cluster's resources during an update. A resource that it left out reports its old state. */
+export interface Outcome {
+  /** The containers' ids by key. A container that does not exist has none. */
+  readonly containerIds: Readonly<Record<string, string | undefined>>;
+  /** The nodes that the last readiness check covered. */
+  readonly checked: readonly ReadinessNode[] | undefined;
+}
+
+/**
+ * Returns what to store after an update, or undefined if the update left out a part of the plan.
+ * @param operations the operations that the plan needs
+ * @param remains the cluster's resources before the update
+ */
+export function appliedPlan(
+  plan: ClusterPlan,
+  operations: readonly ResourceOperation[],
+  remains: Remains | undefined,
+  { containerIds, checked }: Outcome,
+): AppliedPlan | undefined {
+  if (!same(checked, plan.readiness.nodes)) return undefined;
+  const ids: Record<string, string> = {};
+  const containers: ContainerPlan[] = [];
+  for (const container of plan.containers) {
+    const [name, id] = [logicalName(plan, container), containerIds[container.key]];
+    if (id === undefined) return undefined;
+    const old = remains?.containers.get(name);
+    const stays = old?.id === id;
+    const isDue = operations.some(({ kind, key }) => kind === "container" && key === name);
+    // An earlier update may have replaced the container already, without storing its plan.
+    const wanted = asCreated(container);
+    if (stays && isDue && differences(asStored(wanted, old), wanted).length > 0) return undefined;
+    ids[container.key] = id;
+    containers.push(stays ? container : asRecreated(container));
+  }
+  return { plan: { ...plan, containers }, containerIds: ids };
+}
+
+/** Corrects a stored plan for the containers that a targeted, failed or killed update has replaced since. */
+export function withReplacements(
+  { plan, containerIds = {} }: AppliedPlan,
+  remains: Remains | undefined,
+): ClusterPlan {
+  const replaced = new Map(
+    plan.containers.flatMap((container) => {
+      const { madeWith: _, ...current } = container;
+      const [now, id] = [remains?.containers.get(logicalName(plan, container)), containerIds[container.key]];
+      return now === undefined || id === undefined || now.id === id
+        ? []
+        : [[container.key, asStored(current, now)] as const];
+    }),
+  );
+  const mounted = [...replaced.values()].flatMap(({ mounts }) => mounts.map(({ volume }) => volume));
+  return {
+    ...plan,
+    containers: plan.containers.map((container) => replaced.get(container.key) ?? container),
+    volumes: plan.volumes.map((volume) => {
+      const name = mounted.includes(volume.key) ? remains?.volumes.get(logicalName(plan, volume)) : undefined;
+      return { ...volume, name: name ?? volume.name };
+    }),
+  };
+}
