@@ -198,9 +198,12 @@ function poolOf(args: unknown): GcpHosts | undefined {
 }
 
 function withPoolHosts(settings: MesosClusterSettings, pool: GcpHosts | undefined): pulumi.Inputs {
-  return pool === undefined
-    ? settings
-    : { ...settings, target: { ...(settings.target as object), hosts: pool.pool } };
+  if (pool === undefined) return settings;
+  // Pulumi's mocks give a machine neither a public address nor keys.
+  const hosts = isMocked()
+    ? pool.hosts.map(({ name, privateAddress }) => ({ name, address: privateAddress }))
+    : pool.pool;
+  return { ...settings, target: { ...(settings.target as object), hosts } };
 }
 
 /**

@@ -149,8 +149,8 @@ export class GcpHosts extends pulumi.ComponentResource {
       user: gcpUser,
       hostKey: publicKey(key),
       privateAddress: machine.ip,
-      until: made.creationTimestamp.apply((at) =>
-        new Date(Date.parse(at) + machine.ttl * 1000).toISOString(),
+      until: made.creationTimestamp.apply((at: string | undefined) =>
+        new Date((at === undefined ? 0 : Date.parse(at)) + machine.ttl * 1000).toISOString(),
       ),
       // Pulumi ignores `deletedWith` if it points at a machine that is being replaced, and deletes that machine's
       // resources one by one in arbitrary order. To avoid this, point it at `prepared`, the command that waits for the
@@ -178,5 +178,6 @@ function sshKey(key: string, names: ChildNames, parent: pulumi.Resource): Privat
 }
 
 function publicKey(key: PrivateKey): pulumi.Output<string> {
-  return key.publicKeyOpenssh.apply((text) => text.trim());
+  // Pulumi's mocks may give no output.
+  return key.publicKeyOpenssh.apply((text: string | undefined) => text?.trim() ?? "");
 }

@@ -3,6 +3,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import { MesosCluster } from "../../components/mesos-cluster";
 import { planCluster } from "../../plan/cluster";
 import { withFixedPorts } from "../../plan/fixed-ports";
+import { withLivingContainers } from "../../plan/living-containers";
+import { unresolvedInputs } from "../../plan/sample-inputs";
+import type { ClusterPlan } from "../../plan/types";
 import { agentGroup, clusterSpec, marathon, planInputs } from "../unit/fixtures";
 import { graphOf, promiseOf, type Registered } from "./graph";
 
@@ -293,5 +296,37 @@ describe("MesosCluster with agents that run Docker tasks", () => {
     assert.match((await urns(options)).join(), /::test\/agent-1-work$/);
     const agent = graph.find(({ type, name }) => type === containerType && name === "agent-1");
     assert.match((await urns(agent?.options ?? {})).join(), /::test\/agent-1-tasks(?:,|$)/);
+  });
+});
+
+describe("MesosCluster after a change in place", () => {
+  const planOf = (version: string, count: number, before?: ClusterPlan): ClusterPlan => {
+    const masters = { ...clusterSpec().masters, version, count, image: { kind: "apache" } } as const;
+    const own = clusterSpec({ masters });
+    return withLivingContainers(planCluster(own, unresolvedInputs(own)), before);
+  };
+  const master = async (key: string, planned: ClusterPlan): Promise<Registered> => {
+    const graph = await graphOf(
+      () => void new MesosCluster("test", { plan: planned, secrets: {}, files, hosts: {} }),
+    );
+    return graph.find(({ type, name }) => type === containerType && name === key)!;
+  };
+
+  it("keeps a container, but would create it anew with the current release and flags", async () => {
+    const upgraded = await master("master-1", planOf("1.11.0", 3, planOf("1.8.1", 1)));
+    assert.deepEqual(upgraded.inputs, (await master("master-1", planOf("1.11.0", 3))).inputs);
+    assert.deepEqual(upgraded.options.ignoreChanges, [
+      "ulimits",
+      "image",
+      "entrypoints",
+      "command",
+      "labels",
+    ]);
+  });
+
+  it("creates a joining master idle, from the current image", async () => {
+    const { inputs } = await master("master-2", planOf("1.11.0", 3, planOf("1.8.1", 3, planOf("1.8.1", 1))));
+    assert.deepEqual(inputs.entrypoints, ["mesos-keeper", "sleep"]);
+    assert.match(String(inputs.image), /1\.11\.0/);
   });
 });

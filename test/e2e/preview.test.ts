@@ -186,7 +186,10 @@ describe("a stack that pulumi up created @long", function () {
   it("warns that the preview is incomplete if the stack's state has no stored plan", async () => {
     using scratch = new Scratch();
     const state = await stack.must("stack", "export");
-    const old = JSON.parse(state) as { deployment: { resources: { outputs?: { plan?: unknown } }[] } };
+    const old = JSON.parse(state) as {
+      deployment: { resources: { urn: string; outputs?: { plan?: unknown } }[] };
+    };
+    old.deployment.resources = old.deployment.resources.filter(({ urn }) => !urn.includes(":StoredPlan"));
     for (const { outputs } of old.deployment.resources) delete outputs?.plan;
     try {
       await stack.must("stack", "import", "--file", scratch.file("old.json", JSON.stringify(old)));

@@ -1,86 +1,11 @@
 import assert from "node:assert/strict";
-import { symlinkSync } from "node:fs";
-import * as path from "node:path";
-import type { StackState } from "../../automation/pulumi/state";
 import { docker } from "../../engine/docker";
-import type { ClusterPlan } from "../../plan/types";
-import {
-  type Ended,
-  labelled,
-  neverRegisters,
-  patient,
-  root,
-  type Running,
-  Scratch,
-  start,
-  uniqueName,
-} from "../e2e/harness";
-import { forgottenSettings, withPlan } from "../stored/lost-plan";
+import { labelled, neverRegisters, patient, uniqueName } from "../e2e/harness";
+import { withPlan } from "../stored/lost-plan";
 import { stateOf } from "../stored/stacks";
+import { fails, Project, succeeds } from "./library-project";
 
 const clusterType = "mesos:cluster:MesosCluster";
-
-/** A user's Pulumi project with one `MesosCluster`, and a backend of its own. */
-class Project extends Scratch {
-  constructor(readonly cluster: string) {
-    super();
-    this.file("Pulumi.yaml", "name: shop\nruntime: { name: nodejs, options: { typescript: false } }\n");
-    symlinkSync(path.join(root, "node_modules"), path.join(this.path, "node_modules"));
-  }
-
-  start(...args: string[]): Running {
-    const env = { PULUMI_BACKEND_URL: `file://${this.path}` };
-    return start(["bin/pulumi", "--non-interactive", ...args], { env, cwd: this.path, seconds: 400 });
-  }
-
-  async must(...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.start(...args).ended;
-    assert.equal(code, 0, stdout + stderr);
-    return stdout;
-  }
-
-  /** Starts an update. The cluster's `timings` come from another resource, as a host's address would. */
-  update(settings: object): Running {
-    const library = JSON.stringify(path.join(root, "dist", "automation", "library", "program.js"));
-    const all = JSON.stringify({ name: this.cluster, ...forgottenSettings, ...settings });
-    const lines = [
-      'const source = new (require("@pulumi/command").local.Command)("source", { create: "printf fast" });',
-      `new (require(${library}).MesosCluster)("ci", { ...${all}, timings: source.stdout });`,
-    ];
-    this.file("index.js", lines.join("\n"));
-    return this.start("up", "--yes", "--skip-preview");
-  }
-
-  async state(): Promise<{ deployment: StackState }> {
-    return JSON.parse(await this.must("stack", "export")) as { deployment: StackState };
-  }
-
-  async load(state: object): Promise<void> {
-    await this.must("stack", "import", "--file", this.file("state.json", JSON.stringify(state)));
-  }
-
-  /** The masters' version in the stored plan. */
-  async plannedVersion(): Promise<string | undefined> {
-    const { resources } = (await this.state()).deployment;
-    const plan = resources?.find(({ type }) => type === clusterType)?.outputs?.plan as
-      | ClusterPlan
-      | undefined;
-    return plan?.readiness.nodes.find(({ role }) => role === "master")?.version;
-  }
-}
-
-async function fails({ ended }: Running, reason: RegExp): Promise<Ended> {
-  const end = await ended;
-  assert.notEqual(end.code, 0, end.stdout);
-  assert.match(end.stdout + end.stderr, reason);
-  return end;
-}
-
-async function succeeds({ ended }: Running): Promise<string> {
-  const { code, stdout, stderr } = await ended;
-  assert.equal(code, 0, stdout + stderr);
-  return stdout;
-}
 
 describe("a MesosCluster after an unsuccessful update", function () {
   this.timeout(900_000);
@@ -130,9 +55,9 @@ describe("a MesosCluster after an unsuccessful update", function () {
 
       // Drop the plan as 8f4ca927 did. The containers were created for 1.7.3, and now run 1.8.1.
       const state = await project.state();
-      const resources = state.deployment.resources?.map((one) =>
-        one.type === clusterType ? { ...one, outputs: {} } : one,
-      );
+      const resources = state.deployment.resources
+        ?.filter(({ urn }) => !urn.includes(":StoredPlan"))
+        .map((one) => (one.type === clusterType ? { ...one, outputs: {} } : one));
       await project.load({ ...state, deployment: { ...state.deployment, resources } });
       const resized = on("1.8.1", { agents: [{ count: 1, resources: "cpus:1;mem:64" }] });
       const refused = await fails(project.update(resized), /agent-1 would be replaced[^]*earlier settings/);
@@ -151,7 +76,11 @@ describe("a MesosCluster after an unsuccessful update", function () {
     using project = new Project("forgot");
     await project.must("stack", "init", "dev");
     await project.load(stateOf(withPlan));
-    await fails(project.update({ agents: [{ count: -1 }] }), /count/);
+    const { stdout } = await fails(
+      project.update({ agents: [{ count: -1 }] }),
+      /error: MesosCluster "ci".*count/,
+    );
+    assert.doesNotMatch(stdout, /error serializing|\n\s+at /);
     assert.equal(await project.plannedVersion(), "1.11.0");
   });
 });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
 import { takeDown } from "../../automation/cluster/down";
 import { clusterSpec, MesosCluster, prepareCluster } from "../../automation/library/program";
 import { openStack } from "../../automation/pulumi/stack";
@@ -18,9 +19,9 @@ describe("a Pulumi program that scales from three masters down to one @long", ()
     return keys[addresses.indexOf((await leadingState(addresses))?.address ?? "")];
   };
 
-  it("makes the remaining master the leader before the update is applied", async () => {
+  it("makes the remaining master the leader before the update is applied, and at no other time", async () => {
     let count = 3;
-    let leaderWhenPrepared: string | undefined;
+    let leaderAtFirstChange: Promise<string> | undefined;
     const { stack } = await openStack(name, async () => {
       const spec = clusterSpec(
         {
@@ -30,9 +31,16 @@ describe("a Pulumi program that scales from three masters down to one @long", ()
         },
         name,
       );
-      const args = await prepareCluster(spec);
-      if (count === 1) leaderWhenPrepared = await eventually("leader", 60, leader);
-      new MesosCluster("mesos", args);
+      // Everything that changes the cluster waits for its infrastructure, which this holds up.
+      const observe: pulumi.ResourceTransformation = ({ type, props, opts }) => {
+        if (type !== "mesos:cluster:Ground" || count > 1) return undefined;
+        const dependsOn = Promise.resolve(opts.dependsOn).then(async (): Promise<pulumi.Resource[]> => {
+          await (leaderAtFirstChange = eventually("leader", 60, leader));
+          return [];
+        });
+        return { props, opts: { ...opts, dependsOn } };
+      };
+      new MesosCluster("mesos", await prepareCluster(spec), { transformations: [observe] });
     });
     await stack.up();
     if ((await leader()) === "master-1") await docker(["restart", "--time", "1", `${name}-master-1`]);
@@ -43,8 +51,10 @@ describe("a Pulumi program that scales from three masters down to one @long", ()
 
     count = 1;
     await stack.preview();
-    assert.equal(leaderWhenPrepared, leaving);
+    await stack.refresh({ runProgram: true });
+    await stack.up({ target: ["**Volume::*/zookeeper-1-data"] });
+    assert.equal(await leader(), leaving);
     await stack.up();
-    assert.equal(leaderWhenPrepared, "master-1");
+    assert.equal(await leaderAtFirstChange, "master-1");
   });
 });

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { dangerRefusal, dangerWarning } from "../../../automation/cluster/danger-text";
+import { changeSummary, dangerRefusal, dangerWarning } from "../../../automation/cluster/danger-text";
 import { reviewCluster } from "../../../config/compatibility/review";
 import { changesBetween } from "../../../plan/changes/changes";
 import { dangersOf } from "../../../plan/changes/dangers";
+import type { Deployed } from "../../../plan/cluster-change";
 import type { ClusterSpec } from "../../../config/spec";
 import { planCluster } from "../../../plan/cluster";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
@@ -51,5 +52,26 @@ describe("the warning about a dangerous change", () => {
   it("prints nothing for a harmless change", () => {
     const change = changeTo(of("a", "\nreadyTimeout: 5m"));
     assert.deepEqual([dangerRefusal(change), dangerWarning(change)], [undefined, undefined]);
+  });
+});
+
+describe("the summary of a change in a Pulumi program", () => {
+  const before = { applied: planOf(of("a")) } as Deployed;
+
+  it("describes the changes that the warning leaves out", () => {
+    const change = { ...changeTo(of("b", "\nmasters: { flags: { offer_timeout: 9mins } }")), before };
+    const harmless = { ...change, dangers: change.dangers.filter(({ id }) => id === "tasks-lost") };
+    assert.match(changeSummary(harmless) ?? "", /^changes to \S+:\n {2}masters: .*--offer_timeout.*9mins/);
+    assert.doesNotMatch(changeSummary(harmless) ?? "", /rack/);
+    assert.match(changeSummary({ ...change, dangers: [] }) ?? "", /rack:a -> rack:b/);
+  });
+
+  it("names a new cluster's version, and is silent if nothing changes", () => {
+    const change = changeTo(of("a"));
+    assert.match(
+      changeSummary({ ...change, before: undefined }) ?? "",
+      /Mesos 1\.11\.0 with 1 master and 1 agent$/,
+    );
+    assert.equal(changeSummary({ ...change, before }), undefined);
   });
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { reconcile } from "../../../automation/inventory/deployed";
 import type { StackState } from "../../../automation/pulumi/state";
+import { labelList } from "../../../components/hosts/docker-host";
 import { planCluster } from "../../../plan/cluster";
 import { asCreated, withLivingContainers } from "../../../plan/living-containers";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
@@ -28,9 +29,11 @@ function stateOf(plan: ClusterPlan, kept: object = plan): StackState {
       ...plan.volumes.map(({ key, name }) =>
         resource("docker:index/volume:Volume", key, { inputs: { name } }),
       ),
-      ...plan.containers.map(asCreated).map(({ key, image, argv, env }) => {
+      ...plan.containers.map(asCreated).map(({ key, image, argv, env, labels }) => {
         const envs = Object.entries(env).map((pair) => pair.join("="));
-        return resource("docker:index/container:Container", key, { inputs: { image, command: argv, envs } });
+        return resource("docker:index/container:Container", key, {
+          inputs: { image, command: argv, envs, labels: labelList(labels) },
+        });
       }),
     ],
   };
@@ -44,6 +47,12 @@ describe("reconciling the Pulumi state with the local cluster metadata", () => {
     assert.ok(upgraded.containers.some(({ madeWith }) => madeWith !== undefined));
     const { doubts, unknown, plan } = reconcile(stateOf(upgraded), { plan: upgraded, applied: true });
     assert.deepEqual({ doubts, unknown, plan }, { doubts: [], unknown: [], plan: upgraded });
+  });
+
+  it("forgets the original release of containers that were created anew after an upgrade", () => {
+    const anew = planOf("1.11.0");
+    const { doubts, plan, applied } = reconcile(stateOf(anew, upgraded), { plan: upgraded, applied: true });
+    assert.deepEqual({ doubts, plan, applied }, { doubts: [], plan: anew, applied: anew });
   });
 
   it("lists the containers that were replaced by an unfinished update", () => {

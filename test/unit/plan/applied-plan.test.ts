@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import { appliedPlan, withReplacements } from "../../../plan/applied-plan";
+import { changesBetween } from "../../../plan/changes/changes";
+import { contentChanges } from "../../../plan/changes/contents";
+import { planCluster } from "../../../plan/cluster";
+import { asCreated, withLivingContainers } from "../../../plan/living-containers";
+import type { Remains, StoredContainer } from "../../../plan/recovered-plan";
+import { unresolvedInputs } from "../../../plan/sample-inputs";
+import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { cluster, clusterFile } from "../config/problems";
+
+function planOf(version: string, agents: string, before?: ClusterPlan): ClusterPlan {
+  const spec = cluster(clusterFile(`mesos: { version: "${version}", image: apache }\nagents: [${agents}]`));
+  return withLivingContainers(planCluster(spec, unresolvedInputs(spec)), before);
+}
+
+function stored(container: ContainerPlan, id: string): StoredContainer {
+  const uploads = container.uploads.map((one) => [one.path, "content" in one ? one.content : "old"] as const);
+  return { ...asCreated(container), id, extraHosts: {}, uploads: new Map(uploads) };
+}
+
+/** The state of a cluster whose containers have their keys as ids, except those that `replaced` has created since. */
+function remainsOf(plan: ClusterPlan, replaced: readonly ContainerPlan[] = []): Remains {
+  return {
+    containers: new Map([
+      ...plan.containers.map((one) => [one.key, stored(one, one.key)] as const),
+      ...replaced.map((one) => [one.key, stored(one, "new")] as const),
+    ]),
+    volumes: new Map(plan.volumes.map(({ key, name }) => [key, name])),
+    ...{ labels: plan.labels, readiness: plan.readiness, wasReady: true },
+  };
+}
+
+const idsOf = ({ containers }: ClusterPlan): Record<string, string> =>
+  Object.fromEntries(containers.map(({ key }) => [key, key]));
+const only = ({ containers }: ClusterPlan, key: string): ContainerPlan =>
+  containers.find((one) => one.key === key)!;
+
+describe("the plan that a Pulumi program stores", () => {
+  const old = planOf("1.8.1", "{ count: 2 }");
+  const changed = planOf("1.8.1", "{ count: 2, env: { RACK: b } }", old);
+  const upgraded = planOf("1.11.0", "{ count: 2 }", old);
+  const after = (plan: ClusterPlan, ids: object, { checked = plan, remains = remainsOf(old) } = {}) =>
+    appliedPlan(plan, changesBetween(old, plan).operations, remains, {
+      containerIds: { ...idsOf(old), ...ids },
+      checked: checked.readiness.nodes,
+    });
+
+  it("is the new one only if every container that had to be replaced was", () => {
+    assert.equal(after(changed, { "agent-1": "new" }), undefined);
+    assert.deepEqual(after(changed, { "agent-1": "new", "agent-2": "newer" })?.plan, changed);
+  });
+
+  it("counts a replacement by an earlier update", () => {
+    const remains = remainsOf(old, [only(changed, "agent-1")]);
+    assert.deepEqual(after(changed, { "agent-1": "new", "agent-2": "newer" }, { remains })?.plan, changed);
+  });
+
+  it("stays if a container was not created, or an upgrade was not rolled out", () => {
+    assert.equal(after(planOf("1.8.1", "{ count: 3 }", old), {}), undefined);
+    assert.equal(after(upgraded, {}, { checked: old }), undefined);
+    assert.deepEqual(after(upgraded, {})?.plan, upgraded);
+  });
+
+  it("forgets the original release of a container that was created anew", () => {
+    const { plan } = after(upgraded, { "master-1": "new" })!;
+    assert.deepEqual(only(plan, "master-1"), only(planOf("1.11.0", "{ count: 2 }"), "master-1"));
+    assert.deepEqual(only(plan, "agent-1"), only(upgraded, "agent-1"));
+  });
+
+  it("is corrected for a container that an unfinished update has replaced", () => {
+    const remains = remainsOf(old, [only(changed, "agent-1")]);
+    const running = withReplacements({ plan: old, containerIds: idsOf(old) }, remains);
+    const replaced = (plan: ClusterPlan): string[] =>
+      changesBetween(running, plan).operations.flatMap(({ kind, key }) =>
+        kind === "container" ? [key] : [],
+      );
+    assert.deepEqual([replaced(old), replaced(changed)], [["agent-1"], ["agent-2"]]);
+  });
+});
+
+describe("a change in the content of a secret", () => {
+  const plan = planOf("1.8.1", "{ count: 1, env: { MESOS_CREDENTIAL: { secret: { env: TOKEN } } } }");
+  const changes = (content: string) =>
+    contentChanges(plan, [], remainsOf(plan), { "agents[0].env.MESOS_CREDENTIAL": content });
+
+  it("ends the agent's tasks, and is described without the content", () => {
+    assert.deepEqual(changes("old"), []);
+    const [{ subject, dangers }] = changes("planted") as [ReturnType<typeof changes>[0]];
+    assert.deepEqual([subject, dangers], ["agent-1", ["tasks-lost"]]);
+    assert.doesNotMatch(JSON.stringify(changes("planted")), /planted/);
+  });
+});
