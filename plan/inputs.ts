@@ -23,6 +23,11 @@ export interface ResolvedImage {
   readonly sameCommitAs?: string;
   /** The flags in the `--help` of an unlisted build's master or agent. Absent for other images, or if it printed none. */
   readonly flags?: readonly string[];
+  /**
+   * For an image on other hosts that is made from the user's files: a hash of those files and of the image's settings.
+   * Another machine would build a different image from them, so the image stays pinned while this hash is unchanged.
+   */
+  readonly madeFrom?: string;
 }
 
 /** The information that planning needs besides the spec. It is gathered before planning starts. */

@@ -61,7 +61,7 @@ export interface SshHostPlan {
   readonly kind: "ssh";
   /** The host's name in the spec, such as `h1`. */
   readonly key: string;
-  readonly login: SshLogin;
+  readonly login: HostLogin;
   /** The IPv4 address at which the other hosts reach this host. */
   readonly ip: string;
   /**
@@ -69,6 +69,18 @@ export interface SshHostPlan {
    * machine is replaced.
    */
   readonly machine?: string;
+}
+
+/** A login that may take its key and known hosts from a stack rather than from files. */
+export interface HostLogin extends SshLogin {
+  readonly stored?: StoredIn | undefined;
+}
+
+/** The stack that has a login's key and known hosts, as a secret. */
+export interface StoredIn {
+  /** The stack's full name: `organization/project/stack`. */
+  readonly stack: string;
+  readonly cluster: string;
 }
 
 /** The setup that the cluster requires on a host. */

@@ -33,13 +33,18 @@ export async function cgroupViews(
       );
     }
     const library = deployedLibrary(deployed, processor) ?? (await cgroupViewLibrary(processor, options));
-    views[owner] = { processor, library, imagePreload: await preloadOf(id) };
+    views[owner] = { processor, library, imagePreload: await preloadOf(id, deployed) };
   }
   return views;
 }
 
-async function preloadOf(image: string): Promise<string | undefined> {
+async function preloadOf(image: string, deployed: ClusterPlan | undefined): Promise<string | undefined> {
   const [found] = await inspectImages([image]);
+  if (found === undefined) {
+    // Only the hosts have the image. Its agents there list the image's libraries after ours.
+    const agent = deployed?.containers.find((one) => one.role === "agent" && one.image === image);
+    return agent?.env.LD_PRELOAD?.split(":").slice(1).join(":");
+  }
   const prefix = "LD_PRELOAD=";
-  return found?.Config?.Env?.findLast((variable) => variable.startsWith(prefix))?.slice(prefix.length);
+  return found.Config?.Env?.findLast((variable) => variable.startsWith(prefix))?.slice(prefix.length);
 }

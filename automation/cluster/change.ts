@@ -7,9 +7,11 @@ import { dangersOf } from "../../plan/changes/dangers";
 import { same } from "../../plan/changes/same";
 import type { ClusterChange, Deployed } from "../../plan/cluster-change";
 import { contentsOf } from "../../plan/contents";
+import { portablePlan } from "../../plan/hosts/logins";
 import type { Ownership, PlanInputs } from "../../plan/inputs";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import type { ClusterPlan } from "../../plan/types";
+import { hostsWithImages } from "../images/on-hosts";
 import { isFullyRunning } from "../inventory/engine-labels";
 import { checkCertificates } from "../system/certificates";
 import { requireOpenssl } from "./authority";
@@ -58,7 +60,8 @@ export async function planChange(spec: ClusterSpec, options: ChangeOptions): Pro
   // to lose.
   const running = before?.ownership === undefined ? undefined : before;
   const kept = keptImages(spec, running?.plan);
-  const images = options.images ?? (await findImages(spec, { say, signal, refresh, kept }));
+  const hosts = hostsWithImages(spec, running?.plan);
+  const images = options.images ?? (await findImages(spec, { say, signal, refresh, kept, hosts }));
   const prepared = await prepareCluster(spec, ownership, images, {
     say,
     signal,
@@ -68,7 +71,10 @@ export async function planChange(spec: ClusterSpec, options: ChangeOptions): Pro
   });
   const after = await withClusterPasswords(prepared, running !== undefined);
 
-  const diff = changesBetween(before?.applied ?? emptyPlan(after.plan), after.plan);
+  const diff = changesBetween(
+    portablePlan(before?.applied ?? emptyPlan(after.plan)),
+    portablePlan(after.plan),
+  );
   const dangers = running?.applied === undefined ? [] : dangersOf(diff.changes, review);
   const needsRefresh = await mayDifferFromState(spec, before);
   return {

@@ -1,6 +1,7 @@
 import type { Stack } from "@pulumi/pulumi/automation";
 import { failureMessage } from "../../engine/failure";
 import { machineUrns } from "../hosts/gcp/leftovers";
+import { isWrongPassphrase } from "../pulumi/failure";
 import { otherHolder } from "../pulumi/stack-lock";
 
 /** The result of destroying a stack. On success, both fields are undefined. */
@@ -36,6 +37,7 @@ export async function destroyStack(
     } catch (error) {
       const holder = otherHolder(error);
       if (holder !== undefined) return { holder };
+      if (isWrongPassphrase(failureMessage(error))) return { failure: failureMessage(error) };
       // Release the stack's lock, because a killed run may have left it behind and caused this failure. Any
       // half-created resources from that run are found by their labels and removed later.
       if (tries > 1) onProgress("the removal failed; trying once more");

@@ -1,12 +1,14 @@
 import type { Stack } from "@pulumi/pulumi/automation";
+import { closeBridges, openBridges } from "../hosts/provider-connections";
 import { isPool, readRecord } from "../inventory/cluster-record";
-import { lastUpdateFailed } from "../inventory/deployed";
+import { lastUpdateFailed, readResources } from "../inventory/deployed";
 import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
 import { removeUnusedLoginFiles } from "../inventory/login-files";
 import { forgetWarm } from "../inventory/warm-record";
 import { forgetProgramPlan } from "../inventory/program-record";
 import { forgetHosts, removeEverywhere } from "./removal";
 import { lockFolder, project } from "../pulumi/backend";
+import { isWrongPassphrase } from "../pulumi/failure";
 import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { lockHolder } from "../pulumi/stack-lock";
 import type { DownJob } from "../worker/protocol";
@@ -39,12 +41,19 @@ export async function takeDown(
   const holder = lockHolder(name);
   if (holder !== undefined) return [`all of ${name}, which process ${holder} is using`];
   const stack = onlyContainers(name) ? undefined : (known ?? (await readableStack(name)));
+  // Another machine may have created the cluster, so that only its state knows of its hosts.
+  const resources = stack === undefined ? [] : await readResources(name, stack).catch(() => []);
   if (forget.length > 0) await forgetHosts(name, forget, stack);
+  const hosts = recordedHosts(name);
   const pool = isPool(readRecord(name));
   // Check the target as well as the recorded hosts, because a cloud network or service account may exist before
   // the first machine is recorded.
   const machines =
-    readRecord(name)?.target === "gcp" || recordedHosts(name).some(({ made }) => made === true);
+    readRecord(name)?.target === "gcp" ||
+    hosts.some(({ made }) => made === true) ||
+    resources.some(({ type }) => type.startsWith("gcp:"));
+  if (stack !== undefined && !machines) openBridges(name, hosts);
+  await using _bridges = { [Symbol.asyncDispose]: () => closeBridges(name, hosts) };
   if (!machines) {
     await detachOthers(name, removeAttached, onProgress);
     if (lastUpdateFailed(name)) await killForgottenProcesses(name);
@@ -59,6 +68,9 @@ export async function takeDown(
     return [
       `all of ${name}, which ${other} is using\n  wait until it finishes, or if that process has died, run: pulumi cancel organization/${project}/${name}`,
     ];
+  // Removal by label would leave the hosts' firewall rules, and delete the only state that can undo them.
+  if (hosts.length > 0 && failure !== undefined && isWrongPassphrase(failure))
+    return [`all of ${name}: ${failure}`];
   if (machines && stack !== undefined && failure !== undefined)
     return [await (await import("../hosts/gcp/leftovers.js")).gcpLeftoversMessage(name, stack, failure)];
   // Only the local record is left to delete, because deleting the machines also deleted everything on them.

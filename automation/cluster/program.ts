@@ -1,4 +1,3 @@
-import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClientAccess } from "../../components/client-access";
 import { MesosCluster, type MesosClusterArgs } from "../../components/mesos-cluster";
@@ -8,12 +7,14 @@ import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { gcpConnections } from "../hosts/gcp/connections";
 import { declareMachines, type MachineOptions } from "../hosts/gcp/machines";
 import { registryOf } from "../images/registry/look-up";
+import { linkInstallation } from "../system/installation";
 import { readContents } from "../system/secrets";
-import { connections } from "../hosts/provider-connections";
+import { connections, ownStack } from "../hosts/connections";
 import { withKeyRemoval } from "../hosts/key-removal";
 import { withRemoteCommands } from "../hosts/remote-commands";
 import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
 import { contentsOf } from "../../plan/contents";
+import { portablePlan } from "../../plan/hosts/logins";
 import { usesTls } from "../../plan/scheme";
 import type { ProgramCluster } from "./change-in-program";
 import { earlierCredentials, generatedInProgram } from "./generated";
@@ -62,14 +63,15 @@ export async function clusterArgs(
   const hosts = spec.target.kind === "local" ? reached : await withRemoteCommands(spec.name, reached);
   // Any other cluster leaves only its plan, which has no secret and makes no command wait for a host.
   const leavesFiles = spec.target.kind !== "local" || usesTls(plan);
+  if (own !== undefined && !pulumi.runtime.isDryRun()) linkInstallation();
   return {
-    plan,
+    plan: portablePlan(plan, ownStack()),
     files,
     secrets: { ...secrets, ...(await earlierCredentials(prepared, secrets)), ...generated?.secrets },
     generated: generated?.values,
     hosts: own !== undefined && leavesFiles ? withKeyRemoval(spec.name, hosts, own.parent) : hosts,
     delivery: {
-      program: path.join(__dirname, "..", "images", "deliver-main.js"),
+      cluster: spec.name,
       registry: registryOf(spec.registry),
     },
   };

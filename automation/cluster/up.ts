@@ -9,6 +9,7 @@ import { rollOut } from "../../readiness/rollout";
 import { cellStartsVariable, newClusterVariable, reportVariable } from "../../readiness/variables";
 import { refusalOfUpdate } from "../hosts/gcp/refusals";
 import { updateSshRule } from "../hosts/gcp/ssh-access";
+import { openBridgesForRefresh } from "../hosts/provider-connections";
 import { changeRecord, recordCluster } from "../inventory/cluster-record";
 import { isStillDeployed } from "../inventory/deployed";
 import { holdCluster, type Hold } from "../inventory/hold";
@@ -80,6 +81,7 @@ async function applyChange(change: ClusterChange, options: Progress): Promise<Br
     const engine = await selectedEngine();
     // Record a new cluster before its stack exists. If this process is killed, the record tells `gc` whose stack it is.
     if (before === undefined) recordCluster(after, engine);
+    if (before !== undefined) await openBridgesForRefresh(spec.name, recordedHosts(spec.name), plan.hosts);
     const opened = await open(after, options);
     stack = opened.stack;
     if (opened.existed) {

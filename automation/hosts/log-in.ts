@@ -1,8 +1,12 @@
 import * as os from "node:os";
-import type { ClusterSpec, SshHostSpec } from "../../config/spec";
+import type { ClusterSpec, SshHostSpec, SshLogin } from "../../config/spec";
 import type { WorkOptions } from "../../engine/docker-stream";
-import { LoginError, SshLink } from "../../engine/ssh/link";
+import { isDenial, type LoginError, SshLink } from "../../engine/ssh/link";
+import type { Reachable } from "../../engine/ssh/login";
 import { sshSettings } from "../../engine/ssh/settings";
+import { hasFiles, isSameLogin } from "../../engine/ssh/stored-login";
+import { ownFiles, portableLogin } from "../../plan/hosts/logins";
+import type { HostLogin } from "../../plan/types";
 import { recordedHosts } from "../inventory/host-record";
 import { checkHost } from "./check";
 import { usableLogin } from "./logins";
@@ -19,15 +23,16 @@ export async function logIn(
 ): Promise<SshLink> {
   const { port, users } = await choices(host, spec.name);
   const open = (user: string): Promise<SshLink> =>
-    SshLink.open(
+    withOwnOrStoredKey(
       { key: host.name, login: usableLogin({ ...host, login: { ...host.login, port, user } }) },
+      spec.name,
       signal,
     );
   const denials: LoginError[] = [];
   let unfit: string | undefined;
   for (const user of users) {
     const link = await open(user).catch((error: unknown) => {
-      if (!(error instanceof LoginError) || error.kind !== "denied") throw error;
+      if (!isDenial(error)) throw error;
       denials.push(error);
     });
     if (link === undefined) continue;
@@ -42,6 +47,30 @@ export async function logIn(
   // Prefer a user who can log in, so that the host's check says what that user lacks.
   if (unfit !== undefined) return open(unfit);
   throw denials[0] ?? new Error(`there is no user to try on ${host.name}`);
+}
+
+/** Logs in with the files that the cluster's file names. If they are missing here or refused, the stack's copies are used. */
+async function withOwnOrStoredKey(
+  host: Reachable,
+  cluster: string,
+  signal: AbortSignal | undefined,
+): Promise<SshLink> {
+  const { key, login } = host;
+  const stored = ownFiles(login).length === 0 ? undefined : storedLogin(cluster, login);
+  try {
+    if (stored === undefined || hasFiles(login)) return await SshLink.open(host, signal);
+  } catch (error) {
+    if (stored === undefined || !isDenial(error)) throw error;
+  }
+  return SshLink.open({ key, login: stored }, signal);
+}
+
+function storedLogin(cluster: string, login: SshLogin): HostLogin | undefined {
+  // The cluster's file may name a new host key for the same machine.
+  const { hostKey } = login;
+  const { stored } =
+    recordedHosts(cluster).find((one) => isSameLogin({ ...one.login, hostKey }, login))?.login ?? {};
+  return stored && portableLogin(login, stored);
 }
 
 /**

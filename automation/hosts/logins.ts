@@ -28,8 +28,8 @@ function absolute(file: string): string {
 }
 
 /**
- * Writes a known_hosts file with only the pinned key. The file must persist, because Pulumi's providers read
- * it on every connection.
+ * Writes a known_hosts file with only the pinned key. The file must persist, because the providers in a stack of an
+ * earlier release read it on every connection.
  */
 function pinned(login: SshLogin, hostKey: string): string {
   const line = pinnedLine(login, hostKey);

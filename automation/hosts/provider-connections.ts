@@ -1,102 +1,80 @@
 import { createHash } from "node:crypto";
-import { mkdirSync } from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
-import type { HostConnection } from "../../components/hosts/connection";
-import { localHost } from "../../plan/host-choice";
-import type { PreparedCluster } from "../../plan/prepared-cluster";
-import type { SshHostPlan } from "../../plan/types";
 import { helperCommand, helperVariables } from "../../engine/helper-command";
+import { startProgram } from "../../engine/program";
 import { bridgeOptions } from "../../engine/ssh/helpers";
-import { pathOption, type Reachable, sshDestination, sshOptions } from "../../engine/ssh/login";
-import { sshSettings } from "../../engine/ssh/settings";
-import { engineAddress } from "../../engine/docker-address";
-import { collect, startProgram } from "../../engine/program";
+import { type Reachable, sshDestination } from "../../engine/ssh/login";
+import { isSameLogin } from "../../engine/ssh/stored-login";
+import type { HostPlan, SshHostPlan } from "../../plan/types";
+import { workerVariable } from "../system/leftover-processes";
 
 /** How long an idle connection stays open, in seconds. */
 const idleSeconds = 60;
 
-/** Builds Pulumi's connection to each host's Docker engine, keyed by host. */
-export async function connections({
-  plan,
-  localEngine,
-}: PreparedCluster): Promise<Record<string, HostConnection>> {
-  const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
-  if (remote.length === 0) return { [localHost]: { engine: await engineAddress(), ...localEngine } };
-  const prepared = new Set(plan.setups.filter(({ prepare }) => prepare).map(({ host }) => host));
-  const entries = await Promise.all(
-    remote.map(async (host): Promise<[string, HostConnection]> => {
-      const { address, ...login } = host.login;
-      const options = await workingOptions(host, plan.cluster);
-      // Stop new sessions from using the shared connection. Preparing a host may add its user to the docker group, but
-      // an existing connection keeps the old groups. The provider opens a new one after the preparation.
-      if (prepared.has(host.key)) await ssh(["-Ostop", ...options], host);
-      const shell = { ...login, host: address, privateKey: undefined };
-      return [host.key, { engine: engineUrl(host), sshOptions: options, login: host.login, shell }];
-    }),
-  );
-  return Object.fromEntries(entries);
-}
-
 /** The address of a host's engine for Pulumi's Docker provider. */
 export function engineUrl({ login: { user, address, port } }: Reachable): string {
-  // An unusual name, such as a domain account, can only have come from the ssh configuration, which supplies it again.
+  // The bridge has the real login, so a name that a URL cannot hold, such as a domain account, is left out.
   return `ssh://${/^[\w.-]+$/.test(user) ? `${user}@` : ""}${address}:${port}`;
 }
 
-/** The options with which the Docker provider's ssh logs in to the host. */
-export async function directOptions(host: Reachable, cluster: string): Promise<string[]> {
-  const { login } = host;
-  return [...sshOptions(login, await sshSettings(sshDestination(login))), ...sharing([cluster, login])];
-}
-
 /**
- * Chooses the provider's ssh options by trying them. The bridge is needed if the login shell prints anything, or if only
- * the user's own connection gets in. Trying also opens the shared connection, without which the provider would open many
- * at once and exceed sshd's default MaxStartups limit.
+ * The options for the Docker provider's ssh, which talks to our bridge (engine/ssh/bridge-main.ts). They depend neither
+ * on this machine nor on its ssh. All of a provider's ssh processes share one bridge, which ends when it is idle.
+ * @param socketOf the login that the shared connection is named after
  */
-async function workingOptions(host: Reachable, cluster: string): Promise<string[]> {
-  const direct = await directOptions(host, cluster);
-  if ((await ssh(direct, host, "echo ok")) === "ok\n") return direct;
-  await ssh(["-Ostop", ...direct], host);
-  const order = Buffer.from(JSON.stringify({ key: host.key, login: host.login })).toString("base64url");
-  const bridged = [
+export function providerOptions(cluster: string, { key, login }: Reachable, socketOf = login): string[] {
+  const order = Buffer.from(JSON.stringify({ key, login })).toString("base64url");
+  const { address, port, user, hostKey } = socketOf;
+  const name = createHash("sha256")
+    .update(JSON.stringify([cluster, address, port, user, hostKey]))
+    .digest("hex");
+  return [
     ...bridgeOptions([...helperCommand("engine/ssh/bridge-main"), order]),
-    ...sharing([cluster, order]),
+    // ssh expands the tilde. The name is short, because socket paths are limited in length.
+    ...[
+      "-oControlMaster=auto",
+      `-oControlPath=~/.ssh/mm-${name.slice(0, 10)}`,
+      `-oControlPersist=${idleSeconds}`,
+    ],
   ];
-  // A failure is ignored here, because the provider reports it.
-  await ssh(bridged, host, "true");
-  return bridged;
-}
-
-/** Runs ssh and returns its stdout. */
-async function ssh(options: readonly string[], { login }: Reachable, ...command: string[]): Promise<string> {
-  // Do not pipe stderr, because ssh's background control master may keep it open. Detach ssh, so that Ctrl-C does not
-  // cut the connection while Pulumi finishes its operations.
-  const { child, ended } = startProgram("ssh", [...options, ...sshDestination(login), ...command], {
-    stdio: ["ignore", "pipe", "ignore"],
-    env: helperVariables(),
-    timeout: 30,
-    detached: true,
-  });
-  const stdout = collect(child.stdout);
-  await ended;
-  return stdout();
-}
-
-/** The options with which all of a provider's ssh processes share one connection, which closes when idle. */
-function sharing(identity: unknown): string[] {
-  const socket = controlPath(identity);
-  // Create the folder for the control socket, because ssh does not create it.
-  mkdirSync(path.dirname(socket), { recursive: true, mode: 0o700 });
-  return ["-oControlMaster=auto", pathOption("ControlPath", socket), `-oControlPersist=${idleSeconds}`];
 }
 
 /**
- * Returns the path of ssh's control socket. The path must be short, because socket paths are limited in length.
- * It must also be stable, because it is stored in Pulumi's state with the provider's settings.
+ * Starts each host's bridge while Pulumi is still busy with other things. The provider would otherwise start one for each
+ * of its first requests. A failure is ignored, because the provider reports it.
  */
-function controlPath(identity: unknown): string {
-  const name = createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 10);
-  return path.join(os.homedir(), ".ssh", `mm-${name}`);
+export function openBridges(cluster: string, hosts: readonly Reachable[]): void {
+  for (const host of hosts) void ssh(providerOptions(cluster, host), host, "true");
+}
+
+/**
+ * Opens the bridges for a refresh, which comes before the program and so uses the logins in the state. If a host's login
+ * has changed, as with a new host key, the bridge that those settings lead to uses the new one.
+ */
+export async function openBridgesForRefresh(
+  cluster: string,
+  deployed: readonly SshHostPlan[],
+  planned: readonly HostPlan[],
+): Promise<void> {
+  for (const old of deployed) {
+    const now = planned.find(
+      (host) => host.kind === "ssh" && host.ip === old.ip && host.login.address !== "",
+    );
+    if (now?.kind !== "ssh" || isSameLogin(old.login, now.login)) openBridges(cluster, [old]);
+    else {
+      await closeBridges(cluster, [old]);
+      await ssh(providerOptions(cluster, now, old.login), now, "true");
+    }
+  }
+}
+
+export async function closeBridges(cluster: string, hosts: readonly Reachable[]): Promise<void> {
+  await Promise.all(hosts.map((host) => ssh(["-Oexit", ...providerOptions(cluster, host)], host)));
+}
+
+function ssh(options: readonly string[], { login }: Reachable, ...command: string[]): Promise<unknown> {
+  // Pipe nothing, because ssh's background control master may keep a pipe open. Detach ssh, so that Ctrl-C does not cut
+  // the connection while Pulumi finishes its operations. A removal uses the bridge too, so it is not a leftover process.
+  const env = { ...helperVariables(), [workerVariable]: undefined };
+  const args = [...options, ...sshDestination(login), ...command];
+  return startProgram("ssh", args, { stdio: "ignore", env, timeout: 30, detached: true }).ended;
 }

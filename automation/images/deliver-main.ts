@@ -1,15 +1,18 @@
 import { text } from "node:stream/consumers";
-import type { SshLogin } from "../../config/spec";
 import { HostError, SshLink } from "../../engine/ssh/link";
+import type { Reachable } from "../../engine/ssh/login";
 import { survivingKill } from "../../engine/survive-kill";
-import { deliver } from "./deliver";
+import { recordedHosts } from "../inventory/host-record";
+import { deliver, deliverFromPeers } from "./deliver";
+import { findImage } from "./engine-images";
 import type { Registry } from "./registry/login";
 
 interface Order {
   readonly id: string;
   readonly reference: string;
   readonly registry?: Registry;
-  readonly host: { readonly key: string; readonly login: SshLogin };
+  readonly host: Reachable;
+  readonly cluster?: string;
 }
 
 /**
@@ -21,13 +24,24 @@ async function main(): Promise<number> {
   return survivingKill(input, (signal) => carryOut(JSON.parse(input) as Order, signal));
 }
 
-async function carryOut({ id, reference, registry, host }: Order, signal: AbortSignal): Promise<number> {
+async function carryOut(
+  { id, reference, registry, host, cluster }: Order,
+  signal: AbortSignal,
+): Promise<number> {
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
   try {
     const link = await SshLink.open(host, signal);
     try {
       const delivery = { say, signal, registry };
-      const delivered = await deliver({ id, reference }, { key: host.key, engine: link.engine }, delivery);
+      const target = { key: host.key, engine: link.engine };
+      const delivered =
+        cluster === undefined || (await findImage(id)) !== undefined
+          ? await deliver({ id, reference }, target, delivery)
+          : await deliverFromPeers({ id, reference }, target, delivery, {
+              peers: recordedHosts(cluster),
+              // Pulumi passes on what this command printed the last time.
+              earlierId: /^sha256:\w+$/.exec(process.env.PULUMI_COMMAND_STDOUT ?? "")?.[0],
+            });
       if (delivered.id !== id) process.stdout.write(delivered.id);
     } finally {
       await link.close();

@@ -1,11 +1,14 @@
 import type { ResolvedImage } from "../../plan/inputs";
 import { PreconditionError } from "../../engine/precondition";
+import type { SshHostPlan } from "../../plan/types";
+import { type Engine, onHosts } from "../inventory/all-engines";
 import { buildPrefix } from "./build/docker-build";
 import { findImage, loadedImages } from "./engine-images";
 import { dockerSource } from "../../engine/docker-source";
 import { type WorkOptions, dockerStream } from "../../engine/docker-stream";
 import { enginePlatform, samePlatform } from "./platform";
 import type { Registry } from "./registry/login";
+import { findPinned } from "./on-hosts";
 import { measured } from "./transfer-progress";
 import { isConverted } from "./registry/schema-1/converted-name";
 import { pull } from "./registry/pull";
@@ -25,6 +28,8 @@ type Deliverable = Pick<ResolvedImage, "id" | "reference">;
 export interface Delivery extends WorkOptions {
   /** The registry that the host tries to pull from before the image is uploaded. */
   readonly registry: Registry | undefined;
+  /** The address of the engine that has the image. Default: this machine's. */
+  readonly from?: string | undefined;
 }
 
 /**
@@ -45,11 +50,8 @@ const sendTimeout = 1800;
  */
 export async function deliver(image: Deliverable, host: ImageHost, delivery: Delivery): Promise<Delivered> {
   const { id, reference } = image;
-  const own = await findImage(id);
-  if (own === undefined)
-    throw new PreconditionError(
-      `this machine's engine has lost ${reference} (${id})\npass --refresh-images to get it again`,
-    );
+  const own = await findImage(id, delivery.from);
+  if (own === undefined) throw lost(image);
   /** Returns the image's id on the host, if the host has this exact image under one of the given names. */
   const idOnHost = async (names: readonly string[]): Promise<string | undefined> => {
     for (const name of names) {
@@ -78,6 +80,38 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
   throw new PreconditionError(`host ${host.key} received ${reference}, but its engine does not have it`);
 }
 
+/**
+ * Delivers an image that this machine's engine lacks, because another machine created the cluster. The host keeps the
+ * copy that it has, or gets that of another host.
+ * @param peers the cluster's other hosts
+ * @param earlierId the id that an earlier delivery reported for this host, if any
+ */
+export async function deliverFromPeers(
+  image: Deliverable,
+  host: ImageHost,
+  delivery: Delivery,
+  { peers, earlierId }: { readonly peers: readonly SshHostPlan[]; readonly earlierId: string | undefined },
+): Promise<Delivered> {
+  const present = await findPinned({ ...image, id: earlierId ?? image.id }, host.engine);
+  if (present !== undefined) return { how: "present", id: present.id };
+  for (const peer of peers) {
+    const copy = async ({ engine }: Engine): Promise<Delivered | undefined> => {
+      const found = await findPinned(image, engine);
+      return found && deliver({ ...image, id: found.id }, host, { ...delivery, from: engine });
+    };
+    const { found, unreachable } = await onHosts([peer], copy, false);
+    if (found[0] !== undefined) return found[0];
+    for (const { why } of unreachable) delivery.say(why);
+  }
+  throw lost(image);
+}
+
+function lost({ id, reference }: Deliverable): PreconditionError {
+  return new PreconditionError(
+    `this machine's engine has lost ${reference} (${id})\npass --refresh-images to get it again`,
+  );
+}
+
 async function refuseOtherPlatform(
   reference: string,
   own: string,
@@ -93,9 +127,9 @@ async function refuseOtherPlatform(
 /** Uploads the image, and returns the names under which the host's engine loaded it. */
 async function send(image: Deliverable, { engine }: ImageHost, delivery: Delivery): Promise<string[]> {
   // Send the image by name if the name still refers to it, because `docker image prune` removes unnamed images.
-  const named = (await findImage(image.reference))?.id === image.id;
+  const named = (await findImage(image.reference, delivery.from))?.id === image.id;
   const name = named ? image.reference : image.id;
-  const saved = dockerSource(["save", name]);
+  const saved = dockerSource(["save", name], { engine: delivery.from });
   const stdin = saved.output.pipe(measured(`sending ${image.reference}`, undefined, delivery.say));
   const { signal } = delivery;
   try {

@@ -1,11 +1,14 @@
 import type { ClusterSpec } from "../../config/spec";
 import { clusterdVersions } from "../../mesos/images/clusterd";
 import type { PlanInputs, ResolvedImage } from "../../plan/inputs";
+import type { SshHostPlan } from "../../plan/types";
 import { DockerError, NoEngineError } from "../../engine/docker";
 import { PreconditionError } from "../../engine/precondition";
 import { withBuildFlags } from "./build-flags";
+import { contentHash } from "./content-hash";
 import { requireRunnable } from "./emulation";
 import { findImage } from "./engine-images";
+import { isOnHosts } from "./on-hosts";
 import { architectureOf, processorOf, samePlatform, x86 } from "./platform";
 import { requireEmulation } from "./sources/apache/apache";
 import type { WorkOptions } from "../../engine/docker-stream";
@@ -18,7 +21,8 @@ import { pullOrConvert, registryOf, type Answer, type Found, type ImageOptions }
 import { mesosDnsImage } from "./sources/mesos-dns";
 import { marathonImage } from "./sources/marathon";
 import { mesosImage } from "./sources/mesos";
-import { hasFiles, prefersTwin, type Source } from "./sources/user-image";
+import { sourceHash, withoutMachinePaths } from "./sources/source-files";
+import { hasFiles, pathOf, prefersTwin, type Source } from "./sources/user-image";
 import { zookeeperImage } from "./sources/zookeeper";
 import { sectionOf } from "../../plan/containers/user-containers";
 import { containerImage } from "./sources/container-image";
@@ -28,6 +32,8 @@ export interface ResolveOptions extends WorkOptions {
   readonly platform?: string | undefined;
   /** Previously resolved images. Each image is reused as long as its settings are unchanged. */
   readonly kept?: PlanInputs["images"] | undefined;
+  /** The hosts that may have the `kept` images, if this engine does not. */
+  readonly hosts?: readonly SshHostPlan[];
   /** Whether to resolve every image again, even if it is pinned or the engine already has it. Default: false. */
   readonly refresh?: boolean;
   /** Whether agents may use Docker proxies. Default: true. */
@@ -40,6 +46,7 @@ export interface ResolveOptions extends WorkOptions {
 interface ImageRequest {
   /** The cluster component that runs the image, such as `masters` or `agents[0]`. */
   readonly owner: string;
+  /** The request as JSON, which may name files of this machine. Stacks store its `storedKey`. */
   readonly asked: string;
   /** Where the image comes from. Undefined means any available source. */
   readonly source: Source | undefined;
@@ -55,7 +62,7 @@ interface ImageRequest {
 
 /**
  * Finds, loads or builds every image that a cluster needs. A pinned image is reused without contacting a
- * registry, unless it is built from the user's files or `refresh` is set.
+ * registry, unless `refresh` is set, or it is built from files of the user's that may have changed.
  * @throws PreconditionError if an image is unavailable, or lacks a flag
  */
 export async function resolveImages(
@@ -67,12 +74,11 @@ export async function resolveImages(
   const inTurn = async (some: readonly ImageRequest[]): Promise<PlanInputs["images"]> => {
     const images: Record<string, ResolvedImage> = {};
     for (const request of some) {
-      const answer = await resolve(request, options, resolving)
+      const image = await resolve(request, options, resolving)
         .then((found) => usable(found, request, options))
         .catch((error: unknown) => {
           throw explained(error, request);
         });
-      const image = { asked: request.asked, ...answer };
       const before = resolving.kept?.[request.owner];
       if (before?.asked === image.asked && before.id !== image.id)
         say(`${request.owner}: ${image.reference} is now ${image.id} (it was ${before.id})`);
@@ -97,7 +103,11 @@ export async function resolveImages(
  * so changing their format would make every running cluster resolve its images again.
  */
 export function imageRequestKeys(spec: ClusterSpec): Record<string, string> {
-  return Object.fromEntries(requests(spec).map(({ owner, asked }) => [owner, asked]));
+  return Object.fromEntries(requests(spec).map(({ owner, asked }) => [owner, storedKey(asked)]));
+}
+
+function storedKey(asked: string): string {
+  return JSON.stringify(JSON.parse(asked), withoutMachinePaths);
 }
 
 /** Lists where a cluster's images would come from. */
@@ -208,10 +218,10 @@ export async function checkPlatform(
 
 /** Returns the image if the hosts or the local engine can run it. @throws PreconditionError */
 async function usable(
-  image: Answer,
+  image: ResolvedImage,
   { owner }: ImageRequest,
   { platform, signal }: ImageOptions,
-): Promise<Answer> {
+): Promise<ResolvedImage> {
   // An earlier release may have pinned an image for which containerd's store reported no platform.
   if (architectureOf(image.platform) === "") return image;
   if (platform === undefined) await requireRunnable(image, `${owner}: ${image.reference}`, signal);
@@ -237,35 +247,53 @@ async function resolve(
   request: ImageRequest,
   options: ImageOptions,
   resolving: ResolveOptions,
-): Promise<Answer> {
-  const kept = resolving.kept?.[request.owner];
-  if (kept !== undefined && [request.asked, request.legacyKey].includes(kept.asked) && !options.refresh) {
-    const reusable = await canReusePinned(kept, request, options);
-    if (reusable) return kept;
-  }
+): Promise<ResolvedImage> {
+  const asked = storedKey(request.asked);
+  const kept = options.refresh ? undefined : resolving.kept?.[request.owner];
+  const files = [request.source, request.twinSource]
+    .filter((source) => source !== undefined)
+    .filter(hasFiles);
+  const madeFrom = options.platform === undefined ? undefined : await inputsHash(request, files);
+  const isPinned =
+    files.length > 0
+      ? madeFrom !== undefined && kept?.madeFrom === madeFrom
+      : kept !== undefined && [asked, request.legacyKey].includes(storedKey(kept.asked));
+  if (kept !== undefined && isPinned && (await canReusePinned(kept, request, options, resolving.hosts ?? [])))
+    return { ...kept, asked: kept.asked === request.legacyKey ? kept.asked : asked };
   const key = `${options.platform ?? ""}${request.asked}`;
-  const known = resolving.known?.get(key);
-  if (known !== undefined) return known;
-  const found = request.find(options);
+  const found = resolving.known?.get(key) ?? request.find(options);
   resolving.known?.set(key, found);
-  return found;
+  return { asked, ...(await found), ...(madeFrom === undefined ? {} : { madeFrom }) };
+}
+
+/** Hashes a request together with the user's files that it names, wherever they are. Undefined if it names none. */
+async function inputsHash(
+  { owner, asked }: ImageRequest,
+  [source]: readonly Source[],
+): Promise<string | undefined> {
+  const files = source && (await sourceHash(source, owner.startsWith(sectionOf(""))));
+  if (source === undefined || files === undefined) return undefined;
+  const settings = JSON.stringify(JSON.parse(asked), (_, value: unknown) =>
+    value === pathOf(source) ? "" : value,
+  );
+  return contentHash([], settings, files);
 }
 
 /**
- * Whether a previously resolved image can be reused. An image built from the user's files is not reused while those
- * files exist, because they may have changed. Images that contain our own programs are reused, so that updating
- * mesos-matrix does not replace running containers. An image that is missing from the engine is pulled by digest.
+ * Whether a previously resolved image is still available. Images that contain our own programs are reused too, so that
+ * updating mesos-matrix does not replace running containers. An image that neither the engine nor the cluster's hosts
+ * have is pulled by digest.
  */
 async function canReusePinned(
   kept: ResolvedImage,
-  { owner, source, twinSource }: ImageRequest,
+  { owner }: ImageRequest,
   options: ImageOptions,
+  hosts: readonly SshHostPlan[],
 ): Promise<boolean> {
-  if (hasFiles(source) || hasFiles(twinSource)) return false;
-  const present = await findImage(kept.id);
+  const present = (await findImage(kept.id)) ?? ((await isOnHosts(kept, hosts)) ? kept : undefined);
   // The cluster may have moved to hosts with another processor.
   if (present !== undefined) return samePlatform(present.platform, options.platform ?? present.platform);
-  if (kept.digest === undefined) return false;
+  if (kept.digest === undefined || kept.madeFrom !== undefined) return false;
   const failure = await pullOrConvert(kept.digest, options);
   if (failure === undefined && (await findImage(kept.id)) !== undefined) return true;
   throw new PreconditionError(

@@ -12,11 +12,13 @@ import { COMMAND, logicalName, ownerOf, typeAndName } from "../../plan/logical-n
 import type { Remains } from "../../plan/recovered-plan";
 import type { ClusterPlan, ReadinessNode } from "../../plan/types";
 import { isKnown, readStateFile } from "../pulumi/backend";
+import { encryptedState } from "../pulumi/encrypted-state";
 import type { StackState, StateResource } from "../pulumi/state";
 import { isPool, readRecord, type RecordedPlan, recordedPlan } from "./cluster-record";
 import { labelledClusters } from "./engine-labels";
 import { findOwnership, ownershipIn } from "./find-cluster";
 import { located } from "./host-addresses";
+import { noteStoredHosts } from "./host-record";
 import { findProgramCluster, programPlan } from "./program-record";
 import { remainsIn } from "./remains";
 import { checkState, withRecreated } from "./state-check";
@@ -117,7 +119,8 @@ export async function deployedPlan(name: string): Promise<ClusterPlan> {
       `${name} is a set of machines, not a cluster\nsee mesos-matrix ls for the clusters on it`,
     );
   }
-  const plan = localPlan(name) ?? reconcile(await stateOfCli(name), undefined).plan;
+  noteStoredHosts(name, readStateFile(name)?.resources);
+  const plan = localPlan(name) ?? reconcile(withHosts(name, await stateOfCli(name)), undefined).plan;
   if (plan !== undefined) return located(plan);
   const known = (await labelledClusters()).map((cluster) => cluster.name);
   if (known.includes(name)) {
@@ -151,6 +154,12 @@ export async function resourcesOf(stack: Stack): Promise<readonly StateResource[
   return (await exported(stack)).resources ?? [];
 }
 
+/** Reads the resources of a cluster that is about to be removed. This needs no passphrase, and leaves secrets encrypted. */
+export async function readResources(name: string, stack: Stack): Promise<readonly StateResource[]> {
+  const state = readStateFile(name) ?? ((await encryptedState(stack)).deployment as StackState | undefined);
+  return withHosts(name, state)?.resources ?? [];
+}
+
 type Stored = Omit<Deployed, "ownership">;
 
 /** Merges the stack's state with the local record. */
@@ -179,9 +188,9 @@ export function reconcile(state: StackState | undefined, record: RecordedPlan | 
 
 async function readStores(name: string, source: Source): Promise<Stored> {
   if (source === "program") return inProgram(name);
-  if (source !== "cli") return reconcile(await exported(source), undefined);
+  if (source !== "cli") return reconcile(withHosts(name, await exported(source)), undefined);
   try {
-    return reconcile(await stateOfCli(name), recordedPlan(name));
+    return reconcile(withHosts(name, await stateOfCli(name)), recordedPlan(name));
   } catch {
     // Do not throw here, because the subsequent update or preview will also fail and will report Pulumi's own
     // error.
@@ -196,6 +205,7 @@ async function readStores(name: string, source: Source): Promise<Stored> {
 async function inProgram(name: string): Promise<Stored> {
   const { ownState } = await import("../pulumi/program-state.js");
   const resources = await ownState();
+  noteStoredHosts(name, resources);
   const stored = plansIn(resources).find(({ plan }) => plan.cluster === name);
   const remains = remainsIn(resources, name);
   const plan = stored && isReadable(stored.plan) ? withReplacements(stored, remains) : undefined;
@@ -209,6 +219,12 @@ async function inProgram(name: string): Promise<Stored> {
     doubts: [],
     interrupted: false,
   };
+}
+
+/** Returns a state after noting its hosts, of which this machine has no record if another one created the cluster. */
+function withHosts(name: string, state: StackState | undefined): StackState | undefined {
+  noteStoredHosts(name, state?.resources);
+  return state;
 }
 
 async function stateOfCli(name: string): Promise<StackState | undefined> {

@@ -1,7 +1,8 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
+import { hasFiles, hostsInState, isSameLogin } from "../../engine/ssh/stored-login";
+import { hostRecordFile } from "../../engine/state-folder";
 import type { ClusterPlan, SshHostPlan } from "../../plan/types";
-import { stateDir } from "../system/paths";
 import { replaceFile } from "../system/replace-file";
 import { endReservations } from "./login-files";
 
@@ -14,11 +15,22 @@ export interface RecordedHost extends SshHostPlan {
 }
 
 /**
- * The file that records a remote cluster's hosts. `ls`, `logs`, `gc` and `down` read it, even if the cluster
- * never became ready.
+ * The hosts that this process has found in a stack's state, and that the record lacks or has with another login, because
+ * another machine created them. A preview must leave nothing behind, so they are recorded only with an update.
  */
-function fileOf(cluster: string): string {
-  return path.join(stateDir(), "hosts", `${cluster}.json`);
+const unrecorded = new Map<string, readonly RecordedHost[]>();
+
+/** Lets this process reach the hosts in a stack's state, even if this machine has never run the stack. */
+export function noteStoredHosts(cluster: string, resources: Parameters<typeof hostsInState>[0] = []): void {
+  const recorded = readHosts(cluster);
+  const hosts = hostsInState(resources, cluster)
+    .filter(
+      ({ ip, login }) =>
+        !recorded.some((one) => one.ip === ip && isSameLogin(one.login, login) && hasFiles(one.login)),
+    )
+    .map((host): RecordedHost => (host.until === undefined ? host : { ...host, made: true }));
+  if (hosts.length === 0) unrecorded.delete(cluster);
+  else unrecorded.set(cluster, hosts);
 }
 
 /**
@@ -47,16 +59,23 @@ export function relyOnRecordedHosts(cluster: string): void {
 
 function keep(cluster: string, hosts: readonly RecordedHost[]): void {
   if (hosts.length === 0) return;
-  const earlier = recordedHosts(cluster).filter(({ ip }) => hosts.every((host) => host.ip !== ip));
-  mkdirSync(path.dirname(fileOf(cluster)), { recursive: true });
-  replaceFile(fileOf(cluster), JSON.stringify([...hosts, ...earlier]));
+  write(cluster, merged(hosts, recordedHosts(cluster)));
+  unrecorded.delete(cluster);
   endReservations(hosts.map(({ login }) => login));
 }
 
 /** Returns the recorded hosts of a cluster, or an empty list for a local cluster. */
 export function recordedHosts(cluster: string): RecordedHost[] {
+  return merged(unrecorded.get(cluster) ?? [], readHosts(cluster));
+}
+
+function merged(hosts: readonly RecordedHost[], earlier: readonly RecordedHost[]): RecordedHost[] {
+  return [...hosts, ...earlier.filter(({ ip }) => hosts.every((host) => host.ip !== ip))];
+}
+
+function readHosts(cluster: string): RecordedHost[] {
   try {
-    return JSON.parse(readFileSync(fileOf(cluster), "utf8")) as RecordedHost[];
+    return JSON.parse(readFileSync(hostRecordFile(cluster), "utf8")) as RecordedHost[];
   } catch {
     return [];
   }
@@ -65,6 +84,12 @@ export function recordedHosts(cluster: string): RecordedHost[] {
 /** Removes the given hosts from a cluster's record, or all hosts if none are given. */
 export function forgetHosts(cluster: string, keys?: readonly string[]): void {
   const left = keys === undefined ? [] : recordedHosts(cluster).filter((host) => !keys.includes(host.key));
-  if (left.length === 0) rmSync(fileOf(cluster), { force: true });
-  else replaceFile(fileOf(cluster), JSON.stringify(left));
+  unrecorded.delete(cluster);
+  if (left.length === 0) rmSync(hostRecordFile(cluster), { force: true });
+  else write(cluster, left);
+}
+
+function write(cluster: string, hosts: readonly RecordedHost[]): void {
+  mkdirSync(path.dirname(hostRecordFile(cluster)), { recursive: true });
+  replaceFile(hostRecordFile(cluster), JSON.stringify(hosts));
 }

@@ -1,5 +1,6 @@
 /** The exports of `mesos-matrix`: components for your own Pulumi program (docs/library.md). */
 import "./node-check";
+import "./own-helpers";
 
 export { GcpHosts } from "./gcp-hosts";
 export { MesosCluster, type ConfiguredCluster } from "./mesos-cluster";

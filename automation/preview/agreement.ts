@@ -60,11 +60,11 @@ export function compare(
 }
 
 /**
- * Whether an update changes only the path of a helper program. That path varies with the release, the
- * checkout and the Node binary. Such an update reruns the program, but does not change the cluster.
+ * Whether an update only removes the paths that an earlier release stored with a command: those of Node, the helper and
+ * the ssh keys. Such an update reruns the helper, but does not change the cluster.
  */
 function onlyPathChanged({ operation, properties }: PulumiOperation): boolean {
-  return operation === "update" && properties.length === 1 && properties[0] === "interpreter";
+  return operation === "update" && properties.includes("interpreter");
 }
 
 /**

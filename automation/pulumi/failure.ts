@@ -32,6 +32,11 @@ export function shortened(error: unknown, verb: string): unknown {
   return error;
 }
 
+/** Whether Pulumi failed because it cannot decrypt the stack's secrets. */
+export function isWrongPassphrase(message: string): boolean {
+  return message.includes("incorrect passphrase");
+}
+
 /** Everything that Pulumi printed before it failed. */
 export function fullOutput(error: Error): string {
   return resultOf(error)?.stderr ?? error.message;

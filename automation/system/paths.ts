@@ -1,17 +1,11 @@
 import * as os from "node:os";
 import * as path from "node:path";
+import { stateDir } from "../../engine/state-folder";
 
 /** The package's root folder, which contains `dist/`. */
 export const packageRoot = path.resolve(__dirname, "..", "..", "..");
 
-/**
- * The folder for state that outlives a command, such as reservations and records. As the XDG spec requires, a
- * relative XDG_STATE_HOME is ignored.
- */
-export function stateDir(): string {
-  const base = process.env.XDG_STATE_HOME ?? "";
-  return path.join(path.isAbsolute(base) ? base : path.join(os.homedir(), ".local", "state"), "mesos-matrix");
-}
+export { stateDir };
 
 /** The folder for cached files, which can be recreated if they are deleted. */
 export function cacheDir(): string {

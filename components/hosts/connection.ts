@@ -1,7 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import type { SshLogin } from "../../config/spec";
+import type { StoredHost } from "../../engine/ssh/stored-login";
 import type { EngineTraits } from "../../plan/prepared-cluster";
+import type { HostLogin, StoredIn } from "../../plan/types";
 
 /**
  * Pulumi options that tie a resource to its machine. The resource is deleted with the machine, and recreated if the
@@ -18,7 +19,7 @@ export interface HostConnection extends EngineTraits {
   /** Extra arguments for every `ssh` process that the Docker provider starts. */
   readonly sshOptions?: pulumi.Input<string[]>;
   /** Overrides the SSH login in the plan. Used when the login is not known until the host has been created. */
-  readonly login?: pulumi.Input<SshLogin>;
+  readonly login?: pulumi.Input<HostLogin>;
   /** The SSH connection for running setup scripts on the host. If undefined, no scripts are run. */
   readonly shell?: RemoteShell;
   /** See `SshHostArgs.adoptRemoteCommands`. */
@@ -44,4 +45,11 @@ export interface RemoteShell {
   readonly identity?: pulumi.Input<string | undefined>;
   /** The absolute path of a known_hosts file to use instead of the user's own. */
   readonly knownHosts?: string | undefined;
+  /** The stack that has the key and the known hosts, in place of `identity` and `knownHosts`. */
+  readonly stored?: StoredIn | undefined;
+  /** What another machine needs to reach the host. `SshHost` outputs it, and `files` as a secret. */
+  readonly outputs?: {
+    readonly host: pulumi.Input<StoredHost["host"]>;
+    readonly files: pulumi.Input<string> | undefined;
+  };
 }

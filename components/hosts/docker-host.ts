@@ -13,7 +13,7 @@ import { ImageDelivery, type ImageDeliveryArgs } from "./image-delivery";
 const maxConcurrent = 8;
 
 /** The settings for uploading images to remote hosts. */
-export type Delivery = Pick<ImageDeliveryArgs, "program" | "registry">;
+export type Delivery = Pick<ImageDeliveryArgs, "program" | "registry" | "cluster">;
 
 /** One host of a cluster. Holds the Docker provider and the options that all resources on the host share. */
 export class DockerHost {

@@ -23,6 +23,8 @@ export interface ImageDeliveryArgs {
    * from the image's own registry.
    */
   readonly registry: RegistryLogin | undefined;
+  /** The cluster whose other hosts supply the image if this machine lacks it. */
+  readonly cluster?: string;
   readonly host: SshHostPlan;
   readonly connection: HostConnection;
 }
@@ -34,11 +36,13 @@ export class ImageDelivery extends pulumi.ComponentResource {
 
   constructor(name: string, args: ImageDeliveryArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:hosts:ImageDelivery", name, {}, { ...opts, ...disposable });
-    const { id, reference, registry, host, connection } = args;
+    const { id, reference, registry, cluster, host, connection } = args;
     const { dependsOn = [], login = host.login, onMachine } = connection;
     const order = pulumi
       .output(login)
-      .apply((known) => JSON.stringify({ id, reference, registry, host: { key: host.key, login: known } }));
+      .apply((known) =>
+        JSON.stringify({ id, reference, registry, host: { key: host.key, login: known }, cluster }),
+      );
     const upload = new command.local.Command(
       name,
       {

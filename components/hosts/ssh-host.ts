@@ -2,6 +2,7 @@ import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../../engine/helper-command";
 import type { ScriptOrder } from "../../engine/ssh/script-main";
+import { sshHostType } from "../../engine/ssh/stored-login";
 import { firewallVariables, type FirewallPlan } from "../../plan/hosts/firewall";
 import { checkVariables, prepareVariables, type HostNeeds } from "../../plan/hosts/preparation";
 import { aliasesFromParent } from "../child-names";
@@ -37,7 +38,7 @@ export class SshHost extends pulumi.ComponentResource {
   #last: pulumi.Resource | undefined;
 
   constructor(name: string, args: SshHostArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("mesos:cluster:SshHost", name, {}, opts);
+    super(sshHostType, name, {}, opts);
     this.#args = args;
     this.#name = name;
     this.#opts = opts;
@@ -53,7 +54,10 @@ export class SshHost extends pulumi.ComponentResource {
     this.#do("check", asUser(), checkVariables(host, looked));
     if (firewall !== undefined)
       this.#do("firewall", asRoot("apply", sshPort), firewallVariables(firewall, key), asRoot("remove"));
-    this.registerOutputs({});
+    // Pulumi deletes this component after everything on the host, so every delete command can still read the key. A new
+    // key is also no change to any resource, so each machine may have its own.
+    const { files, ...outputs } = shell.outputs ?? {};
+    this.registerOutputs({ ...outputs, ...(files === undefined ? {} : { files: pulumi.secret(files) }) });
   }
 
   /**
@@ -102,11 +106,11 @@ export class SshHost extends pulumi.ComponentResource {
 
 /** Builds the helper's standard input, which is a secret if it contains a private key. */
 function orderFor({ key, shell }: SshHostArgs, text: string, booting: boolean): pulumi.Output<string> {
-  const { port, user, knownHosts } = shell;
+  const { port, user, knownHosts, stored } = shell;
   const order = pulumi
     .all([shell.host, shell.hostKey, shell.privateKey, shell.identity])
     .apply(([address, hostKey, privateKey, identity]) => {
-      const login = { address, port, user, identity, hostKey, knownHosts };
+      const login = { address, port, user, identity, hostKey, knownHosts, stored };
       return JSON.stringify({ key, login, privateKey, script: text, booting } satisfies ScriptOrder);
     });
   return shell.privateKey === undefined ? order : pulumi.secret(order);

@@ -1,8 +1,11 @@
-// Pulumi's Docker provider reaches a remote engine by running `ssh HOST docker system dial-stdio`, and takes everything
-// that the host prints for HTTP, including a greeting of the login shell. Only the options of that ssh can be changed,
-// and `pulumi destroy` runs none of our code that could open a tunnel first. So for such a host, this program is that
-// ssh's ProxyCommand: it answers in the host's place, and joins each session to the engine's socket through an `SshLink`.
+// Pulumi's Docker provider reaches a remote engine by running `ssh HOST docker system dial-stdio`. Only the options of that
+// ssh can be changed, the stack stores them, and `pulumi destroy` runs none of our code that could open a tunnel or write
+// a key first. The provider also takes a greeting of the login shell for HTTP. So this program is that ssh's ProxyCommand:
+// it answers in the host's place, and joins each session to the engine's socket through an `SshLink`.
+import { mkdirSync } from "node:fs";
 import { connect } from "node:net";
+import * as os from "node:os";
+import * as path from "node:path";
 import { serveSessions } from "./bridge";
 import { engineProblem } from "./forwarding";
 import { SshLink } from "./link";
@@ -47,6 +50,8 @@ async function stop(): Promise<void> {
   process.stdin.destroy();
 }
 
+// ssh creates its control socket once it has logged in here, but not the folder. It takes `~` from /etc/passwd.
+mkdirSync(path.join(os.userInfo().homedir, ".ssh"), { recursive: true, mode: 0o700 });
 // ssh sends SIGHUP to its ProxyCommand when it exits.
 for (const signal of ["SIGHUP", "SIGTERM"]) process.once(signal, () => void stop());
 process.stdout.on("error", () => void stop());

@@ -2,17 +2,17 @@ import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
+import type { SshLogin } from "../../config/spec";
 import { shellQuoted } from "../../plan/hosts/shell";
 import { type ProgramResult, runProgram } from "../program";
 import { type FailureKind, sshFailure } from "./failure";
+import { HostError } from "./host-error";
 import { pathOption, type Reachable, sshOptions, sshDestination, where } from "./login";
 import { type CommandResult, type RunOptions, ShellSession } from "./session";
 import { type SshSettings, sshSettings } from "./settings";
+import { filesOf, forgetFiles, type LoginFiles, withFiles, withRecordedFiles } from "./stored-login";
 
-/** Thrown if one of a cluster's hosts is unusable. The message names the host, the cause and the remedy. */
-export class HostError extends Error {
-  override readonly name = "HostError";
-}
+export { HostError };
 
 /** Thrown if a login fails. */
 export class LoginError extends HostError {
@@ -22,6 +22,11 @@ export class LoginError extends HostError {
   ) {
     super(message);
   }
+}
+
+/** Whether a host has answered, but did not let this user in. */
+export function isDenial(error: unknown): error is LoginError {
+  return error instanceof LoginError && error.kind === "denied";
 }
 
 const loginSeconds = 40;
@@ -45,22 +50,45 @@ export class SshLink {
     private readonly shared: string | undefined,
   ) {}
 
-  /** @throws HostError if the login fails */
-  static async open(host: Reachable, signal?: AbortSignal): Promise<SshLink> {
-    const settings = await sshSettings(sshDestination(host.login));
+  /**
+   * @param given keys to use in place of the login's own
+   * @throws HostError if the login fails
+   */
+  static async open(host: Reachable, signal?: AbortSignal, given: LoginFiles = {}): Promise<SshLink> {
+    const open = (login: SshLogin, files: LoginFiles): Promise<SshLink> =>
+      withFiles(login, files, (usable) => SshLink.#open(host, usable, signal));
+    const { login } = host;
+    if (login.stored === undefined) return open(login, given);
+    const recorded = withRecordedFiles(login, login.stored);
     try {
-      return await SshLink.#logIn(host, settings, undefined, signal);
+      if (recorded !== undefined) return await open(recorded, {});
+    } catch (error) {
+      // Another machine may have stored a newer key than the one that this machine recorded.
+      if (!isDenial(error)) throw error;
+    }
+    return open(login, await filesOf(host)).catch((error: unknown) => {
+      forgetFiles(login);
+      throw error;
+    });
+  }
+
+  static async #open(host: Reachable, login: SshLogin, signal: AbortSignal | undefined): Promise<SshLink> {
+    const settings = await sshSettings(sshDestination(login));
+    try {
+      return await SshLink.#logIn(host, login, settings, undefined, signal);
     } catch (error) {
       // If the login needs a password or a second factor, the user may have a ControlMaster that has passed it.
       const shared = settings.get("controlpath");
-      const isDenied = error instanceof LoginError && error.kind === "denied";
-      if (!isDenied || shared === undefined || (await control(shared, ["check"])).code !== 0) throw error;
-      return SshLink.#logIn(host, settings, shared, signal);
+      if (!isDenial(error) || shared === undefined || (await control(shared, ["check"])).code !== 0)
+        throw error;
+      return SshLink.#logIn(host, login, settings, shared, signal);
     }
   }
 
+  /** @param login the host's login, with the paths of its files on this machine */
   static async #logIn(
     host: Reachable,
+    login: SshLogin,
     settings: SshSettings,
     shared: string | undefined,
     signal: AbortSignal | undefined,
@@ -71,8 +99,8 @@ export class SshLink {
     const session = new ShellSession("ssh", [
       ...[`-oControlMaster=${shared === undefined ? "yes" : "no"}`, pathOption("ControlPath", socket)],
       ...["-oControlPersist=no", "-oStreamLocalBindUnlink=yes", "-E", path.join(folder, "log")],
-      ...sshOptions(host.login, settings),
-      ...sshDestination(host.login),
+      ...sshOptions(login, settings),
+      ...sshDestination(login),
       // Every login shell understands this command. It is the only one that the login shell sees.
       "sh",
     ]);
@@ -80,7 +108,7 @@ export class SshLink {
     try {
       const answer = await session.run(":", { timeout: loginSeconds, signal });
       signal?.throwIfAborted();
-      if (typeof answer === "string") throw await link.#loginError(settings, answer === "timeout");
+      if (typeof answer === "string") throw await link.#loginError(login, settings, answer === "timeout");
       await link.#forward("-L", `${link.engineSocket}:${engineSocket}`);
       return link;
     } catch (error) {
@@ -163,7 +191,7 @@ export class SshLink {
     if (this.shared !== undefined) this.#borrowed.push(...args);
   }
 
-  async #loginError(settings: SshSettings, timedOut: boolean): Promise<HostError> {
+  async #loginError(login: SshLogin, settings: SshSettings, timedOut: boolean): Promise<HostError> {
     const { startError, output } = this.session;
     if (startError !== undefined)
       return new HostError(`there is no ssh on PATH (${startError.message})\n  install OpenSSH's client`);
@@ -174,7 +202,8 @@ export class SshLink {
       ? existsSync(path.join(this.folder, "c"))
       : ![255, null].includes(this.session.exitCode);
     const attempt = {
-      ...this.host,
+      key: this.host.key,
+      login,
       settings,
       output,
       accepted,

@@ -1,10 +1,11 @@
 import type { SshLogin } from "../../config/spec";
+import type { HostLogin } from "../../plan/types";
 import type { SshSettings } from "./settings";
 
 /** An ssh host: its name in messages (`key`, such as `h1`) and its login settings. */
 export interface Reachable {
   readonly key: string;
-  readonly login: SshLogin;
+  readonly login: HostLogin;
 }
 
 /** The timeout for both the TCP connection and the ssh handshake, unless the user's configuration sets one. */

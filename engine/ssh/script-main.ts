@@ -1,13 +1,10 @@
 // Pulumi runs this program for each of a host's setup scripts (see components/hosts/ssh-host.ts), because the command
 // provider's own ssh client ignores the user's configuration. The argument is the command that reads the script.
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import * as os from "node:os";
-import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { shellQuoted } from "../../plan/hosts/shell";
 import { HostError, LoginError, SshLink } from "./link";
-import { pinnedLine, type Reachable } from "./login";
+import type { Reachable } from "./login";
 
 /** The program's standard input. Stacks store it, so later releases must still understand it. */
 export interface ScriptOrder extends Reachable {
@@ -41,35 +38,18 @@ async function main(command: string): Promise<number> {
 }
 
 async function patiently(order: ScriptOrder): Promise<SshLink> {
+  const { key, login, privateKey } = order;
   const deadline = performance.now() + (order.booting ? seconds.boot : seconds.outage) * 1000;
   for (let tries = 1; ; tries++) {
     try {
-      return await logIn(order);
+      return await SshLink.open({ key, login }, undefined, { privateKey });
     } catch (error) {
       // A host that is booting may also deny logins for a while (pam_nologin).
       const mayPass = error instanceof LoginError && (order.booting || error.kind === "away");
       if (!mayPass || performance.now() > deadline) throw error;
-      if (tries === 1) say(`waiting for ${order.key} to accept a login`);
+      if (tries === 1) say(`waiting for ${key} to accept a login`);
       await pause(Math.min(tries, 5) * 1000);
     }
-  }
-}
-
-/** ssh reads keys only from files, so those that came as text are written to a private folder during the login. */
-async function logIn({ key, login, privateKey }: ScriptOrder): Promise<SshLink> {
-  const folder = await mkdtemp(path.join(os.tmpdir(), "mm-"));
-  const file = async (name: string, content: string): Promise<string> => {
-    await writeFile(path.join(folder, name), `${content.trim()}\n`, { mode: 0o600 });
-    return path.join(folder, name);
-  };
-  try {
-    const { hostKey } = login;
-    const identity = privateKey === undefined ? login.identity : await file("key", privateKey);
-    const knownHosts =
-      hostKey === undefined ? login.knownHosts : await file("known_hosts", pinnedLine(login, hostKey));
-    return await SshLink.open({ key, login: { ...login, identity, knownHosts } });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
   }
 }
 

@@ -6,6 +6,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { declareCluster, machinesOf, type ClusterOutputs } from "../../automation/cluster/program";
 import { updateSshRule, sshRule } from "../../automation/hosts/gcp/ssh-access";
 import { recordedHosts } from "../../automation/inventory/host-record";
+import { packageRoot } from "../../automation/system/paths";
 import { located } from "../../automation/inventory/host-addresses";
 import { gcpPorts } from "../../automation/hosts/gcp/ports";
 import { preparedCluster } from "../../plan/prepared-cluster";
@@ -137,6 +138,14 @@ describe("a cluster whose stack also creates its Google Cloud machines", () => {
     assert.equal(statSync(file).mode & 0o777, 0o600);
     for (const { name, inputs } of graph)
       assert.equal(JSON.stringify(clearText(inputs) ?? null).includes(plantedKey), false, name);
+  });
+
+  it("gives no resource a path of this machine", () => {
+    const inputs = JSON.stringify(graph.map((one) => one.inputs));
+    assert.deepEqual(
+      [state, packageRoot, `${os.homedir()}/`, process.execPath].filter((own) => inputs.includes(own)),
+      [],
+    );
   });
 
   it("updates only the SSH firewall rule when the user's IP address changes", async () => {

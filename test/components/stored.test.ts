@@ -34,6 +34,7 @@ for (const stored of storedStacks) {
 const releases = [
   { release: "51ae3a4", name: "kept", mesos: "1.8.1", containers: 5, failed: "0.28.3" },
   { release: "24683eb", name: "change-kept", mesos: "1.7.3", containers: 7, failed: "1.8.1" },
+  { release: "12696d20", name: "stored-with-container", mesos: "1.11.0", containers: 4, failed: "1.11.0" },
 ];
 
 for (const { release, name, mesos, containers, failed } of releases) {
@@ -74,10 +75,15 @@ for (const { release, name, mesos, containers, failed } of releases) {
       const report = readResults(storedFile(release, "run"));
       assert.deepEqual(
         report.cells.map(({ displayName, verdict }) => [displayName, verdict]),
-        [
-          [`mesos=${failed}`, "failed"],
-          ["mesos=1.11.0", "passed"],
-        ],
+        failed === "1.11.0"
+          ? [
+              ["mesos=1.4.3", "passed"],
+              ["mesos=1.11.0", "failed"],
+            ]
+          : [
+              [`mesos=${failed}`, "failed"],
+              ["mesos=1.11.0", "passed"],
+            ],
       );
       const written = readFileSync(storedFile(release, "run", "report.json"), "utf8");
       assert.equal(jsonReport(report).trim(), written.trim());

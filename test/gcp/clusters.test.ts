@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { askGreeter, greeter } from "../e2e/containers-example";
-import { root, uniqueName } from "../e2e/harness";
+import { root, Scratch, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";
 import { changes } from "../integration/stack";
+import { succeeds, Workstation } from "../lab/workstation";
 import { deleteInstance } from "./api/instances";
 import { pathOf } from "./api/project";
 import { exits, externalAddress, probe, Rig, target } from "./rig";
@@ -122,6 +123,63 @@ describe("pulumi up with target: gcp", function () {
       "4 machines, 4 disks, a network, a subnetwork, 2 rules, an account",
     );
     await pulumi(0, "destroy", ...now);
+    assert.deepEqual(await rig.inventory(), []);
+  });
+});
+
+describe("a program's cluster on Google Cloud, from a machine that has only the state", function () {
+  inOrder(this);
+  let backend: Scratch;
+  let first: Workstation;
+  let second: Workstation;
+  const now = ["--yes", "--skip-preview"];
+  const settings = (count: number): object => ({ target, agents: [{ count }] });
+  // This hook comes before the rig's check for leftovers, because --grep may leave out the last test.
+  after(async () => {
+    if (rig.instances.length > 0) await second.pulumi(["destroy", ...now]);
+    for (const machine of [first, second]) await machine[Symbol.asyncDispose]();
+    backend[Symbol.dispose]();
+  });
+  const rig = new Rig();
+  const user = rig.user();
+
+  before(async () => {
+    backend = new Scratch();
+    const shared = {
+      PULUMI_BACKEND_URL: `file://${backend.path}?metadata=skip`,
+      PULUMI_CONFIG_PASSPHRASE: "shared",
+    };
+    const machine = (): Workstation => new Workstation(shared, (argv, options) => user.start(argv, options));
+    [first, second] = [machine(), machine()];
+    await second.startEngine();
+  });
+
+  it("is stored without a path of the first machine, and without a key in clear text", async () => {
+    first.program(settings(1));
+    await succeeds(first.pulumi(["stack", "init"]));
+    await succeeds(first.pulumi(["up", ...now]));
+    assert.doesNotMatch(await succeeds(first.pulumi(["stack", "export"])), /PRIVATE KEY/);
+    first.assertNotIn(await succeeds(first.export()));
+    second.file("Pulumi.dev.yaml", readFileSync(path.join(first.project, "Pulumi.dev.yaml"), "utf8"));
+    await first[Symbol.asyncDispose]();
+  });
+
+  it("is refreshed and previewed without a change", async () => {
+    second.program(settings(1));
+    await succeeds(second.pulumi(["refresh", ...now]));
+    await succeeds(second.pulumi(["preview", "--expect-no-changes"]));
+  });
+
+  it("gets another agent on a new machine, which takes its image from the first", async () => {
+    second.program(settings(2));
+    const output = await succeeds(second.pulumi(["up", ...now]));
+    assert.equal(rig.instances.length, 2);
+    assert.match(output, /Container \S+agent-2\S* created/);
+    assert.doesNotMatch(output, /Container .*(?:replaced|deleted)/);
+  });
+
+  it("leaves nothing behind after destroy", async () => {
+    await succeeds(second.pulumi(["destroy", ...now]));
     assert.deepEqual(await rig.inventory(), []);
   });
 });

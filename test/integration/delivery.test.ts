@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
-import { deliver } from "../../automation/images/deliver";
+import { deliver, deliverFromPeers } from "../../automation/images/deliver";
 import { findImage } from "../../automation/images/engine-images";
 import { resolveImages } from "../../automation/images/resolve";
 import { prepareCells } from "../../automation/matrix/preparation";
 import type { CellSpec } from "../../config/spec";
 import { docker } from "../../engine/docker";
+import { withLinks } from "../../engine/hosts";
 import { SshLink } from "../../engine/ssh/link";
-import { uniqueName } from "../e2e/harness";
+import { quietOptions, uniqueName } from "../e2e/harness";
 import { agentGroup, clusterSpec } from "../unit/fixtures";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
@@ -90,5 +91,38 @@ describe("image delivery", function () {
     } finally {
       await link.close();
     }
+  });
+
+  needsLab.it("copies an image that this machine lacks from another host of the cluster", async () => {
+    await using lab = await Lab.start([{}, {}]);
+    const [holder, newcomer] = lab.hosts.map(({ address, hostKey }, i) => {
+      const login = {
+        address,
+        port: 22,
+        user: "root",
+        identity: lab.identity,
+        hostKey,
+        knownHosts: undefined,
+      };
+      return { kind: "ssh", key: `h${i + 1}`, ip: address, login } as const;
+    });
+    const id = await tinyImage(uniqueName("peer"));
+    ids.push(id);
+    const [image, delivery] = [
+      { id, reference: id },
+      { ...quietOptions, registry: undefined },
+    ];
+    await withLinks([holder!, newcomer!], async ([first, second]) => {
+      const to = { key: "h2", engine: second!.engine };
+      const among = { peers: [newcomer!, holder!], earlierId: undefined };
+      await assert.rejects(
+        deliverFromPeers(image, to, delivery, among),
+        /has lost .*\npass --refresh-images/,
+      );
+      await deliver(image, { key: "h1", engine: first!.engine }, delivery);
+      await docker(["rmi", "--force", id]);
+      assert.deepEqual(await deliverFromPeers(image, to, delivery, among), { how: "sent", id });
+      assert.equal((await deliverFromPeers(image, to, delivery, { ...among, peers: [] })).how, "present");
+    });
   });
 });

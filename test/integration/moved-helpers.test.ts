@@ -1,11 +1,35 @@
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, symlinkSync } from "node:fs";
+import * as os from "node:os";
 import * as path from "node:path";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { removeCluster } from "../../automation/cluster/remove";
 import { openStack } from "../../automation/pulumi/stack";
+import { helperCommand } from "../../engine/helper-command";
 import { root, Scratch, uniqueName } from "../e2e/harness";
+
+describe("the state of one of the CLI's stacks", () => {
+  it("names neither the checkout, the home folder nor Node", async () => {
+    const { stack } = await openStack(uniqueName("paths"), () => {
+      new command.local.Command("helper", {
+        interpreter: helperCommand("readiness/tasks-main"),
+        create: "none",
+      });
+      return Promise.resolve();
+    });
+    try {
+      await stack.up();
+      const state = JSON.stringify(await stack.exportStack());
+      assert.deepEqual(
+        [root, `${os.homedir()}/`, process.execPath, "sourcePosition"].filter((one) => state.includes(one)),
+        [],
+      );
+    } finally {
+      await removeCluster(stack.name);
+    }
+  });
+});
 
 describe("a stack that an earlier installation created", () => {
   const targets = { Node: process.execPath, package: root };

@@ -36,12 +36,16 @@ async function operationsOn(state: Deployment, { spec, madeBy, component }: Stor
   const stack = await Stack.create(name, workspace);
   await stack.importStack(state);
   const operations = await pulumiPreview(stack, { refresh: false, signal: new AbortController().signal });
-  return operations.map(({ operation, name, properties }) => [operation, name, ...properties].join(" "));
+  // The first update removes this machine's paths from every command, which only makes the command run again.
+  const others = operations.filter(
+    ({ operation, properties }) => `${operation} ${properties.join()}` !== "update interpreter",
+  );
+  return others.map(({ operation, name, properties }) => [operation, name, ...properties].join(" "));
 }
 
 describe("pulumi preview on a stack from an earlier release", () => {
   for (const stored of storedStacks) {
-    it(`shows no changes for a stack created with ${stored.madeBy} at commit ${stored.release}`, async () => {
+    it(`changes only the paths in a stack created with ${stored.madeBy} at commit ${stored.release}`, async () => {
       assert.deepEqual(await operationsOn(stateOf(stored), stored), []);
     });
   }

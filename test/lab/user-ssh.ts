@@ -20,9 +20,7 @@ export class UserSsh {
   constructor() {
     const bin = path.join(this.#home.path, "bin");
     for (const folder of [bin, this.file("")]) mkdirSync(folder, { mode: 0o700 });
-    const ssh = run("sh", "-c", "command -v ssh").trim();
-    const wrapper = `#!/bin/sh\nexec ${shellQuoted(ssh)} -F ${shellQuoted(this.file("config"))} "$@"\n`;
-    writeFileSync(path.join(bin, "ssh"), wrapper, { mode: 0o755 });
+    writeSshWrapper(bin, this.file(""));
     const kept = (name: string, usual: string): Record<string, string> => ({
       [name]: process.env[name] ?? path.join(os.homedir(), usual),
     });
@@ -66,9 +64,7 @@ export class UserSsh {
 
   /** Ends the connections that stay open in the background, as if some minutes had passed. */
   disconnect(): void {
-    for (const entry of readdirSync(this.file(""), { withFileTypes: true }))
-      if (entry.isSocket() && entry.name !== "agent")
-        tolerant("ssh", "-S", this.file(entry.name), "-Oexit", "host");
+    disconnect(this.file(""));
   }
 
   [Symbol.dispose](): void {
@@ -79,6 +75,27 @@ export class UserSsh {
     Object.assign(process.env, this.#before);
     this.#home[Symbol.dispose]();
   }
+}
+
+/** Writes an `ssh` into `bin` that uses `folder` in place of ~/.ssh, for its configuration and our control sockets. */
+export function writeSshWrapper(bin: string, folder: string): void {
+  const wrapper = [
+    "#!/bin/sh",
+    `folder=${shellQuoted(folder)}`,
+    "for word; do",
+    '  case $word in "-oControlPath=~/.ssh/"*) word=-oControlPath=$folder/${word##*/} ;; esac',
+    '  shift; set -- "$@" "$word"',
+    "done",
+    `exec ${shellQuoted(run("sh", "-c", "command -v ssh").trim())} -F "$folder/config" "$@"`,
+  ];
+  writeFileSync(path.join(bin, "ssh"), `${wrapper.join("\n")}\n`, { mode: 0o755 });
+}
+
+/** Ends the connections whose control sockets are in a folder. */
+export function disconnect(folder: string): void {
+  for (const entry of existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [])
+    if (entry.isSocket() && entry.name !== "agent")
+      tolerant("ssh", "-S", path.join(folder, entry.name), "-Oexit", "host");
 }
 
 /** Restarts a host's sshd with these lines of sshd_config, instead of those of an earlier call. */

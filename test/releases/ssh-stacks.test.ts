@@ -1,16 +1,17 @@
 // These tests let each released commit create a real stack on a lab host. They need the git history, and run with
 // `npm run test:release released-stacks`.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync } from "node:fs";
+import { readFileSync, renameSync } from "node:fs";
 import * as path from "node:path";
 import { root, Scratch, start, uniqueName } from "../e2e/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { tracesOn, UserSsh } from "../lab/user-ssh";
+import { succeeds, Workstation } from "../lab/workstation";
 import { needsLab } from "../needs-root";
+import { checkOut } from "./released-tree";
 
-for (const release of ["51ae3a4", "24683eb", "8f4ca927"]) {
+for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20"]) {
   needsLab.describe(`a stack on an ssh host that ${release} created`, function () {
     this.timeout(1_200_000);
     const name = uniqueName("ssh-old");
@@ -43,12 +44,7 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927"]) {
 
     before(async () => {
       scratch = new Scratch();
-      const old = path.join(scratch.path, "old");
-      mkdirSync(old);
-      execFileSync("tar", ["-x", "-C", old], {
-        input: execFileSync("git", ["archive", release], { cwd: root, maxBuffer: 2 ** 28 }),
-      });
-      execFileSync("cp", ["-a", path.join(root, "node_modules"), old]);
+      checkOut(release, scratch);
       lab = await Lab.start([{ images: await clusterImages() }]);
       // Log the arguments of every setup script, which is run as `sh -s ACTION`.
       const logger = '#!/bin/sh\n[ "$1" != -s ] || echo "$2" >>/var/actions\nexec /bin/sh "$@"\n';
@@ -81,6 +77,25 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927"]) {
       assert.deepEqual(actions().split("\n").filter(Boolean), ["prepare", "apply"]);
       await assertRemoved();
       assert.deepEqual(actions().split("\n").filter(Boolean), ["prepare", "apply", "remove", "undo"]);
+    });
+
+    it("works from another machine after its first update", async () => {
+      const before = await tracesOn(lab.host(1));
+      await run(root, "up", file(1));
+      assert.deepEqual(await tracesOn(lab.host(1)), before);
+      const { PULUMI_BACKEND_URL = "", PULUMI_CONFIG_PASSPHRASE_FILE = "" } = process.env;
+      await using other = new Workstation({ PULUMI_BACKEND_URL, PULUMI_CONFIG_PASSPHRASE_FILE });
+      await other.startEngine();
+      other.assertNotIn(await succeeds(other.export(`organization/mesos-matrix/${name}`)));
+      renameSync(lab.identity, `${lab.identity}.away`);
+      try {
+        await succeeds(other.cli(["preview", file(1), "--detailed-exitcode"]));
+        await succeeds(other.cli(["down", name]));
+      } finally {
+        renameSync(`${lab.identity}.away`, lab.identity);
+      }
+      assert.deepEqual([await tracesOn(lab.host(1)), await sshdFiles()], [[], ""]);
+      await assertRemoved();
     });
   });
 }

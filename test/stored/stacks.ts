@@ -44,6 +44,8 @@ export const storedStacks: readonly StoredStack[] = [
   ofCli("24683eb", "mesos-matrix up and upgrade", "upgraded-state.json", "upgraded.yaml"),
   ofProject("24683eb", "change-made"),
   ofCli("8f4ca927", "mesos-matrix up", "up-state.json", "cluster.yaml"),
+  ofCli("12696d20", "mesos-matrix up", "up-state.json", "cluster.yaml"),
+  ofProject("12696d20", "stored-stack"),
   {
     release: "24683eb",
     madeBy: "a user's own program",

@@ -1,9 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HostConnection } from "../../../components/hosts/connection";
 import type { GcpHosts, MadeHost } from "../../../components/hosts/gcp-hosts";
-import type { SshLogin } from "../../../config/spec";
+import type { LoginFiles, StoredHost } from "../../../engine/ssh/stored-login";
+import { portableLogin } from "../../../plan/hosts/logins";
+import type { StoredIn } from "../../../plan/types";
 import { writeLoginFile } from "../../inventory/login-files";
-import { directOptions, engineUrl } from "../provider-connections";
+import { ownStack } from "../connections";
+import { engineUrl, providerOptions } from "../provider-connections";
 import { recordMadeHost, relyOnRecordedHosts } from "../../inventory/host-record";
 import { usableLogin } from "../logins";
 
@@ -12,26 +15,28 @@ import { usableLogin } from "../logins";
  * after the machine and are deleted along with it.
  */
 export function gcpConnections(cluster: string, made: GcpHosts): Record<string, HostConnection> {
+  const stored = { stack: ownStack(), cluster };
+  const files = made.privateKey.apply((privateKey) => JSON.stringify({ privateKey } satisfies LoginFiles));
   return Object.fromEntries(
-    made.hosts.map((host): [string, HostConnection] => {
-      const login = loginOf(cluster, host, made.privateKey);
-      const reachable = login.apply((known) => ({ key: host.name, login: known }));
+    made.hosts.map((machine): [string, HostConnection] => {
+      const host = recordedHost(machine, made.privateKey, stored);
       return [
-        host.name,
+        machine.name,
         {
-          engine: reachable.apply(engineUrl),
-          sshOptions: reachable.apply((known) => directOptions(known, cluster)),
-          login,
+          engine: host.apply(engineUrl),
+          sshOptions: host.apply((known) => providerOptions(cluster, known)),
+          login: host.login,
           shell: {
-            host: host.address,
-            port: host.port,
-            user: host.user,
+            host: host.login.address,
+            port: machine.port,
+            user: machine.user,
             privateKey: undefined,
-            identity: login.identity,
-            hostKey: host.hostKey,
+            hostKey: machine.hostKey,
+            stored,
+            outputs: { host, files },
           },
-          dependsOn: [host.prepared],
-          onMachine: host.onMachine,
+          dependsOn: [machine.prepared],
+          onMachine: machine.onMachine,
         },
       ];
     }),
@@ -39,14 +44,15 @@ export function gcpConnections(cluster: string, made: GcpHosts): Record<string, 
 }
 
 /**
- * Builds the ssh login for a machine. The login contains the path of a key file rather than the key itself, because
- * ssh reads keys only from private files.
+ * Records a machine and a copy of its key here, because ssh reads keys only from private files.
+ * @returns the machine as the stack stores it
  */
-function loginOf(
-  cluster: string,
+function recordedHost(
   { name, address, port, user, hostKey, privateAddress, until }: MadeHost,
   privateKey: pulumi.Output<string>,
-): pulumi.Output<SshLogin> {
+  stored: StoredIn,
+): pulumi.Output<StoredHost["host"]> {
+  const { cluster } = stored;
   const identity = pulumi.unsecret(privateKey.apply((text) => writeLoginFile("keys", cluster, text)));
   return pulumi.all([address, hostKey, identity, until]).apply(([at, pinned, file, end]) => {
     const login = usableLogin({
@@ -55,10 +61,11 @@ function loginOf(
       privateAddress,
       roles: [],
     });
+    const host = { kind: "ssh", key: name, ip: privateAddress, login } as const;
     // Record the machine's address for `logs`, `connect` and `ls`. The plan does not include the address,
     // because the plan was written before the machine existed.
     if (pulumi.runtime.isDryRun()) relyOnRecordedHosts(cluster);
-    else recordMadeHost(cluster, { kind: "ssh", key: name, ip: privateAddress, login }, end);
-    return login;
+    else recordMadeHost(cluster, host, end);
+    return { ...host, login: portableLogin(login, stored), until: end };
   });
 }

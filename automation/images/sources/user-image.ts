@@ -11,6 +11,7 @@ export interface Source {
   readonly kind: string;
   readonly file?: string;
   readonly context?: string;
+  readonly dockerfile?: string | undefined;
   readonly folder?: string;
 }
 

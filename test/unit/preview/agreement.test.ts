@@ -13,13 +13,13 @@ function unexplained(...properties: string[]): ReturnType<typeof compare> {
 }
 
 describe("comparison of the predicted changes with Pulumi's preview", () => {
-  it("ignores an interpreter path that changed because mesos-matrix or Node was upgraded", () => {
-    assert.deepEqual(unexplained("interpreter"), { more: [], disagreements: [] });
+  it("ignores the removal of the paths that an earlier release stored", () => {
+    assert.deepEqual(unexplained("interpreter", "stdin"), { more: [], disagreements: [] });
   });
 
   it("reports a change that Pulumi would make but that was not predicted", () => {
-    const { disagreements } = unexplained("interpreter", "stdin");
-    assert.match(disagreements.join(), /update the readiness ready for interpreter, stdin, and nothing/);
+    const { disagreements } = unexplained("stdin");
+    assert.match(disagreements.join(), /update the readiness ready for stdin, and nothing/);
   });
 
   it("ignores a setup script that becomes a local command, but not one that is removed", () => {

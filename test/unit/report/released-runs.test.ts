@@ -4,17 +4,19 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import type { RunReport } from "../../../automation/report/run-report";
+import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { packageRoot } from "../../../automation/system/paths";
 import { matrixFile } from "../../e2e/matrix-file";
 import { storedFile } from "../../stored/stacks";
 
-for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95"]) {
+for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95", "12696d20"]) {
   describe(`a run's folder from commit ${release}`, function () {
     this.timeout(60_000);
     const written = readFileSync(storedFile(release, "run", "report.json"), "utf8");
     const { matrix, cells } = JSON.parse(written) as RunReport;
-    const [failed, passed] = [cells[0]!, cells[1]!];
+    const [failed, passed] = ["failed", "passed"].map((verdict) =>
+      cells.find((cell) => cell.verdict === verdict),
+    ) as [CellResult, CellResult];
     let folder: string;
     before(() => {
       folder = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-released-"));
@@ -44,9 +46,10 @@ for (const release of ["51ae3a4", "24683eb", "8f4ca927", "e4756e95"]) {
 
     it("opens in compare", () => {
       const expected =
-        release === "e4756e95"
-          ? /no difference explains this failure \(compared with mesos=1\.11\.0/
-          : /has no exchange\.jsonl/;
+        {
+          e4756e95: /no difference explains this failure \(compared with mesos=1\.11\.0/,
+          "12696d20": /TASK_STARTING/,
+        }[release] ?? /has no exchange\.jsonl/;
       assert.match(cli("compare", `old/${failed.displayName}`, `old/${passed.displayName}`), expected);
     });
 

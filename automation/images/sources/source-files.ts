@@ -1,0 +1,44 @@
+import { createHash } from "node:crypto";
+import { realpath } from "node:fs/promises";
+import * as path from "node:path";
+import { contentHash, filesBelow } from "../content-hash";
+import { allFiles, unignoredFiles } from "./build-context";
+import type { Source } from "./user-image";
+
+/**
+ * Hashes the user's files that an image is made from. Unlike the image's id, the hash is the same on every machine.
+ * @param isContainer whether the image is for one of the user's containers, for which ignored files do not count
+ * @returns undefined if the files cannot be read, which the build then reports
+ */
+export async function sourceHash(source: Source, isContainer: boolean): Promise<string | undefined> {
+  try {
+    return await contentHash(await sourceFiles(source, isContainer));
+  } catch (error) {
+    if (error instanceof Error && "syscall" in error) return undefined;
+    throw error;
+  }
+}
+
+async function sourceFiles(
+  { file = "", folder, context, dockerfile = "Dockerfile" }: Source,
+  isContainer: boolean,
+): Promise<{ name: string; file: string }[]> {
+  const below = (top: string, names: readonly string[]): { name: string; file: string }[] =>
+    names.map((name) => ({ name, file: path.join(top, name) }));
+  if (folder !== undefined) return below(folder, await filesBelow(folder));
+  if (context === undefined) return [{ name: "archive", file: await realpath(file) }];
+  const recipe = path.join(context, dockerfile);
+  const names = await (isContainer ? unignoredFiles(context, recipe) : allFiles(context));
+  return [...below(context, names), { name: dockerfile, file: await realpath(recipe) }];
+}
+
+/**
+ * Removes this machine's folders from an image's source. An absolute path becomes relative if it is below the working
+ * directory, and is hashed otherwise.
+ */
+export function withoutMachinePaths(key: string, value: unknown): unknown {
+  if (!["file", "context", "folder", "key"].includes(key) || typeof value !== "string") return value;
+  const relative = path.relative(".", value);
+  const isOutside = path.isAbsolute(value) && relative.split(path.sep)[0] === "..";
+  return isOutside ? `#${createHash("sha256").update(value).digest("hex").slice(0, 12)}` : relative || ".";
+}

@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import { MesosCluster } from "../../components/mesos-cluster";
+import { planCluster } from "../../plan/cluster";
+import { unresolvedInputs } from "../../plan/sample-inputs";
+import { clusterSpec, sshTarget } from "../unit/fixtures";
+import { graphOf, type Registered } from "./graph";
+
+/** The commands of a cluster on ssh hosts that prepares them, in a component with the given options. */
+async function commands(options: { protect?: boolean; retainOnDelete?: boolean }): Promise<Registered[]> {
+  const spec = clusterSpec({ target: { ...sshTarget(), prepare: true, firewall: true } });
+  const plan = planCluster(spec, unresolvedInputs(spec));
+  const shell = { host: "192.0.2.10", port: 22, user: "root", privateKey: undefined, hostKey: undefined };
+  const hosts = Object.fromEntries(plan.hosts.map(({ key }) => [key, { engine: "ssh://h", shell }]));
+  const graph = await graphOf(() => {
+    new MesosCluster(
+      "c",
+      { plan, secrets: {}, files: {}, hosts, delivery: { registry: undefined } },
+      options,
+    );
+  });
+  return graph.filter(({ type }) => type === "command:local:Command");
+}
+
+describe("the commands of a cluster with protect and retainOnDelete", () => {
+  it("inherit them only if their deletion undoes something", async () => {
+    const all = await commands({ protect: true, retainOnDelete: true });
+    assert.deepEqual([...new Set(all.map(({ inputs }) => "delete" in inputs))].sort(), [false, true]);
+    for (const { name, inputs, options } of all) {
+      const own = "delete" in inputs ? undefined : false;
+      assert.deepEqual([options.protect, options.retainOnDelete], [own, own], name);
+    }
+  });
+
+  it("stop no container of a protected cluster", async () => {
+    const verbs = async (protect: boolean): Promise<unknown[]> => [
+      ...new Set(
+        (await commands({ protect }))
+          .filter(({ name }) => name.startsWith("retired"))
+          .map(({ inputs }) => inputs.create),
+      ),
+    ];
+    assert.deepEqual([await verbs(true), await verbs(false)], [["refuse"], ["stop"]]);
+  });
+});
