@@ -121,7 +121,7 @@ export class Workstation {
   #install(): void {
     const unpublished = ["test", "packages", "bench"].map((name) => path.join(root, "dist", name));
     const filter = (file: string): boolean =>
-      !unpublished.includes(file) && !/\.(?:map|d\.ts)$|\/node-linux-/.test(file);
+      !unpublished.includes(file) && !/\.(?:js\.map|d\.ts)$|\/node-linux-/.test(file);
     for (const part of [
       "package.json",
       "bin/mesos-matrix",
