@@ -3,7 +3,9 @@ import type { DeclaredCluster } from "../../components/cluster-nodes";
 import { knownValue, storedInput } from "../../components/known-value";
 import { StoredPlan } from "../../components/stored-plan";
 import type { AppliedPlan, Outcome } from "../../plan/applied-plan";
+import { portablePlan } from "../../plan/hosts/logins";
 import type { ClusterPlan } from "../../plan/types";
+import { ownStack } from "../hosts/connections";
 import { readStoredFor } from "../inventory/deployed";
 import type { ProgramUpdate } from "./program-update";
 
@@ -31,7 +33,7 @@ export async function storePlan(
     name,
     {
       applied: isPreview ? pulumi.output(declaration.then(evidenceOf)).apply(text) : text(),
-      inherited: earlier.then(({ inherited }) => inherited),
+      inherited: earlier.then(({ inherited }) => inherited && portablePlan(inherited, ownStack())),
       after: declaration.then((declared) => (declared === undefined ? [] : [declared.ready])),
     },
     { parent: cluster },
