@@ -5,8 +5,8 @@ import { containerStates, stateOf, withSharedPorts } from "../../engine/containe
 import { timedLines } from "../../engine/docker";
 import { inspectContainers } from "../../engine/docker-queries";
 import type { DockerContainer } from "../../engine/docker-types";
-import { getAsUser, type Asked } from "../../engine/authorized-get";
 import { linkOf, withHosts, type HostLink, type HostLinks } from "../../engine/hosts";
+import { type NodeRequest, send } from "../../readiness/ask";
 import { exchangeFile, readExchange } from "../exchange/message";
 import type { EngineStop, UpOutcome } from "../worker/protocol";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
@@ -119,30 +119,31 @@ async function inspectNode(
     about === undefined || described === undefined
       ? undefined
       : await link.route(about, stateOf(described)).catch(() => undefined);
-  const answerOf = async (addresses: readonly string[]): Promise<string | undefined> => {
+  const answerOf = async (request: NodeRequest): Promise<string | undefined> => {
     if (route === undefined || about === undefined || ["zookeeper", "user"].includes(about.role))
       return undefined;
     if (described?.State.Status !== "running") return undefined;
-    return firstAnswer({ route, node: about, engine: link.engine }, addresses);
+    // A standby master's redirect is not followed, because the leader is queried separately.
+    const response = await send({ route, node: about, engine: link.engine }, request).catch(() => undefined);
+    return response?.status === 200 ? response.body : undefined;
   };
-  const ask = async (folder: string, addresses: readonly string[]): Promise<unknown> => {
-    const body = await answerOf(addresses);
+  const ask = async (folder: string, request: NodeRequest): Promise<unknown> => {
+    const body = await answerOf(request);
     if (body === undefined) return undefined;
     answers.set(`${folder}/${key}.json`, body);
     return parsed(body);
   };
-  // Try both paths, because `/state` was added in Mesos 0.25 and `/state.json` was removed after 1.7.
   const [log, state, metrics] = await Promise.all([
     described === undefined ? [] : logOf(name, link, warnings),
-    ask("state", ["/state", "/state.json"]),
+    ask("state", "/state"),
     // Query /health first, because Mesos can crash if its metrics are requested before /health responds. See
     // readiness/observe.ts.
-    answerOf(["/health"]).then((health) =>
-      health === undefined ? undefined : ask("metrics", ["/metrics/snapshot"]),
+    answerOf("/health").then((health) =>
+      health === undefined ? undefined : ask("metrics", "/metrics/snapshot"),
     ),
   ]);
   if (about?.role === "agent" && state !== undefined) {
-    const outputs = taskOutputs(key, state as MesosState, (address) => answerOf([address]));
+    const outputs = taskOutputs(key, state as MesosState, answerOf);
     tasks.push(
       ...(await outputs.catch((error: unknown) => {
         warnings.push(`the output of tasks on ${key} could not be saved: ${errorMessage(error)}`);
@@ -200,22 +201,6 @@ async function logOf(container: string, { engine }: HostLink, warnings: string[]
     warnings.push(`the log of ${container} could not be saved: ${errorMessage(error)}`);
     return [];
   }
-}
-
-/**
- * Requests each path in turn and returns the first successful response. Redirects from standby masters are not
- * followed, because the leader is queried separately.
- */
-async function firstAnswer(to: Asked, addresses: readonly string[]): Promise<string | undefined> {
-  for (const address of addresses) {
-    try {
-      const { status, body } = await getAsUser(to, address);
-      if (status === 200) return body;
-    } catch {
-      return undefined;
-    }
-  }
-  return undefined;
 }
 
 async function treeOf({ containers }: ClusterPlan, links: HostLinks): Promise<string[]> {

@@ -1,7 +1,6 @@
-import { getAsUser } from "../../engine/authorized-get";
 import { type HostLinks, withHosts } from "../../engine/hosts";
 import type { ClusterPlan } from "../../plan/types";
-import { askNode, queryTarget } from "../../readiness/ask";
+import { askNode, queryTarget, send } from "../../readiness/ask";
 import { observeContainers } from "../../readiness/observe";
 import type { MesosState, TaskOutput } from "./evidence";
 
@@ -11,7 +10,7 @@ const maxTasks = 10;
 const maxBytes = 64 * 1024;
 
 /** Fetches a path from an agent. Returns undefined if the path is not found. */
-type AgentFetcher = (path: string) => Promise<string | undefined>;
+type AgentFetcher = (path: `/${string}`) => Promise<string | undefined>;
 
 /** Reads the output of an agent's tasks from the sandboxes that still exist. */
 export async function taskOutputs(
@@ -58,7 +57,7 @@ export function lastLineOfFailed(
       const { value: state } = await askNode<MesosState>(seen, "/state", links);
       if (agent === undefined || state === undefined) continue;
       const ask: AgentFetcher = async (path) => {
-        const { status, body } = await getAsUser(agent, path);
+        const { status, body } = await send(agent, path);
         return status === 200 ? body : undefined;
       };
       const outputs = await taskOutputs(seen.node.key, state, ask, (id) => ids.has(id));

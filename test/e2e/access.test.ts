@@ -6,11 +6,12 @@ import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { until } from "../integration/until";
 import { Project } from "../warm/project";
 import { Borrower } from "./borrower";
+import { debian } from "./containers-example";
 import { labelled, quietOptions, uniqueName } from "./harness";
 
 type Variables = Record<string, string>;
 
-/** What a command gave its test. */
+/** The environment and the argument that a test received. */
 interface Given {
   readonly env: Variables;
   /** The argument that was written as `${MESOS_MATRIX_MASTER}`. */
@@ -203,5 +204,25 @@ describe("the ways into a secured cluster with a user's container", function () 
       async () => (await labelled(`mesos-matrix.cluster=${name}`)).length === 0 || undefined,
       120,
     );
+  });
+});
+
+describe("up -- CMD with a container that crashes @long", function () {
+  this.timeout(600_000);
+
+  it("quotes the container, does not run the command, and removes the cluster", async () => {
+    await using project = new Project();
+    const name = uniqueName("access");
+    const containers = { db: { image: debian, command: ["sh", "-c", "echo giving up; exit 7"] } };
+    const cluster = { mesos: { version: "1.11.0", image: "apache" }, containers };
+    const content = { apiVersion: "mesos-matrix/v1", kind: "Cluster", name, cluster };
+    const file = project.scratch.file("cluster.yaml", JSON.stringify(content));
+    const { code, stdout, stderr } = await project.cli("up", file, "--", "echo", "it ran");
+    assert.deepEqual([code, stdout], [4, ""], stderr);
+    assert.match(
+      stderr,
+      /db is healthy \(it exited with code 7\)[^]*\| giving up[^]*it was removed; to keep it/,
+    );
+    assert.deepEqual(await labelled(`mesos-matrix.cluster=${name}`), []);
   });
 });
