@@ -1,4 +1,5 @@
 import type { Stack } from "@pulumi/pulumi/automation";
+import { filesOf } from "../../engine/ssh/stored-login";
 import { closeBridges, openBridges } from "../hosts/provider-connections";
 import { isPool, readRecord } from "../inventory/cluster-record";
 import { lastUpdateFailed, readResources } from "../inventory/deployed";
@@ -52,6 +53,8 @@ export async function takeDown(
     readRecord(name)?.target === "gcp" ||
     hosts.some(({ made }) => made === true) ||
     resources.some(({ type }) => type.startsWith("gcp:"));
+  // Read the keys that only the state has now, because the removal by label needs them after the destroy.
+  await Promise.allSettled(hosts.filter(({ login }) => !machines && login.stored !== undefined).map(filesOf));
   if (stack !== undefined && !machines) openBridges(name, hosts);
   await using _bridges = { [Symbol.asyncDispose]: () => closeBridges(name, hosts) };
   if (!machines) {

@@ -9,7 +9,9 @@ import { removeUnusedLoginFiles, usesCopiedKey } from "../inventory/login-files"
 import { accessFolder, forgetProgramPlan } from "../inventory/program-record";
 
 async function main(cluster: string): Promise<void> {
-  const hosts = recordedHosts(cluster).filter(({ login }) => usesCopiedKey(login));
+  const hosts = recordedHosts(cluster).filter(
+    ({ login }) => usesCopiedKey(login) || login.stored !== undefined,
+  );
   if (hosts.length > 0)
     forgetHosts(
       cluster,

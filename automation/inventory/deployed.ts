@@ -119,7 +119,7 @@ export async function deployedPlan(name: string): Promise<ClusterPlan> {
       `${name} is a set of machines, not a cluster\nsee mesos-matrix ls for the clusters on it`,
     );
   }
-  noteStoredHosts(name, readStateFile(name)?.resources);
+  withHosts(name, readStateFile(name));
   const plan = localPlan(name) ?? reconcile(withHosts(name, await stateOfCli(name)), undefined).plan;
   if (plan !== undefined) return located(plan);
   const known = (await labelledClusters()).map((cluster) => cluster.name);
@@ -223,7 +223,7 @@ async function inProgram(name: string): Promise<Stored> {
 
 /** Returns a state after noting its hosts, of which this machine has no record if another one created the cluster. */
 function withHosts(name: string, state: StackState | undefined): StackState | undefined {
-  noteStoredHosts(name, state?.resources);
+  if (state !== undefined) noteStoredHosts(name, state.resources ?? []);
   return state;
 }
 

@@ -21,9 +21,15 @@ export interface RecordedHost extends SshHostPlan {
 const unrecorded = new Map<string, readonly RecordedHost[]>();
 
 /** Lets this process reach the hosts in a stack's state, even if this machine has never run the stack. */
-export function noteStoredHosts(cluster: string, resources: Parameters<typeof hostsInState>[0] = []): void {
-  const recorded = readHosts(cluster);
-  const hosts = hostsInState(resources, cluster)
+export function noteStoredHosts(cluster: string, resources: Parameters<typeof hostsInState>[0]): void {
+  const stored = hostsInState(resources, cluster);
+  const all = readHosts(cluster);
+  // A host whose key only the stack had is out of reach once it has left the stack.
+  const recorded = all.filter(
+    ({ ip, login }) => login.stored === undefined || stored.some((one) => one.ip === ip),
+  );
+  if (recorded.length < all.length) write(cluster, recorded);
+  const hosts = stored
     .filter(
       ({ ip, login }) =>
         !recorded.some((one) => one.ip === ip && isSameLogin(one.login, login) && hasFiles(one.login)),
@@ -85,11 +91,11 @@ function readHosts(cluster: string): RecordedHost[] {
 export function forgetHosts(cluster: string, keys?: readonly string[]): void {
   const left = keys === undefined ? [] : recordedHosts(cluster).filter((host) => !keys.includes(host.key));
   unrecorded.delete(cluster);
-  if (left.length === 0) rmSync(hostRecordFile(cluster), { force: true });
-  else write(cluster, left);
+  write(cluster, left);
 }
 
 function write(cluster: string, hosts: readonly RecordedHost[]): void {
+  if (hosts.length === 0) return rmSync(hostRecordFile(cluster), { force: true });
   mkdirSync(path.dirname(hostRecordFile(cluster)), { recursive: true });
   replaceFile(hostRecordFile(cluster), JSON.stringify(hosts));
 }

@@ -131,6 +131,7 @@ needsLab.describe("a program's cluster on ssh hosts, from a machine that has onl
     second.disconnect();
     await succeeds(second.pulumi(["destroy", ...now]));
     assert.deepEqual(await scene.traces(), []);
+    assert.deepEqual(JSON.parse(await succeeds(second.cli(["ls", "--json"]))), []);
   });
 });
 
