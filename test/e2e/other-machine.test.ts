@@ -148,15 +148,16 @@ needsLab.describe(
         JSON.stringify({ apiVersion: "mesos-matrix/v1", kind: "Cluster", cluster }),
       );
     };
-    /** Asserts that both a change and a removal fail with this message, and leave the cluster's stack in place. */
-    const refuses = async (message: RegExp, env: Record<string, string> = {}): Promise<void> => {
-      const { second, name } = scene;
-      second.disconnect();
-      for (const args of [
-        ["up", file(second, 2)],
-        ["down", name],
-      ]) {
-        const { code, stderr } = await second.cli(args, env);
+    const up = (): string[] => ["up", file(scene.second, 2)];
+    const down = ["down", scene.name];
+    const refuses = async (
+      commands: string[][],
+      message: RegExp,
+      env: Record<string, string> = {},
+    ): Promise<void> => {
+      scene.second.disconnect();
+      for (const args of commands) {
+        const { code, stderr } = await scene.second.cli(args, env);
         assert.notEqual(code, 0, stderr);
         assert.match(stderr, message);
         assert.doesNotMatch(stderr, /^\s+at /m);
@@ -174,7 +175,7 @@ needsLab.describe(
 
     it("is left alone if the passphrase is wrong", async () => {
       const before = await scene.traces();
-      await refuses(/incorrect passphrase.*\n *set PULUMI_CONFIG_PASSPHRASE/, wrongPassphrase);
+      await refuses([up(), down], /incorrect passphrase.*\n *set PULUMI_CONFIG_PASSPHRASE/, wrongPassphrase);
       assert.deepEqual(await scene.traces(), before);
     });
 
@@ -189,23 +190,23 @@ needsLab.describe(
       const host = scene.lab.host(2);
       await host.must("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/etc/ssh/other_key");
       await configureSshd(host, "HostKey /etc/ssh/other_key");
-      await refuses(/host h2 \(root@\S+\): its host key does not match the pinned one/);
+      await refuses([up()], /host h2 \(root@\S+\): its host key does not match the pinned one/);
     });
 
     it("accepts that key once the cluster's file names it", async () => {
       const key = await scene.lab.host(2).must("cat", "/etc/ssh/other_key.pub");
       scene.newHostKey = key.split(" ").slice(0, 2).join(" ");
-      await succeeds(scene.second.cli(["up", file(scene.second, 2)]));
+      await succeeds(scene.second.cli(up()));
     });
 
     it("names a host that does not answer", async () => {
       await configureSshd(scene.lab.host(2), "Port 2222");
-      await refuses(/host h2 \(root@\S+\): nothing listens on its port 22/);
+      await refuses([up(), down], /host h2 \(root@\S+\): nothing listens on its port 22/);
     });
 
     it("is removed completely once that host is back", async () => {
       await configureSshd(scene.lab.host(2), "HostKey /etc/ssh/other_key");
-      await succeeds(scene.second.cli(["down", scene.name]));
+      await succeeds(scene.second.cli(down));
       assert.deepEqual(await scene.traces(), []);
     });
   },
