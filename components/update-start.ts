@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { storedInput } from "./known-value";
 import { disposable } from "./protection";
 
-/** What a Pulumi program does on each host about orphans (see engine/orphans.ts). Each function takes the host's key. */
+/** A Pulumi program's steps against orphans on each host (see engine/orphans.ts). Each function takes the host's key. */
 export interface HostSteps {
   /** Runs once the host is set up, before its network is created. */
   readonly clearHost: (key: string) => Promise<void>;
@@ -11,7 +11,7 @@ export interface HostSteps {
   readonly noteContainers: (key: string) => Promise<void>;
 }
 
-/** What a Pulumi program does to a cluster besides declaring its resources. The CLI does this before it starts Pulumi. */
+/** The steps that a Pulumi program takes besides declaring resources. The CLI takes them before it starts Pulumi. */
 export interface UpdateSteps extends HostSteps {
   /** Counts the cluster's updates that had steps to take, including this one if it has any. */
   readonly number: number;

@@ -18,7 +18,7 @@ export interface AppliedPlan {
   readonly update?: number;
 }
 
-/** What Pulumi reported for a cluster's resources during an update. A resource that it left out reports its old state. */
+/** The outputs of a cluster's resources during an update. A resource that Pulumi left out reports its old state. */
 export interface Outcome {
   /** The containers' ids by key. A container that does not exist has none. */
   readonly containerIds: Readonly<Record<string, string | undefined>>;

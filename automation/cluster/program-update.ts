@@ -5,8 +5,10 @@ import { beginCreation, endCreation, removeOrphanedNetwork, removeOrphans } from
 import { type AppliedPlan, appliedPlan, type Outcome } from "../../plan/applied-plan";
 import type { ClusterChange } from "../../plan/cluster-change";
 import { localHost } from "../../plan/host-choice";
+import { changingPrograms } from "../../plan/living-containers";
 import type { ClusterPlan } from "../../plan/types";
 import { bridgeOf } from "../../plan/user-places";
+import { rollOut } from "../../readiness/rollout";
 import { readRemains, readUpdates } from "../inventory/deployed";
 import { located } from "../inventory/host-addresses";
 import { recordProgramPlan } from "../inventory/program-record";
@@ -18,7 +20,7 @@ export interface ProgramUpdate extends UpdateSteps {
   /** Runs once Pulumi has recorded all containers. */
   readonly containersRecorded: () => Promise<void>;
   /** Returns what to store of the declared plan, or undefined if Pulumi has left out a part of it. */
-  readonly applied: (plan: ClusterPlan, outcome: Outcome) => AppliedPlan | undefined;
+  readonly applied: (plan: ClusterPlan, outcome: Outcome) => Promise<AppliedPlan | undefined>;
   /** Runs once the plan is stored. */
   readonly stored: () => void;
 }
@@ -30,6 +32,9 @@ export async function programUpdate(
   const { plan } = change.after;
   const remains = await readRemains(plan.cluster);
   const { begun, finished, dockerIds } = await readUpdates(plan.cluster);
+  const isRetry = begun !== finished && change.before?.applied !== undefined;
+  if (isRetry)
+    say(`the last update of ${plan.cluster} did not finish, so its nodes may differ from its plan`);
   const isDue = begun !== finished || needsSteps(change);
   const number = isDue ? begun + 1 : begun;
 
@@ -64,17 +69,24 @@ export async function programUpdate(
     async containersRecorded() {
       await Promise.all(noted.map((key) => onHost(plan, key, (engine) => endCreation(plan.cluster, engine))));
     },
-    applied(declared, outcome) {
+    async applied(declared, outcome) {
       const applied = appliedPlan(declared, change.diff.operations, remains, outcome);
-      return applied && { ...applied, update: number };
+      if (applied === undefined) return undefined;
+      // If the user has gone back to the stored plan, Pulumi sees no reason to undo what a failed upgrade has changed.
+      if (isRetry && hasBegun) {
+        const stuck = await rollOut(located(plan).readiness, { onProgress: say }).catch(report);
+        if (stuck !== undefined) throw refusal(stuck.message);
+      }
+      return { ...applied, update: number };
     },
     stored: () => recordProgramPlan(plan),
   };
 }
 
-/** Whether the change may create or remove a container, or may have to remove an app that Pulumi does not know. */
-function needsSteps({ before, diff }: ClusterChange): boolean {
+/** Whether the change affects a container or its Mesos, or may have to remove an app that Pulumi does not know. */
+function needsSteps({ before, after, diff }: ClusterChange): boolean {
   return (
+    (before?.plan !== undefined && changingPrograms(before.plan, after.plan).size > 0) ||
     before?.untrackedApps !== undefined ||
     diff.changes.some(({ touched }) => touched.some(({ kind }) => kind === "container"))
   );

@@ -97,7 +97,6 @@ export async function declareCluster(
       storePlan(parent, spec.name, Promise.resolve({ ...declared, plan: args.plan, update })),
   };
   const cluster = new MesosCluster(spec.name, { ...args, ...inProgram, isNew });
-  const { scheme, caCertificate, clientCertificate, login, containerAddresses } = cluster;
   return {
     mesos: spec.masters.version,
     leader: cluster.leader,
@@ -108,8 +107,19 @@ export async function declareCluster(
     ...(cluster.mesosDns === undefined ? {} : { mesosDns: cluster.mesosDns }),
     ...(cluster.loadBalancer === undefined ? {} : { loadBalancer: cluster.loadBalancer }),
     ...(made === undefined ? {} : { hosts: made.pool }),
-    ...(own && { scheme, caCertificate, clientCertificate, login }),
-    ...(own && spec.containers && { containerAddresses }),
+    ...(own === undefined ? {} : accessOutputs(cluster)),
+  };
+}
+
+/** Leaves out what a cluster lacks, because Pulumi warns about a stack output that is undefined. */
+function accessOutputs(access: ClientAccess): Partial<ClientAccess> {
+  const { scheme, caCertificate, clientCertificate, login, containerAddresses } = access;
+  return {
+    scheme,
+    ...(caCertificate && { caCertificate }),
+    ...(clientCertificate && { clientCertificate }),
+    ...(login && { login }),
+    ...(Object.keys(containerAddresses).length === 0 ? {} : { containerAddresses }),
   };
 }
 

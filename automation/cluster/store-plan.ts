@@ -3,6 +3,7 @@ import type { DeclaredCluster } from "../../components/cluster-nodes";
 import { knownValue, storedInput } from "../../components/known-value";
 import { StoredPlan } from "../../components/stored-plan";
 import type { AppliedPlan, Outcome } from "../../plan/applied-plan";
+import { same } from "../../plan/changes/same";
 import { portablePlan } from "../../plan/hosts/logins";
 import type { ClusterPlan } from "../../plan/types";
 import { ownStack } from "../hosts/connections";
@@ -28,7 +29,11 @@ export async function storePlan(
   const isPreview = pulumi.runtime.isDryRun();
   const earlier = knownValue(cluster.urn).then((urn) => readStoredFor(urn ?? "", name));
   const applied = declaration.then(async (one) => one?.update.applied(one.plan, await outcomeOf(one)));
-  const text = async (): Promise<string> => JSON.stringify((await applied) ?? (await earlier).applied ?? {});
+  const text = async (): Promise<string> => {
+    const [old, now] = [(await earlier).applied, await applied];
+    // Keep the text of an equal plan, whose keys may be in another order.
+    return JSON.stringify((same(old, now) ? old : (now ?? old)) ?? {});
+  };
   const { command } = new StoredPlan(
     name,
     {
@@ -39,11 +44,9 @@ export async function storePlan(
     { parent: cluster },
   );
   if (isPreview) return (await declaration)?.plan ?? (await earlier).applied?.plan;
-  const stored = await storedInput(command);
-  if (stored !== undefined && stored === JSON.stringify(await applied)) (await declaration)?.update.stored();
-  return stored === undefined
-    ? (await earlier).applied?.plan
-    : (JSON.parse(stored) as Partial<AppliedPlan>).plan;
+  const stored = JSON.parse((await storedInput(command)) ?? "{}") as Partial<AppliedPlan>;
+  if (same(stored, await applied)) (await declaration)?.update.stored();
+  return stored.plan ?? (await earlier).applied?.plan;
 }
 
 async function outcomeOf({ outputs, ready, update }: Declaration): Promise<Outcome> {

@@ -6,7 +6,7 @@ import type { StateResource } from "../pulumi/state";
 
 type Resource = Pick<StateResource, "type" | "urn" | "outputs">;
 
-/** What a stack has stored for one cluster component. */
+/** The stored plan of one cluster component. */
 export interface StoredForComponent {
   readonly applied: AppliedPlan | undefined;
   /** Set if the plan is only in a component's outputs, as earlier releases stored it. */

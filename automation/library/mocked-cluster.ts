@@ -1,12 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { ClusterInfrastructureArgs } from "../../components/infrastructure";
 import type { ClusterSpec } from "../../config/spec";
 import { planCluster } from "../../plan/cluster";
-import { clusterInputs } from "../../plan/cluster-inputs";
 import { contentsOf } from "../../plan/contents";
 import { recipesOf, withPasswords } from "../../plan/generated";
 import { unresolvedInputs } from "../../plan/sample-inputs";
 import { readContents } from "../system/secrets";
-import type { MesosClusterArgs } from "./prepare-cluster";
 
 /** Whether the program runs in a unit test, after `pulumi.runtime.setMocks`. */
 export function isMocked(): boolean {
@@ -19,11 +18,11 @@ export function isMocked(): boolean {
  * Plans a cluster for a unit test, without contacting an engine, a registry or a host, and without writing a file.
  * Images keep their names, and addresses, keys and passwords are placeholders.
  */
-export function mockedArgs(spec: ClusterSpec): MesosClusterArgs {
+export function mockedArgs(spec: ClusterSpec): ClusterInfrastructureArgs {
   const plan = planCluster(spec, unresolvedInputs(spec));
   const { secrets, files } = readContents(contentsOf(spec));
   for (const [name, recipe] of recipesOf(plan))
     secrets[name] =
       recipe.kind === "text" ? withPasswords(recipe.template, () => "mock-password") : `mock ${recipe.kind}`;
-  return { plan, secrets, files, hosts: {}, inputs: clusterInputs(spec), acceptsProvider: true };
+  return { plan, secrets, files, hosts: {} };
 }

@@ -60,7 +60,8 @@ async function prepare(
   owner: Parameters<typeof changeInProgram>[1],
   parent: pulumi.Resource | undefined,
 ): Promise<MesosClusterArgs> {
-  if (isMocked()) return mockedArgs(spec);
+  const inputs = clusterInputs(spec);
+  if (isMocked()) return { ...mockedArgs(spec), inputs, acceptsProvider: true };
   const { after } = await inTurn(() => changeInProgram(spec, owner));
   const { adoptUnprefixed, ownProvider } = await resourceHistory(spec.name);
   const machines = await machinesOf(after, { adoptUnprefixed, parent });
@@ -68,7 +69,7 @@ async function prepare(
     ...(await clusterArgs(after, machines, { parent })),
     adoptUnprefixed,
     acceptsProvider: !ownProvider,
-    inputs: clusterInputs(spec),
+    inputs,
     update: after.update,
   };
 }

@@ -306,9 +306,9 @@ describe("MesosCluster after a change in place", () => {
     return withLivingContainers(planCluster(own, unresolvedInputs(own)), before);
   };
   const master = async (key: string, planned: ClusterPlan): Promise<Registered> => {
-    const graph = await graphOf(
-      () => void new MesosCluster("test", { plan: planned, secrets: {}, files, hosts: {} }),
-    );
+    const graph = await graphOf(() => {
+      new MesosCluster("test", { plan: planned, secrets: {}, files, hosts: {} });
+    });
     return graph.find(({ type, name }) => type === containerType && name === key)!;
   };
 

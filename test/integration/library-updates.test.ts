@@ -3,7 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import * as https from "node:https";
 import { setTimeout } from "node:timers/promises";
 import { docker } from "../../engine/docker";
-import { labelled, type Running, uniqueName } from "../e2e/harness";
+import { addressOf, leadingState } from "./mesos";
+import { labelled, neverRegisters, type Running, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";
 import { fails, Project, succeeds } from "./library-project";
 
@@ -58,6 +59,7 @@ describe("the updates of a MesosCluster", function () {
     assert.match(await succeeds(project.update({ ...secured, ...agents(1) })), /removed \S+-master-1, which/);
     const left = await labelled(`mesos-matrix.cluster=${project.cluster}`);
     assert.equal(left.length, 7, left.join());
+    await project.must("preview", "--expect-no-changes");
   });
 
   it("outputs what a client needs, and keeps the login secret", async () => {
@@ -109,6 +111,19 @@ describe("a MesosCluster whose containers differ from its plan @long", function 
   after(async () => {
     await project.must("destroy", "--yes", "--skip-preview");
     project[Symbol.dispose]();
+  });
+
+  it("takes the masters back after an upgrade has failed at an agent", async () => {
+    const version = async (): Promise<string | undefined> =>
+      (await leadingState([await addressOf(`${project.cluster}-master-1`, 5050)]))?.version;
+    const stuck = {
+      agents: [{ count: 2, resources: "cpus:1;mem:64", flags: neverRegisters }],
+      readyTimeout: "40s",
+    };
+    await fails(project.update(on("1.11.0", stuck)), /upgrade incomplete: agent-1/);
+    assert.deepEqual([await version(), await project.plannedVersion()], ["1.11.0", "1.8.1"]);
+    assert.match(await succeeds(project.update(on("1.8.1"))), /did not finish/);
+    assert.equal(await version(), "1.8.1");
   });
 
   it("logs an upgrade, and gives a policy its version", async () => {
