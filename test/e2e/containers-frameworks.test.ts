@@ -35,6 +35,14 @@ async function javaScheduler(scratch: Scratch, hasLibrary: boolean): Promise<obj
   };
 }
 
+/** The user's containers run beside the agent, so they reach the master from another host. */
+function masterAndAgentHosts(lab: Lab): object[] {
+  return [["zookeeper", "master"], ["agent"]].map((roles, i) => {
+    const { address, hostKey } = lab.host(i + 1);
+    return { address, hostKey, roles };
+  });
+}
+
 describe("a scheduler in a container @long", function () {
   this.timeout(1_200_000);
 
@@ -76,10 +84,7 @@ describe("a scheduler in a container @long", function () {
     };
     const images = await clusterImages();
     await using lab = await Lab.start([{ images }, { images }]);
-    const hosts = [["zookeeper", "master"], ["agent"]].map((roles, i) => {
-      const { address, hostKey } = lab.host(i + 1);
-      return { address, hostKey, roles };
-    });
+    const hosts = masterAndAgentHosts(lab);
     const cluster = { containers, target: { kind: "ssh", identity: lab.identity, hosts } };
     const config = { versions: ["1.7.3", "1.11.0"], command: exampleTest, cluster };
     const ran = await runMatrix(scratch, config, { args: ["--concurrency", "2"] });
@@ -106,9 +111,9 @@ describe("a request to a container on an ssh host @long", function () {
       command: ["bash", "-c", `while ${ask}; do sleep 0.2; done; exit 1`],
       depends_on: ["greeter"],
     };
-    await using lab = await Lab.start([{ images: await clusterImages() }]);
-    const { address, hostKey } = lab.host(1);
-    const target = { kind: "ssh", identity: lab.identity, hosts: [{ address, hostKey }] };
+    const images = await clusterImages();
+    await using lab = await Lab.start([{ images }, { images }]);
+    const target = { kind: "ssh", identity: lab.identity, hosts: masterAndAgentHosts(lab) };
     const run = (script: string): ReturnType<typeof runMatrix> =>
       runMatrix(scratch, {
         command: ["sh", scratch.file("test.sh", script)],

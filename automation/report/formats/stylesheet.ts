@@ -62,7 +62,7 @@ rect[class^="v-"] { fill: var(--ink); } .word { color: var(--ink); font-weight: 
 .s-fault { --ink: var(--ground); --paper: var(--bad); } .s-up { --ink: var(--good); --paper: var(--good-soft); } .s-idle { --ink: var(--quiet); --paper: var(--ground); }
 .s-away { --ink: var(--warn); --paper: var(--warn-soft); } .s-lost { --ink: var(--bad); --paper: var(--bad-soft); }
 .bar svg rect { fill: var(--paper); stroke: var(--ink); } .bar .s-fault rect { stroke: none; } .bar svg text { fill: var(--ink); }
-ul.claims { list-style: none; padding: 0; margin: .25rem 0; } .claims li { display: grid; grid-template-columns: 6.5rem 1fr; margin: .3rem 0; }
+ul.claims { list-style: none; padding: 0; margin: .25rem 0; } .claims li { display: grid; grid-template-columns: 7.5rem 1fr; margin: .3rem 0; }
 .seen { display: block; color: var(--quiet); font-size: .9rem; } .claims .v-failed .seen { color: var(--bad); }
 
 details.cell { border: 1px solid var(--line); border-left: .35rem solid var(--ink); border-radius: .4rem; margin: .6rem 0; } details.v-passed { margin: .25rem 0; }

@@ -41,7 +41,7 @@ describe("an expected failure", () => {
       assert.equal(standing(inside), "passed");
     });
 
-  it("is told apart from a test case that never ran", () => {
+  it("differs from a test case that never ran", () => {
     const unrun = [
       `<skipped type="pytest.xfail" message="[NOTRUN] crashes"/>`,
       `<skipped type="pytest.skip" message="expected to fail, so xfail it later"/>`,
