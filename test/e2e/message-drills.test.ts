@@ -20,14 +20,19 @@ describe("a drill at a message", function () {
     await using folder = new RunFolder();
     const axes = { drill: ["scheduler-dies", "message-lost"] };
     const drill = { when: { call: "ACCEPT" }, recovery: "30s" };
-    const report = await folder.run(sweepFile({ axes, drill, mistake: "launch-before-save" }));
+    // A secret within the tasks' names must not change what the baseline and the claims see.
+    const test = { env: { PIN: { secret: { file: folder.scratch.file("pin", "mand-") } } } };
+    const report = await folder.run(sweepFile({ axes, drill, test, mistake: "launch-before-save" }));
     const [dies, lost] = report.cells;
     assert.deepEqual(
       [report.exitCode, dies?.verdict, lost?.verdict],
       [5, "failed", "passed"],
       failuresIn(report).join("\n"),
     );
-    assert.match(dies!.reason, /^Mesos runs 2 tasks named like command-# .* but 1 without the fault/);
+    assert.match(
+      dies!.reason,
+      /^Mesos runs 2 tasks named like com\[secret:\w+\]# .* but 1 without the fault/,
+    );
     assert.match(dies!.reason, /write when: \{ call: ACCEPT, delivery: after \}$/);
     assertDiedAfterAccept(messagesOf(report, dies!));
 

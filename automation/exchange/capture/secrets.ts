@@ -36,23 +36,36 @@ export class LineFilter {
 
   hide(line: Message | Gap, wire?: WireBody): CleanLine {
     if (line.kind === "gap") return { line: { ...line, text: this.#filter.error(line.text) } };
-    const clean: { -readonly [Key in keyof Message]: Message[Key] } = { ...line };
-    const { type, pid, framework, url, headers, body } = line;
-    if (headers !== undefined) clean.headers = this.#headers(headers);
-    if (url !== undefined) clean.url = this.#text(url);
-    if (pid !== undefined) clean.pid = this.#text(pid);
-    if (framework !== undefined) clean.framework = this.#text(framework);
-    clean.type = this.#text(type).slice(0, longestType);
-    if (body === undefined) return { line: clean };
-    const { size = 0, source } = wire ?? {};
-    clean.body = hideInBody(line, body, this.#filter, source);
+    const clean = this.#inEnvelope(line);
+    if (line.body === undefined) return { line: clean };
+    const body = hideInBody(line, line.body, this.#filter, wire?.source);
     // Check the size on the wire first, which is free. Neither gzip nor protobuf shrinks JSON a hundredfold.
-    if (line.kind !== "call" && line.kind !== "event" && size * 100 >= maxOtherBody) {
-      const text = typeof clean.body === "string" ? clean.body : JSON.stringify(clean.body);
+    if (
+      line.kind !== "call" &&
+      line.kind !== "event" &&
+      wire !== undefined &&
+      wire.size * 100 >= maxOtherBody
+    ) {
+      const text = typeof body === "string" ? body : JSON.stringify(body);
       if (text.length > maxOtherBody)
-        return { line: { ...clean, body: text.slice(0, maxOtherBody), clipped: size } };
+        return { line: { ...clean, body: text.slice(0, maxOtherBody), clipped: wire.size } };
     }
-    return { line: clean, source: clean.body === body ? source : undefined };
+    return body === line.body ? { line: clean, source: wire?.source } : { line: { ...clean, body } };
+  }
+
+  /** Filters everything but the body. Nearly all messages stay as they are, and are not copied. */
+  #inEnvelope(message: Message): Message {
+    const { headers, url, pid, framework, type } = message;
+    let clean = message;
+    const set = <Key extends keyof Message>(key: Key, before: Message[Key], after: Message[Key]): void => {
+      if (after !== before) clean = { ...clean, [key]: after };
+    };
+    if (headers !== undefined) set("headers", headers, this.#headers(headers));
+    if (url !== undefined) set("url", url, this.#text(url));
+    if (pid !== undefined) set("pid", pid, this.#text(pid));
+    if (framework !== undefined) set("framework", framework, this.#text(framework));
+    set("type", type, this.#text(type).slice(0, longestType));
+    return clean;
   }
 
   /**

@@ -1,5 +1,5 @@
 import { gunzipSync } from "node:zlib";
-import { isObject, listAt, textAt } from "../json";
+import { isObject } from "../json";
 import type { Json, JsonObject, Message } from "../message";
 import { maxBody, Records } from "./body";
 import { type Part, pidOf } from "./connection";
@@ -10,7 +10,7 @@ import { decodeProtobuf, type Definitions } from "./protobuf";
 /** The events of the operator API. Its SUBSCRIBED and HEARTBEAT look like those of a scheduler. */
 const operatorEvent = /^(?:TASK|AGENT|FRAMEWORK)_(?:ADDED|UPDATED|REMOVED)$/;
 
-/** What a message's body was on the wire. */
+/** A message's body as it was sent. */
 export interface WireBody {
   /** In bytes. */
   readonly size: number;
@@ -114,9 +114,12 @@ export class Translator {
     const protocol = api === undefined ? "http" : isProtobuf(part) ? "protobuf" : "json";
     const name = role === "request" ? "Call" : role === "record" ? "Event" : "Response";
     const node = part.connection.place.agent === undefined ? "master" : "agent";
-    const definition = api && `mesos.v1.${api === "operator" ? node : api}.${name}`;
-    const content = this.#decode(part, protocol === "protobuf" ? definition : undefined);
-    const type = textAt(listAt(content.value)[0] ?? content.value, "type") || "UNKNOWN";
+    const definition =
+      protocol === "protobuf" ? `mesos.v1.${api === "operator" ? node : "scheduler"}.${name}` : undefined;
+    const content = this.#decode(part, definition);
+    const first: unknown = Array.isArray(content.value) ? content.value[0] : content.value;
+    const named = (first as JsonObject | null | undefined)?.type;
+    const type = typeof named === "string" ? named : "UNKNOWN";
     const reply = request.id === undefined ? {} : { inReplyTo: request.id };
     if (role === "record") {
       request.framework ??= frameworkIn(content.value);
