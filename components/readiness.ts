@@ -6,7 +6,7 @@ import type { ReadinessPlan } from "../plan/types";
 import type { ChildNames } from "./child-names";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
-import { disposable } from "./protection";
+import { rerunOn } from "./protection";
 import { COMMAND } from "../plan/logical-names";
 
 export interface ReadinessArgs {
@@ -30,15 +30,19 @@ export class Readiness extends pulumi.ComponentResource {
 
   constructor(name: string, args: ReadinessArgs, opts?: pulumi.ComponentResourceOptions) {
     super("mesos:cluster:Readiness", name, {}, opts);
+    const rerun = rerunOn(
+      args.containers.map(({ id }) => id),
+      this,
+    );
     const proof = new command.local.Command(
       args.names.name(COMMAND.readiness),
       {
         interpreter: helperCommand("readiness/main"),
         create: "wait",
         stdin: withLogins(args.plan, args.hosts),
-        triggers: args.containers.map((container) => container.id),
+        ...rerun.args,
       },
-      args.names.options(COMMAND.readiness, { parent: this, ...disposable }),
+      args.names.options(COMMAND.readiness, { parent: this, ...rerun.options }),
     );
     // Pulumi's mocks run no command, so they may give no output.
     this.leader = proof.stdout.apply((text: string | undefined) =>

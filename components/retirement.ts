@@ -2,7 +2,7 @@ import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../engine/helper-command";
 import type { RetirementPlan } from "../plan/types";
-import { disposable, isProtected } from "./protection";
+import { isProtected, rerunOn } from "./protection";
 import type { HostConnection } from "./hosts/connection";
 import { withLogins } from "./hosts/logins";
 
@@ -19,14 +19,15 @@ export function retirement(
   options: pulumi.CustomResourceOptions,
 ): command.local.Command {
   const { dependsOn = [] } = connection;
+  const rerun = rerunOn([plan.containers.join(" ")], options.parent);
   return new command.local.Command(
     name,
     {
       interpreter: helperCommand("readiness/retire-main"),
       create: isProtected(options.parent) ? "refuse" : "stop",
       stdin: withLogins({ ...plan, hosts: [plan.host] }, { [plan.host.key]: connection }),
-      triggers: [plan.containers.join(" ")],
+      ...rerun.args,
     },
-    { ...options, ...disposable, ...(dependsOn.length === 0 ? {} : { dependsOn: [...dependsOn] }) },
+    { ...options, ...rerun.options, ...(dependsOn.length === 0 ? {} : { dependsOn: [...dependsOn] }) },
   );
 }

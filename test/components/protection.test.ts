@@ -31,6 +31,15 @@ describe("the commands of a cluster with protect and retainOnDelete", () => {
     }
   });
 
+  it("are updated rather than replaced when a protected cluster grows", async () => {
+    const rerun = (await commands({ protect: true })).filter(({ name }) => /^(?:ready|retired)/.test(name));
+    assert.ok(rerun.length > 1);
+    for (const { inputs, options } of rerun) {
+      const values = { MESOS_MATRIX_TRIGGERS: (inputs.triggers as string[]).join(" ") };
+      assert.deepEqual([options.ignoreChanges, inputs.environment], [["triggers"], values]);
+    }
+  });
+
   it("stop no container of a protected cluster", async () => {
     const verbs = async (protect: boolean): Promise<unknown[]> => [
       ...new Set(
