@@ -72,6 +72,15 @@ export async function readGenerated(name: string): Promise<Readonly<Record<strin
   return typeof values === "string" ? (JSON.parse(values) as Record<string, string>) : {};
 }
 
+/**
+ * Reads the running program's stack now, for all later calls. Pulumi returns the state as it is at that moment, so this
+ * must come before it changes a cluster's inputs, and drops the outputs in which earlier releases stored the plan.
+ */
+export async function rememberState(): Promise<void> {
+  const { ownState } = await import("../pulumi/program-state.js");
+  await ownState();
+}
+
 /** Returns the plan that a component of the running program has stored, whichever release wrote it. */
 export async function readStoredFor(urn: string, name: string): Promise<StoredForComponent> {
   const { ownState } = await import("../pulumi/program-state.js");

@@ -11,7 +11,9 @@ import { GcpHosts } from "../../components/hosts/gcp-hosts";
 import { valueAt } from "../../config/problems/document-part";
 import { ConfigError } from "../../config/problems/problem";
 import { isPrecondition } from "../../engine/precondition";
+import type { ClusterInputs } from "../../plan/cluster-inputs";
 import { storePlan } from "../cluster/store-plan";
+import { rememberState } from "../inventory/deployed";
 import { refusal } from "../pulumi/program-refusal";
 import { withDockerProvider } from "./docker-provider";
 import { idsOf, settled } from "./inputs";
@@ -211,7 +213,11 @@ function withPoolHosts(settings: MesosClusterSettings, pool: GcpHosts | undefine
  * cluster before the machines that its settings refer to.
  */
 function registeredInputs(name: string, settings: pulumi.Inputs): pulumi.Inputs {
-  const inputs = pulumi.unsecret(pulumi.output(settings).apply(() => inputsOf(name, settings)));
+  const describe = async (): Promise<ClusterInputs | undefined> => {
+    if (!isMocked()) await rememberState();
+    return inputsOf(name, settings);
+  };
+  const inputs = pulumi.unsecret(pulumi.output(settings).apply(describe));
   return {
     version: inputs.apply((known) => known?.version),
     settings: inputs.apply((known) => known?.settings),
