@@ -1,5 +1,6 @@
 // Pulumi passes a program its config, but not the file that it came from. That may be the file of `--config-file`, or
 // Pulumi.yaml. We still want the file, because only it has line numbers and shows which values are secret.
+import { types } from "node:util";
 import { parse } from "yaml";
 import { isMapping, valueAt, viewAt, type View } from "../problems/document-part";
 import { ConfigError } from "../problems/problem";
@@ -74,7 +75,7 @@ function isSameScalar(written: View, given: unknown): boolean {
   const word = written.textAt([]) ?? "";
   if (!/^[\w.:+-]+$/.test(word)) return false;
   const older: unknown = parse(word, { version: "1.1", logLevel: "silent" });
-  return older instanceof Date
+  return types.isDate(older)
     ? typeof given === "string" && given.startsWith(word.slice(0, 10))
     : older === given;
 }
