@@ -64,10 +64,14 @@ export class SteadyFramework implements AsyncDisposable {
       ...{ user, name: checkpoint ? "steady" : "hasty", checkpoint },
       ...{ failover_timeout: checkpoint ? 600 : 0, id: this.#id },
     };
+    // Handle one event after another, or a launch could overtake the reconciliation and be reported by it.
+    let handled = Promise.resolve();
     using scheduler = await TestScheduler.subscribe(master, info, {
       signal: this.#cancel.signal,
       // A call that fails ends the subscription, because the master may no longer lead.
-      onEvent: (event, own) => void this.#take(event, master, own).catch(() => own[Symbol.dispose]()),
+      onEvent: (event, own) => {
+        handled = handled.then(() => this.#take(event, master, own)).catch(() => own[Symbol.dispose]());
+      },
     });
     await until("the end of the subscription", () => scheduler.ended || undefined, Infinity);
   }
