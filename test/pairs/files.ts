@@ -1,4 +1,4 @@
-// What a user would write for a configuration: the cluster or matrix file, and the options of `run`.
+// The cluster or matrix file of a configuration, and its options for `run`.
 import { localBase } from "../../automation/images/debian-base";
 import { patient } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";

@@ -1,4 +1,4 @@
-// What must be true of every configuration. The expected results follow from the configuration alone.
+// The checks that every configuration must pass. Its expected results follow from the configuration alone.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";

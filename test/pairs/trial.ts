@@ -12,7 +12,7 @@ import { Project } from "../warm/project";
 import { type Configuration, isMatrix } from "./features";
 import { clusterText, drillOf, matrixText, upgradeOf } from "./files";
 
-/** What project/test.js notes at the start of each attempt. A secret that the cluster lacks is empty. */
+/** project/test.js writes these at the start of each attempt. A secret that the cluster lacks is empty. */
 export type Notes = Readonly<Record<"cluster" | "token" | "password" | "key", string>>;
 
 export class Trial implements AsyncDisposable {

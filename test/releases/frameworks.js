@@ -36,7 +36,7 @@ const { toilPrograms } = require("../../packages/toolchain/toil");
 const examples = path.join(root, "examples", "frameworks");
 const cli = path.join(root, "bin", "mesos-matrix");
 
-/** What the header of an example's matrix file says to run first. @type {Record<string, string[]>} */
+/** The command to run before an example, from the header of its matrix file. @type {Record<string, string[]>} */
 const preparations = {
   spark: ["./install.sh"],
   "mesos-framework": ["npm", "ci"],
