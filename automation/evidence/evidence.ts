@@ -61,6 +61,8 @@ interface TaskState {
 /** The output in a task's sandbox. */
 export interface TaskOutput {
   readonly id: string;
+  /** The id without any hidden value, for the names of its files. Set once the evidence has been filtered. */
+  readonly shownId?: string;
   /** The node key of the agent that ran the task. */
   readonly agent: string;
   /** The task's state, such as `TASK_FAILED`. */
@@ -112,7 +114,8 @@ export function taskFile(
   all: readonly TaskOutput[],
   output: "stdout" | "stderr" | "*",
 ): string {
-  const nameOf = ({ id }: TaskOutput): string => id.replace(/[^\w.-]+/g, "_").slice(0, 100);
+  const nameOf = ({ id, shownId = id }: TaskOutput): string =>
+    shownId.replace(/[^\w.-]+/g, "_").slice(0, 100);
   const n = all.filter((other) => nameOf(other) === nameOf(task)).indexOf(task) + 1;
   return `task-${nameOf(task)}${n > 1 ? `~${n}` : ""}-${output}.log`;
 }

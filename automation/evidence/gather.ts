@@ -7,6 +7,7 @@ import { inspectContainers } from "../../engine/docker-queries";
 import type { DockerContainer } from "../../engine/docker-types";
 import { linkOf, withHosts, type HostLink, type HostLinks } from "../../engine/hosts";
 import { type NodeRequest, send } from "../../readiness/ask";
+import { describeStatus, failureReason } from "../../readiness/observe";
 import { exchangeFile, readExchange } from "../exchange/message";
 import type { EngineStop, UpOutcome } from "../worker/protocol";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
@@ -59,6 +60,7 @@ export async function gather(
     inspected: [] as DockerContainer[],
     answers: new Map<string, string>(),
     warnings: [] as string[],
+    unanswered: [] as string[],
     remembered: [] as EngineEvent[],
     tasks: [] as TaskOutput[],
   };
@@ -84,7 +86,9 @@ export async function gather(
     found.warnings.push(`the containers could not be inspected: ${errorMessage(error)}`);
     return [[], []];
   });
-  const { inspected, answers, warnings, remembered, tasks } = found;
+  const { inspected, answers, remembered, tasks } = found;
+  // The verdict of a cluster that was not ready already says which nodes did not answer.
+  const warnings = [...found.warnings, ...(up.kind === "ready" ? found.unanswered.sort() : [])];
   const engine = [...readEngineEvents(path.join(out, engineEventsFile)), ...remembered];
   const exchange = test && readExchange(path.join(out, exchangeFile));
   return {
@@ -106,12 +110,20 @@ export async function gather(
   };
 }
 
+/** What the nodes add to, as they answer. */
+interface Findings {
+  readonly answers: Map<string, string>;
+  readonly warnings: string[];
+  readonly unanswered: string[];
+  readonly tasks: TaskOutput[];
+}
+
 async function inspectNode(
   plan: ClusterPlan,
   container: ContainerPlan,
   link: HostLink,
   described: DockerContainer | undefined,
-  { answers, warnings, tasks }: { answers: Map<string, string>; warnings: string[]; tasks: TaskOutput[] },
+  { answers, warnings, unanswered, tasks }: Findings,
 ): Promise<NodeEvidence> {
   const { key, name } = container;
   const about = plan.readiness.nodes.find((node) => node.key === key);
@@ -120,12 +132,20 @@ async function inspectNode(
       ? undefined
       : await link.route(about, stateOf(described)).catch(() => undefined);
   const answerOf = async (request: NodeRequest): Promise<string | undefined> => {
-    if (route === undefined || about === undefined || ["zookeeper", "user"].includes(about.role))
-      return undefined;
+    if (about === undefined || ["zookeeper", "user"].includes(about.role)) return undefined;
     if (described?.State.Status !== "running") return undefined;
+    const response =
+      route === undefined
+        ? "there is no route to it"
+        : await send({ route, node: about, engine: link.engine }, request).catch(failureReason);
+    if (typeof response !== "string" && response.status === 200) return response.body;
     // A standby master's redirect is not followed, because the leader is queried separately.
-    const response = await send({ route, node: about, engine: link.engine }, request).catch(() => undefined);
-    return response?.status === 200 ? response.body : undefined;
+    const isStandby = typeof response !== "string" && response.status === 307;
+    if (request === "/state" && ["master", "agent"].includes(about.role) && !isStandby) {
+      const why = typeof response === "string" ? response : describeStatus(response.status);
+      unanswered.push(`the state of ${key} could not be saved: ${why}`);
+    }
+    return undefined;
   };
   const ask = async (folder: string, request: NodeRequest): Promise<unknown> => {
     const body = await answerOf(request);

@@ -30,6 +30,7 @@ export function hideInEvidence(gathered: Gathered, filter: SecretFilter): Gather
       nodes: nodes.map((node) => ({ ...node, log: inLines(node.log) })),
       tasks: tasks.map((task) => ({
         ...task,
+        shownId: filter.known(task.id),
         stdout: filter.text(task.stdout),
         stderr: filter.text(task.stderr),
       })),

@@ -306,6 +306,20 @@ describe("likelyCause with faults injected into real containers", function () {
       storyOf(third).some(({ source, text }) => source === "zookeeper-1" && text.includes("exits with code")),
     );
   });
+
+  it("warns of a running agent that does not answer @long", async () => {
+    const agent = `${cluster.spec.name}-agent-1`;
+    await docker(["kill", "--signal", "STOP", agent]);
+    try {
+      const { warnings } = await gather(jobOf(cluster), { kind: "ready" }, undefined);
+      assert.ok(
+        warnings.includes("the state of agent-1 could not be saved: no answer in time"),
+        warnings.join("\n"),
+      );
+    } finally {
+      await docker(["kill", "--signal", "CONT", agent]);
+    }
+  });
 });
 
 function jobOf({ spec, plan, folder }: PlantedCluster): Parameters<typeof gather>[0] {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { taskFile } from "../../../automation/evidence/evidence";
 import { hideInEvidence } from "../../../automation/evidence/hide";
 import { readExchange } from "../../../automation/exchange/message";
 import { CellFilter } from "../../../automation/matrix/cell/cell-filter";
@@ -150,5 +151,16 @@ describe("the evidence of a cell without a record", () => {
     assert.deepEqual([...shared.answers.values()], ['{"labels":[{"key":"a","value":"[secret]"}]}']);
     assert.equal(shared.evidence.tasks[0]?.stdout, "got [secret]");
     assert.deepEqual(shared.zookeeper, [...kept, "/marathon/apps/web  [secret]"]);
+  });
+
+  it("keeps a declared secret out of the names of a task's files", () => {
+    const task = { id: `load-${value}`, agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" };
+    const gathered = { answers: new Map(), zookeeper: [], inspected: [], warnings: [] };
+    const filter = new SecretFilter().declare([value]);
+    const { tasks } = hideInEvidence(
+      { ...gathered, evidence: { ...evidence(), tasks: [task] } },
+      filter,
+    ).evidence;
+    assert.equal(taskFile(tasks[0]!, tasks, "stdout"), "task-load-_secret_-stdout.log");
   });
 });
