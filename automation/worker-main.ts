@@ -10,8 +10,8 @@ import {
   type HostsJob,
   type Job,
   type UpJob,
-  type UpOutcome,
 } from "./worker/protocol";
+import type { UpOutcome } from "./pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { expectedFailure } from "../engine/failure";
 import { removeCluster, type RemoveOptions } from "./cluster/remove";

@@ -12,7 +12,6 @@ import { lockFolder, project } from "../pulumi/backend";
 import { isWrongPassphrase } from "../pulumi/failure";
 import { followMovedHelpers } from "../pulumi/moved-helpers";
 import { lockHolder } from "../pulumi/stack-lock";
-import type { DownJob } from "../worker/protocol";
 import { detachOthers } from "./attached";
 import { killForgottenProcesses } from "./forgotten-processes";
 import { releaseSubnet } from "./subnet";
@@ -22,7 +21,12 @@ import { endLeftoverProcesses } from "../system/leftover-processes";
 /** Reports unexpected events during teardown. */
 export type OnProgress = (text: string) => void;
 
-export type DownOptions = Partial<Pick<DownJob, "forget" | "removeAttached">>;
+export interface DownOptions {
+  /** The keys of hosts that no longer exist, so the removal should skip them. */
+  readonly forget?: readonly string[];
+  /** Whether to also remove the user's containers that are attached to the cluster's network. */
+  readonly removeAttached?: boolean | undefined;
+}
 
 /**
  * Removes a cluster. Stops any processes that are still working on it, destroys its stack, removes any resources

@@ -1,7 +1,7 @@
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { type NotReady, proveReady, proveUserContainers } from "../../readiness/prove";
 import { located } from "../inventory/host-addresses";
-import type { UpOutcome } from "../worker/protocol";
+import type { UpOutcome } from "../pulumi/up-outcome";
 import { waitForNames } from "./app-names";
 import { keepApps } from "./apps";
 import { withHosts } from "../../engine/hosts";

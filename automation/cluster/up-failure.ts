@@ -10,7 +10,7 @@ import { onHosts } from "../inventory/all-engines";
 import { UncaughtError } from "../pulumi/lost-program";
 import { isLocked } from "../pulumi/stack";
 import { lockHolder, otherHolder } from "../pulumi/stack-lock";
-import type { UpOutcome } from "../worker/protocol";
+import type { UpOutcome } from "../pulumi/up-outcome";
 import { notReady } from "./prove-again";
 
 /**

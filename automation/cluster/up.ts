@@ -23,7 +23,7 @@ import { withoutDeadAgent } from "../pulumi/ssh-agent";
 import { errorText, openStack, skipOutputs } from "../pulumi/stack";
 import { stackFolder } from "../pulumi/stack-folder";
 import { readContents } from "../system/secrets";
-import type { UpOutcome } from "../worker/protocol";
+import type { UpOutcome } from "../pulumi/up-outcome";
 import { removeAbandonedApps } from "./apps";
 import { readyToChange } from "./before-change";
 import { forgetDeletedMachines } from "./deleted-machines";

@@ -9,7 +9,7 @@ import type { ExpectedTasks } from "../claims/facts";
 import { monitorCluster } from "../claims/monitor";
 import { requireFullView } from "../claims/visibility";
 import type { Witness } from "../claims/witness";
-import type { DrillOutcome } from "../worker/protocol";
+import type { DrillOutcome } from "../evidence/facts";
 import { awaitMessage, awaitMoment } from "./await-moment";
 import { readEarlier } from "./earlier";
 import { type Effect, effectiveSeconds, effectOf } from "./effects";

@@ -11,7 +11,7 @@ import type { Registry } from "../images/registry/login";
 import { prepareRecorder } from "../images/sources/recorder";
 import { holdCluster } from "../inventory/hold";
 import { requireOwnEngine } from "../inventory/own-engine";
-import type { DrillOutcome } from "../worker/protocol";
+import type { DrillOutcome } from "../evidence/facts";
 import type { FaultSite } from "./network-tools";
 import { performDrill, type PerformOptions } from "./perform";
 import { prepareSite, toolsPlatform } from "./prepare";

@@ -3,7 +3,7 @@ import { inspectContainers, inspectNetworks } from "../../engine/docker-queries"
 import type { ClusterPlan, SshHostPlan } from "../../plan/types";
 import { onHosts } from "../inventory/all-engines";
 import { located } from "../inventory/host-addresses";
-import type { EngineStop } from "../worker/protocol";
+import type { EngineStop } from "./facts";
 
 /** Checks whether an engine stopped under a cell's cluster, which explains any other failure. Never rejects. */
 export async function findEngineStop(plan: ClusterPlan): Promise<EngineStop | undefined> {

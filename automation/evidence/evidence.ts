@@ -1,7 +1,8 @@
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import type { Exchange } from "../exchange/message";
 import type { IntendedFault } from "../inventory/fault-log";
-import type { EngineStop, TestOutcome, UpOutcome } from "../worker/protocol";
+import type { EngineStop, TestOutcome } from "./facts";
+import type { UpOutcome } from "../pulumi/up-outcome";
 
 /** One line that a container or a test wrote. */
 export interface LogLine {

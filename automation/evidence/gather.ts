@@ -9,7 +9,8 @@ import { linkOf, withHosts, type HostLink, type HostLinks } from "../../engine/h
 import { type NodeRequest, send } from "../../readiness/ask";
 import { describeStatus, failureReason } from "../../readiness/observe";
 import { exchangeFile, readExchange } from "../exchange/message";
-import type { EngineStop, UpOutcome } from "../worker/protocol";
+import type { EngineStop } from "./facts";
+import type { UpOutcome } from "../pulumi/up-outcome";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {
   moment,

@@ -6,7 +6,22 @@ import { wantsDockerProxy } from "../../plan/containers/docker-tasks";
 import type { Role } from "../../plan/types";
 import { engineFacts } from "../cluster/engine-review";
 import { availableMemory } from "../system/available-memory";
-import type { Capacity } from "./next-step";
+
+/** The resources that a cell needs while it has a cluster. */
+export interface Needs {
+  /** Peak memory in bytes. */
+  readonly memory: number;
+  /** The part of that memory which is on the Docker engine's machine. Default: none; in a capacity, no limit. */
+  readonly engineMemory?: number;
+}
+
+/** The resources that may be in use at once. */
+export interface Capacity extends Needs {
+  /** How many cells may have their turn. As many more may wait for it, or remove their cluster. */
+  readonly slots: number;
+  /** The maximum number of clusters, whatever they are doing. Default: no limit. */
+  readonly clusters?: number;
+}
 
 const mebibyte = 1024 * 1024;
 

@@ -12,13 +12,8 @@ import { mapTexts } from "../report/free-text";
 import { type CellResult, type DrillResult, runReportSchema } from "../report/run-report";
 import { warningFields, warningsOf, warningsWith } from "../report/warnings";
 import { rewriteFile } from "../system/rewrite-file";
-import type {
-  AttemptFacts,
-  CellOutcome,
-  Progress,
-  TroubledContainer,
-  VerdictPolicy,
-} from "../worker/protocol";
+import type { AttemptFacts, TroubledContainer } from "../evidence/facts";
+import type { CellOutcome, Progress, VerdictPolicy } from "../worker/protocol";
 import { matchingPaths } from "./cell/glob";
 import { judgeAttempt } from "./cell/judge";
 import { redactedJunit } from "./cell/junit-redact";

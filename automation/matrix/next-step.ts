@@ -1,20 +1,5 @@
 // The scheduler's decisions. They are pure, and schedule.ts carries them out.
-
-/** The resources that a cell needs while it has a cluster. */
-export interface Needs {
-  /** Peak memory in bytes. */
-  readonly memory: number;
-  /** The part of that memory which is on the Docker engine's machine. Default: none; in a capacity, no limit. */
-  readonly engineMemory?: number;
-}
-
-/** The resources that may be in use at once. */
-export interface Capacity extends Needs {
-  /** How many cells may have their turn. As many more may wait for it, or remove their cluster. */
-  readonly slots: number;
-  /** The maximum number of clusters, whatever they are doing. Default: no limit. */
-  readonly clusters?: number;
-}
+import type { Capacity, Needs } from "./capacity";
 
 /**
  * Which work on a cell's cluster may happen outside its turn: its start (`ahead`) and its removal, only its `removal`,

@@ -7,7 +7,7 @@ import { installPlugins } from "../pulumi/plugins";
 import { inspectCertificates } from "../system/certificates";
 import { machineCapacity, runCapacity } from "./capacity";
 import { hostsProgram, makePools, type Pool } from "./machines";
-import type { Capacity } from "./next-step";
+import type { Capacity } from "./capacity";
 import { longestFirst } from "./order";
 import { overlapOf } from "./overlap";
 import { prepareCells, type Preparation } from "./preparation";

@@ -4,7 +4,8 @@ import { combineAttempts, mayRunAgain, mayPassOnRetry } from "./results/verdicts
 import { unstarted, type CellBasics } from "./results/cell-basics";
 import type { CellResult } from "../report/run-report";
 import type { Judged } from "../worker/protocol";
-import { nextStep, type Capacity, type Job, type Load, type Stage, type Step } from "./next-step";
+import { nextStep, type Job, type Load, type Stage, type Step } from "./next-step";
+import type { Capacity } from "./capacity";
 import type { Clock } from "./results/timeline";
 
 /** A cell that is waiting to run. */

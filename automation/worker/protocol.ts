@@ -1,22 +1,18 @@
-import type { DrillName, DrillSpec } from "../../config/drills/drill-spec";
-import type { ClusterSpec, GcpTargetSpec, TestSpec } from "../../config/spec";
-import type { Learned } from "../../plan/hidden/filter";
-import type { Ownership, PlanInputs } from "../../plan/inputs";
-import type { TestLibmesos } from "../../plan/test-libmesos";
-import type { PreparedCluster } from "../../plan/prepared-cluster";
+// The jobs of a worker process, and the messages between it and its parent.
+import type { DrillSpec } from "../../config/drills/drill-spec";
+import type { ClusterSpec, TestSpec } from "../../config/spec";
 import type { ClusterChange } from "../../plan/cluster-change";
-import type { ExpectedTasks } from "../claims/facts";
-import type { Reach, Recorder } from "../exchange/recording";
-import type {
-  Build,
-  CellEvent,
-  CellResult,
-  CellTests,
-  Contact,
-  DrillResult,
-  UnreadFile,
-} from "../report/run-report";
+import type { Learned } from "../../plan/hidden/filter";
+import type { PlanInputs } from "../../plan/inputs";
+import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { BaselineFacts } from "../claims/baseline-facts";
+import type { ExpectedTasks } from "../claims/facts";
+import type { DownOptions } from "../cluster/down";
+import type { AttemptFacts, EngineStop, KeptEvidence } from "../evidence/facts";
+import type { Recorder } from "../exchange/recording";
+import type { HostsOrder } from "../hosts/gcp/hosts-order";
+import type { UpOutcome } from "../pulumi/up-outcome";
+import type { Build, CellResult } from "../report/run-report";
 import type { Warning } from "../report/warnings";
 
 /** A worker job that runs a whole cell: it creates the cluster, runs the test and removes the cluster. */
@@ -88,13 +84,10 @@ export interface HostsJob extends HostsOrder {
   readonly program: string;
 }
 
-export interface DownJob {
+export interface DownJob extends DownOptions {
   readonly kind: "down";
   readonly name: string;
-  /** The keys of hosts that no longer exist, so the removal should skip them. */
   readonly forget: readonly string[];
-  /** Whether to also remove the user's containers that are attached to the cluster's network. */
-  readonly removeAttached?: boolean | undefined;
 }
 
 export type Job = CellJob | UpJob | HostsJob | DownJob;
@@ -141,36 +134,6 @@ export interface VerdictPolicy extends Pick<
   readonly strict: boolean;
 }
 
-/** The facts of one attempt at a cell, up to the end of its test. `judgeAttempt` turns them into a verdict. */
-export interface AttemptFacts {
-  readonly up: UpOutcome;
-  /** Absent if the test never started. */
-  readonly test?: TestOutcome | undefined;
-  readonly interrupted: boolean;
-  /** How far the upgrade got while the test ran. Absent if the cell has no upgrade. */
-  readonly upgrade?: UpgradeOutcome | undefined;
-  /** Absent if the cell has no drill, or its test never started. */
-  readonly drill?: (DrillOutcome & { readonly steps: readonly CellEvent[] }) | undefined;
-  /** Whether the same test has had a framework in another cell or attempt. */
-  readonly frameworkSeen?: boolean;
-  /** Set if a Docker engine stopped under the cluster. */
-  readonly engineStop?: EngineStop | undefined;
-  /** Absent unless the cluster has containers of the user's, and the test exited with 0. */
-  readonly containers?: ContainersAfterTest | undefined;
-}
-
-/** The user's containers that were down or unwell after a test, or why that is not known. */
-export type ContainersAfterTest =
-  | { readonly troubled: readonly TroubledContainer[] }
-  | { readonly gap: string };
-
-export interface TroubledContainer {
-  readonly key: string;
-  /** What is wrong, to continue a sentence that begins with its name. */
-  readonly trouble: string;
-  readonly lastLines: readonly string[];
-}
-
 /** A verdict, with its reason and exit code. */
 export type Judged = Pick<CellResult, "verdict" | "reason" | "exitCode" | "untested" | "unverified">;
 
@@ -200,73 +163,6 @@ export interface Cleanup {
   readonly engineStop?: EngineStop | undefined;
   /** Whether the user interrupted the run during the removal. */
   readonly interrupted?: boolean;
-}
-
-/** The local engine no longer responds, any engine has restarted, or the engine on a host cannot be reached. */
-export type EngineStop =
-  | { readonly kind: "stopped" | "restarted" }
-  | { readonly kind: "host"; readonly why: string };
-
-/** The outcome of a drill. Exactly one of `result`, `missed` and `error` is set, unless it has no fault. */
-export interface DrillOutcome {
-  readonly name: DrillName;
-  /** For a drill at a message: its `when`, as the user would write it. */
-  readonly when?: string;
-  /** The results of the recovery checks, if the fault was injected and undone. */
-  readonly result?: DrillResult;
-  /** Why the drill was never triggered. */
-  readonly missed?: string;
-  /** Why the fault could not be injected or undone. */
-  readonly error?: string;
-  /** Whether the test ended before the drill's recovery checks were complete. */
-  readonly cutShort?: boolean;
-  /** Set if Mesos did not react to the fault. Describes the expected effect that never occurred. */
-  readonly ineffective?: string;
-}
-
-export interface UpgradeOutcome {
-  readonly to: string;
-  readonly steps: readonly CellEvent[];
-  /** Whether every node ran the new release before the test ended. */
-  readonly over: boolean;
-  /** Why the upgrade failed. Undefined if it succeeded, or the test ended first. */
-  readonly failure: string | undefined;
-}
-
-export type UpOutcome =
-  | {
-      readonly kind: "ready";
-      /** The key of the master that was the leader at the most recent check. */
-      readonly leader?: string | undefined;
-      /** The cluster as it runs, if it had to be planned again because its subnet was taken. */
-      readonly moved?: PreparedCluster;
-    }
-  | {
-      /** `locked` means that another process is working on the stack, so it must not be touched. */
-      readonly kind: "not-ready" | "wrong-version" | "precondition" | "locked" | "error";
-      readonly message: string;
-    };
-
-export interface TestOutcome {
-  /** The exit code. Undefined if a signal or the timeout ended the test. */
-  readonly code: number | undefined;
-  readonly timedOut: boolean;
-  /** The name of the signal that ended the test. */
-  readonly signal: string | undefined;
-  /** The test's failure message, or an empty string if there is none. */
-  readonly message: string;
-  /** The failure message without the names of the failed tests. */
-  readonly complaint?: string;
-  /** The results from the test's JUnit files. They are complete only if `unread` is empty. */
-  readonly tests: CellTests | undefined;
-  readonly unread: readonly UnreadFile[];
-  /** Whether a framework contacted Mesos during the test. Undefined if the test declares that it has none. */
-  readonly contact?: Contact | undefined;
-  /** The same since the command began, if the user's containers were started before it. */
-  readonly commandContact?: Contact | undefined;
-  /** Whether the test sent any request to Mesos. */
-  readonly reach: Reach;
-  readonly warnings: readonly Warning[];
 }
 
 export interface Removal {
@@ -339,29 +235,4 @@ export interface LineBatch {
   readonly lines: readonly string[];
   /** The number of older lines that were dropped. */
   readonly leftOut: number;
-}
-
-/** A request for machines. */
-export interface HostsOrder {
-  /** The name of the stack. */
-  readonly name: string;
-  readonly target: GcpTargetSpec;
-  readonly ownership: Ownership;
-  /** Whether a cluster on these machines needs cgroup v1. Defaults to true. */
-  readonly cgroupV1?: boolean;
-}
-
-/** The likely cause of a cell's failure. */
-export interface LikelyCause {
-  /** The id of a known cause, or `unknown`. */
-  readonly id: string;
-  /** The cause in one sentence, with its remedy on a second line. */
-  readonly text: string;
-}
-
-/** The part of a cell's evidence that goes into the report. The rest is in files. */
-export interface KeptEvidence {
-  readonly cause: LikelyCause;
-  readonly story: readonly CellEvent[];
-  readonly warnings: readonly string[];
 }

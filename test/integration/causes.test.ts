@@ -13,7 +13,7 @@ import { exchangeFile } from "../../automation/exchange/message";
 import type { Recording } from "../../automation/exchange/recording";
 import { prepareRecorder } from "../../automation/images/sources/recorder";
 import { runChild } from "../../automation/system/child-process";
-import type { UpOutcome } from "../../automation/worker/protocol";
+import type { UpOutcome } from "../../automation/pulumi/up-outcome";
 import { docker } from "../../engine/docker";
 import { patient, quietOptions, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";

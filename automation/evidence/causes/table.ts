@@ -8,7 +8,7 @@ import { securedCauses } from "./secured";
 import { endCauses, startCauses } from "./start";
 import { testCauses } from "./test";
 import { unknownCause } from "../../report/summary";
-import type { LikelyCause } from "../../worker/protocol";
+import type { LikelyCause } from "../facts";
 import { userContainerFailed } from "./user-containers";
 
 /**

@@ -7,7 +7,8 @@ import { recordPool } from "../../inventory/cluster-record";
 import { isPrecondition } from "../../../engine/precondition";
 import { withoutDeadAgent } from "../../pulumi/ssh-agent";
 import { errorText, isLocked, openStack, skipOutputs } from "../../pulumi/stack";
-import type { HostsJob, UpOutcome } from "../../worker/protocol";
+import type { HostsOrder } from "./hosts-order";
+import type { UpOutcome } from "../../pulumi/up-outcome";
 import { subjectOf, typeAndName } from "../../../plan/logical-names";
 
 /**
@@ -15,7 +16,7 @@ import { subjectOf, typeAndName } from "../../../plan/logical-names";
  * created.
  */
 export async function makeHostsStack(
-  job: HostsJob,
+  job: HostsOrder & { readonly program: string },
   { signal, onProgress }: { signal: AbortSignal; onProgress: (text: string) => void },
 ): Promise<{ readonly up: UpOutcome; readonly stack: Stack | undefined }> {
   const errors: string[] = [];

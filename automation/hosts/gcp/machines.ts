@@ -5,7 +5,7 @@ import { planGcp } from "../../../plan/hosts/gcp";
 import { sshRanges } from "./ports";
 import { checkProject } from "./project-check";
 import { projectOfEnvironment } from "./refusals";
-import type { HostsOrder } from "../../worker/protocol";
+import type { HostsOrder } from "./hosts-order";
 
 /** Declares the resources of a hosts stack, and returns its outputs. Called from a Pulumi program. */
 export type MakeHosts = (order: HostsOrder) => Promise<{ readonly hosts: Output<PoolHost[]> }>;

@@ -1,4 +1,4 @@
-import type { UpOutcome } from "../../worker/protocol";
+import type { UpOutcome } from "../../pulumi/up-outcome";
 
 /** Thrown if a cluster did not come up, or could not be removed. */
 export class ClusterError extends Error {

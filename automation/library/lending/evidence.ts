@@ -11,7 +11,7 @@ import { located } from "../../inventory/host-addresses";
 import { hideInFolder } from "../../matrix/hide-secrets";
 import { unknownCause } from "../../report/summary";
 import { generatedSecrets, readContents } from "../../system/secrets";
-import type { UpOutcome } from "../../worker/protocol";
+import type { UpOutcome } from "../../pulumi/up-outcome";
 
 /** What is known about a loan that failed. */
 export interface FailedLoan {

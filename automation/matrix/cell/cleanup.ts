@@ -5,13 +5,8 @@ import type { BringUpResult } from "../../cluster/up";
 import { findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
 import { changeRecord, recordCluster } from "../../inventory/cluster-record";
 import { keepCluster } from "../../inventory/lease";
-import {
-  type CellJob,
-  type Cleanup,
-  type EngineStop,
-  type Judged,
-  runnerDiedReason,
-} from "../../worker/protocol";
+import { type CellJob, type Cleanup, type Judged, runnerDiedReason } from "../../worker/protocol";
+import type { EngineStop } from "../../evidence/facts";
 import type { JobContext } from "../../worker/serve";
 import { isPass } from "../results/verdicts";
 

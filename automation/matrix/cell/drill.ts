@@ -18,7 +18,8 @@ import type { Recording } from "../../exchange/recording";
 import { registryOf } from "../../images/registry/look-up";
 import { located } from "../../inventory/host-addresses";
 import type { Claim, DrillResult } from "../../report/run-report";
-import type { CellJob, DrillOutcome } from "../../worker/protocol";
+import type { CellJob } from "../../worker/protocol";
+import type { DrillOutcome } from "../../evidence/facts";
 import { meanwhile, type Meanwhile, type MeanwhileContext } from "./meanwhile";
 
 /** A cell's drill that has been prepared but not started. */

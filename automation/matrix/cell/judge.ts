@@ -5,17 +5,14 @@ import { badTests, caseLine, unrunCases } from "../../report/summary";
 import { clip } from "../../report/text";
 import type {
   AttemptFacts,
-  CellOutcome,
-  Cleanup,
   ContainersAfterTest,
   DrillOutcome,
   EngineStop,
-  Judged,
   TestOutcome,
   TroubledContainer,
   UpgradeOutcome,
-  VerdictPolicy,
-} from "../../worker/protocol";
+} from "../../evidence/facts";
+import type { CellOutcome, Cleanup, Judged, VerdictPolicy } from "../../worker/protocol";
 import { failsUntested, isPass, judgeContact, judgeMissing } from "../results/verdicts";
 import { testFailure } from "./test-failure";
 

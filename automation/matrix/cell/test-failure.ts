@@ -1,5 +1,5 @@
 import { badCases, badTests } from "../../report/summary";
-import type { TestOutcome } from "../../worker/protocol";
+import type { TestOutcome } from "../../evidence/facts";
 
 /** Describes how a test failed. */
 export function testFailure(test: TestOutcome | undefined, timeout: number): string {

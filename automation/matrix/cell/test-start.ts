@@ -4,7 +4,7 @@ import { startUserContainers } from "../../cluster/prove-again";
 import { recordEarlier } from "../../drills/earlier";
 import { located } from "../../inventory/host-addresses";
 import type { Contact } from "../../report/run-report";
-import type { UpOutcome } from "../../worker/protocol";
+import type { UpOutcome } from "../../pulumi/up-outcome";
 
 /** A test that has begun. Dispose of it when the test has ended. */
 export interface StartedTest extends Disposable {

@@ -8,7 +8,8 @@ import { rollOut } from "../../../readiness/rollout";
 import { recordCluster } from "../../inventory/cluster-record";
 import { readDeployed } from "../../inventory/deployed";
 import { located } from "../../inventory/host-addresses";
-import type { CellJob, UpgradeOutcome } from "../../worker/protocol";
+import type { CellJob } from "../../worker/protocol";
+import type { UpgradeOutcome } from "../../evidence/facts";
 import { meanwhile, type Meanwhile } from "./meanwhile";
 
 /**

@@ -8,7 +8,7 @@ import { troubleOf } from "../../../readiness/user-trouble";
 import { containerStatusOf } from "../../evidence/inspect";
 import type { IntendedFault } from "../../inventory/fault-log";
 import { located } from "../../inventory/host-addresses";
-import type { ContainersAfterTest, TroubledContainer } from "../../worker/protocol";
+import type { ContainersAfterTest, TroubledContainer } from "../../evidence/facts";
 
 const quotedLines = 3;
 

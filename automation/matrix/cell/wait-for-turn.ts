@@ -2,7 +2,8 @@ import { aborted } from "../../../engine/aborted";
 import { errorMessage } from "../../../engine/error-message";
 import { keepApps } from "../../cluster/apps";
 import { readyWithApps } from "../../cluster/prove-again";
-import type { CellJob, UpOutcome } from "../../worker/protocol";
+import type { CellJob } from "../../worker/protocol";
+import type { UpOutcome } from "../../pulumi/up-outcome";
 import type { JobContext } from "../../worker/serve";
 import { awaitSignature, signatureOf } from "../warm/signature";
 

@@ -1,5 +1,5 @@
 import { errorMessage } from "../../../engine/error-message";
-import type { TestSpec } from "../../../config/spec";
+import type { CellSpec, TestSpec } from "../../../config/spec";
 import { clientAddress } from "../../../engine/docker-address";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import { overlaps } from "../../../plan/subnet-choice";
@@ -20,21 +20,22 @@ import {
 } from "../../inventory/warm-record";
 import { endLeftoverProcesses } from "../../system/leftover-processes";
 import { cellName } from "../../system/names";
-import type { CellOutcome } from "../../worker/protocol";
 import { cellMemory, containerMemory, engineMemory, measureIdleProcessors } from "../capacity";
-import type { RunCell } from "../run-cell";
 import { ensureCaretaker, wakeCaretaker } from "./caretaker";
 import { takeFailure } from "./failures";
 import { evictionOrder, hasRoomForReset, resetWaits } from "./policy";
 import { removeWarm } from "./remove-warm";
 import { matchingChange, readyForTest, type ClusterPlanner } from "./reuse";
 
+/** Cells with the same `family` share their warm clusters. */
+type WarmCell = CellSpec & { readonly family?: string };
+
 /** Gives one cell exclusive use of a warm cluster until the cell calls `end`. */
 export interface Checkout {
   readonly change: ClusterChange;
   /** The key of the leading master of a reused cluster. Undefined if the cluster has yet to be created. */
   readonly leader: string | undefined;
-  end(outcome: Pick<CellOutcome, "warm" | "kept">): void;
+  end(outcome: { readonly warm?: true; readonly kept: boolean }): void;
 }
 
 export interface WarmOptions {
@@ -93,7 +94,7 @@ export class WarmClusters {
   }
 
   /** Checks out the cell's warm cluster if a matching one exists, and otherwise plans a new cluster. */
-  async checkOut(cell: RunCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
+  async checkOut(cell: WarmCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const candidates = this.#all()
       .filter((one) => one.folder === this.#folder && one.cell === (cell.family ?? cell.displayName))
       .sort((a, b) => Number(b.state === "ready") - Number(a.state === "ready"));
@@ -126,7 +127,7 @@ export class WarmClusters {
 
   async #reuse(
     warm: WarmRecord,
-    cell: RunCell,
+    cell: WarmCell,
     planAs: ClusterPlanner,
     progress: Progress,
   ): Promise<Checkout | undefined> {
@@ -162,7 +163,7 @@ export class WarmClusters {
     }
   }
 
-  async #create(cell: RunCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
+  async #create(cell: WarmCell, planAs: ClusterPlanner, progress: Progress): Promise<Checkout> {
     const { matrix, test, idleTimeout } = this.options;
     const { cluster, family: displayName = cell.displayName } = cell;
     const needed = (): number => [...this.#running.values()].reduce((a, b) => a + b, cellMemory(cluster));
@@ -210,7 +211,7 @@ export class WarmClusters {
     return false;
   }
 
-  #checkedOut(cell: RunCell, change: ClusterChange, leader: string | undefined, hold: Hold): Checkout {
+  #checkedOut(cell: WarmCell, change: ClusterChange, leader: string | undefined, hold: Hold): Checkout {
     const { name } = change.after.spec;
     this.#running.set(name, cellMemory(cell.cluster));
     this.#used.add(name);

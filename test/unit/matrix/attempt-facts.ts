@@ -1,5 +1,6 @@
 import type { CellTests } from "../../../automation/report/run-report";
-import type { AttemptFacts, TestOutcome, VerdictPolicy } from "../../../automation/worker/protocol";
+import type { AttemptFacts, TestOutcome } from "../../../automation/evidence/facts";
+import type { VerdictPolicy } from "../../../automation/worker/protocol";
 
 export const plain: VerdictPolicy = { timeout: 60, junit: undefined, strict: false };
 export const strict: VerdictPolicy = { ...plain, strict: true };

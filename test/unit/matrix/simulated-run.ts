@@ -1,6 +1,7 @@
 // Runs the real scheduler on a fake clock, with cells that only take time.
 import { aborted } from "../../../engine/aborted";
-import type { Capacity, Overlap } from "../../../automation/matrix/next-step";
+import type { Capacity } from "../../../automation/matrix/capacity";
+import type { Overlap } from "../../../automation/matrix/next-step";
 import { scheduleCells, type Policy, type QueuedCell, type Turn } from "../../../automation/matrix/schedule";
 import type { CellResult, Verdict } from "../../../automation/report/run-report";
 import type { Judged } from "../../../automation/worker/protocol";

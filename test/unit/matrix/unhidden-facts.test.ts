@@ -11,7 +11,7 @@ import type { Recording } from "../../../automation/exchange/recording";
 import { collectTests } from "../../../automation/matrix/cell/junit-collect";
 import { hideInResult, judgeAndWord } from "../../../automation/matrix/hide-secrets";
 import { type CellResult, reportJsonSchema } from "../../../automation/report/run-report";
-import type { AttemptFacts } from "../../../automation/worker/protocol";
+import type { AttemptFacts } from "../../../automation/evidence/facts";
 import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets";
 import { keyedFilter } from "../../../engine/redact";
 import type { SecretFilter } from "../../../plan/hidden/filter";
