@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { alignExchanges } from "../automation/report/formats/html-rows";
-import { explainFailure } from "../automation/exchange/difference/compare";
-import { readExchange, type Exchange } from "../automation/exchange/message";
+import { explainFailure } from "../automation/observation/exchange/difference/compare";
+import { readExchange, type Exchange } from "../automation/observation/exchange/message";
 
 /**
  * `npm run bench -- difference [TASKS ...]` measures the CPU time to read, compare and align two records, in which

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
-import { prepareRecorder } from "../automation/images/sources/recorder";
+import { prepareRecorder } from "../automation/observation/recorder/image";
 import type { RunReport } from "../automation/report/run-report";
 import type { ClusterPlan } from "../plan/types";
 import { waitFor } from "../readiness/wait";

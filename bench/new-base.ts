@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../automation/images/debian-base";
 import { buildReference, builtImage, findImage } from "../automation/images/engine-images";
-import { recorderContext } from "../automation/images/sources/recorder";
+import { recorderContext } from "../automation/observation/recorder/image";
 import { docker } from "../engine/docker";
 
 const slow = { timeout: 300 };

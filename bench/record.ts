@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { Decoder } from "../automation/exchange/capture/decoder";
-import { ExchangeRecord } from "../automation/exchange/capture/record";
+import { Decoder } from "../automation/observation/exchange/capture/decoder";
+import { ExchangeRecord } from "../automation/observation/exchange/capture/record";
 import { execute, row } from "./common";
 import { eventChunk, http, streamHead, TcpPackets } from "./packets";
 

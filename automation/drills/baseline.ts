@@ -1,7 +1,7 @@
 import { stepText } from "../../config/drills/message-moment";
-import { StepReader } from "../claims/steps";
-import { TaskBook } from "../claims/task-book";
-import type { Recording } from "../exchange/recording";
+import { StepReader } from "../observation/claims/steps";
+import { TaskBook } from "../observation/claims/task-book";
+import type { Recording } from "../observation/exchange/recording";
 import { poll } from "./poll";
 
 /** A test counts as idle after this many seconds without a change. The limit is longer until it launches a task. */

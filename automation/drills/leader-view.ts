@@ -2,7 +2,7 @@ import type { HostLinks } from "../../engine/hosts";
 import type { Earlier, TaskId } from "../../plan/drills/earlier";
 import type { ReadinessNode, ReadinessPlan } from "../../plan/types";
 import { findLeader } from "../../readiness/ask";
-import { queryState } from "../claims/visibility";
+import { queryState } from "../observation/claims/visibility";
 
 /** What the leading master reports about agents, frameworks and tasks. */
 export interface LeaderView {

@@ -1,7 +1,7 @@
 import { failedClaims, isAboutCluster } from "../report/claims";
 import type { DrillResult } from "../report/run-report";
 import { groupBy } from "../system/group-by";
-import type { DrillOutcome } from "../evidence/facts";
+import type { DrillOutcome } from "../observation/evidence/facts";
 import { clusterNotReady } from "./moment";
 
 /** Why a drill did not pass. */

@@ -1,7 +1,7 @@
 import type { DrillMoment } from "../../config/drills/drill-spec";
 import { isOwnFramework } from "../../plan/drills/earlier";
-import { statusIn } from "../claims/fields";
-import type { Recording } from "../exchange/recording";
+import { statusIn } from "../observation/claims/fields";
+import type { Recording } from "../observation/exchange/recording";
 import type { Subject } from "./moment";
 
 /** Tracks which frameworks have subscribed or started a task, according to the record. */

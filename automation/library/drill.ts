@@ -10,7 +10,7 @@ import { drillCluster, type SiteOptions } from "../drills/running-cluster";
 import { registryOf } from "../images/registry/look-up";
 import { located } from "../inventory/host-addresses";
 import type { DrillResult } from "../report/run-report";
-import type { DrillOutcome } from "../evidence/facts";
+import type { DrillOutcome } from "../observation/evidence/facts";
 
 /** A drill in the same format as `test.drill` in a matrix file. Durations include a unit, such as `"20s"`. */
 export type DrillConfig =

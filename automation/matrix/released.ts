@@ -2,7 +2,7 @@
 // types and functions translate it, for the library and for `--log-format json`.
 import type { DrillSpec } from "../../config/drills/drill-spec";
 import type { CellSpec, MatrixSpec } from "../../config/spec";
-import type { TaskTally } from "../claims/task-book";
+import type { TaskTally } from "../observation/claims/task-book";
 import type { RunEvent } from "./events";
 import type { RunCell } from "./run-cell";
 

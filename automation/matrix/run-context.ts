@@ -4,7 +4,7 @@ import type { MatrixSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
 import { keyedFilter, newKey } from "../../engine/redact";
 import type { SecretFilter } from "../../plan/hidden/filter";
-import type { BaselineFacts } from "../claims/baseline-facts";
+import type { BaselineFacts } from "../observation/claims/baseline-facts";
 import { setPulumiEnvironment } from "../pulumi/environment";
 import type { CellResult } from "../report/run-report";
 import { LockedError, takeLock, type Lock } from "../system/lock-file";

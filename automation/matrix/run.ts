@@ -5,7 +5,7 @@ import type { MatrixSpec } from "../../config/spec";
 import { errorMessage } from "../../engine/error-message";
 import { isPrecondition } from "../../engine/precondition";
 import { LABEL } from "../../plan/labels";
-import { listenToEngine } from "../evidence/engine-events";
+import { listenToEngine } from "../observation/evidence/engine-events";
 import type { CellResult, RunReport } from "../report/run-report";
 import { endSparedProcesses } from "../system/leftover-processes";
 import { attemptCell } from "./cell/attempt";

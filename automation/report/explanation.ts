@@ -1,7 +1,7 @@
 // The lines that say why a cell did not pass. A difference is a cause only if two attempts failed at it.
 import { count } from "../../plan/changes/wording";
-import type { Case } from "../exchange/difference/cases";
-import { withoutIds } from "../exchange/mask";
+import type { Case } from "../observation/exchange/difference/cases";
+import { withoutIds } from "../observation/exchange/mask";
 import { groupBy } from "../system/group-by";
 import type { CellDifference, CellResult } from "./run-report";
 import { unknownCause } from "./summary";

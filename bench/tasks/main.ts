@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { exchangeFile, readExchange } from "../../automation/exchange/message";
+import { exchangeFile, readExchange } from "../../automation/observation/exchange/message";
 import type { RunReport } from "../../automation/report/run-report";
 import { packageRoot } from "../../automation/system/paths";
 import { cli, cliProgram, execute, limits, progress, row, text } from "../common";

@@ -1,7 +1,7 @@
 // The test of `npm run bench -- tasks`. Usage: node scheduler.js TASKS STATE_OF_THE_LAST_TASK
 import { once } from "node:events";
 import { request, type IncomingMessage } from "node:http";
-import { Records } from "../../automation/exchange/capture/body";
+import { Records } from "../../automation/observation/exchange/capture/body";
 
 interface Id {
   readonly value: string;

@@ -2,7 +2,7 @@
 # Usage: perl record.pl ADDRESS PORT
 #        perl record.pl --filter EXPRESSION    streams whatever tcpdump's expression matches instead
 #
-# Each frame is a 32-bit length, a letter and its fields. automation/exchange/capture/capture.ts reads them.
+# Each frame is a 32-bit length, a letter and its fields. automation/observation/exchange/capture/capture.ts reads them.
 #   P  seconds, microseconds, an IP packet
 #   S  seconds, microseconds, the request's number, packets dropped so far, connections accepted before the capture
 # An S frame follows every packet that was sent before it was requested. Request 1 is implied, and each line on

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { parse } from "yaml";
-import { exchangeFile, readExchange } from "../../automation/exchange/message";
+import { exchangeFile, readExchange } from "../../automation/observation/exchange/message";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { cli, root, type Ended, type Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";

@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, readFileSync, watch, writeFileSync } from "n
 import { createServer, request } from "node:http";
 import { connect } from "node:net";
 import * as path from "node:path";
-import { prepareRecorder } from "../../automation/images/sources/recorder";
+import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { MesosCluster } from "../../components/mesos-cluster";
 import { planCluster } from "../../plan/cluster";
 import { engineSocket } from "../../plan/containers/docker-tasks";

@@ -3,17 +3,17 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { recordExchange } from "../../automation/cluster/recording";
+import { recordExchange } from "../../automation/observation/recorder/recording";
 import {
   type Exchange,
   exchangeFile,
   type Gap,
   type Message,
   readExchange,
-} from "../../automation/exchange/message";
-import type { Recorder } from "../../automation/exchange/recording";
+} from "../../automation/observation/exchange/message";
+import type { Recorder } from "../../automation/observation/exchange/recording";
 import { apacheImage } from "../../automation/images/sources/apache/apache";
-import { prepareRecorder } from "../../automation/images/sources/recorder";
+import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { readDeployed } from "../../automation/inventory/deployed";
 import { intendedFaults } from "../../automation/inventory/fault-log";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
@@ -209,7 +209,7 @@ describe("the record of a cell's exchange", function () {
     it("leaves no capture behind if the recording process is killed", async () => {
       const program = `const [file, plan, recorder] = process.argv.slice(1);
         require(file).recordExchange(JSON.parse(plan), { recorder: JSON.parse(recorder), secrets: [] }).begin().then(() => console.log("begun"));`;
-      const module = require.resolve("../../automation/cluster/recording");
+      const module = require.resolve("../../automation/observation/recorder/recording");
       const child = spawn(
         process.execPath,
         ["-e", program, module, JSON.stringify(plan), JSON.stringify(recorder)],

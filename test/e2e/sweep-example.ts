@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { realpathSync } from "node:fs";
 import * as path from "node:path";
-import { exchangeFile, type Message, readExchange } from "../../automation/exchange/message";
+import { exchangeFile, type Message, readExchange } from "../../automation/observation/exchange/message";
 import { allWarm } from "../../automation/inventory/warm-record";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { exampleContainers } from "./containers-example";

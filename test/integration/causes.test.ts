@@ -1,17 +1,21 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { recordExchange } from "../../automation/cluster/recording";
-import { likelyCause } from "../../automation/evidence/causes/table";
-import { listenToEngine, pastEngineEvents, type Listening } from "../../automation/evidence/engine-events";
-import type { Evidence, TestEvidence } from "../../automation/evidence/evidence";
-import { gather } from "../../automation/evidence/gather";
-import { keepEvidence } from "../../automation/evidence/keep";
-import { storyOf } from "../../automation/evidence/story";
-import { TestLines } from "../../automation/evidence/test-lines";
-import { exchangeFile } from "../../automation/exchange/message";
-import type { Recording } from "../../automation/exchange/recording";
-import { prepareRecorder } from "../../automation/images/sources/recorder";
+import { recordExchange } from "../../automation/observation/recorder/recording";
+import { likelyCause } from "../../automation/observation/evidence/causes/table";
+import {
+  listenToEngine,
+  pastEngineEvents,
+  type Listening,
+} from "../../automation/observation/evidence/engine-events";
+import type { Evidence, TestEvidence } from "../../automation/observation/evidence/evidence";
+import { gather } from "../../automation/observation/evidence/gather";
+import { keepEvidence } from "../../automation/observation/evidence/keep";
+import { storyOf } from "../../automation/observation/evidence/story";
+import { TestLines } from "../../automation/observation/evidence/test-lines";
+import { exchangeFile } from "../../automation/observation/exchange/message";
+import type { Recording } from "../../automation/observation/exchange/recording";
+import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { runChild } from "../../automation/system/child-process";
 import type { UpOutcome } from "../../automation/pulumi/up-outcome";
 import { docker } from "../../engine/docker";

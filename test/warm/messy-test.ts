@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { readdir, readFile } from "node:fs/promises";
-import { zookeeperTree } from "../../automation/evidence/zookeeper-tree";
+import { zookeeperTree } from "../../automation/observation/evidence/zookeeper-tree";
 import { docker } from "../../engine/docker";
 import { taskContainers } from "../../engine/task-containers";
 import { inDocker, launchWith, newVolume, volumeOwner } from "../e2e/agent-cluster";

@@ -1,9 +1,9 @@
 import type { MessageMoment } from "../../../config/drills/drill-spec";
 import { stepText } from "../../../config/drills/message-moment";
-import { StepReader } from "../../claims/steps";
-import { Connection, type Part, type Request } from "../../exchange/capture/connection";
-import type { Definitions } from "../../exchange/capture/protobuf";
-import { Translator } from "../../exchange/capture/translate";
+import { StepReader } from "../../observation/claims/steps";
+import { Connection, type Part, type Request } from "../../observation/exchange/capture/connection";
+import type { Definitions } from "../../observation/exchange/capture/protobuf";
+import { Translator } from "../../observation/exchange/capture/translate";
 import type { SocketEvents, Sockets } from "./wire";
 
 /** A client's connection through the gate. */

@@ -3,7 +3,7 @@ import { errorMessage } from "../../../engine/error-message";
 import { PreconditionError } from "../../../engine/precondition";
 import { within } from "../../../engine/within";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
-import { messageDefinitions } from "../../images/message-definitions";
+import { messageDefinitions } from "../../observation/recorder/message-definitions";
 import type { FaultSite } from "../network-tools";
 import { Gate } from "./gate";
 import { Wire } from "./wire";

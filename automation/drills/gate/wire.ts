@@ -1,7 +1,7 @@
 import { checkedApiVariable } from "../../../engine/docker";
 import { gateAddress } from "../../../plan/drills/gate-address";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
-import { PipedContainer } from "../../exchange/capture/piped-container";
+import { PipedContainer } from "../../observation/exchange/capture/piped-container";
 
 /** Receives what happens on the sockets. A client's socket has an even number, and its socket to the master the next. */
 export interface SocketEvents {

@@ -11,7 +11,7 @@ import type { Endpoints } from "../../cluster/endpoints";
 import { engineFacts } from "../../cluster/engine-review";
 import { secretsToHide } from "../../cluster/keys";
 import { prepareLibmesos } from "../../cluster/libmesos";
-import { listenToEngine } from "../../evidence/engine-events";
+import { listenToEngine } from "../../observation/evidence/engine-events";
 import { startTest } from "../../matrix/cell/test-start";
 import { type Guard, startGuard } from "../../system/guard";
 import { guardedFolder } from "../../system/temp-folders";

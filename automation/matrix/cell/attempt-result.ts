@@ -1,6 +1,6 @@
 import { noteLine } from "../../../config/compatibility/review";
 import type { RuleNote } from "../../../config/spec";
-import { mergeByTime } from "../../evidence/story";
+import { mergeByTime } from "../../observation/evidence/story";
 import type { CellResult } from "../../report/run-report";
 import { type Warning, warningFields, warningsWith } from "../../report/warnings";
 import type { CellOutcome } from "../../worker/protocol";

@@ -1,4 +1,4 @@
-import { fatalException } from "../../evidence/exceptions";
+import { fatalException } from "../../observation/evidence/exceptions";
 
 type Lines = readonly string[];
 

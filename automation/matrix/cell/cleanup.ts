@@ -2,11 +2,11 @@ import { docker } from "../../../engine/docker";
 import type { ClusterPlan } from "../../../plan/types";
 import { removeCluster } from "../../cluster/remove";
 import type { BringUpResult } from "../../cluster/up";
-import { findEngineStop, leftOnStoppedEngine } from "../../evidence/engine-stop";
+import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
 import { changeRecord, recordCluster } from "../../inventory/cluster-record";
 import { keepCluster } from "../../inventory/lease";
 import { type CellJob, type Cleanup, type Judged, runnerDiedReason } from "../../worker/protocol";
-import type { EngineStop } from "../../evidence/facts";
+import type { EngineStop } from "../../observation/evidence/facts";
 import type { JobContext } from "../../worker/serve";
 import { isPass } from "../results/verdicts";
 

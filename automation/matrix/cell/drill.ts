@@ -4,22 +4,22 @@ import { momentYaml } from "../../../config/drills/message-moment";
 import { failureMessage } from "../../../engine/failure";
 import { withHosts } from "../../../engine/hosts";
 import { usesTls } from "../../../plan/scheme";
-import { judgeOutcome } from "../../claims/judge";
-import type { OutcomeFacts } from "../../claims/outcome";
+import { judgeOutcome } from "../../observation/claims/judge";
+import type { OutcomeFacts } from "../../observation/claims/outcome";
 import { findLeader, leaderState } from "../../../readiness/ask";
-import { witnessOf } from "../../claims/witness";
+import { witnessOf } from "../../observation/claims/witness";
 import { openGate, type OpenGate } from "../../drills/gate/open";
 import { clusterNotReady } from "../../drills/moment";
 import { performDrill } from "../../drills/perform";
 import { followBaseline } from "../../drills/baseline";
 import { withSite } from "../../drills/running-cluster";
 import { sightingsIn } from "../../drills/sightings";
-import type { Recording } from "../../exchange/recording";
+import type { Recording } from "../../observation/exchange/recording";
 import { registryOf } from "../../images/registry/look-up";
 import { located } from "../../inventory/host-addresses";
 import type { Claim, DrillResult } from "../../report/run-report";
 import type { CellJob } from "../../worker/protocol";
-import type { DrillOutcome } from "../../evidence/facts";
+import type { DrillOutcome } from "../../observation/evidence/facts";
 import { meanwhile, type Meanwhile, type MeanwhileContext } from "./meanwhile";
 
 /** A cell's drill that has been prepared but not started. */

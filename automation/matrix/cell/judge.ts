@@ -11,7 +11,7 @@ import type {
   TestOutcome,
   TroubledContainer,
   UpgradeOutcome,
-} from "../../evidence/facts";
+} from "../../observation/evidence/facts";
 import type { CellOutcome, Cleanup, Judged, VerdictPolicy } from "../../worker/protocol";
 import { failsUntested, isPass, judgeContact, judgeMissing } from "../results/verdicts";
 import { testFailure } from "./test-failure";

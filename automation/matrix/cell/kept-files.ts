@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { filesOf, tail } from "../../evidence/files";
+import { filesOf, tail } from "../../observation/evidence/files";
 import type { CellResult } from "../../report/run-report";
 
 /** How many lines of the test's output, and of each container's log, are included in a report. */

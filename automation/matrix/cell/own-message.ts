@@ -1,4 +1,4 @@
-import { fatalException } from "../../evidence/exceptions";
+import { fatalException } from "../../observation/evidence/exceptions";
 import { clip, readableLine } from "../../report/text";
 import { buildError } from "./build-errors";
 import { messageFromTestTool } from "./test-tools";

@@ -1,10 +1,10 @@
 import * as path from "node:path";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import { usesTls } from "../../../plan/scheme";
-import { type BaselineFacts, observeBaseline } from "../../claims/baseline-facts";
-import { recordExchange } from "../../cluster/recording";
-import { exchangeFile, type Gap } from "../../exchange/message";
-import type { Recording } from "../../exchange/recording";
+import { type BaselineFacts, observeBaseline } from "../../observation/claims/baseline-facts";
+import { recordExchange } from "../../observation/recorder/recording";
+import { exchangeFile, type Gap } from "../../observation/exchange/message";
+import type { Recording } from "../../observation/exchange/recording";
 import { cellSecrets } from "../../system/secrets";
 import { encrypted } from "../../report/summary";
 import type { Warning } from "../../report/warnings";

@@ -1,10 +1,10 @@
 import { mkdirSync } from "node:fs";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import type { BringUpResult } from "../../cluster/up";
-import { findEngineStop } from "../../evidence/engine-stop";
+import { findEngineStop } from "../../observation/evidence/engine-stop";
 import { warningsWith } from "../../report/warnings";
 import { cellSecrets } from "../../system/secrets";
-import type { AttemptFacts, KeptEvidence } from "../../evidence/facts";
+import type { AttemptFacts, KeptEvidence } from "../../observation/evidence/facts";
 import type { CellJob, CellOutcome } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { isPass } from "../results/verdicts";
@@ -118,6 +118,6 @@ async function collectEvidence(
   { up, engineStop }: AttemptFacts,
   secrets: SecretFilter,
 ): Promise<KeptEvidence> {
-  const { keepEvidence } = await import("../../evidence/keep.js");
+  const { keepEvidence } = await import("../../observation/evidence/keep.js");
   return keepEvidence({ plan: change.after.plan, out, engineStop }, up, evidence, secrets);
 }

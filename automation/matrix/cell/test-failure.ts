@@ -1,5 +1,5 @@
 import { badCases, badTests } from "../../report/summary";
-import type { TestOutcome } from "../../evidence/facts";
+import type { TestOutcome } from "../../observation/evidence/facts";
 
 /** Describes how a test failed. */
 export function testFailure(test: TestOutcome | undefined, timeout: number): string {

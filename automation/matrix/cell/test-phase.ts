@@ -1,13 +1,13 @@
 import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { SecretFilter } from "../../../plan/hidden/filter";
 import { secretsToHide } from "../../cluster/keys";
-import type { TestEvidence } from "../../evidence/evidence";
-import { TestLines } from "../../evidence/test-lines";
-import type { Recording } from "../../exchange/recording";
+import type { TestEvidence } from "../../observation/evidence/evidence";
+import { TestLines } from "../../observation/evidence/test-lines";
+import type { Recording } from "../../observation/exchange/recording";
 import { intendedFaults } from "../../inventory/fault-log";
 import type { Build } from "../../report/run-report";
 import type { Warning } from "../../report/warnings";
-import type { AttemptFacts } from "../../evidence/facts";
+import type { AttemptFacts } from "../../observation/evidence/facts";
 import type { CellJob } from "../../worker/protocol";
 import type { UpOutcome } from "../../pulumi/up-outcome";
 import type { JobContext } from "../../worker/serve";

@@ -1,5 +1,5 @@
 import type { ClusterPlan } from "../../../plan/types";
-import { observeContact } from "../../cluster/contact";
+import { observeContact } from "../../observation/recorder/contact";
 import { startUserContainers } from "../../cluster/prove-again";
 import { recordEarlier } from "../../drills/earlier";
 import { located } from "../../inventory/host-addresses";

@@ -9,7 +9,7 @@ import { recordCluster } from "../../inventory/cluster-record";
 import { readDeployed } from "../../inventory/deployed";
 import { located } from "../../inventory/host-addresses";
 import type { CellJob } from "../../worker/protocol";
-import type { UpgradeOutcome } from "../../evidence/facts";
+import type { UpgradeOutcome } from "../../observation/evidence/facts";
 import { meanwhile, type Meanwhile } from "./meanwhile";
 
 /**

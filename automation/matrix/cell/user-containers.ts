@@ -5,10 +5,10 @@ import { errorMessage } from "../../../engine/error-message";
 import { linkOf, withHosts } from "../../../engine/hosts";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { troubleOf } from "../../../readiness/user-trouble";
-import { containerStatusOf } from "../../evidence/inspect";
+import { containerStatusOf } from "../../observation/evidence/inspect";
 import type { IntendedFault } from "../../inventory/fault-log";
 import { located } from "../../inventory/host-addresses";
-import type { ContainersAfterTest, TroubledContainer } from "../../evidence/facts";
+import type { ContainersAfterTest, TroubledContainer } from "../../observation/evidence/facts";
 
 const quotedLines = 3;
 

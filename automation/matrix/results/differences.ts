@@ -4,10 +4,10 @@ import { drillAxis, stepAxis } from "../../../config/axes/axis-names";
 import { amongKnownVersions } from "../../../config/axes/version-order";
 import { errorMessage } from "../../../engine/error-message";
 import { findVersion } from "../../../mesos/versions";
-import { explainFailure, listChanges } from "../../exchange/difference/compare";
-import type { Attempt } from "../../exchange/difference/cases";
-import { exchangeFile, readExchange } from "../../exchange/message";
-import { refusalsIn } from "../../exchange/refusals";
+import { explainFailure, listChanges } from "../../observation/exchange/difference/compare";
+import type { Attempt } from "../../observation/exchange/difference/cases";
+import { exchangeFile, readExchange } from "../../observation/exchange/message";
+import { refusalsIn } from "../../observation/exchange/refusals";
 import {
   blamesVersion,
   casesOf,

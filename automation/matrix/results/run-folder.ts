@@ -13,7 +13,7 @@ import { errorMessage } from "../../../engine/error-message";
 import { ConfigError, type Problem } from "../../../config/problems/problem";
 import { printable, show } from "../../../config/problems/wording";
 import { PreconditionError } from "../../../engine/precondition";
-import { exchangeFile, readExchange } from "../../exchange/message";
+import { exchangeFile, readExchange } from "../../observation/exchange/message";
 import { htmlReport } from "../../report/formats/html";
 import type { Records } from "../../report/formats/html-exchange";
 import { jsonReport } from "../../report/formats/json";

@@ -1,7 +1,7 @@
 // Derives a test's steps and outcome from two runs without a fault. Pure.
 import { isDeepStrictEqual } from "node:util";
 import type { Step } from "../../../config/drills/drill-spec";
-import type { BaselineFacts } from "../../claims/baseline-facts";
+import type { BaselineFacts } from "../../observation/claims/baseline-facts";
 import type { CellResult } from "../../report/run-report";
 import { aboutSweep } from "../../report/summary";
 import type { Expectation, Judged } from "../../worker/protocol";

@@ -1,7 +1,7 @@
-import { activityOf } from "../../exchange/difference/actions";
+import { activityOf } from "../../observation/exchange/difference/actions";
 import { alignExchanges } from "./html-rows";
-import { timedCases, type TimedCase } from "../../exchange/difference/cases";
-import type { Exchange } from "../../exchange/message";
+import { timedCases, type TimedCase } from "../../observation/exchange/difference/cases";
+import type { Exchange } from "../../observation/exchange/message";
 import { casesOf, findingLabel, testStart, tiedFindings } from "../explanation";
 import type { CellResult } from "../run-report";
 import { capitalized, oneLine } from "../text";

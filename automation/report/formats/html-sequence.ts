@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import type { Exchange, Message } from "../../exchange/message";
+import type { Exchange, Message } from "../../observation/exchange/message";
 import { oneLine } from "../text";
 import { messageContent } from "./html-content";
 import { labeller, type Label } from "./html-label";

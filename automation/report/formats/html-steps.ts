@@ -1,7 +1,7 @@
 import type { Row } from "./html-rows";
-import type { TimedCase } from "../../exchange/difference/cases";
-import type { Comparison } from "../../exchange/difference/result";
-import type { Exchange, Gap, Message } from "../../exchange/message";
+import type { TimedCase } from "../../observation/exchange/difference/cases";
+import type { Comparison } from "../../observation/exchange/difference/result";
+import type { Exchange, Gap, Message } from "../../observation/exchange/message";
 
 export type Side = keyof Row;
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { judgeClaims } from "../../../automation/claims/judge";
-import { tasksOfAgent } from "../../../automation/claims/queries";
-import { drillResult } from "../../../automation/claims/result";
-import { hasReacted } from "../../../automation/claims/subscription";
+import { judgeClaims } from "../../../automation/observation/claims/judge";
+import { tasksOfAgent } from "../../../automation/observation/claims/queries";
+import { drillResult } from "../../../automation/observation/claims/result";
+import { hasReacted } from "../../../automation/observation/claims/subscription";
 import type { OperatorFramework } from "../../../readiness/operator-state";
 import { framework, scene, type Step, task, verdict } from "./scene";
 import { call, type Sent } from "./wire";

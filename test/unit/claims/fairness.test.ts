@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { awaitedClaim, judgeClaims } from "../../../automation/claims/judge";
-import { drillResult } from "../../../automation/claims/result";
+import { awaitedClaim, judgeClaims } from "../../../automation/observation/claims/judge";
+import { drillResult } from "../../../automation/observation/claims/result";
 import { effectiveSeconds } from "../../../automation/drills/effects";
 import { drillProblem } from "../../../automation/drills/problem";
 import { at, framework, scene, type Step, task, verdict } from "./scene";

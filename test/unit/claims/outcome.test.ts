@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { outcomeClaim, type OutcomeFacts } from "../../../automation/claims/outcome";
-import { TaskBook } from "../../../automation/claims/task-book";
+import { outcomeClaim, type OutcomeFacts } from "../../../automation/observation/claims/outcome";
+import { TaskBook } from "../../../automation/observation/claims/task-book";
 import type { OperatorTask } from "../../../readiness/operator-state";
 import { call, exchangeOf, launch, response, type Sent, subscribe, update } from "./wire";
 

@@ -1,8 +1,13 @@
-import type { Facts } from "../../../automation/claims/facts";
-import { type History, noHistory, withObservation, withNoResponse } from "../../../automation/claims/history";
-import { judgeClaims } from "../../../automation/claims/judge";
-import { Ledger } from "../../../automation/claims/ledger";
-import { TaskBook } from "../../../automation/claims/task-book";
+import type { Facts } from "../../../automation/observation/claims/facts";
+import {
+  type History,
+  noHistory,
+  withObservation,
+  withNoResponse,
+} from "../../../automation/observation/claims/history";
+import { judgeClaims } from "../../../automation/observation/claims/judge";
+import { Ledger } from "../../../automation/observation/claims/ledger";
+import { TaskBook } from "../../../automation/observation/claims/task-book";
 import type { Claim } from "../../../automation/report/run-report";
 import type { DrillName } from "../../../config/drills/drill-spec";
 import { nothingEarlier } from "../../../plan/drills/earlier";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { drillResult } from "../../../automation/claims/result";
+import { drillResult } from "../../../automation/observation/claims/result";
 import { DrillError, resultOf } from "../../../automation/library/drill";
 import { judgeAttempt } from "../../../automation/matrix/cell/judge";
 import { htmlReport } from "../../../automation/report/formats/html";

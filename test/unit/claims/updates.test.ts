@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { witnessOf } from "../../../automation/claims/witness";
-import type { Gap } from "../../../automation/exchange/message";
-import type { Recording } from "../../../automation/exchange/recording";
+import { witnessOf } from "../../../automation/observation/claims/witness";
+import type { Gap } from "../../../automation/observation/exchange/message";
+import type { Recording } from "../../../automation/observation/exchange/recording";
 import { at, framework, task, verdict } from "./scene";
 import { acknowledge, call, gap, request, response, type Sent, subscribe, update } from "./wire";
 

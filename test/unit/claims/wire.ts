@@ -1,4 +1,10 @@
-import type { Exchange, Gap, Json, JsonObject, Message } from "../../../automation/exchange/message";
+import type {
+  Exchange,
+  Gap,
+  Json,
+  JsonObject,
+  Message,
+} from "../../../automation/observation/exchange/message";
 
 /** A message without its id, at a number of seconds. A response or an event replies to the latest call of its kind. */
 export type Sent = Omit<Message, "id" | "at"> & { readonly second: number };

@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { contactBetween, type FrameworkCensus, type MasterCounts } from "../../../automation/cluster/contact";
+import {
+  contactBetween,
+  type FrameworkCensus,
+  type MasterCounts,
+} from "../../../automation/observation/recorder/contact";
 import type { Contact } from "../../../automation/report/run-report";
 
 const testSeconds = 20;

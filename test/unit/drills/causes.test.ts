@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { likelyCause } from "../../../automation/evidence/causes/table";
+import { likelyCause } from "../../../automation/observation/evidence/causes/table";
 import { at, evidence } from "../evidence/fixtures";
 
 describe("likelyCause for a cell with a drill", () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { Gate } from "../../../automation/drills/gate/gate";
 import type { Sockets } from "../../../automation/drills/gate/wire";
-import type { Definitions } from "../../../automation/exchange/capture/protobuf";
+import type { Definitions } from "../../../automation/observation/exchange/capture/protobuf";
 import type { MessageMoment } from "../../../config/drills/drill-spec";
 import { ownUserAgent } from "../../../engine/http-get";
 

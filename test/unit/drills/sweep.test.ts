@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, utimesSync } from "node:fs";
 import * as path from "node:path";
-import { baselineFacts } from "../../../automation/claims/baseline-facts";
+import { baselineFacts } from "../../../automation/observation/claims/baseline-facts";
 import { previousReport } from "../../../automation/matrix/results/previous-runs";
 import { chooseCells, type Selection } from "../../../automation/matrix/selection";
 import {

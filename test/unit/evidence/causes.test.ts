@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { causes, likelyCause } from "../../../automation/evidence/causes/table";
-import type { Evidence } from "../../../automation/evidence/evidence";
+import { causes, likelyCause } from "../../../automation/observation/evidence/causes/table";
+import type { Evidence } from "../../../automation/observation/evidence/evidence";
 import { packageRoot } from "../../../automation/system/paths";
 import { at, evidence, logLines } from "./fixtures";
 

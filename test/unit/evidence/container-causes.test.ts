@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { likelyCause } from "../../../automation/evidence/causes/table";
-import type { ContainerFate } from "../../../automation/evidence/evidence";
-import type { LikelyCause } from "../../../automation/evidence/facts";
+import { likelyCause } from "../../../automation/observation/evidence/causes/table";
+import type { ContainerFate } from "../../../automation/observation/evidence/evidence";
+import type { LikelyCause } from "../../../automation/observation/evidence/facts";
 import { evidence, logLines } from "./fixtures";
 
 function causeWith(change: Partial<ContainerFate>): LikelyCause {

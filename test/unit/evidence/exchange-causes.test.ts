@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { likelyCause } from "../../../automation/evidence/causes/table";
-import type { Evidence } from "../../../automation/evidence/evidence";
-import { withoutOwnRequests } from "../../../automation/evidence/own-requests";
+import { likelyCause } from "../../../automation/observation/evidence/causes/table";
+import type { Evidence } from "../../../automation/observation/evidence/evidence";
+import { withoutOwnRequests } from "../../../automation/observation/evidence/own-requests";
 import {
   acknowledge,
   call,

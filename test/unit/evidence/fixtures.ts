@@ -1,4 +1,4 @@
-import type { Evidence, LogLine, NodeEvidence } from "../../../automation/evidence/evidence";
+import type { Evidence, LogLine, NodeEvidence } from "../../../automation/observation/evidence/evidence";
 import { planCluster } from "../../../plan/cluster";
 import { exchangeOf, type Sent } from "../claims/wire";
 import { agentGroup, clusterSpec, planInputs } from "../fixtures";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { likelyCause } from "../../../automation/evidence/causes/table";
+import { likelyCause } from "../../../automation/observation/evidence/causes/table";
 import type { IntendedFault } from "../../../automation/inventory/fault-log";
 import { at, evidence } from "./fixtures";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { likelyCause } from "../../../automation/evidence/causes/table";
-import type { Evidence } from "../../../automation/evidence/evidence";
+import { likelyCause } from "../../../automation/observation/evidence/causes/table";
+import type { Evidence } from "../../../automation/observation/evidence/evidence";
 import { evidence, logLines } from "./fixtures";
 
 const { test, plan } = evidence();

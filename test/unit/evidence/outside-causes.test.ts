@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { likelyCause } from "../../../automation/evidence/causes/table";
-import { keepEvidence } from "../../../automation/evidence/keep";
+import { likelyCause } from "../../../automation/observation/evidence/causes/table";
+import { keepEvidence } from "../../../automation/observation/evidence/keep";
 import { Scratch } from "../../e2e/harness";
 import { evidence } from "./fixtures";
 

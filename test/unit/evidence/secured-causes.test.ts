@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { likelyCause } from "../../../automation/evidence/causes/table";
+import { likelyCause } from "../../../automation/observation/evidence/causes/table";
 import { evidence, logLines } from "./fixtures";
 
 /** Returns the id of the cause, given what the test printed and what its master logged. */

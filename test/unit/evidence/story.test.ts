@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { readEngineEvents } from "../../../automation/evidence/engine-events";
-import { withoutSecretValues } from "../../../automation/evidence/hide";
-import { shortened, storyOf } from "../../../automation/evidence/story";
+import { readEngineEvents } from "../../../automation/observation/evidence/engine-events";
+import { withoutSecretValues } from "../../../automation/observation/evidence/hide";
+import { shortened, storyOf } from "../../../automation/observation/evidence/story";
 import { SecretFilter } from "../../../plan/hidden/filter";
-import { TestLines } from "../../../automation/evidence/test-lines";
+import { TestLines } from "../../../automation/observation/evidence/test-lines";
 import { at, evidence, logLines } from "./fixtures";
 
 describe("the timeline of a matrix cell", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { Capture } from "../../../automation/exchange/capture/capture";
-import { ContactWatch } from "../../../automation/exchange/capture/contact-watch";
-import type { PacketSink } from "../../../automation/exchange/capture/decoder";
-import { TestRequests } from "../../../automation/exchange/capture/test-requests";
+import type { Capture } from "../../../automation/observation/exchange/capture/capture";
+import { ContactWatch } from "../../../automation/observation/exchange/capture/contact-watch";
+import type { PacketSink } from "../../../automation/observation/exchange/capture/decoder";
+import { TestRequests } from "../../../automation/observation/exchange/capture/test-requests";
 import { planCluster } from "../../../plan/cluster";
 import type { ClusterPlan } from "../../../plan/types";
 import { clusterSpec, planInputs } from "../fixtures";

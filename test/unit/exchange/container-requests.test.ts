@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { agentTraffic } from "../../../automation/exchange/capture/agent-traffic";
-import type { Capture } from "../../../automation/exchange/capture/capture";
-import { ContactWatch } from "../../../automation/exchange/capture/contact-watch";
-import type { ExecOptions } from "../../../automation/exchange/capture/container-execs";
-import type { Decoder, PacketSink } from "../../../automation/exchange/capture/decoder";
+import { agentTraffic } from "../../../automation/observation/exchange/capture/agent-traffic";
+import type { Capture } from "../../../automation/observation/exchange/capture/capture";
+import { ContactWatch } from "../../../automation/observation/exchange/capture/contact-watch";
+import type { ExecOptions } from "../../../automation/observation/exchange/capture/container-execs";
+import type { Decoder, PacketSink } from "../../../automation/observation/exchange/capture/decoder";
 import { preparedCluster } from "../../../plan/prepared-cluster";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
 import type { ClusterPlan, ContainerPlan } from "../../../plan/types";

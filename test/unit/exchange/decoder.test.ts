@@ -3,10 +3,10 @@ import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import * as protobuf from "protobufjs";
 import { FileDescriptorProto } from "protobufjs/ext/descriptor";
-import { Decoder, type DecoderOptions } from "../../../automation/exchange/capture/decoder";
-import { definitionsIn } from "../../../automation/exchange/capture/definitions";
-import { LineFilter } from "../../../automation/exchange/capture/secrets";
-import type { Gap, Message } from "../../../automation/exchange/message";
+import { Decoder, type DecoderOptions } from "../../../automation/observation/exchange/capture/decoder";
+import { definitionsIn } from "../../../automation/observation/exchange/capture/definitions";
+import { LineFilter } from "../../../automation/observation/exchange/capture/secrets";
+import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import { eventChunk, http, streamHead, TcpPackets } from "../../../bench/packets";
 import { filterOf } from "../../../engine/redact";
 

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { recordExchange } from "../../../automation/cluster/recording";
-import { RecordFile, type SizeLimit } from "../../../automation/exchange/capture/record-file";
-import { type Message, readExchange } from "../../../automation/exchange/message";
+import { recordExchange } from "../../../automation/observation/recorder/recording";
+import { RecordFile, type SizeLimit } from "../../../automation/observation/exchange/capture/record-file";
+import { type Message, readExchange } from "../../../automation/observation/exchange/message";
 import { planCluster } from "../../../plan/cluster";
 import { clusterSpec, planInputs } from "../fixtures";
 

@@ -1,5 +1,5 @@
 import type { CellTests } from "../../../automation/report/run-report";
-import type { AttemptFacts, TestOutcome } from "../../../automation/evidence/facts";
+import type { AttemptFacts, TestOutcome } from "../../../automation/observation/evidence/facts";
 import type { VerdictPolicy } from "../../../automation/worker/protocol";
 
 export const plain: VerdictPolicy = { timeout: 60, junit: undefined, strict: false };

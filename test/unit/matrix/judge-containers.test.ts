@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { judgeAttempt } from "../../../automation/matrix/cell/judge";
 import { standingOf } from "../../../automation/report/summary";
-import type { AttemptFacts } from "../../../automation/evidence/facts";
+import type { AttemptFacts } from "../../../automation/observation/evidence/facts";
 import { factsOf, plain, strict } from "./attempt-facts";
 
 const standings = (facts: AttemptFacts): string =>

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { judgeAttempt, withCleanup } from "../../../automation/matrix/cell/judge";
 import type { CellEvent, Contact } from "../../../automation/report/run-report";
 import { standingOf } from "../../../automation/report/summary";
-import type { AttemptFacts, TestOutcome } from "../../../automation/evidence/facts";
+import type { AttemptFacts, TestOutcome } from "../../../automation/observation/evidence/facts";
 import type { Judged, VerdictPolicy } from "../../../automation/worker/protocol";
 import { casesWith, factsOf, plain, strict } from "./attempt-facts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { likelyCause } from "../../../automation/evidence/causes/table";
-import type { EngineEvent, Evidence } from "../../../automation/evidence/evidence";
+import { likelyCause } from "../../../automation/observation/evidence/causes/table";
+import type { EngineEvent, Evidence } from "../../../automation/observation/evidence/evidence";
 import { parseCluster } from "../../../config/cluster-file";
 import type { ClusterSpec } from "../../../config/spec";
 import { withoutLogNoise } from "../../../mesos/log-noise";

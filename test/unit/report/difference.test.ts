@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { exchangeFile, type Exchange } from "../../../automation/exchange/message";
+import { exchangeFile, type Exchange } from "../../../automation/observation/exchange/message";
 import { nearestPassing, withDifferences } from "../../../automation/matrix/results/differences";
 import { readReport } from "../../../automation/matrix/results/run-folder";
 import { RunRecord } from "../../../automation/matrix/results/run-record";

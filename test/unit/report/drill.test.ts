@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { drillResult } from "../../../automation/claims/result";
+import { drillResult } from "../../../automation/observation/claims/result";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import fc from "fast-check";
-import { type Exchange, exchangeFile, type Message } from "../../../automation/exchange/message";
+import { type Exchange, exchangeFile, type Message } from "../../../automation/observation/exchange/message";
 import { writeReports } from "../../../automation/matrix/results/run-folder";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { sequence } from "../../../automation/report/formats/html-sequence";

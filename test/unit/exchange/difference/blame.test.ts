@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import type { Attempt } from "../../../../automation/exchange/difference/cases";
-import { explainFailure, listChanges } from "../../../../automation/exchange/difference/compare";
-import type { Comparison } from "../../../../automation/exchange/difference/result";
-import type { Json } from "../../../../automation/exchange/message";
-import { refusalsIn } from "../../../../automation/exchange/refusals";
+import type { Attempt } from "../../../../automation/observation/exchange/difference/cases";
+import { explainFailure, listChanges } from "../../../../automation/observation/exchange/difference/compare";
+import type { Comparison } from "../../../../automation/observation/exchange/difference/result";
+import type { Json } from "../../../../automation/observation/exchange/message";
+import { refusalsIn } from "../../../../automation/observation/exchange/refusals";
 import { Script } from "./script";
 
 const old = (): Script => new Script("1.4.3").subscribe();

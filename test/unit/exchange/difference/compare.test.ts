@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Exchange, JsonObject } from "../../../../automation/exchange/message";
+import type { Exchange, JsonObject } from "../../../../automation/observation/exchange/message";
 import { compareExchanges, Script } from "./script";
 
 const old = (): Script => new Script("1.4.3").subscribe();

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { alignExchanges } from "../../../../automation/report/formats/html-rows";
-import { listChanges } from "../../../../automation/exchange/difference/compare";
-import type { Exchange, Json } from "../../../../automation/exchange/message";
+import { listChanges } from "../../../../automation/observation/exchange/difference/compare";
+import type { Exchange, Json } from "../../../../automation/observation/exchange/message";
 import { compareExchanges, Script } from "./script";
 
 const fates = ["finishes", "fails", "is killed", "stays"] as const;

@@ -1,7 +1,13 @@
-import type { Case } from "../../../../automation/exchange/difference/cases";
-import { explainFailure } from "../../../../automation/exchange/difference/compare";
-import type { Comparison } from "../../../../automation/exchange/difference/result";
-import type { Exchange, Gap, Json, JsonObject, Message } from "../../../../automation/exchange/message";
+import type { Case } from "../../../../automation/observation/exchange/difference/cases";
+import { explainFailure } from "../../../../automation/observation/exchange/difference/compare";
+import type { Comparison } from "../../../../automation/observation/exchange/difference/result";
+import type {
+  Exchange,
+  Gap,
+  Json,
+  JsonObject,
+  Message,
+} from "../../../../automation/observation/exchange/message";
 
 /** Writes a record by hand. The suite `differences` checks the comparison on records of real clusters. */
 export class Script {

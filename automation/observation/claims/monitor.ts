@@ -1,0 +1,182 @@
+import { setTimeout as pause } from "node:timers/promises";
+import type { ClaimId } from "../../../config/drills/drill-spec";
+import { withRemedy } from "../../../config/problems/wording";
+import type { Asked } from "../../../engine/authorized-get";
+import type { HostLinks } from "../../../engine/hosts";
+import { PreconditionError } from "../../../engine/precondition";
+import type { PerformedDrill } from "../../../plan/drills/performed";
+import type { ReadinessNode, ReadinessPlan } from "../../../plan/types";
+import type { OperatorState } from "../../../readiness/operator-state";
+import { gentlePause, waitFor } from "../../../readiness/wait";
+import type { DrillResult } from "../../report/run-report";
+import { drilledFrameworks, type ExpectedTasks, type Facts } from "./facts";
+import { noHistory, withObservation, withNoResponse } from "./history";
+import { awaitedClaim, judgeClaims, reportsRecovery } from "./judge";
+import { driverFrameworks, observeAftermath, reachMaster, stateOf, termOf } from "./queries";
+import { drillResult } from "./result";
+import { hasReacted } from "./subscription";
+import { acknowledgeMilliseconds, isOverdue, owedUpdates } from "./updates";
+import type { Witness } from "./witness";
+
+/** Records what the masters report. Recording starts just before a fault and ends when this object is disposed of. */
+export interface Monitor extends AsyncDisposable {
+  /** Whether one of the test's frameworks was subscribed at the start. Undefined if the masters cannot report that. */
+  readonly hasFramework: boolean | undefined;
+  /** Whether every HTTP API framework has either resubscribed (under any id) or finished. */
+  readonly resubscribed: () => boolean;
+  /**
+   * Waits until all recovery checks pass or the timeout expires. Call this after the fault has been undone.
+   */
+  readonly judge: (drill: PerformedDrill, options: JudgeOptions) => Promise<DrillResult>;
+}
+
+export interface JudgeOptions {
+  /** How many seconds the cluster and its frameworks get to recover. */
+  readonly within: number;
+  /**
+   * A signal that aborts when the test exits. After that, the drill waits only for the cluster to recover,
+   * not for the framework.
+   */
+  readonly testEnded?: AbortSignal | undefined;
+  readonly onProgress?: ((text: string) => void) | undefined;
+}
+
+interface MonitorOptions extends Pick<Facts, "earlier" | "waive"> {
+  readonly witness: Witness;
+  /** The tasks without the fault, for the claim `outcome`. */
+  readonly expected?: ExpectedTasks | undefined;
+}
+
+const pollMilliseconds = 250;
+const baselineSeconds = 30;
+/**
+ * The recovery checks must keep passing for this long, so that unacknowledged updates and late task losses
+ * have time to appear.
+ */
+const stableMilliseconds = acknowledgeMilliseconds + 1000;
+
+/** Starts polling the masters, and resolves once the cluster's initial state has been recorded. */
+export async function monitorCluster(
+  plan: ReadinessPlan,
+  links: HostLinks,
+  { earlier, waive, witness, expected }: MonitorOptions,
+  signal: AbortSignal,
+): Promise<Monitor> {
+  const stop = new AbortController();
+  const stopped = AbortSignal.any([signal, stop.signal]);
+  let history = noHistory;
+  let latest: OperatorState | undefined;
+  let drivers: ReadonlySet<string> | undefined;
+
+  // Poll each master in its own loop, because requests to a paused master hang.
+  const follow = async (node: ReadinessNode): Promise<void> => {
+    let master: Asked | undefined;
+    let term: string | undefined;
+    while (!stopped.aborted) {
+      const began = Date.now();
+      try {
+        master ??= await reachMaster(node, plan, links, stopped);
+        term ??= master && (await termOf(master, stopped));
+        const state = master && term !== undefined ? await stateOf(master, stopped) : undefined;
+        if (master === undefined || term === undefined || state === undefined) term = undefined;
+        else {
+          drivers ??= await driverFrameworks(master);
+          history = withObservation(history, { at: Date.now(), master: node.key, term, state });
+          if (history.leaders.at(-1)?.term === term) latest = state;
+        }
+      } catch {
+        // Ignore the error, because requests are expected to fail during a drill.
+        master = term = undefined;
+      }
+      if (term === undefined) history = withNoResponse(history, node.key, began);
+      const wait = gentlePause(pollMilliseconds, term === undefined ? 0 : Date.now() - began);
+      await pause(wait, undefined, { signal: stopped }).catch(() => undefined);
+    }
+  };
+  const masters = reportsRecovery(plan.nodes) ? plan.nodes.filter(({ role }) => role === "master") : [];
+  const loops = Promise.all(masters.map(follow));
+  const { ended } = await waitFor(
+    () =>
+      Promise.resolve({ state: masters.length > 0 && history === noHistory ? "waiting" : "ready", value: 0 }),
+    { timeoutSeconds: baselineSeconds, pauseMilliseconds: 20, signal },
+  );
+  if (ended !== "ready") {
+    stop.abort();
+    await loops;
+    throw new PreconditionError(
+      withRemedy(
+        `no master answered GET_STATE within ${baselineSeconds} s, so no claim could be checked`,
+        "check that the masters' credentials and ACLs allow the operator API",
+      ),
+    );
+  }
+  const before = history;
+
+  return {
+    hasFramework:
+      masters.length === 0 ? undefined : drilledFrameworks({ before, history, earlier }).length > 0,
+    resubscribed: () => {
+      const frameworks = drilledFrameworks({ before, history, earlier }).filter(
+        ({ id }) => drivers?.has(id) !== true,
+      );
+      return frameworks.every((one) => hasReacted(one, before, history));
+    },
+    judge: (drill, options) => {
+      const collectFacts = async (): Promise<Facts> => {
+        const after = await observeAftermath(plan, links);
+        // Keep the history as it is now, so that the record explains all of it.
+        const [known, state] = [history, latest];
+        const testimony = await witness.testify();
+        return {
+          drill,
+          nodes: plan.nodes,
+          before,
+          history: known,
+          testimony,
+          drivers: drivers ?? new Set(),
+          after,
+          earlier,
+          waive,
+          outcome: expected === undefined ? undefined : { expected, state },
+        };
+      };
+      return settle(collectFacts, options, signal);
+    },
+    [Symbol.asyncDispose]: async () => {
+      stop.abort();
+      await loops;
+    },
+  };
+}
+
+async function settle(
+  collectFacts: () => Promise<Facts>,
+  { within, testEnded, onProgress }: JudgeOptions,
+  signal: AbortSignal,
+): Promise<DrillResult> {
+  let stableSince: number | undefined;
+  let reported: string | undefined;
+  let doubtedSince = new Map<ClaimId, number>();
+  const { value } = await waitFor(
+    async () => {
+      const facts = await collectFacts();
+      const open = awaitedClaim(facts, testEnded?.aborted === true);
+      if (open !== undefined && open.title !== reported) onProgress?.(`waiting until ${open.title}`);
+      reported = open?.title;
+      stableSince = open === undefined ? (stableSince ?? facts.after.at) : undefined;
+      const end = (stableSince ?? Infinity) + stableMilliseconds;
+      // An update that was sent shortly before the end gets its full time, after which it is either answered or overdue.
+      const undecided =
+        testEnded?.aborted !== true &&
+        owedUpdates(facts).some(({ since }) => since < end && !isOverdue(since, facts));
+      // One late answer must not leave a claim unverified, so its evidence has to stay missing for a while.
+      const doubted = judgeClaims(facts).filter(({ unverified }) => unverified);
+      doubtedSince = new Map(doubted.map(({ id }) => [id, doubtedSince.get(id) ?? facts.after.at]));
+      const isSettled =
+        facts.after.at >= Math.max(end, Math.max(...doubtedSince.values()) + stableMilliseconds);
+      return { state: isSettled && !undecided ? "ready" : "waiting", value: facts };
+    },
+    { timeoutSeconds: within, pauseMilliseconds: 500, isGentle: true, signal },
+  );
+  return drillResult(value);
+}

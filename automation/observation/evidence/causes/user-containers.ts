@@ -1,0 +1,45 @@
+import { withoutLogNoise } from "../../../../mesos/log-noise";
+import { failsHealthCheck, troubleOf } from "../../../../readiness/user-trouble";
+import type { Evidence, NodeEvidence } from "../evidence";
+import { nodesWithRole, type Cause } from "./cause";
+
+const quotedLines = 3;
+
+/** Detects a failure of one of the user's own containers. */
+export const userContainerFailed: Cause = {
+  id: "container-failed",
+  title: "one of your own containers exited, or did not become healthy",
+  source: "docker: exit code and health status",
+  find: (evidence) => {
+    const troubled = nodesWithRole(evidence, "user").flatMap((node) => {
+      const what = troubleIn(node, evidence);
+      return what === undefined ? [] : [{ node, what }];
+    });
+    const exited = troubled
+      .filter(({ node }) => node.fate?.status !== "running")
+      .toSorted((a, b) => endOf(a.node, evidence).localeCompare(endOf(b.node, evidence)));
+    const first = exited[0] ?? troubled[0];
+    if (first === undefined) return undefined;
+    const { node, what } = first;
+    const lines = withoutLogNoise(node.log.map(({ text }) => text)).slice(-quotedLines);
+    const output = lines.length === 0 ? "It printed nothing" : `Its last lines: ${lines.join(" | ")}`;
+    return `your container ${node.plan.key} ${what}. ${output}\n  read ${node.plan.name}.log`;
+  },
+};
+
+function troubleIn({ plan, fate }: NodeEvidence, { plan: cluster, test, up }: Evidence): string | undefined {
+  // The engine may merely have failed to describe the container.
+  if (fate === undefined) return undefined;
+  const trouble = troubleOf(fate, {
+    isJob: cluster.readiness.nodes.some(({ key, user }) => key === plan.key && user?.finishes),
+    isTesting: test !== undefined,
+    faulted: test?.faults?.some(({ nodes }) => nodes.includes(plan.key)) === true,
+  });
+  const isOverdue = fate.status === "running" && fate.health === "starting" && up.kind === "not-ready";
+  return trouble ?? (isOverdue ? failsHealthCheck : undefined);
+}
+
+/** The first container to exit probably took the others with it. */
+function endOf({ plan }: NodeEvidence, { engine }: Evidence): string {
+  return engine.findLast(({ node, action }) => node === plan.key && action === "die")?.at ?? "";
+}

@@ -1,0 +1,104 @@
+// What was observed in an attempt at a cell. These are plain values, which the judge and the known causes read.
+import type { DrillName } from "../../../config/drills/drill-spec";
+import type { Reach } from "../exchange/recording";
+import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { CellEvent, CellTests, Contact, DrillResult, UnreadFile } from "../../report/run-report";
+import type { Warning } from "../../report/warnings";
+
+/** The facts of one attempt at a cell, up to the end of its test. `judgeAttempt` turns them into a verdict. */
+export interface AttemptFacts {
+  readonly up: UpOutcome;
+  /** Absent if the test never started. */
+  readonly test?: TestOutcome | undefined;
+  readonly interrupted: boolean;
+  /** How far the upgrade got while the test ran. Absent if the cell has no upgrade. */
+  readonly upgrade?: UpgradeOutcome | undefined;
+  /** Absent if the cell has no drill, or its test never started. */
+  readonly drill?: (DrillOutcome & { readonly steps: readonly CellEvent[] }) | undefined;
+  /** Whether the same test has had a framework in another cell or attempt. */
+  readonly frameworkSeen?: boolean;
+  /** Set if a Docker engine stopped under the cluster. */
+  readonly engineStop?: EngineStop | undefined;
+  /** Absent unless the cluster has containers of the user's, and the test exited with 0. */
+  readonly containers?: ContainersAfterTest | undefined;
+}
+
+export interface TestOutcome {
+  /** The exit code. Undefined if a signal or the timeout ended the test. */
+  readonly code: number | undefined;
+  readonly timedOut: boolean;
+  /** The name of the signal that ended the test. */
+  readonly signal: string | undefined;
+  /** The test's failure message, or an empty string if there is none. */
+  readonly message: string;
+  /** The failure message without the names of the failed tests. */
+  readonly complaint?: string;
+  /** The results from the test's JUnit files. They are complete only if `unread` is empty. */
+  readonly tests: CellTests | undefined;
+  readonly unread: readonly UnreadFile[];
+  /** Whether a framework contacted Mesos during the test. Undefined if the test declares that it has none. */
+  readonly contact?: Contact | undefined;
+  /** The same since the command began, if the user's containers were started before it. */
+  readonly commandContact?: Contact | undefined;
+  /** Whether the test sent any request to Mesos. */
+  readonly reach: Reach;
+  readonly warnings: readonly Warning[];
+}
+
+/** The outcome of a drill. Exactly one of `result`, `missed` and `error` is set, unless it has no fault. */
+export interface DrillOutcome {
+  readonly name: DrillName;
+  /** For a drill at a message: its `when`, as the user would write it. */
+  readonly when?: string;
+  /** The results of the recovery checks, if the fault was injected and undone. */
+  readonly result?: DrillResult;
+  /** Why the drill was never triggered. */
+  readonly missed?: string;
+  /** Why the fault could not be injected or undone. */
+  readonly error?: string;
+  /** Whether the test ended before the drill's recovery checks were complete. */
+  readonly cutShort?: boolean;
+  /** Set if Mesos did not react to the fault. Describes the expected effect that never occurred. */
+  readonly ineffective?: string;
+}
+
+export interface UpgradeOutcome {
+  readonly to: string;
+  readonly steps: readonly CellEvent[];
+  /** Whether every node ran the new release before the test ended. */
+  readonly over: boolean;
+  /** Why the upgrade failed. Undefined if it succeeded, or the test ended first. */
+  readonly failure: string | undefined;
+}
+
+/** The user's containers that were down or unwell after a test, or why that is not known. */
+export type ContainersAfterTest =
+  | { readonly troubled: readonly TroubledContainer[] }
+  | { readonly gap: string };
+
+export interface TroubledContainer {
+  readonly key: string;
+  /** What is wrong, to continue a sentence that begins with its name. */
+  readonly trouble: string;
+  readonly lastLines: readonly string[];
+}
+
+/** The local engine no longer responds, any engine has restarted, or the engine on a host cannot be reached. */
+export type EngineStop =
+  | { readonly kind: "stopped" | "restarted" }
+  | { readonly kind: "host"; readonly why: string };
+
+/** The likely cause of a cell's failure. */
+export interface LikelyCause {
+  /** The id of a known cause, or `unknown`. */
+  readonly id: string;
+  /** The cause in one sentence, with its remedy on a second line. */
+  readonly text: string;
+}
+
+/** The part of a cell's evidence that goes into the report. The rest is in files. */
+export interface KeptEvidence {
+  readonly cause: LikelyCause;
+  readonly story: readonly CellEvent[];
+  readonly warnings: readonly string[];
+}

@@ -1,0 +1,253 @@
+import * as path from "node:path";
+import { errorMessage } from "../../../engine/error-message";
+import type { ClusterPlan, ContainerPlan } from "../../../plan/types";
+import { containerStates, stateOf, withSharedPorts } from "../../../engine/container-state";
+import { timedLines } from "../../../engine/docker";
+import { inspectContainers } from "../../../engine/docker-queries";
+import type { DockerContainer } from "../../../engine/docker-types";
+import { linkOf, withHosts, type HostLink, type HostLinks } from "../../../engine/hosts";
+import { type NodeRequest, send } from "../../../readiness/ask";
+import { describeStatus, failureReason } from "../../../readiness/observe";
+import { exchangeFile, readExchange } from "../exchange/message";
+import type { EngineStop } from "./facts";
+import type { UpOutcome } from "../../pulumi/up-outcome";
+import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
+import {
+  moment,
+  type EngineEvent,
+  type Evidence,
+  type LogLine,
+  type MesosState,
+  type NodeEvidence,
+  type TaskOutput,
+  type TestEvidence,
+} from "./evidence";
+import { containerStatusOf } from "./inspect";
+import { withoutOwnRequests } from "./own-requests";
+import { taskOutputs } from "./task-output";
+import { zookeeperTree } from "./zookeeper-tree";
+
+/** Only the last lines of each container's log are kept, since a log may be too large for a report. */
+const maxLines = 20_000;
+/** The timeout for dumping ZooKeeper's tree, so that a hung ZooKeeper cannot delay the cell. */
+const treeSeconds = 10;
+
+/** Identifies the cluster to gather evidence from, and the output folder of its cell. */
+export interface EvidenceSource {
+  readonly plan: ClusterPlan;
+  readonly out: string;
+  readonly engineStop?: EngineStop | undefined;
+}
+
+/** The collected evidence, together with the raw responses that are saved as files. */
+export interface Gathered {
+  readonly evidence: Evidence;
+  /** The output of `docker container inspect`. */
+  readonly inspected: readonly DockerContainer[];
+  /** Raw `/state` and `/metrics/snapshot` responses, by file name. */
+  readonly answers: ReadonlyMap<string, string>;
+  readonly zookeeper: readonly string[];
+  /** Evidence that could not be collected. */
+  readonly warnings: readonly string[];
+}
+
+/** Collects evidence about a failed cell from the engines, containers, Mesos and ZooKeeper. */
+export async function gather(
+  { plan, out, engineStop }: EvidenceSource,
+  up: UpOutcome,
+  test: TestEvidence | undefined,
+): Promise<Gathered> {
+  const found = {
+    inspected: [] as DockerContainer[],
+    answers: new Map<string, string>(),
+    warnings: [] as string[],
+    unanswered: [] as string[],
+    remembered: [] as EngineEvent[],
+    tasks: [] as TaskOutput[],
+  };
+  const [nodes, zookeeper] = await withHosts(plan.hosts, (links) =>
+    Promise.all([
+      Promise.all(
+        plan.hosts.map(async ({ key }) => {
+          const link = linkOf(links, key);
+          const own = plan.containers.filter(({ host }) => host === key);
+          const described = await inspectContainersOn(link, own, found.warnings);
+          found.inspected.push(...described.values());
+          if (link.engine !== undefined) {
+            found.remembered.push(...(await pastEventsOn(plan.cluster, link.engine, found.warnings)));
+          }
+          return Promise.all(
+            own.map((container) => inspectNode(plan, container, link, described.get(container.name), found)),
+          );
+        }),
+      ),
+      treeOf(plan, links),
+    ]),
+  ).catch((error: unknown): [NodeEvidence[][], string[]] => {
+    found.warnings.push(`the containers could not be inspected: ${errorMessage(error)}`);
+    return [[], []];
+  });
+  const { inspected, answers, remembered, tasks } = found;
+  // The verdict of a cluster that was not ready already says which nodes did not answer.
+  const warnings = [...found.warnings, ...(up.kind === "ready" ? found.unanswered.sort() : [])];
+  const engine = [...readEngineEvents(path.join(out, engineEventsFile)), ...remembered];
+  const exchange = test && readExchange(path.join(out, exchangeFile));
+  return {
+    evidence: {
+      plan,
+      up,
+      test,
+      nodes: nodes.flat(),
+      tasks,
+      engine,
+      engineStop,
+      exchange,
+      folder: path.basename(out),
+    },
+    inspected,
+    answers,
+    zookeeper,
+    warnings,
+  };
+}
+
+/** What the nodes add to, as they answer. */
+interface Findings {
+  readonly answers: Map<string, string>;
+  readonly warnings: string[];
+  readonly unanswered: string[];
+  readonly tasks: TaskOutput[];
+}
+
+async function inspectNode(
+  plan: ClusterPlan,
+  container: ContainerPlan,
+  link: HostLink,
+  described: DockerContainer | undefined,
+  { answers, warnings, unanswered, tasks }: Findings,
+): Promise<NodeEvidence> {
+  const { key, name } = container;
+  const about = plan.readiness.nodes.find((node) => node.key === key);
+  const route =
+    about === undefined || described === undefined
+      ? undefined
+      : await link.route(about, stateOf(described)).catch(() => undefined);
+  const answerOf = async (request: NodeRequest): Promise<string | undefined> => {
+    if (about === undefined || ["zookeeper", "user"].includes(about.role)) return undefined;
+    if (described?.State.Status !== "running") return undefined;
+    const response =
+      route === undefined
+        ? "there is no route to it"
+        : await send({ route, node: about, engine: link.engine }, request).catch(failureReason);
+    if (typeof response !== "string" && response.status === 200) return response.body;
+    // A standby master's redirect is not followed, because the leader is queried separately.
+    const isStandby = typeof response !== "string" && response.status === 307;
+    if (request === "/state" && ["master", "agent"].includes(about.role) && !isStandby) {
+      const why = typeof response === "string" ? response : describeStatus(response.status);
+      unanswered.push(`the state of ${key} could not be saved: ${why}`);
+    }
+    return undefined;
+  };
+  const ask = async (folder: string, request: NodeRequest): Promise<unknown> => {
+    const body = await answerOf(request);
+    if (body === undefined) return undefined;
+    answers.set(`${folder}/${key}.json`, body);
+    return parsed(body);
+  };
+  const [log, state, metrics] = await Promise.all([
+    described === undefined ? [] : logOf(name, link, warnings),
+    ask("state", "/state"),
+    // Query /health first, because Mesos can crash if its metrics are requested before /health responds. See
+    // readiness/observe.ts.
+    answerOf("/health").then((health) =>
+      health === undefined ? undefined : ask("metrics", "/metrics/snapshot"),
+    ),
+  ]);
+  if (about?.role === "agent" && state !== undefined) {
+    const outputs = taskOutputs(key, state as MesosState, answerOf);
+    tasks.push(
+      ...(await outputs.catch((error: unknown) => {
+        warnings.push(`the output of tasks on ${key} could not be saved: ${errorMessage(error)}`);
+        return [];
+      })),
+    );
+  }
+  return {
+    plan: container,
+    version: about?.version,
+    fate: described === undefined ? undefined : containerStatusOf(described),
+    argv: described?.Args ?? [],
+    env: described?.Config.Env ?? [],
+    log,
+    state: state as MesosState | undefined,
+    metrics: (metrics ?? {}) as Record<string, number>,
+  };
+}
+
+/** Inspects the containers that exist on a host, keyed by name. */
+async function inspectContainersOn(
+  { engine }: HostLink,
+  containers: readonly ContainerPlan[],
+  warnings: string[],
+): Promise<ReadonlyMap<string, DockerContainer>> {
+  try {
+    const all = await inspectContainers(
+      containers.map(({ name }) => name),
+      { engine },
+    );
+    return new Map(withSharedPorts(all).map((one) => [one.Name.replace(/^\//, ""), one]));
+  } catch (error) {
+    warnings.push(`the containers could not be described: ${errorMessage(error)}`);
+    return new Map();
+  }
+}
+
+async function pastEventsOn(cluster: string, engine: string, warnings: string[]): Promise<EngineEvent[]> {
+  try {
+    return await pastEngineEvents(cluster, engine);
+  } catch (error) {
+    warnings.push(`the events of an engine could not be saved: ${errorMessage(error)}`);
+    return [];
+  }
+}
+
+async function logOf(container: string, { engine }: HostLink, warnings: string[]): Promise<LogLine[]> {
+  try {
+    const lines = (await timedLines(container, maxLines, engine)).map((line) => {
+      const stamp = line.split(" ", 1)[0] ?? "";
+      return { at: moment(stamp), text: line.slice(stamp.length + 1) };
+    });
+    return withoutOwnRequests(lines);
+  } catch (error) {
+    warnings.push(`the log of ${container} could not be saved: ${errorMessage(error)}`);
+    return [];
+  }
+}
+
+async function treeOf({ containers }: ClusterPlan, links: HostLinks): Promise<string[]> {
+  const servers = containers
+    .filter(({ role }) => role === "zookeeper")
+    .map(({ name, host, address, listen: [port = 2181] }) => ({ name, host, address, port }));
+  try {
+    const addresses = await Promise.all(
+      servers.map(async (server) => {
+        const link = linkOf(links, server.host);
+        const state = (await containerStates([server.name], link)).get(server.name);
+        return state?.status === "running" ? [await link.tcpAddress(server, state)] : [];
+      }),
+    );
+    if (addresses.flat().length === 0) throw new Error("no server is running");
+    return await zookeeperTree(addresses.flat().join(","), treeSeconds);
+  } catch (error) {
+    const own = servers.map(({ address, port }) => `${address}:${port}`);
+    return [`ZooKeeper at ${own.join(",")} does not answer from here: ${errorMessage(error)}`];
+  }
+}
+
+function parsed(body: string): unknown {
+  try {
+    return JSON.parse(body);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,141 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import { errorMessage } from "../../../engine/error-message";
+import { filterOf, type Secrets } from "../../../engine/redact";
+import type { SecretFilter } from "../../../plan/hidden/filter";
+import { clip, readableLine } from "../../report/text";
+import { causeLabel } from "../../report/explanation";
+import { unknownCause } from "../../report/summary";
+import type { CellEvent } from "../../report/run-report";
+import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { LikelyCause, KeptEvidence } from "./facts";
+import { likelyCause } from "./causes/table";
+import { taskFile, type Evidence, type TestEvidence } from "./evidence";
+import { filesOf, tail } from "./files";
+import { gather, type EvidenceSource, type Gathered } from "./gather";
+import { hideInEvidence } from "./hide";
+import { shortened, storyOf } from "./story";
+
+/**
+ * The maximum length of the "likely cause" text in a report. A limit is needed because the text may quote a log
+ * line.
+ */
+const maxCauseLength = 600;
+
+/** How much of each of the test's own logs is searched for a crash. */
+const linesOfLog = 300;
+const longestLogLine = 400;
+
+/** The maximum number of timeline events in a report. */
+const maxEvents = 150;
+
+/**
+ * Gathers evidence about a failed cell and returns the likely cause. The evidence is saved in the cell's folder
+ * with secrets redacted. Never throws: evidence that cannot be collected results in a warning.
+ */
+export async function keepEvidence(
+  cell: EvidenceSource,
+  up: UpOutcome,
+  test: TestEvidence | undefined,
+  secrets: Secrets,
+): Promise<KeptEvidence> {
+  const filter = filterOf(secrets);
+  const found = await gather(cell, up, test);
+  const gathered = {
+    ...found,
+    evidence: { ...found.evidence, testLogs: test === undefined ? [] : testLogs(cell) },
+  };
+  const shared = hideInEvidence(gathered, filter);
+  const cause = causeOf(gathered.evidence, shared.evidence, filter);
+  const story = storyOf(shared.evidence);
+  const clean = (file: string, text: string): string => {
+    // JSON has been filtered value by value, which keeps it valid.
+    if (file.endsWith(".json")) return text;
+    return file.endsWith(".log") ? filter.text(text) : filter.sentence(text);
+  };
+  const warnings = [...gathered.warnings];
+  for (const [file, text] of evidenceFiles(shared, cause, story)) {
+    try {
+      const target = path.join(cell.out, file);
+      mkdirSync(path.dirname(target), { recursive: true });
+      writeFileSync(target, clean(file, text));
+    } catch (error) {
+      warnings.push(`${file} could not be saved: ${errorMessage(error)}`);
+    }
+  }
+  return {
+    cause: { ...cause, text: clip(cause.text, maxCauseLength) },
+    story: shortened(story, maxEvents),
+    warnings,
+  };
+}
+
+/** Hiding must not change which cause is found. Its text is worded from the filtered evidence if possible. */
+function causeOf(raw: Evidence, filtered: Evidence, filter: SecretFilter): LikelyCause {
+  const cause = likelyCause(raw);
+  if (cause.id === unknownCause) return cause;
+  const worded = likelyCause(filtered);
+  return { ...cause, text: worded.id === cause.id ? filter.error(worded.text) : filter.quote(cause.text) };
+}
+
+/** Reads the ends of the logs that the test wrote into the cell's folder in this attempt. */
+function testLogs({ plan, out }: EvidenceSource): NonNullable<Evidence["testLogs"]> {
+  const isOurs = (file: string): boolean =>
+    /^(?:test\.log$|cell\.log$|task-.*-std(?:out|err)\.log$)/.test(file) ||
+    plan.containers.some(({ name }) => file === `${name}.log`);
+  return filesOf(out)
+    .filter((file) => file.endsWith(".log") && !isOurs(file))
+    .map((file) => ({
+      file,
+      lines: tail(path.join(out, file), linesOfLog).map((line) => readableLine(line, longestLogLine)),
+    }));
+}
+
+function evidenceFiles(
+  { evidence, inspected, answers, zookeeper }: Gathered,
+  cause: LikelyCause,
+  story: readonly CellEvent[],
+): Map<string, string> {
+  return new Map([
+    ...evidence.nodes
+      .filter(({ fate }) => fate !== undefined)
+      .map(({ plan, log }): [string, string] => [
+        `${plan.name}.log`,
+        log.map(({ at, text }) => `${at} ${text}\n`).join(""),
+      ]),
+    ...evidence.tasks.flatMap((task) =>
+      (["stdout", "stderr"] as const)
+        .filter((file) => task[file] !== "")
+        .map((file): [string, string] => [taskFile(task, evidence.tasks, file), task[file]]),
+    ),
+    ["containers.json", `${JSON.stringify(inspected, null, 2)}\n`],
+    ["exit-codes.txt", exitCodes(evidence)],
+    ["zookeeper.txt", `${zookeeper.join("\n")}\n`],
+    ["story.txt", storyText(evidence, cause, story)],
+    ...answers,
+  ]);
+}
+
+function exitCodes({ nodes }: Evidence): string {
+  return nodes
+    .map(({ plan, fate }) => {
+      const state =
+        fate === undefined
+          ? "does not exist"
+          : `${fate.status}, exit code ${fate.exitCode}, ${fate.restarts} restarts${fate.outOfMemory ? ", out of memory" : ""}${fate.error === "" ? "" : `, ${fate.error}`}`;
+      return `${plan.name}: ${state}\n`;
+    })
+    .join("");
+}
+
+function storyText({ plan }: Evidence, cause: LikelyCause, story: readonly CellEvent[]): string {
+  const width = Math.max(0, ...story.map(({ source }) => source.length));
+  const lines = story.map(({ at, source, text }) => `${at}  ${source.padEnd(width)}  ${text}`);
+  return [
+    plan.cluster,
+    `${causeLabel({ cause })}: ${cause.id === unknownCause ? "not known (report.html compares this cell with one that passed, if there is one)" : cause.text}`,
+    "",
+    ...lines,
+    "",
+  ].join("\n");
+}

@@ -1,0 +1,105 @@
+import { type HostLinks, withHosts } from "../../../engine/hosts";
+import type { ClusterPlan } from "../../../plan/types";
+import { askNode, queryTarget, send } from "../../../readiness/ask";
+import { observeContainers } from "../../../readiness/observe";
+import type { MesosState, TaskOutput } from "./evidence";
+
+/** The maximum number of tasks per agent whose output is saved. Failed tasks take priority. */
+const maxTasks = 10;
+/** How many bytes to keep from the end of each file. */
+const maxBytes = 64 * 1024;
+
+/** Fetches a path from an agent. Returns undefined if the path is not found. */
+type AgentFetcher = (path: `/${string}`) => Promise<string | undefined>;
+
+/** Reads the output of an agent's tasks from the sandboxes that still exist. */
+export async function taskOutputs(
+  agent: string,
+  state: MesosState,
+  ask: AgentFetcher,
+  isWanted: (id: string) => boolean = () => true,
+): Promise<TaskOutput[]> {
+  const frameworks = [...(state.frameworks ?? []), ...(state.completed_frameworks ?? [])];
+  const executors = frameworks.flatMap(({ executors: now = [], completed_executors: before = [] }) => [
+    ...now,
+    ...before,
+  ]);
+  const tasks = executors.flatMap(({ directory, tasks: now = [], completed_tasks: before = [] }) =>
+    [...now, ...before].map((task) => ({ ...task, directory })),
+  );
+  const chosen = tasks
+    .filter(({ id }) => isWanted(id))
+    .toSorted((a, b) => rank(a.state) - rank(b.state))
+    .slice(0, maxTasks);
+  return Promise.all(
+    chosen.map(async ({ id, state: end, directory }) => {
+      // Try the task's own folder first. In a task group, each task has a separate folder in the executor's sandbox.
+      const output = async (file: string): Promise<string> =>
+        (await endOf(`${directory}/tasks/${id}/${file}`, ask)) ??
+        (await endOf(`${directory}/${file}`, ask)) ??
+        "";
+      return { id, agent, state: end, stdout: await output("stdout"), stderr: await output("stderr") };
+    }),
+  );
+}
+
+/** Asks a running cluster's agents for the last line that one of these failed tasks wrote. */
+export function lastLineOfFailed(
+  { readiness }: ClusterPlan,
+  ids: ReadonlySet<string>,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const nodes = readiness.nodes.filter(({ role }) => role === "agent");
+  const work = async (links: HostLinks): Promise<string | undefined> => {
+    for (const seen of await observeContainers({ ...readiness, nodes }, links, signal)) {
+      signal.throwIfAborted();
+      const agent = await queryTarget(seen, links);
+      const { value: state } = await askNode<MesosState>(seen, "/state", links);
+      if (agent === undefined || state === undefined) continue;
+      const ask: AgentFetcher = async (path) => {
+        const { status, body } = await send(agent, path);
+        return status === 200 ? body : undefined;
+      };
+      const outputs = await taskOutputs(seen.node.key, state, ask, (id) => ids.has(id));
+      const failed = outputs.filter((task) => task.state === "TASK_FAILED");
+      const line = failed.map(lastOwnLine).findLast((one) => one !== undefined);
+      if (line !== undefined) return line;
+    }
+    return undefined;
+  };
+  return withHosts(readiness.hosts, work, signal);
+}
+
+/** Matches the lines that an executor (from mesos-matrix or from Mesos) adds to a task's output. */
+const executorLine =
+  /^\[mesos-[\w-]+\] |^[IWEF]\d{4} \d\d:\d\d:\d\d|^(?:Received|Starting|Registered|Subscribed|Forked|Executing|Marked) /;
+
+export const linesOf = (text: string): string[] => text.split("\n").filter((line) => line.trim() !== "");
+
+/** Returns the last line of output that came from the task itself rather than from its executor. */
+export function lastOwnLine({ stderr, stdout }: TaskOutput): string | undefined {
+  const isOwn = (line: string): boolean =>
+    !executorLine.test(line) && !/^Command (?:exited|terminated) with /.test(line);
+  return linesOf(stderr).findLast(isOwn) ?? linesOf(stdout).findLast(isOwn);
+}
+
+const ends = ["TASK_FAILED", "TASK_LOST", "TASK_GONE", "TASK_KILLED", "TASK_RUNNING"];
+
+function rank(state: string): number {
+  const at = ends.indexOf(state);
+  return at < 0 ? ends.length : at;
+}
+
+/** Reads the end of a sandbox file. Requesting offset -1 returns the file's size (src/files/files.cpp). */
+async function endOf(file: string, ask: AgentFetcher): Promise<string | undefined> {
+  const read = async (offset: number): Promise<{ data?: string; offset?: number } | undefined> => {
+    const query = new URLSearchParams({ path: file, offset: String(offset), length: String(maxBytes) });
+    const body = await ask(`/files/read?${query.toString()}`);
+    return body === undefined ? undefined : (JSON.parse(body) as { data?: string; offset?: number });
+  };
+  const size = (await read(-1))?.offset;
+  if (size === undefined) return undefined;
+  if (size <= maxBytes) return size === 0 ? "" : (await read(0))?.data;
+  // Drop the first word, which may be the end of a value that the filter would no longer recognise.
+  return (await read(size - maxBytes))?.data?.replace(/^\S{0,4096}/, "");
+}

@@ -1,0 +1,36 @@
+import type { HostLinks } from "../../../engine/hosts";
+import type { SecretFilter } from "../../../plan/hidden/filter";
+import { hideInJson } from "../../../plan/hidden/in-json";
+import type { ClusterPlan } from "../../../plan/types";
+import { type Answer, askEach, askNode } from "../../../readiness/ask";
+import type { NodeObservation } from "../../../readiness/observation";
+
+/**
+ * Teaches a filter the values that masters and agents still know, in place of a record. Never rejects.
+ * @returns a warning if any node's values are missing
+ */
+export async function learnFromNodes(
+  { readiness }: ClusterPlan,
+  filter: SecretFilter,
+  signal?: AbortSignal,
+): Promise<string[]> {
+  const nodes = readiness.nodes.filter(({ role }) => role === "master" || role === "agent");
+  const answers = await askEach(readiness, nodes, (seen, links) => stateOf(seen, links, signal), signal);
+  for (const { value } of answers) hideInJson(value, filter);
+  // Only the leading master has a state to show.
+  const hasMasterState = answers.some(({ node, failure }) => node.role === "master" && failure === undefined);
+  const failures = answers.flatMap(({ node, failure = [] }) =>
+    node.role === "master" && hasMasterState ? [] : failure,
+  );
+  return failures.length === 0 ? [] : [`tasks' values may not be hidden: ${failures.join("; ")}`];
+}
+
+/** An agent copies a task's variables and URIs to the executor that it makes for it, but /state leaves them out. */
+async function stateOf(
+  seen: NodeObservation,
+  links: HostLinks,
+  signal?: AbortSignal,
+): Promise<Answer<unknown>> {
+  const full = seen.node.role === "agent" ? await askNode(seen, "GET_STATE", links, signal) : undefined;
+  return full?.value === undefined ? askNode(seen, "/state", links) : full;
+}

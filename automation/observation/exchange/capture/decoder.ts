@@ -1,0 +1,139 @@
+import { errorMessage } from "../../../../engine/error-message";
+import { excerpt } from "../mask";
+import type { Gap, Message } from "../message";
+import { Connection, type Observer, type Part } from "./connection";
+import type { Definitions } from "./protobuf";
+import { type Endpoint, TcpStreams } from "./tcp";
+import { isProtobuf, Translator, type WireBody } from "./translate";
+
+export interface DecoderOptions {
+  /** The addresses of the cluster's masters and agents. */
+  readonly nodes: readonly Endpoint[];
+  /** Provides Mesos' message definitions. Called when the first protobuf message arrives. */
+  readonly definitions: () => Promise<Definitions>;
+  readonly onLine: (line: Message | Gap, wire?: WireBody) => void;
+  /** Called whenever a capture has handed over all the packets that it has for now. */
+  readonly onPause?: () => void;
+}
+
+/** Receives the packets of one capture. */
+export interface PacketSink {
+  add(packet: Buffer, at: number): void;
+  pause(): void;
+  end(): void;
+}
+
+/** The most bytes that may wait for the definitions. */
+const maxQueued = 256 * 1024 * 1024;
+
+/** The most gaps that a record lists. Each already says that it is incomplete. */
+const maxGaps = 100;
+
+/** Turns the packets of a cluster's masters and agents into one sequence of messages and gaps. */
+export class Decoder {
+  readonly #options: DecoderOptions;
+  readonly #translator = new Translator();
+  readonly #said = new Set<string>();
+  #queue: Part[] = [];
+  #queuedBytes = 0;
+  #loading: Promise<void> | undefined;
+  #last = 0;
+  /** While this is false, connections are followed but nothing is reported. */
+  isOpen = false;
+
+  constructor(options: DecoderOptions) {
+    this.#options = options;
+  }
+
+  /** @param address where the node listens */
+  packetsOf(node: string, address: Endpoint, role: "master" | "agent" = "master"): PacketSink {
+    const problems = {
+      lost: ["cut-short", `some packets of ${node} were not captured`],
+      tls: ["undecodable", `a connection to ${node} is encrypted`],
+      "not-http": ["undecodable", `a connection to ${node} does not speak HTTP`],
+    } as const;
+    const observer: Observer = {
+      place: role === "master" ? { master: node } : { master: "", agent: node },
+      nodes: new Set(this.#options.nodes),
+      onPart: (part) => this.#enqueue(part),
+      onProblem: (problem) => this.gap(problems[problem][0], problems[problem][1], role === "agent"),
+    };
+    const streams = new TcpStreams((from, to, fromStart) => {
+      const peer = to === address ? from : to;
+      const { requests, responses } = new Connection(
+        observer,
+        peer,
+        ![from, to].includes(address),
+        fromStart,
+      );
+      return from === address ? [responses, requests] : [requests, responses];
+    });
+    return {
+      add: (packet, at) => this.#guarded(() => streams.add(packet, at)),
+      pause: () => this.#options.onPause?.(),
+      end: () => this.#guarded(() => streams.end(Date.now())),
+    };
+  }
+
+  /** Reports a gap. A repeated one counts only if it is a new loss, after further messages. */
+  gap(reason: Gap["reason"], text: string, minor = false): void {
+    const key = `${text} ${minor} ${reason === "cut-short" ? this.#last : ""}`;
+    if (!this.isOpen || this.#said.has(key) || (this.#said.size >= maxGaps && this.#said.has(reason))) return;
+    this.#said.add(key);
+    if (!minor) this.#said.add(reason);
+    const line = excerpt(text, 300);
+    this.#options.onLine({ kind: "gap", reason, text: line, after: this.#last, ...(minor ? { minor } : {}) });
+  }
+
+  /**
+   * Reports the messages up to a time, in order. Each master's packets arrive with a delay of their own, so the caller
+   * decides when all of them are in. Stops early at a message that needs definitions that are still being loaded.
+   */
+  release(until: number): void {
+    this.#queue.sort((a, b) => a.at - b.at);
+    let count = 0;
+    for (const part of this.#queue) {
+      if (part.at > until || (this.#translator.definitions === undefined && isProtobuf(part))) break;
+      count++;
+      this.#queuedBytes -= part.body.size;
+      this.#guarded(() => {
+        const translated = this.#translator.translate(part);
+        const { message, problem } = translated;
+        if (problem !== undefined) this.gap("undecodable", problem);
+        this.#last = message.id;
+        this.#options.onLine(message, translated);
+      });
+    }
+    this.#queue = this.#queue.slice(count);
+  }
+
+  /** Reports every message that has arrived. */
+  async drain(): Promise<void> {
+    await this.#loading;
+    this.release(Infinity);
+  }
+
+  #enqueue(part: Part): void {
+    if (!this.isOpen) return;
+    if (this.#queuedBytes > maxQueued) {
+      this.gap("dropped", "messages arrived faster than they could be decoded");
+      return;
+    }
+    this.#queue.push(part);
+    this.#queuedBytes += part.body.size;
+    if (this.#loading !== undefined || !isProtobuf(part)) return;
+    this.#loading = this.#options
+      .definitions()
+      .catch((error: unknown) => errorMessage(error))
+      .then((definitions) => void (this.#translator.definitions = definitions));
+  }
+
+  /** Whatever is on the wire, it must not end the cell. */
+  #guarded(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.gap("undecodable", `some traffic could not be decoded (${errorMessage(error)})`);
+    }
+  }
+}
