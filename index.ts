@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { changeInProgram } from "./automation/cluster/change-in-program";
-import { declareCluster } from "./automation/cluster/program";
-import { plannedExpiry } from "./automation/inventory/planned-expiry";
-import { silenceDebugLog } from "./automation/pulumi/debug-log";
-import { clusterOfStack } from "./automation/pulumi/stack-config";
+import { changeInProgram } from "./automation/clusters/change/change-in-program";
+import { declareCluster } from "./automation/clusters/change/program";
+import { plannedExpiry } from "./automation/clusters/inventory/planned-expiry";
+import { silenceDebugLog } from "./automation/clusters/pulumi/debug-log";
+import { clusterOfStack } from "./automation/clusters/pulumi/stack-config";
 import { expectedFailure } from "./engine/failure";
 
 /**

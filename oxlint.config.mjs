@@ -24,7 +24,7 @@ const impure = ["@pulumi/*", "child_process", "node:child_process", "node:http",
 const planning = [
   {
     regex: "(^|/)cluster/prepare(\\.js)?$",
-    message: "Call planChange: only automation/cluster/change.ts prepares a cluster.",
+    message: "Call planChange: only automation/clusters/change/change.ts prepares a cluster.",
   },
 ];
 const planningNextDoor = [{ ...planning[0], regex: "^\\./prepare(\\.js)?$" }];
@@ -32,7 +32,7 @@ const reading = [
   {
     regex: "/(backend|cluster-record|program-state|state-check)(\\.js)?$",
     importNames: ["readStateFile", "recordedPlan", "ownState", "checkState"],
-    message: "Call readDeployed: only automation/inventory/deployed.ts reads what is deployed.",
+    message: "Call readDeployed: only automation/clusters/inventory/deployed.ts reads what is deployed.",
   },
 ];
 
@@ -46,18 +46,18 @@ const processes = {
 const removing = {
   regex: "(^|/)(down|removal|engine-labels|stack-folder)(\\.js)?$",
   importNames: ["takeDown", "forgetCluster", "removeEverywhere", "removeLeftovers", "forgetStack"],
-  message: "Call removeCluster: only automation/cluster/remove.ts removes a cluster.",
+  message: "Call removeCluster: only automation/clusters/removal/remove.ts removes a cluster.",
 };
 const locking = {
   regex: "/lock-file(\\.js)?$",
   importNames: ["takeLock", "freeLock", "waitForLock"],
-  message: "Call holdCluster: only automation/inventory/hold.ts locks a cluster.",
+  message: "Call holdCluster: only automation/clusters/inventory/holds/hold.ts locks a cluster.",
 };
 const expiring = {
   regex: "/expiry(\\.js)?$",
   importNames: ["cellExpiry"],
   message:
-    "Call newOwnership: only automation/inventory/ownership.ts decides how long a temporary cluster lives.",
+    "Call newOwnership: only automation/clusters/inventory/ownership.ts decides how long a temporary cluster lives.",
 };
 const owning = [removing, locking, expiring];
 const restricted = [...planning, ...reading, ...owning, processes];
@@ -163,7 +163,7 @@ export default defineConfig({
     },
     {
       files: ["index.ts", "automation/**/*.ts"],
-      excludeFiles: ["automation/inventory/deployed.ts"],
+      excludeFiles: ["automation/clusters/inventory/deployed.ts"],
       rules: {
         "no-restricted-properties": [
           "error",
@@ -201,24 +201,28 @@ export default defineConfig({
     never("engine/program.ts", from("engine", rooms.slice(4)), []),
     never("index.ts", []),
     never("automation/cluster/*.ts", [...inside("cluster"), ...planningNextDoor]),
-    never("automation/cluster/change.ts", inside("cluster"), allowing(...planning)),
+    never("automation/clusters/change/change.ts", inside("cluster"), allowing(...planning)),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
     never(
       "automation/cluster/{remove,down,removal}.ts",
       [...inside("cluster"), ...planningNextDoor],
       allowing(removing),
     ),
-    never("automation/matrix/warm/reset.ts", inside("matrix"), allowing(removing)),
-    never("automation/inventory/ownership.ts", inside("inventory"), allowing(expiring)),
-    never("automation/inventory/{hold,earlier-locks,login-files}.ts", inside("inventory"), allowing(locking)),
+    never("automation/clusters/warm/reset.ts", inside("matrix"), allowing(removing)),
+    never("automation/clusters/inventory/ownership.ts", inside("inventory"), allowing(expiring)),
+    never(
+      "automation/clusters/inventory/{hold,earlier-locks,login-files}.ts",
+      inside("inventory"),
+      allowing(locking),
+    ),
     // These lock something other than a cluster: an image build, a run's folder, and the caretakers' slots.
-    never("automation/pulumi/plugins.ts", inside("pulumi"), allowing(locking)),
-    never("automation/images/one-builder.ts", inside("images"), allowing(locking)),
+    never("automation/clusters/pulumi/plugins.ts", inside("pulumi"), allowing(locking)),
+    never("automation/clusters/images/one-builder.ts", inside("images"), allowing(locking)),
     never("automation/matrix/{run,warm/slots,warm/caretaker-main}.ts", inside("matrix"), allowing(locking)),
     // These files may read the state directly. They need resource names, providers and the volume labels that hold a
     // stack's expiry time. These exist even if the stack has no plan yet.
     never(
-      "automation/inventory/{deployed,planned-expiry,resource-history}.ts",
+      "automation/clusters/inventory/{deployed,planned-expiry,resource-history}.ts",
       inside("inventory"),
       allowing(...reading),
     ),

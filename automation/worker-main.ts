@@ -11,12 +11,12 @@ import {
   type Job,
   type UpJob,
 } from "./worker/protocol";
-import type { UpOutcome } from "./pulumi/up-outcome";
+import type { UpOutcome } from "./clusters/pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { expectedFailure } from "../engine/failure";
-import { removeCluster, type RemoveOptions } from "./cluster/remove";
+import { removeCluster, type RemoveOptions } from "./clusters/removal/remove";
 import { outcomeOf } from "./matrix/cell/judge";
-import { ClusterHeldError, holdCluster, workFor } from "./inventory/hold";
+import { ClusterHeldError, holdCluster, workFor } from "./clusters/inventory/holds/hold";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
 
@@ -62,7 +62,7 @@ function remove(name: string, options: RemoveOptions, { progress }: JobContext):
 
 async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
   const { signal, progress, warn } = context;
-  const { bringUp } = await import("./cluster/up.js");
+  const { bringUp } = await import("./clusters/change/up.js");
   const outcome = await bringUp(job.change, {
     signal,
     onProgress: progress,
@@ -86,7 +86,7 @@ async function up(job: UpJob, context: JobContext): Promise<UpOutcome> {
  */
 async function hosts(job: HostsJob, context: JobContext): Promise<UpOutcome> {
   const { signal, progress } = context;
-  const { makeHostsStack } = await import("./hosts/gcp/machines-stack.js");
+  const { makeHostsStack } = await import("./clusters/hosts/gcp/machines-stack.js");
   const onProgress = (text: string): void => progress("create", text);
   const { up, stack } = await makeHostsStack(job, { signal, onProgress });
   if (up.kind === "ready" || up.kind === "locked" || signal.reason === runnerDiedReason) return up;
@@ -107,5 +107,5 @@ function isRoutine(job: Job, answer: Answers[keyof Answers]): boolean {
 serveJobs({
   work,
   isRoutine,
-  preload: () => Promise.all([import("./matrix/cell/run.js"), import("./cluster/up.js")]),
+  preload: () => Promise.all([import("./matrix/cell/run.js"), import("./clusters/change/up.js")]),
 });

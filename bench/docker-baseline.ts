@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { planChange } from "../automation/cluster/change";
+import { planChange } from "../automation/clusters/change/change";
 import type { ClusterSpec } from "../config/spec";
 import type { ClusterPlan, ContainerPlan } from "../plan/types";
 import { docker } from "../engine/docker";

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { removeLeftovers } from "../automation/inventory/engine-labels";
+import { removeLeftovers } from "../automation/clusters/inventory/engine-labels";
 import { parseCluster } from "../config/cluster-file";
 import type { ContainerPlan } from "../plan/types";
 import { docker } from "../engine/docker";

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { planned } from "../automation/cli/info/plan";
-import { readStateFile } from "../automation/pulumi/backend";
+import { readStateFile } from "../automation/clusters/pulumi/backend";
 import { cli, row, specOf, text } from "./common";
 
 /**

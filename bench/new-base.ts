@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../automation/images/debian-base";
-import { buildReference, builtImage, findImage } from "../automation/images/engine-images";
+import { localBase } from "../automation/clusters/images/debian-base";
+import { buildReference, builtImage, findImage } from "../automation/clusters/images/engine-images";
 import { recorderContext } from "../automation/observation/recorder/image";
 import { docker } from "../engine/docker";
 

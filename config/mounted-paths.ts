@@ -53,7 +53,7 @@ export function containerMountFinding(source: string, found: MountedPath | undef
 
 /**
  * Checks a cluster's local mounts and makes their paths absolute. Mounts on remote hosts are checked by
- * automation/hosts/mounts.ts.
+ * automation/clusters/hosts/mounts.ts.
  * @param file the config file's name in messages
  * @throws ConfigError listing every invalid mount
  */

@@ -19,6 +19,12 @@ const bundles = {
 /** The module that is replaced by a bundle of the packages that it imports. Its first comment says why. */
 const googleSdk = "components/hosts/google-sdk";
 
+/** Programs that stacks name by a path which is no longer their source's: that path -> the source. */
+const storedPaths = {
+  "automation/hosts/forget-keys-main": "automation/clusters/hosts/forget-keys-main",
+  "automation/images/deliver-main": "automation/clusters/images/deliver-main",
+};
+
 const sourceRoots = [
   "index.ts",
   "mesos",
@@ -66,6 +72,7 @@ function ensureBuilt(root = layout.root, begins = () => undefined) {
     fs.rmSync(stamp, { force: true });
     compile(root, ["-b", ".", "packages/simulator"]);
     bundle(root);
+    forwardStoredPaths(root);
     fs.writeFileSync(stamp, sources);
   });
 }
@@ -137,6 +144,15 @@ function bundle(root) {
   };
   const result = node(root, ["-e", call, JSON.stringify([programs, sdk])], 60_000);
   if (result.status !== 0) throw new CompileError(result.text);
+}
+
+/** @param {string} root */
+function forwardStoredPaths(root) {
+  for (const [stored, source] of Object.entries(storedPaths)) {
+    const file = path.join(root, "dist", `${stored}.js`);
+    fs.mkdirSync(path.dirname(file), { recursive: true });
+    fs.writeFileSync(file, `require(${JSON.stringify(path.relative(path.dirname(stored), source))});\n`);
+  }
 }
 
 /** @param {string} root @param {string[]} args @param {number} timeout milliseconds */

@@ -5,7 +5,7 @@ import type { Ownership } from "./inputs";
 import type { PreparedCluster } from "./prepared-cluster";
 import type { AppPlan, ClusterPlan } from "./types";
 
-/** What is known about an existing cluster. Only `automation/inventory/deployed.ts` creates values of this type. */
+/** What is known about an existing cluster. Only `automation/clusters/inventory/deployed.ts` creates values of this type. */
 export interface Deployed {
   /**
    * The most recent plan, which is the starting point for the next one. It equals `attempted` if that field is set.
@@ -34,7 +34,7 @@ export interface Deployed {
   readonly interrupted: boolean;
 }
 
-/** A planned change to a cluster, or its creation. Only `automation/cluster/change.ts` creates values of this type. */
+/** A planned change to a cluster, or its creation. Only `automation/clusters/change/change.ts` creates values of this type. */
 export interface ClusterChange {
   /** The existing cluster, or undefined if the cluster is new. */
   readonly before: Deployed | undefined;

@@ -2,7 +2,7 @@
 import "./node-check";
 import "../system/one-pulumi";
 import { type Command, CommanderError, InvalidArgumentError } from "commander";
-import { setPulumiEnvironment } from "../pulumi/environment";
+import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import type { ViewOptions } from "./progress/choose";
 import { expectedFailure } from "../../engine/failure";
 import { Interruption } from "./interruption";

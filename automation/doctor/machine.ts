@@ -6,7 +6,7 @@ import { answersPing, engineInfo, engineVersion } from "../../engine/docker-quer
 import { hasSecurityOption, podmanFacts, type PodmanFacts } from "../../engine/podman";
 import { runProgram } from "../../engine/program";
 import { cgroupV1Boot } from "../../mesos/host-needs";
-import { firstAnswerSeconds } from "../cluster/engine-review";
+import { firstAnswerSeconds } from "../clusters/checks/engine-review";
 import { availableMemory } from "../system/available-memory";
 import { stateDir } from "../system/paths";
 

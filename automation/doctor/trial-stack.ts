@@ -5,7 +5,7 @@ import { engineAddress } from "../../engine/docker-address";
 import { PreconditionError } from "../../engine/precondition";
 import { networkName } from "../../plan/network-name";
 import { Addresses } from "../../plan/subnet";
-import { errorText, openStack } from "../pulumi/stack";
+import { errorText, openStack } from "../clusters/pulumi/stack";
 
 /**
  * The plan for the test deployment that `doctor` runs: one network and one container, set up as in a real

@@ -11,13 +11,13 @@ import { isRouted } from "../../engine/routed";
 import { LABEL } from "../../plan/labels";
 import { Addresses } from "../../plan/subnet";
 import { waitFor } from "../../readiness/wait";
-import { prepareAccess } from "../cluster/engine-access";
-import { throwIfRefused, reviewForLocalEngine } from "../cluster/engine-review";
-import { chooseSubnet } from "../cluster/subnet";
-import { baseImage } from "../images/debian-base";
-import { buildOnce } from "../images/engine-images";
-import { resolveImages } from "../images/resolve";
-import { relayImage } from "../images/sources/relay";
+import { prepareAccess } from "../clusters/checks/engine-access";
+import { throwIfRefused, reviewForLocalEngine } from "../clusters/checks/engine-review";
+import { chooseSubnet } from "../clusters/checks/subnet";
+import { baseImage } from "../clusters/images/debian-base";
+import { buildOnce } from "../clusters/images/engine-images";
+import { resolveImages } from "../clusters/images/resolve";
+import { relayImage } from "../clusters/images/sources/relay";
 import { newRunId } from "../system/names";
 import { packageRoot } from "../system/paths";
 import { ownProcess } from "../system/process-name";
@@ -158,7 +158,7 @@ function imagesOf({ masters }: ClusterSpec): string {
 }
 
 async function remove(name: string, image: string, { say }: Work): Promise<void> {
-  const { removeCluster } = await import("../cluster/remove.js");
+  const { removeCluster } = await import("../clusters/removal/remove.js");
   const left = await removeCluster(name, { onProgress: say }).catch((error: unknown) => [
     failureMessage(error),
   ]);

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:f
 import * as path from "node:path";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { HostPlan } from "../../plan/types";
-import { faultLogOf } from "../inventory/fault-log";
-import { stackFolder } from "../pulumi/stack-folder";
+import { faultLogOf } from "../clusters/inventory/fault-log";
+import { stackFolder } from "../clusters/pulumi/stack-folder";
 import { livenessOf, isFromAnotherBoot, ownProcess } from "../system/process-name";
 import { replaceFile } from "../system/replace-file";
 import type { FaultSite } from "./network-tools";

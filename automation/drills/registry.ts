@@ -1,7 +1,7 @@
 import { isPrecondition } from "../../engine/precondition";
-import type { Registry } from "../images/registry/login";
-import { registryOf } from "../images/registry/look-up";
-import { readRecord } from "../inventory/cluster-record";
+import type { Registry } from "../clusters/images/registry/login";
+import { registryOf } from "../clusters/images/registry/look-up";
+import { readRecord } from "../clusters/inventory/cluster-record";
 
 /**
  * Returns the registry that a running cluster was created with. The login is left out if its password is not

@@ -7,7 +7,7 @@ import { isPrecondition, PreconditionError } from "../../engine/precondition";
 import { startProgram } from "../../engine/program";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { HostPlan } from "../../plan/types";
-import { logFault } from "../inventory/fault-log";
+import { logFault } from "../clusters/inventory/fault-log";
 import { workerVariable } from "../system/leftover-processes";
 import { cause } from "./actions";
 import { undoAll } from "./clear";

@@ -4,7 +4,7 @@ import "./node-check";
 export { loadClusterFile as readClusterFile } from "../../config/load";
 export { ConfigError, type Problem } from "../../config/problems/problem";
 export type { ClusterSpec, TestSpec } from "../../config/spec";
-export type { Endpoints, NodeEndpoint } from "../cluster/endpoints";
+export type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
 export { readMatrixFile, runMatrix, type RunOptions } from "./matrix";
 export { PreconditionError } from "../../engine/precondition";
 export type { CellResult, DrillResult, RunReport, Verdict } from "../report/run-report";

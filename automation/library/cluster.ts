@@ -1,8 +1,8 @@
 import * as path from "node:path";
 import type { ClusterSpec } from "../../config/spec";
-import type { Endpoints } from "../cluster/endpoints";
-import { defaultIdleTimeout } from "../matrix/warm/policy";
-import { setPulumiEnvironment } from "../pulumi/environment";
+import type { Endpoints } from "../clusters/access/endpoints";
+import { defaultIdleTimeout } from "../clusters/warm/policy";
+import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import type { DrillResult } from "../report/run-report";
 import type { DrillConfig, DrillOptions } from "./drill";
 import { lendCluster, type Loan } from "./lending/lend";

@@ -7,8 +7,8 @@ import { readSource } from "../../config/yaml/source";
 import type { PreparedCluster } from "../../plan/prepared-cluster";
 import { drillDoubt, drillProblem } from "../drills/problem";
 import { drillCluster, type SiteOptions } from "../drills/running-cluster";
-import { registryOf } from "../images/registry/look-up";
-import { located } from "../inventory/host-addresses";
+import { registryOf } from "../clusters/images/registry/look-up";
+import { located } from "../clusters/inventory/host-addresses";
 import type { DrillResult } from "../report/run-report";
 import type { DrillOutcome } from "../observation/evidence/facts";
 

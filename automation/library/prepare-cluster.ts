@@ -3,11 +3,11 @@ import type { ClusterInfrastructureArgs } from "../../components/infrastructure"
 import type { ClusterSpec } from "../../config/spec";
 import { PreconditionError } from "../../engine/precondition";
 import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
-import { changeInProgram } from "../cluster/change-in-program";
-import { clusterArgs, machinesOf } from "../cluster/program";
-import type { ProgramUpdate } from "../cluster/program-update";
-import { plannedExpiry } from "../inventory/planned-expiry";
-import { resourceHistory } from "../inventory/resource-history";
+import { changeInProgram } from "../clusters/change/change-in-program";
+import { clusterArgs, machinesOf } from "../clusters/change/program";
+import type { ProgramUpdate } from "../clusters/change/program-update";
+import { plannedExpiry } from "../clusters/inventory/planned-expiry";
+import { resourceHistory } from "../clusters/inventory/resource-history";
 import { isMocked, mockedArgs } from "./mocked-cluster";
 
 /** A planned cluster, as `prepareCluster` returns it. */

@@ -7,7 +7,7 @@ import { ConfigError } from "../../config/problems/problem";
 import { parseSettings, type Settings } from "../../config/settings";
 import type { ClusterSpec } from "../../config/spec";
 import { type ClusterInputs, clusterInputs } from "../../plan/cluster-inputs";
-import { keyFile } from "../hosts/hosts-of-stack";
+import { keyFile } from "../clusters/hosts/hosts-of-stack";
 import { resolveInputs } from "./inputs";
 import { isMocked } from "./mocked-cluster";
 

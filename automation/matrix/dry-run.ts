@@ -4,7 +4,7 @@ import { printableLines } from "../../config/problems/wording";
 import type { RunOptions } from "./run";
 import { longestFirst } from "./order";
 import { candidates } from "../../plan/subnet-choice";
-import { cellMemory, machineCapacity } from "./capacity";
+import { cellMemory, machineCapacity } from "../clusters/checks/capacity";
 import { testSlots } from "./schedule";
 import { chooseCells } from "./selection";
 

@@ -1,13 +1,13 @@
 import * as path from "node:path";
 import type { CellSpec, GcpTargetSpec, SshTarget } from "../../config/spec";
 import { machinePools, poolKey, type MachinePool } from "../../plan/hosts/pools";
-import { keepCluster } from "../inventory/lease";
-import { newOwnership } from "../inventory/ownership";
+import { keepCluster } from "../clusters/inventory/lease";
+import { newOwnership } from "../clusters/inventory/ownership";
 import { cellName } from "../system/names";
 import { startWorker, withSignalForwarding } from "../worker/spawn";
 
 /** The module that creates the cloud machines. Tests may substitute a different module. */
-export const hostsProgram = path.join(__dirname, "..", "hosts", "gcp", "machines.js");
+export const hostsProgram = path.join(__dirname, "..", "clusters", "hosts", "gcp", "machines.js");
 
 /** Machines for the cells of a run. */
 export interface Pool {

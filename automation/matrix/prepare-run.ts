@@ -1,13 +1,13 @@
 import type { ClusterSpec, MatrixSpec, TestSpec } from "../../config/spec";
 import { cellNotes } from "../../plan/notes";
-import { requireOpenssl } from "../cluster/authority";
-import { reviewCellsForLocalEngine } from "../cluster/engine-review";
-import { subnetCapacity } from "../cluster/subnet";
-import { installPlugins } from "../pulumi/plugins";
+import { requireOpenssl } from "../clusters/security/authority";
+import { reviewCellsForLocalEngine } from "../clusters/checks/engine-review";
+import { subnetCapacity } from "../clusters/checks/subnet";
+import { installPlugins } from "../clusters/pulumi/plugins";
 import { inspectCertificates } from "../system/certificates";
-import { machineCapacity, runCapacity } from "./capacity";
+import { machineCapacity, runCapacity } from "../clusters/checks/capacity";
 import { hostsProgram, makePools, type Pool } from "./machines";
-import type { Capacity } from "./capacity";
+import type { Capacity } from "../clusters/checks/capacity";
 import { longestFirst } from "./order";
 import { overlapOf } from "./overlap";
 import { prepareCells, type Preparation } from "./preparation";
@@ -15,7 +15,7 @@ import type { Run } from "./run-context";
 import { testSlots } from "./schedule";
 import type { ChosenCell } from "./selection";
 import { buildTest } from "./test-build";
-import { WarmClusters } from "./warm/warm-clusters";
+import { WarmClusters } from "../clusters/warm/warm-clusters";
 
 /** A run whose first cell can start. Its `cells` have been read again after the build, and checked against the engine. */
 export interface PreparedRun extends Run {

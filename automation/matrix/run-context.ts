@@ -5,7 +5,7 @@ import { PreconditionError } from "../../engine/precondition";
 import { keyedFilter, newKey } from "../../engine/redact";
 import type { SecretFilter } from "../../plan/hidden/filter";
 import type { BaselineFacts } from "../observation/claims/baseline-facts";
-import { setPulumiEnvironment } from "../pulumi/environment";
+import { setPulumiEnvironment } from "../clusters/pulumi/environment";
 import type { CellResult } from "../report/run-report";
 import { LockedError, takeLock, type Lock } from "../system/lock-file";
 import { newRunId } from "../system/names";

@@ -5,7 +5,7 @@ import type { RunEvent } from "./events";
 import type { Timings } from "./order";
 import type { LookAhead } from "./overlap";
 import type { Selection } from "./selection";
-import { defaultIdleTimeout } from "./warm/policy";
+import { defaultIdleTimeout } from "../clusters/warm/policy";
 
 export interface RunOptions {
   /** The command that repeats the run with a retry. Reports show it beside a lead. */

@@ -5,7 +5,7 @@ import { unstarted, type CellBasics } from "./results/cell-basics";
 import type { CellResult } from "../report/run-report";
 import type { Judged } from "../worker/protocol";
 import { nextStep, type Job, type Load, type Stage, type Step } from "./next-step";
-import type { Capacity } from "./capacity";
+import type { Capacity } from "../clusters/checks/capacity";
 import type { Clock } from "./results/timeline";
 
 /** A cell that is waiting to run. */

@@ -8,10 +8,10 @@ import { show } from "../../config/problems/wording";
 import { docker, DockerError } from "../../engine/docker";
 import { inspectImages } from "../../engine/docker-queries";
 import type { WorkOptions } from "../../engine/docker-stream";
-import { isFailed, lookUp, type Found, type ImageOptions } from "../images/registry/look-up";
+import { isFailed, lookUp, type Found, type ImageOptions } from "../clusters/images/registry/look-up";
 import { PreconditionError } from "../../engine/precondition";
 import { plainValue } from "../system/secrets";
-import { containerImage } from "../images/sources/container-image";
+import { containerImage } from "../clusters/images/sources/container-image";
 
 /**
  * Checks that the test's program and image exist, before any cluster is created.

@@ -1,7 +1,7 @@
 import type { Change, ResourceOperation } from "../../plan/changes/types";
 import type { ContainerPlan } from "../../plan/types";
 import type { PulumiOperation } from "./pulumi";
-import { idOf } from "../inventory/resource-ids";
+import { idOf } from "../clusters/inventory/resource-ids";
 
 /** The result of comparing mesos-matrix's preview with Pulumi's preview. */
 export interface Agreement {

@@ -3,7 +3,7 @@ import type { ClusterSpec, MountSpec, TestSpec } from "../../config/spec";
 import { getsTextCredentials, hasSecretsInBase64 } from "../../mesos/flags/credentials";
 import { credentialsIn } from "../../mesos/flags/flag-files";
 import { type Content, contentsOf, secretVariables } from "../../plan/contents";
-import type { Source } from "../images/sources/user-image";
+import type { Source } from "../clusters/images/sources/user-image";
 import { isUrl } from "./side";
 import { sectionOf } from "../../plan/containers/user-containers";
 

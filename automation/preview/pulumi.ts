@@ -1,7 +1,7 @@
 import type { EngineEvent, Stack } from "@pulumi/pulumi/automation";
 import type { Operation, ResourceKind } from "../../plan/changes/types";
 import { COMMAND, kindOf, typeAndName } from "../../plan/logical-names";
-import { idOf, isComponent } from "../inventory/resource-ids";
+import { idOf, isComponent } from "../clusters/inventory/resource-ids";
 
 /** An operation in Pulumi's preview. */
 export interface PulumiOperation {

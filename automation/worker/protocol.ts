@@ -7,11 +7,11 @@ import type { PlanInputs } from "../../plan/inputs";
 import type { TestLibmesos } from "../../plan/test-libmesos";
 import type { BaselineFacts } from "../observation/claims/baseline-facts";
 import type { ExpectedTasks } from "../observation/claims/facts";
-import type { DownOptions } from "../cluster/down";
+import type { DownOptions } from "../clusters/removal/down";
 import type { AttemptFacts, EngineStop, KeptEvidence } from "../observation/evidence/facts";
 import type { Recorder } from "../observation/exchange/recording";
-import type { HostsOrder } from "../hosts/gcp/hosts-order";
-import type { UpOutcome } from "../pulumi/up-outcome";
+import type { HostsOrder } from "../clusters/hosts/gcp/hosts-order";
+import type { UpOutcome } from "../clusters/pulumi/up-outcome";
 import type { Build, CellResult } from "../report/run-report";
 import type { Warning } from "../report/warnings";
 

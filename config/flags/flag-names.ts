@@ -37,7 +37,7 @@ const FLAG_NAME = /^[a-z][a-z0-9_]{0,99}$/;
 
 /**
  * Reports a flag that is not accepted by any of the masters or agents that would receive it. An unlisted build may have
- * any flag, so its image is checked later (automation/images/build-flags.ts).
+ * any flag, so its image is checked later (automation/clusters/images/build-flags.ts).
  */
 export function flagNameFault(
   name: string,

@@ -38,7 +38,7 @@ const slowUnits = [
   "test/unit/components/apps.test.ts",
   "test/unit/setup/pulumi.test.ts",
   "test/unit/matrix/bisect.test.ts",
-  "test/unit/cluster/housekeeping-commands.test.ts",
+  "test/unit/clusters/housekeeping-commands.test.ts",
   "test/unit/setup/engine.test.ts",
   "test/unit/engine/datagrams.test.ts",
 ];

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { baseImage, foreignBase, localBase } from "../../automation/images/debian-base";
-import { findImage } from "../../automation/images/engine-images";
-import { found } from "../../automation/images/registry/look-up";
-import { withSoftware } from "../../automation/images/sources/agent-software";
-import { apacheImage, programsImage } from "../../automation/images/sources/apache/apache";
+import { baseImage, foreignBase, localBase } from "../../automation/clusters/images/debian-base";
+import { findImage } from "../../automation/clusters/images/engine-images";
+import { found } from "../../automation/clusters/images/registry/look-up";
+import { withSoftware } from "../../automation/clusters/images/sources/agent-software";
+import { apacheImage, programsImage } from "../../automation/clusters/images/sources/apache/apache";
 import { docker } from "../../engine/docker";
 import { quietOptions } from "../e2e/harness";
 import { withEnv } from "../integration/with-env";

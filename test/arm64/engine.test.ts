@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { cli, quietOptions, root, Scratch, type Ended } from "../e2e/harness";

@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { foreignBase, localBase } from "../../automation/images/debian-base";
-import { x86 } from "../../automation/images/platform";
+import { foreignBase, localBase } from "../../automation/clusters/images/debian-base";
+import { x86 } from "../../automation/clusters/images/platform";
 import { packageRoot } from "../../automation/system/paths";
 import { docker } from "../../engine/docker";
 import { defaultZookeeper } from "../../mesos/services/zookeeper";

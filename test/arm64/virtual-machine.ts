@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { copyFileSync, mkdtempSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import * as path from "node:path";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import { docker } from "../../engine/docker";
 import { freePort } from "../integration/free-port";
 import { finish } from "../lab/run";

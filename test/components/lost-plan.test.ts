@@ -1,11 +1,11 @@
 // Recovery from real stack states. test/integration/library-failures.test.ts does it with Pulumi and a running cluster.
 import assert from "node:assert/strict";
-import { recovered, recoveryRefusal } from "../../automation/cluster/lost-plan";
-import { reconcile } from "../../automation/inventory/deployed";
-import { ownershipIn } from "../../automation/inventory/find-cluster";
-import { remainsIn } from "../../automation/inventory/remains";
+import { recovered, recoveryRefusal } from "../../automation/clusters/change/lost-plan";
+import { reconcile } from "../../automation/clusters/inventory/deployed";
+import { ownershipIn } from "../../automation/clusters/inventory/find-cluster";
+import { remainsIn } from "../../automation/clusters/inventory/remains";
 import { clusterSpec } from "../../automation/library/specs";
-import type { StackState } from "../../automation/pulumi/state";
+import type { StackState } from "../../automation/clusters/pulumi/state";
 import type { ClusterSpec } from "../../config/spec";
 import { changesBetween } from "../../plan/changes/changes";
 import { same } from "../../plan/changes/same";

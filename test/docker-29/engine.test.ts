@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
-import { zookeeperImage } from "../../automation/images/sources/zookeeper";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import type { RunReport } from "../../automation/library/automation";
 import { cli, patient, quietOptions, root, Scratch, uniqueName } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";

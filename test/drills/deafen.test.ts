@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { setSocketsBlocked, runHelperContainer } from "../../automation/drills/network-tools";
-import { drillToolsImage } from "../../automation/images/sources/drill-tools";
+import { drillToolsImage } from "../../automation/clusters/images/sources/drill-tools";
 import { docker } from "../../engine/docker";
 import { withHosts } from "../../engine/hosts";
 import { connectionsOf } from "../../plan/drills/connections";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import {
   clusterSpec,
   ConfigError,

@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from "node:fs";
 import * as path from "node:path";
-import { drillToolsImage } from "../../automation/images/sources/drill-tools";
+import { drillToolsImage } from "../../automation/clusters/images/sources/drill-tools";
 import { docker } from "../../engine/docker";
 import { quietOptions, type Running } from "../e2e/harness";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deployedPlan } from "../../automation/inventory/deployed";
+import { deployedPlan } from "../../automation/clusters/inventory/deployed";
 import type { DrillResult } from "../../automation/report/run-report";
 import type { ClusterDrill } from "../../config/drills/drill-spec";
 import { queryLeader } from "../../readiness/ask";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/images/debian-base";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
+import { localBase } from "../../automation/clusters/images/debian-base";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { readReport } from "../../automation/matrix/results/run-folder";
 import { docker } from "../../engine/docker";
 import { inOrder } from "../in-order";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { withCluster } from "../../automation/library/cluster";
 import { clusterSpec } from "../../automation/library/specs";
-import { readStateFile } from "../../automation/pulumi/backend";
-import { stackFolder } from "../../automation/pulumi/stack-folder";
+import { readStateFile } from "../../automation/clusters/pulumi/backend";
+import { stackFolder } from "../../automation/clusters/pulumi/stack-folder";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
 import { inOrder } from "../in-order";

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { docker } from "../../engine/docker";
 import { quietOptions, uniqueName, type Scratch } from "./harness";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/images/debian-base";
-import { removeLeftovers } from "../../automation/inventory/engine-labels";
+import { localBase } from "../../automation/clusters/images/debian-base";
+import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
 import { docker } from "../../engine/docker";
 import { run } from "../lab/run";
 import { type Ended, labelled, Scratch, start, uniqueName } from "./harness";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deployedPlan } from "../../automation/inventory/deployed";
+import { deployedPlan } from "../../automation/clusters/inventory/deployed";
 import { serviceAddress } from "../../plan/cluster";
 import { queryLeader } from "../../readiness/ask";
 import { bringUp } from "../drills/scenes";

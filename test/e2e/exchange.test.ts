@@ -12,10 +12,10 @@ import {
   readExchange,
 } from "../../automation/observation/exchange/message";
 import type { Recorder } from "../../automation/observation/exchange/recording";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
-import { readDeployed } from "../../automation/inventory/deployed";
-import { intendedFaults } from "../../automation/inventory/fault-log";
+import { readDeployed } from "../../automation/clusters/inventory/deployed";
+import { intendedFaults } from "../../automation/clusters/inventory/fault-log";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";
 import { listContainers } from "../../engine/docker-queries";

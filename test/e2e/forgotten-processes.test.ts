@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MesosCluster } from "../../automation/library/program";
-import { openStack } from "../../automation/pulumi/stack";
+import { openStack } from "../../automation/clusters/pulumi/stack";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";

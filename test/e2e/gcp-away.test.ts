@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import * as path from "node:path";
-import { readRecord, recordCluster, recordPool } from "../../automation/inventory/cluster-record";
-import { recordedHosts, recordMadeHost } from "../../automation/inventory/host-record";
+import { readRecord, recordCluster, recordPool } from "../../automation/clusters/inventory/cluster-record";
+import { recordedHosts, recordMadeHost } from "../../automation/clusters/inventory/host-record";
 import { ownProcess } from "../../automation/system/process-name";
 import { preparedCluster } from "../../plan/prepared-cluster";
 import { clusterSpec, planInputs } from "../unit/fixtures";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import type { Endpoints } from "../../automation/cluster/endpoints";
-import { localBase } from "../../automation/images/debian-base";
+import type { Endpoints } from "../../automation/clusters/access/endpoints";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import { eventually } from "../integration/mesos";
 import { TestScheduler } from "../integration/scheduler";
 import { clusterImages } from "../lab/images";

@@ -5,7 +5,7 @@ import { Lab } from "../lab/lab";
 import { needsLab } from "../needs-root";
 import { cli, quietOptions, Scratch, uniqueName } from "./harness";
 import { SteadyFramework } from "./steady-framework";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 
 needsLab.describe("upgrading real Mesos on an SSH host @long", () => {
   it("keeps the existing tasks running", async () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
-import { withJava } from "../../automation/images/sources/java";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { withJava } from "../../automation/clusters/images/sources/java";
 import { withCluster } from "../../automation/library/cluster";
 import type { RunReport } from "../../automation/report/run-report";
 import { parseCluster } from "../../config/cluster-file";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { readRecord } from "../../automation/inventory/cluster-record";
+import { readRecord } from "../../automation/clusters/inventory/cluster-record";
 import { docker } from "../../engine/docker";
 import { eventually } from "../integration/mesos";
 import { Project } from "../warm/project";

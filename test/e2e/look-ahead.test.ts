@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";

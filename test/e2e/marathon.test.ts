@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { RunReport } from "../../automation/report/run-report";
-import type { Endpoints } from "../../automation/cluster/endpoints";
+import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../engine/docker";
 import { addressOf, eventually } from "../integration/mesos";
 import { TestStack } from "../integration/stack";

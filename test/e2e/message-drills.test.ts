@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import * as path from "node:path";
-import { allWarm } from "../../automation/inventory/warm-record";
+import { allWarm } from "../../automation/clusters/inventory/warm-record";
 import type { CellResult } from "../../automation/report/run-report";
 import { workerOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";

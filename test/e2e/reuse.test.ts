@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import * as path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { RunReport } from "../../automation/report/run-report";
-import { cellMemory } from "../../automation/matrix/capacity";
-import { WarmClusters } from "../../automation/matrix/warm/warm-clusters";
+import { cellMemory } from "../../automation/clusters/checks/capacity";
+import { WarmClusters } from "../../automation/clusters/warm/warm-clusters";
 import { loadMatrixFile } from "../../config/load";
 import { withEnv } from "../integration/with-env";
 import { livenessOf, processName } from "../../automation/system/process-name";

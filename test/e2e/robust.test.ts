@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { simulatorImage } from "../../automation/images/sources/simulator";
-import { removeLeftovers } from "../../automation/inventory/engine-labels";
+import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
+import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
 import { stateDir } from "../../automation/system/paths";
 import type { RunReport } from "../../automation/report/run-report";
 import { docker } from "../../engine/docker";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
 import type { RunReport } from "../../automation/report/run-report";
 import { leftoverProcessesOf, workerOf } from "../../automation/system/leftover-processes";
 import { docker } from "../../engine/docker";

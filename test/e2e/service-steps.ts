@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { get } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Endpoints } from "../../automation/cluster/endpoints";
+import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { Load } from "../integration/load-balancer-scene";
 import { eventually } from "../integration/mesos";
 import { contactSteps } from "./contact-steps";

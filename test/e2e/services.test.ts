@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import type { Endpoints } from "../../automation/cluster/endpoints";
+import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { docker } from "../../engine/docker";
 import { cli, labelled, Scratch, uniqueName } from "./harness";
 import { services, serviceSteps, split } from "./service-steps";

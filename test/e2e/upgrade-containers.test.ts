@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import { docker } from "../../engine/docker";
 import { inOrder } from "../in-order";
 import { addressOf, leadingState } from "../integration/mesos";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import { findEndpoints } from "../../automation/cluster/endpoints";
-import { deployedPlan } from "../../automation/inventory/deployed";
+import { findEndpoints } from "../../automation/clusters/access/endpoints";
+import { deployedPlan } from "../../automation/clusters/inventory/deployed";
 import { readResults } from "../../automation/matrix/results/previous-runs";
-import { localBase } from "../../automation/images/debian-base";
-import { resolveImages } from "../../automation/images/resolve";
+import { localBase } from "../../automation/clusters/images/debian-base";
+import { resolveImages } from "../../automation/clusters/images/resolve";
 import { loadClusterFile } from "../../config/load";
 import { docker } from "../../engine/docker";
 import { serviceAddress } from "../../plan/cluster";

@@ -36,7 +36,7 @@ function machinesOf(tree: string): string {
     ownership: { run: "r", cell: "c" },
     cgroupV1: false,
   };
-  const file = path.join(tree, "dist/automation/hosts/gcp/machines.js");
+  const file = path.join(tree, "dist/automation", tree === root ? "clusters" : "", "hosts/gcp/machines.js");
   return `module.exports = () => require(${JSON.stringify(file)}).makeHosts(${JSON.stringify(order)});`;
 }
 

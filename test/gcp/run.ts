@@ -6,8 +6,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
-import { zookeeperImage } from "../../automation/images/sources/zookeeper";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { packageRoot } from "../../automation/system/paths";
 import { quietOptions } from "../e2e/harness";
 

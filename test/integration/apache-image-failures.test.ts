@@ -3,9 +3,13 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { findImage } from "../../automation/images/engine-images";
-import { libraryOrder, programsImage, releaseImage } from "../../automation/images/sources/apache/apache";
-import { pipFailure } from "../../automation/images/sources/apache/pip-failures";
+import { findImage } from "../../automation/clusters/images/engine-images";
+import {
+  libraryOrder,
+  programsImage,
+  releaseImage,
+} from "../../automation/clusters/images/sources/apache/apache";
+import { pipFailure } from "../../automation/clusters/images/sources/apache/pip-failures";
 import { apacheLibrary } from "../../mesos/images/apache";
 import { PreconditionError } from "../../engine/precondition";
 import { quietOptions, uniqueName } from "../e2e/harness";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { keepEvidence } from "../../automation/observation/evidence/keep";
-import { localPlan } from "../../automation/inventory/deployed";
+import { localPlan } from "../../automation/clusters/inventory/deployed";
 import { docker } from "../../engine/docker";
 import { behaviours } from "../behaviours/all";
 import { fileServer, observe } from "../behaviours/behaviour";

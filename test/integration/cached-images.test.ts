@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { findImage } from "../../automation/images/engine-images";
+import { findImage } from "../../automation/clusters/images/engine-images";
 import { docker } from "../../engine/docker";
 import { root, Scratch, uniqueName } from "../e2e/harness";
 import { pack } from "./image-archive";

@@ -17,7 +17,7 @@ import { exchangeFile } from "../../automation/observation/exchange/message";
 import type { Recording } from "../../automation/observation/exchange/recording";
 import { prepareRecorder } from "../../automation/observation/recorder/image";
 import { runChild } from "../../automation/system/child-process";
-import type { UpOutcome } from "../../automation/pulumi/up-outcome";
+import type { UpOutcome } from "../../automation/clusters/pulumi/up-outcome";
 import { docker } from "../../engine/docker";
 import { patient, quietOptions, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { localBase } from "../../automation/images/debian-base";
-import { cgroupViewLibrary } from "../../automation/images/sources/cgroup-view";
+import { localBase } from "../../automation/clusters/images/debian-base";
+import { cgroupViewLibrary } from "../../automation/clusters/images/sources/cgroup-view";
 import { cli, quietOptions, root, Scratch, uniqueName } from "../e2e/harness";
 import { clusterImages } from "../lab/images";
 import { Lab } from "../lab/lab";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
-import { clusterdImage } from "../../automation/images/sources/clusterd";
-import { localBase } from "../../automation/images/debian-base";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { clusterdImage } from "../../automation/clusters/images/sources/clusterd";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import type { ClusterdSource } from "../../config/spec";
 import { docker } from "../../engine/docker";
 import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, request } from "node:http";
 import * as path from "node:path";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import { docker, NoEngineError } from "../../engine/docker";
 import { clientSocket } from "../../engine/docker-address";
 import {

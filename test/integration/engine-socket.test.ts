@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { simulatorImage } from "../../automation/images/sources/simulator";
+import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
 import { quietOptions } from "../e2e/harness";
 import { OwnEngine } from "../lab/own-engine";
 import { needsRoot } from "../needs-root";
@@ -15,7 +15,7 @@ const tcp = { DOCKER_HOST: "tcp://127.0.0.1:2375" };
 const find = `
 const other = require("node:http").createServer((_, answer) => answer.writeHead(404).end());
 other.listen("/var/run/docker.sock", () =>
-  require("./dist/automation/cluster/engine-socket").findEngineSocket(process.argv[1])
+  require("./dist/automation/clusters/checks/engine-socket").findEngineSocket(process.argv[1])
     .then(console.log, (error) => console.log(error.name + ": " + error.message))
     .finally(() => other.close()));`;
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { mkdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/images/debian-base";
-import { buildOnce, findImage } from "../../automation/images/engine-images";
-import { userBuild } from "../../automation/images/sources/user-build";
+import { localBase } from "../../automation/clusters/images/debian-base";
+import { buildOnce, findImage } from "../../automation/clusters/images/engine-images";
+import { userBuild } from "../../automation/clusters/images/sources/user-build";
 import { docker } from "../../engine/docker";
 import { PreconditionError } from "../../engine/precondition";
 import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { refreshVariable } from "../../automation/cluster/change-in-program";
+import { refreshVariable } from "../../automation/clusters/change/change-in-program";
 import { typeAndName } from "../../plan/logical-names";
-import { simulatorImage } from "../../automation/images/sources/simulator";
+import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
 import { docker } from "../../engine/docker";
 import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
 import { addressOf } from "./mesos";

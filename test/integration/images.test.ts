@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync, existsSync, readFileSync } from "node:fs";
 import * as path from "node:path";
-import { resolveImages, type ResolveOptions } from "../../automation/images/resolve";
+import { resolveImages, type ResolveOptions } from "../../automation/clusters/images/resolve";
 import { loadClusterFile } from "../../config/load";
 import type { ClusterSpec, ImageSource, RegistrySpec } from "../../config/spec";
 import type { PlanInputs } from "../../plan/inputs";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { installTreeImage } from "../../automation/images/sources/install-tree/install-tree";
+import { installTreeImage } from "../../automation/clusters/images/sources/install-tree/install-tree";
 import { docker } from "../../engine/docker";
 import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
 

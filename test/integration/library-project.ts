@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { plansIn } from "../../automation/inventory/stored-plans";
-import type { StackState } from "../../automation/pulumi/state";
+import { plansIn } from "../../automation/clusters/inventory/stored-plans";
+import type { StackState } from "../../automation/clusters/pulumi/state";
 import { listContainers } from "../../engine/docker-queries";
 import type { ClusterPlan } from "../../plan/types";
 import { type Ended, root, type Running, Scratch, start } from "../e2e/harness";

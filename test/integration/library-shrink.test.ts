@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { takeDown } from "../../automation/cluster/down";
+import { takeDown } from "../../automation/clusters/removal/down";
 import { clusterSpec, MesosCluster, prepareCluster } from "../../automation/library/program";
-import { openStack } from "../../automation/pulumi/stack";
+import { openStack } from "../../automation/clusters/pulumi/stack";
 import { docker } from "../../engine/docker";
 import { patient, uniqueName } from "../e2e/harness";
 import { addressOf, eventually, leadingState } from "./mesos";

@@ -1,7 +1,7 @@
 import { createServer, get, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { loadBalancerImage } from "../../automation/images/sources/load-balancer";
+import { loadBalancerImage } from "../../automation/clusters/images/sources/load-balancer";
 import { docker } from "../../engine/docker";
 import { waitFor } from "../../readiness/wait";
 import { quietOptions, Scratch, uniqueName } from "../e2e/harness";

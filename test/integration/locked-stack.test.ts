@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { takeDown } from "../../automation/cluster/down";
-import { lockFolder } from "../../automation/pulumi/backend";
-import { openStack } from "../../automation/pulumi/stack";
-import { forgetStack } from "../../automation/pulumi/stack-folder";
+import { takeDown } from "../../automation/clusters/removal/down";
+import { lockFolder } from "../../automation/clusters/pulumi/backend";
+import { openStack } from "../../automation/clusters/pulumi/stack";
+import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
 import { uniqueName } from "../e2e/harness";
 
 describe("a stack that another machine has locked", () => {

@@ -4,8 +4,8 @@ import * as os from "node:os";
 import * as path from "node:path";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { removeCluster } from "../../automation/cluster/remove";
-import { openStack } from "../../automation/pulumi/stack";
+import { removeCluster } from "../../automation/clusters/removal/remove";
+import { openStack } from "../../automation/clusters/pulumi/stack";
 import { helperCommand } from "../../engine/helper-command";
 import { root, Scratch, uniqueName } from "../e2e/harness";
 

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as path from "node:path";
 import { packageRoot } from "../../automation/system/paths";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import { engineSocket } from "../../plan/containers/docker-tasks";
 import { cli, Scratch, uniqueName } from "../e2e/harness";
 import { engine29 } from "./engine-29";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, renameSync } from "node:fs";
 import * as path from "node:path";
-import { resolveImages } from "../../automation/images/resolve";
-import { simulatorImage } from "../../automation/images/sources/simulator";
+import { resolveImages } from "../../automation/clusters/images/resolve";
+import { simulatorImage } from "../../automation/clusters/images/sources/simulator";
 import type { ImageSource } from "../../config/spec";
 import { docker } from "../../engine/docker";
 import { cli, quietOptions, Scratch, uniqueName } from "../e2e/harness";

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { ClusterSpec } from "../../config/spec";
-import { planChange } from "../../automation/cluster/change";
-import { removeLeftovers } from "../../automation/inventory/engine-labels";
+import { planChange } from "../../automation/clusters/change/change";
+import { removeLeftovers } from "../../automation/clusters/inventory/engine-labels";
 import type { ClusterPlan, ContainerPlan } from "../../plan/types";
 import { docker } from "../../engine/docker";
 

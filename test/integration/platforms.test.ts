@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { baseImage } from "../../automation/images/debian-base";
-import { buildOnce, findImage } from "../../automation/images/engine-images";
-import { enginePlatform } from "../../automation/images/platform";
-import { isFailed, lookUp } from "../../automation/images/registry/look-up";
-import { resolveImages } from "../../automation/images/resolve";
+import { baseImage } from "../../automation/clusters/images/debian-base";
+import { buildOnce, findImage } from "../../automation/clusters/images/engine-images";
+import { enginePlatform } from "../../automation/clusters/images/platform";
+import { isFailed, lookUp } from "../../automation/clusters/images/registry/look-up";
+import { resolveImages } from "../../automation/clusters/images/resolve";
 import { defaultCluster } from "../../config/load";
 import type { ClusterSpec } from "../../config/spec";
 import { docker } from "../../engine/docker";

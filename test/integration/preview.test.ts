@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { parseCluster } from "../../config/cluster-file";
 import type { ClusterSpec } from "../../config/spec";
-import { takeDown } from "../../automation/cluster/down";
+import { takeDown } from "../../automation/clusters/removal/down";
 import { clusterSpec, type ClusterConfig } from "../../automation/library/specs";
 import { againstDeployed, type ClusterComparison } from "../../automation/preview/against-deployed";
 import { changesBetween } from "../../plan/changes/changes";

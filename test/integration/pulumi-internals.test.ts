@@ -7,12 +7,12 @@ import * as path from "node:path";
 import * as command from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { Stack } from "@pulumi/pulumi/automation";
-import { isKnown, readStateFile } from "../../automation/pulumi/backend";
-import { ownState } from "../../automation/pulumi/program-state";
-import { openStack, skipOutputs } from "../../automation/pulumi/stack";
-import { forgetStack } from "../../automation/pulumi/stack-folder";
-import { lockHolder } from "../../automation/pulumi/stack-lock";
-import type { StackState } from "../../automation/pulumi/state";
+import { isKnown, readStateFile } from "../../automation/clusters/pulumi/backend";
+import { ownState } from "../../automation/clusters/pulumi/program-state";
+import { openStack, skipOutputs } from "../../automation/clusters/pulumi/stack";
+import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
+import { lockHolder } from "../../automation/clusters/pulumi/stack-lock";
+import type { StackState } from "../../automation/clusters/pulumi/state";
 import { ImageDelivery } from "../../components/hosts/image-delivery";
 import { Scratch, uniqueName } from "../e2e/harness";
 

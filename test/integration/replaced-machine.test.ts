@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { local } from "@pulumi/command";
-import { openStack } from "../../automation/pulumi/stack";
-import { forgetStack } from "../../automation/pulumi/stack-folder";
+import { openStack } from "../../automation/clusters/pulumi/stack";
+import { forgetStack } from "../../automation/clusters/pulumi/stack-folder";
 import { Scratch, uniqueName } from "../e2e/harness";
 
 /**

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { targetPlatform } from "../../automation/hosts/platform";
-import { prepareRemote } from "../../automation/hosts/prepare";
+import { targetPlatform } from "../../automation/clusters/hosts/platform";
+import { prepareRemote } from "../../automation/clusters/hosts/prepare";
 import type { ClusterSpec } from "../../config/spec";
 import { buildTarget } from "../../config/targets/target";
 import type { TargetInput } from "../../config/targets/target-schema";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { type Deployment, LocalWorkspace, PulumiCommand, Stack } from "@pulumi/pulumi/automation";
-import { clusterArgs, declareCluster } from "../../automation/cluster/program";
-import { readDeployed, reconcile } from "../../automation/inventory/deployed";
+import { clusterArgs, declareCluster } from "../../automation/clusters/change/program";
+import { readDeployed, reconcile } from "../../automation/clusters/inventory/deployed";
 import { MesosCluster } from "../../automation/library/program";
 import { pulumiPreview } from "../../automation/preview/pulumi";
-import type { StackState } from "../../automation/pulumi/state";
+import type { StackState } from "../../automation/clusters/pulumi/state";
 import { Scratch } from "../e2e/harness";
 import { planAgain, stateOf, type StoredStack, storedStacks } from "../stored/stacks";
 

@@ -1,4 +1,4 @@
-import { zookeeperImage } from "../../automation/images/sources/zookeeper";
+import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { docker } from "../../engine/docker";
 import { quietOptions, Scratch, uniqueName } from "../e2e/harness";
 import { addressOf } from "./mesos";

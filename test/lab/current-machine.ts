@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import { docker } from "../../engine/docker";
 import type { HostOptions, LabHost, Release } from "./host";
 import { Lab } from "./lab";

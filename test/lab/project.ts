@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import * as path from "node:path";
-import { apacheImage } from "../../automation/images/sources/apache/apache";
-import { zookeeperImage } from "../../automation/images/sources/zookeeper";
+import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
+import { zookeeperImage } from "../../automation/clusters/images/sources/zookeeper";
 import { packageRoot } from "../../automation/system/paths";
 import { quietOptions } from "../e2e/harness";
 import { CurrentMachine } from "./current-machine";

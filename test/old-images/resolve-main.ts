@@ -1,6 +1,6 @@
 // Resolves the images of a cluster file as `up` does, and prints them as JSON. The second argument is an
 // earlier result whose images stay pinned.
-import { resolveImages } from "../../automation/images/resolve";
+import { resolveImages } from "../../automation/clusters/images/resolve";
 import { loadClusterFile } from "../../config/load";
 import type { PlanInputs } from "../../plan/inputs";
 

@@ -1,5 +1,5 @@
 // The cluster or matrix file of a configuration, and its options for `run`.
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import { patient } from "../e2e/harness";
 import { matrixFile } from "../e2e/matrix-file";
 import type { Configuration } from "./features";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import { docker } from "../../engine/docker";
 import { Borrower } from "../e2e/borrower";
 import { type Ended, root, uniqueName } from "../e2e/harness";

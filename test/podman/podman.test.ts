@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chownSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import type { Finding } from "../../automation/doctor/finding";
-import { localBase } from "../../automation/images/debian-base";
+import { localBase } from "../../automation/clusters/images/debian-base";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { drillCluster } from "../drills/scenes";
 import { exampleContainers } from "../e2e/containers-example";

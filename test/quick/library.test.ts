@@ -3,7 +3,7 @@ import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import type { Stack } from "@pulumi/pulumi/automation";
 import { MesosCluster } from "../../automation/library/program";
-import { openStack } from "../../automation/pulumi/stack";
+import { openStack } from "../../automation/clusters/pulumi/stack";
 import { uniqueName } from "../e2e/harness";
 import { remove, resourcesOf, settings } from "../integration/library-stack";
 import { withImages } from "./images";

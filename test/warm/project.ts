@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
-import type { KnownCluster } from "../../automation/inventory/known-clusters";
-import { allWarm, readWarm, warmStatus } from "../../automation/inventory/warm-record";
-import { caretakerLock } from "../../automation/matrix/warm/caretaker";
+import type { KnownCluster } from "../../automation/clusters/inventory/known-clusters";
+import { allWarm, readWarm, warmStatus } from "../../automation/clusters/inventory/warm-record";
+import { caretakerLock } from "../../automation/clusters/warm/caretaker";
 import { lockHolderOf } from "../../automation/system/lock-file";
 import type { CellResult, RunReport } from "../../automation/report/run-report";
 import { type Ended, patient, type Running, Scratch, start } from "../e2e/harness";

@@ -1,10 +1,10 @@
 import { PreconditionError } from "../../../engine/precondition";
 import type { Deployed } from "../../../plan/cluster-change";
-import { readRecord } from "../../inventory/cluster-record";
-import { readDeployed } from "../../inventory/deployed";
-import { holdCluster } from "../../inventory/hold";
-import { inventory, type KnownCluster } from "../../inventory/known-clusters";
-import { requireRemovableHere } from "../../inventory/own-engine";
+import { readRecord } from "../../clusters/inventory/cluster-record";
+import { readDeployed } from "../../clusters/inventory/deployed";
+import { holdCluster } from "../../clusters/inventory/holds/hold";
+import { inventory, type KnownCluster } from "../../clusters/inventory/known-clusters";
+import { requireRemovableHere } from "../../clusters/inventory/own-engine";
 import { livenessOf } from "../../system/process-name";
 import type { Interruption } from "../interruption";
 import { say } from "../messages";

@@ -1,9 +1,9 @@
 import { aborted } from "../../../engine/aborted";
 import { PreconditionError } from "../../../engine/precondition";
-import { localCommand, withAccess } from "../../cluster/access";
-import { reachCluster } from "../../cluster/connect";
-import { containerRows } from "../../cluster/container-endpoints";
-import { urlOf, type Endpoints } from "../../cluster/endpoints";
+import { localCommand, withAccess } from "../../clusters/access/access";
+import { reachCluster } from "../../clusters/access/connect";
+import { containerRows } from "../../clusters/access/container-endpoints";
+import { urlOf, type Endpoints } from "../../clusters/access/endpoints";
 import { runChild, shellCode } from "../../system/child-process";
 import type { Interruption } from "../interruption";
 import { print } from "../messages";

@@ -1,7 +1,7 @@
 import { clientAddress } from "../../../engine/docker-address";
-import { holdWhenIdle, ignoreHeld } from "../../inventory/hold";
-import { allWarm } from "../../inventory/warm-record";
-import { removeWarm } from "../../matrix/warm/remove-warm";
+import { holdWhenIdle, ignoreHeld } from "../../clusters/inventory/holds/hold";
+import { allWarm } from "../../clusters/inventory/warm-record";
+import { removeWarm } from "../../clusters/warm/remove-warm";
 import type { Interruption } from "../interruption";
 import { print, rest, say, warn, working } from "../messages";
 

@@ -1,15 +1,15 @@
-import { onlyContainers } from "../../cluster/down";
-import { giveUpCluster } from "../../cluster/remove";
+import { onlyContainers } from "../../clusters/removal/down";
+import { giveUpCluster } from "../../clusters/removal/remove";
 import { expectedFailure } from "../../../engine/failure";
 import { localHost } from "../../../plan/host-choice";
-import { leftoversOf } from "../../inventory/engine-labels";
-import { lockHolder } from "../../pulumi/stack-lock";
+import { leftoversOf } from "../../clusters/inventory/engine-labels";
+import { lockHolder } from "../../clusters/pulumi/stack-lock";
 import { PreconditionError } from "../../../engine/precondition";
-import { readRecord } from "../../inventory/cluster-record";
-import { holdCluster, holdWhenIdle } from "../../inventory/hold";
-import { requireRemovableHere } from "../../inventory/own-engine";
-import { recordedHosts } from "../../inventory/host-record";
-import { readWarm } from "../../inventory/warm-record";
+import { readRecord } from "../../clusters/inventory/cluster-record";
+import { holdCluster, holdWhenIdle } from "../../clusters/inventory/holds/hold";
+import { requireRemovableHere } from "../../clusters/inventory/own-engine";
+import { recordedHosts } from "../../clusters/inventory/host-record";
+import { readWarm } from "../../clusters/inventory/warm-record";
 import { workerOf } from "../../system/leftover-processes";
 import type { DownJob } from "../../worker/protocol";
 import { startWorker, withSignalForwarding } from "../../worker/spawn";
@@ -74,7 +74,7 @@ async function removeAndReport(
     readRecord(name) !== undefined ||
     recordedHosts(name).length > 0 ||
     (await leftoversOf(name)).length > 0 ||
-    (await (await import("../../pulumi/stack.js")).findStack(name)) !== undefined;
+    (await (await import("../../clusters/pulumi/stack.js")).findStack(name)) !== undefined;
   if (existed) working(`removing ${name}`);
   if (!(await remove(name, interruption, options, onlyContainers(name))))
     return interruption.signal.aborted ? 130 : 1;

@@ -3,7 +3,7 @@ import { momentTexts } from "../../drills/moment";
 import { drillDoubt, drillProblem } from "../../drills/problem";
 import { recordedRegistry } from "../../drills/registry";
 import { drillCluster, momentSeconds } from "../../drills/running-cluster";
-import { deployedPlan } from "../../inventory/deployed";
+import { deployedPlan } from "../../clusters/inventory/deployed";
 import { claimCounts, claimLines, drillSummary } from "../../report/claims";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";

@@ -1,5 +1,5 @@
 import { shellQuoted } from "../../../plan/hosts/shell";
-import { shellVariables } from "../../cluster/access";
+import { shellVariables } from "../../clusters/access/access";
 import { manualTest, runningPlan } from "./running";
 
 /** `mesos-matrix env NAME`: prints lines for a shell to eval, or JSON. */

@@ -1,11 +1,11 @@
 import { failureMessage } from "../../../engine/failure";
 import { clearDrills } from "../../drills/clear";
 import { abandonedEntries } from "../../drills/journal";
-import { holderReason, judgeGarbage, withoutHolders } from "../../inventory/garbage";
-import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../inventory/hold";
-import { inventory } from "../../inventory/known-clusters";
-import { removeUnusedLoginFiles } from "../../inventory/login-files";
-import { requireOwnEngine } from "../../inventory/own-engine";
+import { holderReason, judgeGarbage, withoutHolders } from "../../clusters/inventory/garbage";
+import { ClusterHeldError, holdCluster, removeStaleHolds } from "../../clusters/inventory/holds/hold";
+import { inventory } from "../../clusters/inventory/known-clusters";
+import { removeUnusedLoginFiles } from "../../clusters/inventory/login-files";
+import { requireOwnEngine } from "../../clusters/inventory/own-engine";
 import { abandonedTempFolders, removeTempFolder } from "../../system/temp-folders";
 import { remove } from "./down";
 import type { Interruption } from "../interruption";

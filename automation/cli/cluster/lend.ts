@@ -5,7 +5,7 @@ import { InvalidArgumentError } from "commander";
 import { expectedFailure } from "../../../engine/failure";
 import { ClusterError } from "../../library/lending/cluster-error";
 import { lendCluster, type LendOptions, type Loan } from "../../library/lending/lend";
-import { defaultIdleTimeout } from "../../matrix/warm/policy";
+import { defaultIdleTimeout } from "../../clusters/warm/policy";
 import type { Interruption } from "../interruption";
 import { rest, say, warn } from "../messages";
 import { withInvokedName } from "../typed";

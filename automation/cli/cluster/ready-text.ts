@@ -1,5 +1,5 @@
-import { urlOf, type Endpoints } from "../../cluster/endpoints";
-import { containerRows } from "../../cluster/container-endpoints";
+import { urlOf, type Endpoints } from "../../clusters/access/endpoints";
+import { containerRows } from "../../clusters/access/container-endpoints";
 
 /** Returns a function that indents a labelled row, with room for the longest of these nodes' names. */
 export function rowFormat(

@@ -1,6 +1,6 @@
 import { addAbortListener } from "node:events";
 import { expectedFailure, failureMessage } from "../../../engine/failure";
-import { removeCluster } from "../../cluster/remove";
+import { removeCluster } from "../../clusters/removal/remove";
 import type { DownJob } from "../../worker/protocol";
 import type { Interruption } from "../interruption";
 import { rest, warn, working } from "../messages";

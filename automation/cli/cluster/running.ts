@@ -2,12 +2,12 @@ import { mkdirSync } from "node:fs";
 import * as path from "node:path";
 import type { TestLibmesos } from "../../../plan/test-libmesos";
 import type { ClusterPlan } from "../../../plan/types";
-import type { AccessOptions } from "../../cluster/access";
-import type { Endpoints } from "../../cluster/endpoints";
-import { LibmesosError, prepareLibmesos, relayOnlyError } from "../../cluster/libmesos";
-import { visiblePlan } from "../../inventory/deployed";
-import { requireOwnEngine } from "../../inventory/own-engine";
-import { workFolder } from "../../inventory/program-record";
+import type { AccessOptions } from "../../clusters/access/access";
+import type { Endpoints } from "../../clusters/access/endpoints";
+import { LibmesosError, prepareLibmesos, relayOnlyError } from "../../clusters/checks/libmesos";
+import { visiblePlan } from "../../clusters/inventory/deployed";
+import { requireOwnEngine } from "../../clusters/inventory/own-engine";
+import { workFolder } from "../../clusters/inventory/program-record";
 import { say, warn } from "../messages";
 
 /** Finds a cluster by its name, whether the CLI or a Pulumi program created it. */

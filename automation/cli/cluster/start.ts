@@ -4,11 +4,11 @@ import { PreconditionError } from "../../../engine/precondition";
 import { hasFinished } from "../../../readiness/judge-user";
 import { proveReady } from "../../../readiness/prove";
 import { observeContainers } from "../../../readiness/observe";
-import { downLines, findDownNodes } from "../../cluster/stopped-nodes";
+import { downLines, findDownNodes } from "../../clusters/access/stopped-nodes";
 import { clearDrills } from "../../drills/clear";
-import { deployedPlan } from "../../inventory/deployed";
-import { holdCluster } from "../../inventory/hold";
-import { requireOwnEngine } from "../../inventory/own-engine";
+import { deployedPlan } from "../../clusters/inventory/deployed";
+import { holdCluster } from "../../clusters/inventory/holds/hold";
+import { requireOwnEngine } from "../../clusters/inventory/own-engine";
 import type { Interruption } from "../interruption";
 import { answer, rest, say, warn, working } from "../messages";
 

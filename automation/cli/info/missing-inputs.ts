@@ -2,8 +2,8 @@ import * as path from "node:path";
 import type { ClusterSpec, TestSpec } from "../../../config/spec";
 import { PreconditionError } from "../../../engine/precondition";
 import { contentsOf, secretVariables } from "../../../plan/contents";
-import { imageSources } from "../../images/resolve";
-import { hasFiles, pathOf } from "../../images/sources/user-image";
+import { imageSources } from "../../clusters/images/resolve";
+import { hasFiles, pathOf } from "../../clusters/images/sources/user-image";
 import { readContents } from "../../system/secrets";
 
 /**

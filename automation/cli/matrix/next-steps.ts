@@ -5,7 +5,7 @@ import { runFolderOf } from "../../matrix/results/previous-runs";
 import { isMoot } from "../../matrix/results/verdicts";
 import type { RunOptions } from "../../matrix/run";
 import type { Shard } from "../../matrix/shard";
-import { readWarm } from "../../inventory/warm-record";
+import { readWarm } from "../../clusters/inventory/warm-record";
 import type { CellResult, Verdict } from "../../report/run-report";
 import { defaultOut } from "../../system/paths";
 import { currentCommandLine } from "../typed";

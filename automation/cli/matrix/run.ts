@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { loadMatrixFile } from "../../../config/load";
-import { leftoversOf } from "../../inventory/engine-labels";
+import { leftoversOf } from "../../clusters/inventory/engine-labels";
 import type { RunOptions } from "../../matrix/run";
 import type { RunReport } from "../../report/run-report";
 import { timingsOf } from "../../matrix/order";

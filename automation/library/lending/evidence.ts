@@ -7,11 +7,11 @@ import { learnPlan, learnVariablesOf } from "../../../plan/hidden/in-cluster";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { keepEvidence } from "../../observation/evidence/keep";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
-import { located } from "../../inventory/host-addresses";
+import { located } from "../../clusters/inventory/host-addresses";
 import { hideInFolder } from "../../matrix/hide-secrets";
 import { unknownCause } from "../../report/summary";
 import { generatedSecrets, readContents } from "../../system/secrets";
-import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 
 /** What is known about a loan that failed. */
 export interface FailedLoan {

@@ -1,10 +1,10 @@
 // Cleans up after a process that died while it had a temporary cluster (see guardCluster in lend.ts).
 import "../../system/one-pulumi";
 import { waitFor } from "../../../readiness/wait";
-import { removeCluster } from "../../cluster/remove";
-import { readRecord } from "../../inventory/cluster-record";
-import { readWarm } from "../../inventory/warm-record";
-import { ensureCaretaker } from "../../matrix/warm/caretaker";
+import { removeCluster } from "../../clusters/removal/remove";
+import { readRecord } from "../../clusters/inventory/cluster-record";
+import { readWarm } from "../../clusters/inventory/warm-record";
+import { ensureCaretaker } from "../../clusters/warm/caretaker";
 import { endLeftoverProcesses, workerOf } from "../../system/leftover-processes";
 
 /**

@@ -6,7 +6,7 @@ import { type Warning, warningFields, warningsWith } from "../../report/warnings
 import type { CellOutcome } from "../../worker/protocol";
 import type { QueuedMatrixCell } from "../queued-cells";
 import type { CellRecord } from "../results/timeline";
-import type { Checkout } from "../warm/warm-clusters";
+import type { Checkout } from "../../clusters/warm/warm-clusters";
 import { withCleanup } from "./judge";
 import { keptFiles } from "./kept-files";
 

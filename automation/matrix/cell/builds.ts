@@ -2,7 +2,7 @@ import type { PlanInputs } from "../../../plan/inputs";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { askEach, askNode } from "../../../readiness/ask";
 import { buildIn } from "../../../readiness/observe";
-import { located } from "../../inventory/host-addresses";
+import { located } from "../../clusters/inventory/host-addresses";
 import type { Build } from "../../report/run-report";
 import { clip } from "../../report/text";
 import { type Warning, warningsWith } from "../../report/warnings";

@@ -5,7 +5,7 @@ import { learnPlan, learnVariables, learnVariablesOf } from "../../../plan/hidde
 import type { ClusterPlan } from "../../../plan/types";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
 import type { Recording } from "../../observation/exchange/recording";
-import { located } from "../../inventory/host-addresses";
+import { located } from "../../clusters/inventory/host-addresses";
 import type { CellJob } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { hideInLog } from "../hide-secrets";

@@ -1,10 +1,10 @@
 import { docker } from "../../../engine/docker";
 import type { ClusterPlan } from "../../../plan/types";
-import { removeCluster } from "../../cluster/remove";
-import type { BringUpResult } from "../../cluster/up";
+import { removeCluster } from "../../clusters/removal/remove";
+import type { BringUpResult } from "../../clusters/change/up";
 import { findEngineStop, leftOnStoppedEngine } from "../../observation/evidence/engine-stop";
-import { changeRecord, recordCluster } from "../../inventory/cluster-record";
-import { keepCluster } from "../../inventory/lease";
+import { changeRecord, recordCluster } from "../../clusters/inventory/cluster-record";
+import { keepCluster } from "../../clusters/inventory/lease";
 import { type CellJob, type Cleanup, type Judged, runnerDiedReason } from "../../worker/protocol";
 import type { EngineStop } from "../../observation/evidence/facts";
 import type { JobContext } from "../../worker/serve";

@@ -2,7 +2,7 @@ import type { ClusterPlan } from "../../../plan/types";
 import { type CrashLoop, CrashLoops, loopRounds, loopText } from "../../observation/evidence/crash-loops";
 import { lastLineOfFailed } from "../../observation/evidence/task-output";
 import type { Recording } from "../../observation/exchange/recording";
-import { located } from "../../inventory/host-addresses";
+import { located } from "../../clusters/inventory/host-addresses";
 
 /** How many times a test's loops are reported. */
 const maxReports = 5;

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import type { SecretFilter } from "../../../plan/hidden/filter";
-import type { BringUpResult } from "../../cluster/up";
+import type { BringUpResult } from "../../clusters/change/up";
 import { findEngineStop } from "../../observation/evidence/engine-stop";
 import { warningsWith } from "../../report/warnings";
 import { cellSecrets } from "../../system/secrets";
@@ -9,8 +9,8 @@ import type { CellJob, CellOutcome } from "../../worker/protocol";
 import type { JobContext } from "../../worker/serve";
 import { isPass } from "../results/verdicts";
 import { hideInFolder, judgeAndWord } from "../hide-secrets";
-import { saveBlueprint } from "../warm/blueprint";
-import { awaitSignature } from "../warm/signature";
+import { saveBlueprint } from "../../clusters/warm/blueprint";
+import { awaitSignature } from "../../clusters/warm/signature";
 import { CellFilter } from "./cell-filter";
 import { cleanUp, discard } from "./cleanup";
 import { outcomeOf } from "./judge";
@@ -95,7 +95,7 @@ async function clusterFor(
 ): Promise<BringUpResult> {
   if (warm?.leader !== undefined) return { up: { kind: "ready", leader: warm.leader }, stack: undefined };
   progress("create", "");
-  const { bringUp } = await import("../../cluster/up.js");
+  const { bringUp } = await import("../../clusters/change/up.js");
   const created = await bringUp(change, {
     signal,
     startsContainers: true,

@@ -5,7 +5,7 @@ import type { ClusterPlan } from "../../../plan/types";
 import { bindMountArgs, isMissingBindSource } from "../../../engine/bind-mount";
 import { docker } from "../../../engine/docker";
 import { PreconditionError } from "../../../engine/precondition";
-import { testAddress } from "../../cluster/access";
+import { testAddress } from "../../clusters/access/access";
 import { copyBack, copyInto, forwardMarkerFiles } from "./test-files-copy";
 import { reclaimFiles } from "./test-files-owner";
 

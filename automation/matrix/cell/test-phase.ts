@@ -1,15 +1,15 @@
 import { expectedFailure, failureMessage } from "../../../engine/failure";
 import type { SecretFilter } from "../../../plan/hidden/filter";
-import { secretsToHide } from "../../cluster/keys";
+import { secretsToHide } from "../../clusters/security/keys";
 import type { TestEvidence } from "../../observation/evidence/evidence";
 import { TestLines } from "../../observation/evidence/test-lines";
 import type { Recording } from "../../observation/exchange/recording";
-import { intendedFaults } from "../../inventory/fault-log";
+import { intendedFaults } from "../../clusters/inventory/fault-log";
 import type { Build } from "../../report/run-report";
 import type { Warning } from "../../report/warnings";
 import type { AttemptFacts } from "../../observation/evidence/facts";
 import type { CellJob } from "../../worker/protocol";
-import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import type { JobContext } from "../../worker/serve";
 import { reportedBuilds } from "./builds";
 import { watchCrashLoops } from "./crash-loop-watch";

@@ -1,10 +1,10 @@
 import type { ClusterPlan } from "../../../plan/types";
 import { observeContact } from "../../observation/recorder/contact";
-import { startUserContainers } from "../../cluster/prove-again";
+import { startUserContainers } from "../../clusters/change/prove-again";
 import { recordEarlier } from "../../drills/earlier";
-import { located } from "../../inventory/host-addresses";
+import { located } from "../../clusters/inventory/host-addresses";
 import type { Contact } from "../../report/run-report";
-import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 
 /** A test that has begun. Dispose of it when the test has ended. */
 export interface StartedTest extends Disposable {

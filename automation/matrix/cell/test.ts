@@ -2,11 +2,11 @@
 import * as path from "node:path";
 import { apiVariable } from "../../../engine/docker";
 import type { SecretFilter } from "../../../plan/hidden/filter";
-import { type ClusterAccess, localCommand, withAccess } from "../../cluster/access";
+import { type ClusterAccess, localCommand, withAccess } from "../../clusters/access/access";
 import { observeContact } from "../../observation/recorder/contact";
 import { recordEarlier } from "../../drills/earlier";
 import type { Recording } from "../../observation/exchange/recording";
-import { located } from "../../inventory/host-addresses";
+import { located } from "../../clusters/inventory/host-addresses";
 import { noFramework } from "../../report/summary";
 import { warningsWith } from "../../report/warnings";
 import { type ChildOptions, runChild } from "../../system/child-process";

@@ -5,9 +5,9 @@ import type { ReadinessPlan } from "../../../plan/types";
 import { observe } from "../../../readiness/observe";
 import { versionMismatch } from "../../../readiness/reported-version";
 import { rollOut } from "../../../readiness/rollout";
-import { recordCluster } from "../../inventory/cluster-record";
-import { readDeployed } from "../../inventory/deployed";
-import { located } from "../../inventory/host-addresses";
+import { recordCluster } from "../../clusters/inventory/cluster-record";
+import { readDeployed } from "../../clusters/inventory/deployed";
+import { located } from "../../clusters/inventory/host-addresses";
 import type { CellJob } from "../../worker/protocol";
 import type { UpgradeOutcome } from "../../observation/evidence/facts";
 import { meanwhile, type Meanwhile } from "./meanwhile";
@@ -28,7 +28,7 @@ export function upgradeDuringTest(
     try {
       await pause(upgrade.after * 1000, undefined, { signal: either });
       // Import the planner lazily, because the worker needs it only for cells with an upgrade.
-      const { planChange } = await import("../../cluster/change.js");
+      const { planChange } = await import("../../clusters/change/change.js");
       // Do not ask for confirmation of the upgrade's risks, because the test is meant to exercise them.
       const { after } = await planChange(upgrade.spec, {
         deployed: await readDeployed(upgrade.spec.name),

@@ -6,8 +6,8 @@ import { linkOf, withHosts } from "../../../engine/hosts";
 import type { ClusterPlan, ReadinessNode } from "../../../plan/types";
 import { troubleOf } from "../../../readiness/user-trouble";
 import { containerStatusOf } from "../../observation/evidence/inspect";
-import type { IntendedFault } from "../../inventory/fault-log";
-import { located } from "../../inventory/host-addresses";
+import type { IntendedFault } from "../../clusters/inventory/fault-log";
+import { located } from "../../clusters/inventory/host-addresses";
 import type { ContainersAfterTest, TroubledContainer } from "../../observation/evidence/facts";
 
 const quotedLines = 3;

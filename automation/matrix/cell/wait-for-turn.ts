@@ -1,11 +1,11 @@
 import { aborted } from "../../../engine/aborted";
 import { errorMessage } from "../../../engine/error-message";
-import { keepApps } from "../../cluster/apps";
-import { readyWithApps } from "../../cluster/prove-again";
+import { keepApps } from "../../clusters/change/apps";
+import { readyWithApps } from "../../clusters/change/prove-again";
 import type { CellJob } from "../../worker/protocol";
-import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import type { JobContext } from "../../worker/serve";
-import { awaitSignature, signatureOf } from "../warm/signature";
+import { awaitSignature, signatureOf } from "../../clusters/warm/signature";
 
 /**
  * Holds a cluster that was started ahead of its turn until that has come, and then checks that it is as good as new.

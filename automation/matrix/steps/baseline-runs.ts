@@ -1,6 +1,6 @@
 // What the baselines' phase of a run reads and writes. learn.ts and cells.ts have its decisions.
 import * as path from "node:path";
-import { removeCluster } from "../../cluster/remove";
+import { removeCluster } from "../../clusters/removal/remove";
 import { runReportSchema, type CellResult } from "../../report/run-report";
 import type { RunEvent } from "../events";
 import type { PreparedRun } from "../prepare-run";

@@ -1,8 +1,8 @@
 import { DockerTimeoutError, NoEngineError } from "../../../engine/docker";
 import { inspectContainers, inspectNetworks } from "../../../engine/docker-queries";
 import type { ClusterPlan, SshHostPlan } from "../../../plan/types";
-import { onHosts } from "../../inventory/all-engines";
-import { located } from "../../inventory/host-addresses";
+import { onHosts } from "../../clusters/inventory/all-engines";
+import { located } from "../../clusters/inventory/host-addresses";
 import type { EngineStop } from "./facts";
 
 /** Checks whether an engine stopped under a cell's cluster, which explains any other failure. Never rejects. */

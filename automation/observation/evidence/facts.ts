@@ -1,7 +1,7 @@
 // What was observed in an attempt at a cell. These are plain values, which the judge and the known causes read.
 import type { DrillName } from "../../../config/drills/drill-spec";
 import type { Reach } from "../exchange/recording";
-import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import type { CellEvent, CellTests, Contact, DrillResult, UnreadFile } from "../../report/run-report";
 import type { Warning } from "../../report/warnings";
 

@@ -10,7 +10,7 @@ import { type NodeRequest, send } from "../../../readiness/ask";
 import { describeStatus, failureReason } from "../../../readiness/observe";
 import { exchangeFile, readExchange } from "../exchange/message";
 import type { EngineStop } from "./facts";
-import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import { engineEventsFile, readEngineEvents, pastEngineEvents } from "./engine-events";
 import {
   moment,

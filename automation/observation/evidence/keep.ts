@@ -7,7 +7,7 @@ import { clip, readableLine } from "../../report/text";
 import { causeLabel } from "../../report/explanation";
 import { unknownCause } from "../../report/summary";
 import type { CellEvent } from "../../report/run-report";
-import type { UpOutcome } from "../../pulumi/up-outcome";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
 import type { LikelyCause, KeptEvidence } from "./facts";
 import { likelyCause } from "./causes/table";
 import { taskFile, type Evidence, type TestEvidence } from "./evidence";

@@ -4,11 +4,11 @@ import type { WorkOptions } from "../../../engine/docker-stream";
 import { errorMessage } from "../../../engine/error-message";
 import type { Recorder } from "../exchange/recording";
 import { packageRoot } from "../../system/paths";
-import { packageFunctions } from "../../images/build/package-functions";
-import { baseImage } from "../../images/debian-base";
-import { buildOnce, type BuildContext } from "../../images/engine-images";
-import type { Registry } from "../../images/registry/login";
-import { registryOf } from "../../images/registry/look-up";
+import { packageFunctions } from "../../clusters/images/build/package-functions";
+import { baseImage } from "../../clusters/images/debian-base";
+import { buildOnce, type BuildContext } from "../../clusters/images/engine-images";
+import type { Registry } from "../../clusters/images/registry/login";
+import { registryOf } from "../../clusters/images/registry/look-up";
 
 const folder = path.join(packageRoot, "images", "recorder");
 

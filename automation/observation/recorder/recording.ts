@@ -10,8 +10,8 @@ import { ExchangeRecord, type RecordOptions } from "../exchange/capture/record";
 import { Tap } from "../exchange/capture/tap";
 import type { Gap, Message } from "../exchange/message";
 import type { Reach, Recorder, Recording } from "../exchange/recording";
-import { deliver } from "../../images/deliver";
-import { located } from "../../inventory/host-addresses";
+import { deliver } from "../../clusters/images/deliver";
+import { located } from "../../clusters/inventory/host-addresses";
 
 export interface RecordingOptions extends RecordOptions {
   readonly recorder: Recorder;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { appNames } from "../../../automation/cluster/app-names";
+import { appNames } from "../../../automation/clusters/change/app-names";
 import { withAppFiles } from "../../../config/services/app-files";
 import { planCluster } from "../../../plan/cluster";
 import { applyApp, keepApp } from "../../../components/apps/apply";

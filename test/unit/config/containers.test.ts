@@ -12,7 +12,7 @@ import {
   stack,
   stackFile,
 } from "./problems";
-import { containerImage } from "../../../automation/images/sources/container-image";
+import { containerImage } from "../../../automation/clusters/images/sources/container-image";
 
 const keys = (containers: string): string =>
   `mesos: "1.11.0"\ncontainers:\n  ${containers.replaceAll("\n", "\n  ")}`;

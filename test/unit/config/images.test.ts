@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { imageRequestKeys } from "../../../automation/images/resolve";
-import { softwareReference } from "../../../automation/images/sources/agent-software";
+import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
+import { softwareReference } from "../../../automation/clusters/images/sources/agent-software";
 import type { ClusterSpec } from "../../../config/spec";
 import { unresolvedInputs } from "../../../plan/sample-inputs";
 import { assertRefused, cluster, clusterFile, matrix, stack, stackFile } from "./problems";

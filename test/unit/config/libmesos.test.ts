@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { imageRequestKeys } from "../../../automation/images/resolve";
+import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
 import type { ClusterPlan } from "../../../plan/types";
 import { planCluster } from "../../../plan/cluster";
 import { withLivingContainers } from "../../../plan/living-containers";

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mountProblems } from "../../../automation/hosts/mounts";
+import { mountProblems } from "../../../automation/clusters/hosts/mounts";
 import { allMounts, createArgs } from "../../../automation/matrix/cell/test-container";
 import { buildContainers } from "../../../config/containers/containers";
 import { loadClusterFile, loadMatrixFile } from "../../../config/load";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { flagsInHelp, reviewFlags } from "../../../automation/images/build-flags";
+import { flagsInHelp, reviewFlags } from "../../../automation/clusters/images/build-flags";
 import { chooseCells } from "../../../automation/matrix/selection";
 import { parseCluster } from "../../../config/cluster-file";
 import { parseSettings } from "../../../config/settings";

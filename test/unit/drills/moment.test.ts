@@ -7,7 +7,7 @@ import { busiestAgent, isMomentReached } from "../../../automation/drills/moment
 import { sightingsIn } from "../../../automation/drills/sightings";
 import type { Gap, Message } from "../../../automation/observation/exchange/message";
 import type { Recording } from "../../../automation/observation/exchange/recording";
-import { stackFolder } from "../../../automation/pulumi/stack-folder";
+import { stackFolder } from "../../../automation/clusters/pulumi/stack-folder";
 import { PreconditionError } from "../../../engine/precondition";
 import { nothingEarlier } from "../../../plan/drills/earlier";
 import { scene } from "../claims/scene";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";
-import { checkPortsBetweenHosts } from "../../../automation/hosts/between-hosts";
+import { checkPortsBetweenHosts } from "../../../automation/clusters/hosts/between-hosts";
 import type { SshLink } from "../../../engine/ssh/link";
 import { trafficOf } from "../../../plan/hosts/traffic";
 

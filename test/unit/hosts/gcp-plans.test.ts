@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { refusalsIn } from "../../../automation/hosts/gcp/refusals";
+import { refusalsIn } from "../../../automation/clusters/hosts/gcp/refusals";
 import { asUser, script } from "../../../components/hosts/script";
 import { hostSetups } from "../../../plan/host-setups";
 import { billingNote, nameOn, planGcp } from "../../../plan/hosts/gcp";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { declareMachines } from "../../../automation/hosts/gcp/machines";
+import { declareMachines } from "../../../automation/clusters/hosts/gcp/machines";
 import { gcpTarget } from "../gcp-fixtures";
 
 describe("declareMachines", () => {

@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
-import { accessFolder, programPlan, recordProgramPlan } from "../../../automation/inventory/program-record";
+import {
+  accessFolder,
+  programPlan,
+  recordProgramPlan,
+} from "../../../automation/clusters/inventory/program-record";
 import { planCluster } from "../../../plan/cluster";
 import { withEnv } from "../../integration/with-env";
 import { engineWith, FakeDocker, useFakeDocker } from "../fake-docker";

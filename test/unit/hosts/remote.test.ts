@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ClusterSpec } from "../../../config/spec";
 import { agentGroup, clusterSpec, image, marathon, planInputs, sshTarget } from "../fixtures";
-import { listeningPorts, ownAddresses } from "../../../automation/hosts/survey";
+import { listeningPorts, ownAddresses } from "../../../automation/clusters/hosts/survey";
 import { hostFor } from "../../../plan/host-choice";
 import { choosePorts, covers, portsFrom, portsText, type TakenPorts } from "../../../plan/ports";
 import { planCluster } from "../../../plan/cluster";

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { plannedRun, plannedRunText } from "../../../automation/matrix/dry-run";
-import { pipSettings, type PipMachine } from "../../../automation/images/sources/apache/pip-settings";
+import {
+  pipSettings,
+  type PipMachine,
+} from "../../../automation/clusters/images/sources/apache/pip-settings";
 import { apacheLibrary, apacheVersions } from "../../../mesos/images/apache";
 import { nearestOf, realSources, sourceHas, defaultSource } from "../../../mesos/images/availability";
 import { vendorVersions } from "../../../mesos/images/images";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";
-import { deliver } from "../../../automation/images/deliver";
-import { findImage } from "../../../automation/images/engine-images";
-import { isFailed, lookUp } from "../../../automation/images/registry/look-up";
+import { deliver } from "../../../automation/clusters/images/deliver";
+import { findImage } from "../../../automation/clusters/images/engine-images";
+import { isFailed, lookUp } from "../../../automation/clusters/images/registry/look-up";
 import { Scratch } from "../../e2e/harness";
 import { useFakeDocker } from "../fake-docker";
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { withLogin } from "../../../automation/images/registry/login";
-import { nearTags } from "../../../automation/images/registry/near-tags";
+import { withLogin } from "../../../automation/clusters/images/registry/login";
+import { nearTags } from "../../../automation/clusters/images/registry/near-tags";
 import { repositoriesFor } from "../../../config/images/references";
-import { refusalOf } from "../../../automation/images/registry/pull";
-import { placeOf } from "../../../automation/images/registry/tags";
+import { refusalOf } from "../../../automation/clusters/images/registry/pull";
+import { placeOf } from "../../../automation/clusters/images/registry/tags";
 import { isTagOf, vendorTags } from "../../../mesos/images/images";
 
 describe("vendor image tag lookup", () => {

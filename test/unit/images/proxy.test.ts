@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { proxyRemedy, proxySettings } from "../../../automation/images/proxy/settings";
+import { proxyRemedy, proxySettings } from "../../../automation/clusters/images/proxy/settings";
 
 const lower = (...args: Parameters<typeof proxySettings>) =>
   Object.fromEntries(

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { packageRoot } from "../../../automation/system/paths";
 import { cellImages } from "../../../automation/matrix/cell/images";
-import { noImage } from "../../../automation/images/sources/vendor";
+import { noImage } from "../../../automation/clusters/images/sources/vendor";
 import { remarks } from "../../../automation/report/summary";
 import { reviewCluster } from "../../../config/compatibility/review";
 import { parseCluster } from "../../../config/cluster-file";

@@ -1,11 +1,14 @@
 // The conversion of real images is tested separately, by `npm run test:release old-images`.
 import assert from "node:assert/strict";
-import { proxySettings } from "../../../automation/images/proxy/settings";
-import { unavailable } from "../../../automation/images/registry/failures";
-import { found } from "../../../automation/images/registry/look-up";
-import { conversionFailure } from "../../../automation/images/registry/schema-1/convert";
-import { convertedRepository } from "../../../automation/images/registry/schema-1/converted-name";
-import { proxyFor, registriesConf } from "../../../automation/images/registry/schema-1/skopeo-settings";
+import { proxySettings } from "../../../automation/clusters/images/proxy/settings";
+import { unavailable } from "../../../automation/clusters/images/registry/failures";
+import { found } from "../../../automation/clusters/images/registry/look-up";
+import { conversionFailure } from "../../../automation/clusters/images/registry/schema-1/convert";
+import { convertedRepository } from "../../../automation/clusters/images/registry/schema-1/converted-name";
+import {
+  proxyFor,
+  registriesConf,
+} from "../../../automation/clusters/images/registry/schema-1/skopeo-settings";
 
 describe("schema 1 image conversion", () => {
   it("allows plain HTTP only for registries that the engine treats as insecure", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
-import { imageRequestKeys } from "../../../automation/images/resolve";
-import { sourceHash } from "../../../automation/images/sources/source-files";
+import { imageRequestKeys } from "../../../automation/clusters/images/resolve";
+import { sourceHash } from "../../../automation/clusters/images/sources/source-files";
 import { Scratch } from "../../e2e/harness";
 import { clusterSpec } from "../fixtures";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
-import { adoptsUnprefixed, hasOwnProvider } from "../../../automation/inventory/resource-history";
-import type { OwnResource } from "../../../automation/pulumi/program-state";
+import { adoptsUnprefixed, hasOwnProvider } from "../../../automation/clusters/inventory/resource-history";
+import type { OwnResource } from "../../../automation/clusters/pulumi/program-state";
 import { packageRoot } from "../../../automation/system/paths";
 
 const file = path.join(packageRoot, "test", "stored", "51ae3a4", "pulumi-up-state.json");

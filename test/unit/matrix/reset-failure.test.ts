@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { lastingReason } from "../../../automation/matrix/warm/failures";
+import { lastingReason } from "../../../automation/clusters/warm/failures";
 import { NoEngineError } from "../../../engine/docker";
 
 describe("the saved reason why a reset failed", () => {

@@ -1,6 +1,6 @@
 // Runs the real scheduler on a fake clock, with cells that only take time.
 import { aborted } from "../../../engine/aborted";
-import type { Capacity } from "../../../automation/matrix/capacity";
+import type { Capacity } from "../../../automation/clusters/checks/capacity";
 import type { Overlap } from "../../../automation/matrix/next-step";
 import { scheduleCells, type Policy, type QueuedCell, type Turn } from "../../../automation/matrix/schedule";
 import type { CellResult, Verdict } from "../../../automation/report/run-report";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { turnToReset } from "../../../automation/matrix/warm/slots";
+import { turnToReset } from "../../../automation/clusters/warm/slots";
 import { withEnv } from "../../integration/with-env";
 
 describe("turns to reset a warm cluster", () => {

@@ -3,21 +3,21 @@ import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { Parser } from "tar";
-import { holdCluster } from "../../../automation/inventory/hold";
-import { warmStatus, writeWarm, type WarmState } from "../../../automation/inventory/warm-record";
+import { holdCluster } from "../../../automation/clusters/inventory/holds/hold";
+import { warmStatus, writeWarm, type WarmState } from "../../../automation/clusters/inventory/warm-record";
 import {
   dueMaintenance,
   evictionOrder,
   hasRoomForReset,
   resetWaits,
   secondsUntilCheck,
-} from "../../../automation/matrix/warm/policy";
-import { caretakerLock, wakeCaretaker, wakeSignal } from "../../../automation/matrix/warm/caretaker";
+} from "../../../automation/clusters/warm/policy";
+import { caretakerLock, wakeCaretaker, wakeSignal } from "../../../automation/clusters/warm/caretaker";
 import { takeLock } from "../../../automation/system/lock-file";
 import { until } from "../../integration/until";
 import { soonestReady } from "../../../automation/matrix/order";
 import { simulate } from "./simulated-run";
-import { uploadArchives } from "../../../automation/matrix/warm/uploads";
+import { uploadArchives } from "../../../automation/clusters/warm/uploads";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostsEntries } from "../../../automation/hosts/survey";
+import { hostsEntries } from "../../../automation/clusters/hosts/survey";
 import { parseCluster } from "../../../config/cluster-file";
 import type { ClusterSpec } from "../../../config/spec";
 import { changesBetween } from "../../../plan/changes/changes";

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { softwareReference } from "../../../automation/images/sources/agent-software";
+import { softwareReference } from "../../../automation/clusters/images/sources/agent-software";
 import { root, Scratch } from "../../e2e/harness";
 
 /** A small repository with the real scripts, and CI jobs that clone it. They have no Docker engine. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { ensureCaretaker, caretakerLock } from "../../../automation/matrix/warm/caretaker";
+import { ensureCaretaker, caretakerLock } from "../../../automation/clusters/warm/caretaker";
 import { withFaults } from "../../../automation/drills/with-faults";
-import { forgetWarm, writeWarm, type WarmRecord } from "../../../automation/inventory/warm-record";
+import { forgetWarm, writeWarm, type WarmRecord } from "../../../automation/clusters/inventory/warm-record";
 import { leftoverProcessesOf, workerVariable } from "../../../automation/system/leftover-processes";
 import { lockHolderOf } from "../../../automation/system/lock-file";
 import { Scratch, uniqueName } from "../../e2e/harness";

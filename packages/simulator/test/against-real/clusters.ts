@@ -1,4 +1,4 @@
-import { apacheImage } from "../../../../automation/images/sources/apache/apache";
+import { apacheImage } from "../../../../automation/clusters/images/sources/apache/apache";
 import { apacheVersions } from "../../../../mesos/images/apache";
 import { quietOptions } from "../../../../test/e2e/harness";
 import { leaderOf, Programs, registered, type Program } from "../integration/programs";

@@ -1,0 +1,110 @@
+import { withLinks } from "../../../engine/hosts";
+import { PreconditionError } from "../../../engine/precondition";
+import { Relay } from "../../../engine/relay/relay";
+import { RelayTunnels } from "../../../engine/relay/tunnels";
+import type { SshLink } from "../../../engine/ssh/link";
+import { ownAddress } from "../../../engine/ssh/own-address";
+import { sshTunnels } from "../../../engine/ssh/tunnels";
+import type { ClusterPlan, SshHostPlan } from "../../../plan/types";
+import { provideRelayImage } from "../images/sources/relay";
+import { located } from "../inventory/host-addresses";
+import { findEndpoints, type Endpoints } from "./endpoints";
+import { withoutLeader } from "./stopped-nodes";
+import { throughTunnels } from "./tunnels";
+
+/** A cluster's endpoints as seen from this process. */
+export interface Reached {
+  readonly endpoints: Endpoints;
+  /** The cluster's direct endpoints, for use by a container on the cluster's network, which needs no tunnels. */
+  readonly own: Endpoints;
+}
+
+export interface ReachOptions {
+  readonly signal: AbortSignal | undefined;
+  /** The key of a master that is known to be the leader, if any. */
+  readonly leader?: string | undefined;
+  /** Builds the error for a cluster without a leader. Default: a PreconditionError that lists the stopped nodes. */
+  readonly noLeader?: () => Error;
+  /** Receives a sentence if the tunnels' connection is lost while they are in use. */
+  readonly onLost?: (text: string) => void;
+}
+
+/**
+ * Finds a cluster's endpoints and runs `work` with them. If this process cannot reach the cluster directly,
+ * tunnels stay open until `work` is done: over ssh for remote hosts, or through a relay container for the
+ * local engine.
+ */
+export async function reachCluster<T>(
+  unlocated: ClusterPlan,
+  options: ReachOptions,
+  work: (reached: Reached) => Promise<T>,
+): Promise<T> {
+  const { signal, onLost } = options;
+  const plan = located(unlocated);
+  const own = await requireEndpoints(plan, options);
+  const workThrough = async (endpoints: Endpoints, lost: Promise<string>): Promise<T> => {
+    let isInUse = true;
+    void lost.then((connection) => {
+      if (isInUse) onLost?.(`the connection to ${connection} was lost, and its tunnels with it`);
+    });
+    return work({ endpoints, own }).finally(() => (isInUse = false));
+  };
+  const remote = plan.hosts.filter((host): host is SshHostPlan => host.kind === "ssh");
+  if (remote.length > 0) {
+    const overLinks = async (links: readonly SshLink[]): Promise<T> => {
+      const lost = Promise.race(links.map((link) => link.ended.then(() => `host ${link.host.key}`)));
+      return workThrough(await overSsh(plan, own, links), lost);
+    };
+    return withLinks(remote, overLinks, signal);
+  }
+  const image = own.unrouted === true ? await relayImageFor(own, signal) : undefined;
+  if (image === undefined || plan.network === undefined) return work({ endpoints: own, own });
+  const tunnels = new RelayTunnels(await Relay.open({ ...plan.network, cluster: plan.cluster }, image));
+  try {
+    const lost = tunnels.relay.ended.then(() => "the relay");
+    return await workThrough(await throughTunnels(plan, own, () => tunnels), lost);
+  } finally {
+    await tunnels.close();
+  }
+}
+
+/** Finds a cluster's endpoints without opening tunnels. Throws unless exactly one master is the leader. */
+export async function requireEndpoints(
+  plan: ClusterPlan,
+  { leader, noLeader }: Pick<ReachOptions, "leader" | "noLeader">,
+): Promise<Endpoints> {
+  const endpoints = await findEndpoints(plan, leader);
+  if (endpoints === undefined) throw noLeader?.() ?? (await withoutLeader(plan));
+  return endpoints;
+}
+
+/**
+ * Finds or builds the image of the relay container, which forwards connections into the cluster. `up` usually
+ * builds this image in advance. The image can still be missing, because `up` wrongly skips the build if a second
+ * Docker engine on this machine uses the same default bridge addresses.
+ */
+async function relayImageFor(
+  { leader }: Endpoints,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  try {
+    return await provideRelayImage({ say: () => undefined, signal, registry: undefined });
+  } catch (error) {
+    // Continue without the relay container, because published ports are enough for most tests.
+    if (leader.published !== undefined && error instanceof PreconditionError) return undefined;
+    throw error;
+  }
+}
+
+async function overSsh(plan: ClusterPlan, own: Endpoints, links: readonly SshLink[]): Promise<Endpoints> {
+  const [first] = links;
+  if (first === undefined) throw new Error("the cluster has no hosts");
+  const [endpoints, { address }] = await Promise.all([
+    throughTunnels(plan, own, (key) => sshTunnels(links.find(({ host }) => host.key === key) ?? first)),
+    ownAddress(
+      links,
+      plan.hosts.flatMap((host) => (host.kind === "ssh" ? host.ip : [])),
+    ),
+  ]);
+  return { ...endpoints, hostIp: address };
+}

@@ -1,0 +1,120 @@
+import * as pulumi from "@pulumi/pulumi";
+import { noteLine } from "../../../config/compatibility/review";
+import type { ClusterSpec } from "../../../config/spec";
+import { PreconditionError } from "../../../engine/precondition";
+import { contentChanges } from "../../../plan/changes/contents";
+import { dangersOf } from "../../../plan/changes/dangers";
+import type { ClusterChange } from "../../../plan/cluster-change";
+import { contentsOf } from "../../../plan/contents";
+import { billingNotes, buildNotes } from "../../../plan/notes";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import { readDeployed, readRemains } from "../inventory/deployed";
+import { recordProgramPlan } from "../inventory/program-record";
+import { refuseDeadAgent } from "../pulumi/ssh-agent";
+import { readContents } from "../../system/secrets";
+import { type ChangeOptions, planChange } from "./change";
+import { changeSummary, dangerWarning } from "./danger-text";
+import { failingNodes } from "../checks/failing-nodes";
+import { killForgottenProcesses } from "../removal/forgotten-processes";
+import { earlierCredentials } from "../security/generated";
+import { recovered, recoveryRefusal } from "./lost-plan";
+import { programUpdate, type ProgramUpdate } from "./program-update";
+
+/**
+ * If this environment variable is set and not empty, the Pulumi program resolves its images again. A variable
+ * is needed because `pulumi up` does not accept our command-line flags.
+ */
+export const refreshVariable = "MESOS_MATRIX_REFRESH_IMAGES";
+
+/**
+ * The ownership labels of a cluster in a Pulumi program. Changing them between updates replaces every
+ * container.
+ */
+export interface ProgramOwner {
+  /** Defaults to `stack-<name of the cluster>`. */
+  readonly run?: string | undefined;
+  /** Defaults to the name of the cluster. */
+  readonly cell?: string | undefined;
+  /** The ISO time after which `mesos-matrix gc` may remove the cluster. By default it never expires. */
+  readonly expires?: string | undefined;
+}
+
+/** A cluster that a Pulumi program has planned. */
+export interface ProgramCluster extends PreparedCluster {
+  readonly update: ProgramUpdate;
+}
+
+/**
+ * Plans the change to one cluster from inside a Pulumi program, logs a summary, and warns if data or tasks could be
+ * lost. The caller declares the resources of the returned `after` cluster. A program may call this for several clusters
+ * with different names.
+ * @throws PreconditionError if the change cannot begin
+ */
+export async function changeInProgram(
+  spec: ClusterSpec,
+  owner: ProgramOwner = {},
+): Promise<ClusterChange & { readonly after: ProgramCluster }> {
+  const { run = `stack-${spec.name}`, cell = spec.name, expires } = owner;
+  const say = (line: string): void => void pulumi.log.info(line);
+  if (spec.target.kind === "gcp") await refuseDeadAgent();
+  const deployed = await readDeployed(spec.name, "program");
+  const options = {
+    ownership: { run, cell, expires },
+    refresh: (process.env[refreshVariable] ?? "") !== "",
+    say,
+    signal: undefined,
+  };
+  const planned = await planChange(spec, {
+    ...options,
+    deployed,
+    onReview: ({ warnings }) => warnings.forEach((note) => void pulumi.log.warn(noteLine(note))),
+  });
+  const change = await withContents(
+    deployed === undefined ? await withRecoveredPlan(planned, options) : planned,
+  );
+  [...buildNotes(spec), ...billingNotes(spec)].forEach(say);
+  const [summary, warning] = [changeSummary(change), dangerWarning(change)];
+  if (summary !== undefined) await pulumi.log.info(summary);
+  if (warning !== undefined) await pulumi.log.warn(warning);
+  const update = await programUpdate(change, say);
+  if (!pulumi.runtime.isDryRun()) {
+    // After a refresh, Pulumi may replace a stopped container even though the plan is the same.
+    if (change.before !== undefined && update.begin === undefined) await killForgottenProcesses(spec.name);
+    // Record a new cluster's plan now, so that `logs` finds the cluster if its first update fails.
+    recordProgramPlan(deployed?.plan ?? change.after.plan);
+  }
+  return { ...change, after: { ...change.after, update } };
+}
+
+/** Adds the containers whose secrets or files have changed. Only a program sees the earlier contents, in its state. */
+async function withContents(change: ClusterChange): Promise<ClusterChange> {
+  const { before, after, diff, review } = change;
+  const remains = before?.applied && (await readRemains(after.spec.name));
+  if (remains === undefined) return change;
+  const { secrets, files } = readContents(contentsOf(after.spec));
+  const contents = { ...files, ...secrets, ...(await earlierCredentials(after, secrets)) };
+  const changes = [...diff.changes, ...contentChanges(after.plan, diff.operations, remains, contents)];
+  const dangers = dangersOf(changes, review).filter(({ id }) => !after.spec.confirm.includes(id));
+  return { ...change, diff: { ...diff, changes }, dangers };
+}
+
+/** Plans a seemingly new cluster again if the stack already has its containers. */
+async function withRecoveredPlan(
+  asNew: ClusterChange,
+  options: Omit<ChangeOptions, "deployed">,
+): Promise<ClusterChange> {
+  const { spec, plan } = asNew.after;
+  const remains = await readRemains(spec.name);
+  const deployed = remains === undefined ? undefined : recovered(plan, remains);
+  if (remains === undefined || deployed === undefined) return asNew;
+  const change = await planChange(spec, { ...options, deployed, images: plan.images });
+  if (recoveryRefusal(change, remains, new Set()) !== undefined) {
+    // The failed update may have left containers that only a replacement can repair.
+    const before = deployed.plan ?? plan;
+    const failing = await failingNodes(before, new Set(before.containers.map(({ key }) => key)));
+    const refusal = recoveryRefusal(change, remains, failing);
+    if (refusal !== undefined) throw new PreconditionError(refusal);
+  }
+  options.say(`the stack has no plan of ${spec.name}, so it was rebuilt from the containers`);
+  return change;
+}

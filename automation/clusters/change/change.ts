@@ -1,0 +1,123 @@
+import type { Review } from "../../../config/compatibility/review";
+import type { ClusterSpec } from "../../../config/spec";
+import type { WorkOptions } from "../../../engine/docker-stream";
+import { tlsMode } from "../../../mesos/flags/ssl";
+import { changesBetween, emptyPlan } from "../../../plan/changes/changes";
+import { dangersOf } from "../../../plan/changes/dangers";
+import { same } from "../../../plan/changes/same";
+import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
+import { contentsOf } from "../../../plan/contents";
+import { portablePlan } from "../../../plan/hosts/logins";
+import type { Ownership, PlanInputs } from "../../../plan/inputs";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import type { ClusterPlan } from "../../../plan/types";
+import { hostsWithImages } from "../images/on-hosts";
+import { isFullyRunning } from "../inventory/engine-labels";
+import { checkCertificates } from "../../system/certificates";
+import { requireOpenssl } from "../security/authority";
+import { throwIfRefused, reviewForLocalEngine } from "../checks/engine-review";
+import { withClusterPasswords } from "../security/passwords";
+import { findImages, prepareCluster } from "./prepare";
+import { tasksAtRisk } from "../checks/tasks-at-risk";
+
+export interface ChangeOptions extends WorkOptions {
+  /** The existing cluster from `readDeployed`, or undefined for a new cluster. */
+  readonly deployed: Deployed | undefined;
+  readonly ownership: Ownership;
+  /** Images that the caller has already resolved, as a matrix run does for its cells. */
+  readonly images?: PlanInputs["images"];
+  /** Resolve every image again, and recreate containers that would otherwise be kept. Default: false. */
+  readonly refresh?: boolean;
+  /**
+   * Whether to publish the cluster on the standard Mesos ports. Defaults to the setting that the cluster was
+   * created with.
+   */
+  readonly fixedPorts?: boolean | undefined;
+  /** Called with the findings of the compatibility rules, before any slow step begins. */
+  readonly onReview?: (review: Review) => void;
+  /** Plan the change even if the compatibility rules refuse it, for callers that only display it. Default: false. */
+  readonly reportOnly?: boolean;
+}
+
+/**
+ * Plans the creation or update of a cluster: checks that this machine can run it, resolves images, builds the
+ * plan and lists the risky changes that need the user's confirmation. All entry points plan through this
+ * function. It does not modify the cluster, and the caller decides what to do about the returned `dangers`
+ * and `tasksAtRisk`.
+ * @throws PreconditionError if this machine cannot run the cluster, or an image is unavailable
+ */
+export async function planChange(spec: ClusterSpec, options: ChangeOptions): Promise<ClusterChange> {
+  const { deployed: before, ownership, refresh = false, fixedPorts, say, signal } = options;
+  const review = await reviewForLocalEngine(spec);
+  options.onReview?.(review);
+  if (options.reportOnly !== true) {
+    throwIfRefused(spec.name, review);
+    for (const warning of checkCertificates([spec])) say(warning);
+    await requireOpenssl([spec]);
+  }
+
+  // If none of the cluster's resources exist any more, treat it as new: it has no images to keep and no data
+  // to lose.
+  const running = before?.ownership === undefined ? undefined : before;
+  const kept = keptImages(spec, running?.plan);
+  const hosts = hostsWithImages(spec, running?.plan);
+  const images = options.images ?? (await findImages(spec, { say, signal, refresh, kept, hosts }));
+  const prepared = await prepareCluster(spec, ownership, images, {
+    say,
+    signal,
+    refresh,
+    fixedPorts,
+    before: before?.plan,
+  });
+  const after = await withClusterPasswords(prepared, running !== undefined);
+
+  const diff = changesBetween(
+    portablePlan(before?.applied ?? emptyPlan(after.plan)),
+    portablePlan(after.plan),
+  );
+  const dangers = running?.applied === undefined ? [] : dangersOf(diff.changes, review);
+  const needsRefresh = await mayDifferFromState(spec, before);
+  return {
+    before,
+    after,
+    review,
+    diff,
+    dangers: dangers.filter(({ id }) => !spec.confirm.includes(id)),
+    tasksAtRisk: running === undefined ? [] : await tasksAtRisk(running, after.plan),
+    unchanged: !refresh && !needsRefresh && isApplied(before, after),
+    needsRefresh,
+  };
+}
+
+/**
+ * Returns the deployed images that may be reused. An `apache` image of an earlier mesos-matrix release has no TLS, so it
+ * is dropped when TLS is turned on, which replaces its containers anyway.
+ */
+function keptImages(spec: ClusterSpec, deployed: ClusterPlan | undefined): PlanInputs["images"] | undefined {
+  if (deployed === undefined || deployed.containers.some(({ env }) => tlsMode(env) !== "off"))
+    return deployed?.images;
+  const outdated = [spec.masters, ...spec.agents].flatMap(({ image, env }, i) =>
+    image.kind === "apache" && (spec.tls === true || tlsMode(env) !== "off")
+      ? [i === 0 ? "masters" : `agents[${i - 1}]`]
+      : [],
+  );
+  return Object.fromEntries(Object.entries(deployed.images).filter(([owner]) => !outdated.includes(owner)));
+}
+
+/**
+ * Decides whether Pulumi needs a refresh. A refresh is the slowest part of a small update, but Pulumi needs it to
+ * notice containers that were removed or stopped by hand. For a local cluster, the refresh can be skipped if all
+ * containers are still running.
+ */
+async function mayDifferFromState({ target }: ClusterSpec, before: Deployed | undefined): Promise<boolean> {
+  if (target.kind !== "local" || before?.applied === undefined || before.interrupted) return true;
+  return !(await isFullyRunning(before.plan ?? before.applied));
+}
+
+/**
+ * Whether the plan is already deployed. Always false if the plan includes secrets or files, because only Pulumi
+ * can tell whether their contents have changed.
+ */
+function isApplied(before: Deployed | undefined, { spec, plan }: PreparedCluster): boolean {
+  return before?.doubts.length === 0 && same(before.applied, plan) && contentsOf(spec).length === 0;
+}

@@ -1,0 +1,101 @@
+import { inspectPath } from "../../../config/load";
+import { withMountedPaths } from "../../../config/mounted-paths";
+import type { ClusterSpec } from "../../../config/spec";
+import { imageOf, type PlanInputs, type Ownership } from "../../../plan/inputs";
+import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
+import { earlierAgentNotes } from "../../../plan/earlier-agents";
+import { unwrappedAgentNotes } from "../../../plan/earlier-settings";
+import { hasFixedPorts, withFixedPorts } from "../../../plan/fixed-ports";
+import { changingPrograms, withLivingContainers } from "../../../plan/living-containers";
+import type { ClusterPlan } from "../../../plan/types";
+import { gcpPorts } from "../hosts/gcp/ports";
+import type { WorkOptions } from "../../../engine/docker-stream";
+import { targetPlatform } from "../hosts/platform";
+import { prepareRemote } from "../hosts/prepare";
+import { prepareAccess } from "../checks/engine-access";
+import { engineFacts } from "../checks/engine-review";
+import { unavailableRights } from "../checks/engine-rights";
+import { failingNodes } from "../checks/failing-nodes";
+import { openFilesLimit } from "../checks/open-files";
+import { chooseSubnet } from "../checks/subnet";
+import { dockerInputs, keepsEngineSocket } from "../checks/docker-client";
+import { resolveImages, type ResolveOptions } from "../images/resolve";
+import { keepingLibmesos, libmesosForContainers } from "../checks/libmesos";
+
+interface PrepareOptions extends WorkOptions {
+  /** The most recent plan of the existing cluster, or undefined if the cluster is new. */
+  readonly before: ClusterPlan | undefined;
+  /** Whether to publish the default ports. If undefined, the cluster keeps the setting that it was created with. */
+  readonly fixedPorts: boolean | undefined;
+  /** Whether to recreate containers that would otherwise be kept. */
+  readonly refresh: boolean;
+}
+
+/** Finds, pulls or builds the images of a cluster. Only `planChange` calls this. */
+export async function findImages(
+  spec: ClusterSpec,
+  resolving: ResolveOptions,
+): Promise<PlanInputs["images"]> {
+  const dockerProxy = resolving.refresh === true || !(await keepsEngineSocket(spec, resolving.say));
+  const platform = await targetPlatform(spec, resolving.signal);
+  return resolveImages(spec, { ...resolving, dockerProxy, platform });
+}
+
+/** Finds a free network or free ports for a cluster, and plans it. Only `planChange` calls this. */
+export async function prepareCluster(
+  wanted: ClusterSpec,
+  ownership: Ownership,
+  images: PlanInputs["images"],
+  work: PrepareOptions,
+): Promise<PreparedCluster> {
+  // Check the mounted paths here as well as when the config file is read. A cluster that is defined in code has no
+  // config file, and a folder may have been deleted in the meantime.
+  const spec = withMountedPaths(wanted, wanted.name, inspectPath);
+  const { before } = work;
+  const place = await placeOf(spec, work);
+  const docker = await dockerInputs(spec, { images, ...place }, before, work);
+  const inputs = {
+    ...{ images, docker, ownership, ...place },
+    libmesos: await libmesosForContainers(spec, work),
+    unavailableRights: await unavailableRights(spec, { images, docker }, work),
+  };
+  const renewed = work.refresh ? { earlierAgents: [], newWrappers: true } : {};
+  const prepared = preparedCluster(spec, { ...inputs, ...renewed }, before);
+  for (const note of [...earlierAgentNotes(prepared, inputs), ...unwrappedAgentNotes(prepared.plan)])
+    work.say(note);
+  const fixed = work.fixedPorts ?? (before !== undefined && hasFixedPorts(before));
+  const plan = fixed ? withFixedPorts(prepared.plan) : prepared.plan;
+  const localEngine = {
+    openFiles: await openFilesLimit(spec, imageOf(images, "masters").id, work.signal),
+    onPodman: spec.target.kind === "local" && (await engineFacts()).podman !== undefined,
+  };
+  if (before === undefined || work.refresh) return { ...prepared, localEngine, plan };
+  const reusing = await reuseResponsiveContainers(plan, before);
+  return { ...prepared, localEngine, plan: keepingLibmesos(spec, reusing, before, work) };
+}
+
+/**
+ * Adjusts the plan so that existing containers are reused, except containers whose Mesos process does not
+ * respond.
+ */
+async function reuseResponsiveContainers(plan: ClusterPlan, before: ClusterPlan): Promise<ClusterPlan> {
+  const reusing = withLivingContainers(plan, before);
+  const changing = changingPrograms(before, reusing);
+  const failing = changing.size === 0 ? changing : await failingNodes(before, changing);
+  if (failing.size === 0) return reusing;
+  const containers = before.containers.filter(({ key }) => !failing.has(key));
+  return withLivingContainers(plan, { ...before, containers });
+}
+
+/** Allocates addresses for a cluster: a subnet on the local engine, or free ports on the target's hosts. */
+async function placeOf(spec: ClusterSpec, work: WorkOptions): Promise<Pick<PlanInputs, "subnet" | "remote">> {
+  switch (spec.target.kind) {
+    case "local":
+      await prepareAccess(spec, work);
+      return { subnet: await chooseSubnet(spec), remote: undefined };
+    case "gcp":
+      return { subnet: undefined, remote: gcpPorts(spec) };
+    case "ssh":
+      return { subnet: undefined, remote: await prepareRemote(spec, work) };
+  }
+}

@@ -1,0 +1,108 @@
+import type { UpdateSteps } from "../../../components/update-start";
+import { expectedFailure } from "../../../engine/failure";
+import { linkOf, withHosts } from "../../../engine/hosts";
+import { beginCreation, endCreation, removeOrphanedNetwork, removeOrphans } from "../../../engine/orphans";
+import { type AppliedPlan, appliedPlan, type Outcome } from "../../../plan/applied-plan";
+import type { ClusterChange } from "../../../plan/cluster-change";
+import { localHost } from "../../../plan/host-choice";
+import { changingPrograms } from "../../../plan/living-containers";
+import type { ClusterPlan } from "../../../plan/types";
+import { bridgeOf } from "../../../plan/user-places";
+import { rollOut } from "../../../readiness/rollout";
+import { readRemains, readUpdates } from "../inventory/deployed";
+import { located } from "../inventory/host-addresses";
+import { recordProgramPlan } from "../inventory/program-record";
+import { refusal } from "../pulumi/program-refusal";
+import { readyToChange } from "./before-change";
+
+/** The part that a Pulumi program plays in the update of one cluster, after planning it. */
+export interface ProgramUpdate extends UpdateSteps {
+  /** Runs once Pulumi has recorded all containers. */
+  readonly containersRecorded: () => Promise<void>;
+  /** Returns what to store of the declared plan, or undefined if Pulumi has left out a part of it. */
+  readonly applied: (plan: ClusterPlan, outcome: Outcome) => Promise<AppliedPlan | undefined>;
+  /** Runs once the plan is stored. */
+  readonly stored: () => void;
+}
+
+export async function programUpdate(
+  change: ClusterChange,
+  say: (line: string) => void,
+): Promise<ProgramUpdate> {
+  const { plan } = change.after;
+  const remains = await readRemains(plan.cluster);
+  const { begun, finished, dockerIds } = await readUpdates(plan.cluster);
+  const isRetry = begun !== finished && change.before?.applied !== undefined;
+  if (isRetry)
+    say(`the last update of ${plan.cluster} did not finish, so its nodes may differ from its plan`);
+  const isDue = begun !== finished || needsSteps(change);
+  const number = isDue ? begun + 1 : begun;
+
+  let hasBegun = false;
+  const cleared = new Map<string, Promise<void>>();
+  const noted: string[] = [];
+  const clear = async (engine: string | undefined): Promise<void> => {
+    for (const name of await removeOrphans(plan.cluster, dockerIds, engine))
+      say(`removed ${name}, which an interrupted update had left`);
+    const network = plan.network ?? bridgeOf(plan);
+    if (network !== undefined) await removeOrphanedNetwork(plan.cluster, network.name, dockerIds, engine);
+  };
+  const clearHost = async (key: string): Promise<void> => {
+    if (hasBegun && !cleared.has(key)) cleared.set(key, onHost(plan, key, clear));
+    await cleared.get(key);
+  };
+  const begin = async (): Promise<void> => {
+    await readyToChange(change, { onProgress: say }).catch(report);
+    hasBegun = true;
+    // The network of a local cluster waits for nothing else.
+    if (plan.network !== undefined) await clearHost(localHost);
+  };
+  return {
+    number,
+    begin: isDue ? begin : undefined,
+    clearHost,
+    async noteContainers(key) {
+      if (!hasBegun) return;
+      noted.push(key);
+      await onHost(plan, key, (engine) => beginCreation(plan, engine));
+    },
+    async containersRecorded() {
+      await Promise.all(noted.map((key) => onHost(plan, key, (engine) => endCreation(plan.cluster, engine))));
+    },
+    async applied(declared, outcome) {
+      const applied = appliedPlan(declared, change.diff.operations, remains, outcome);
+      if (applied === undefined) return undefined;
+      // If the user has gone back to the stored plan, Pulumi sees no reason to undo what a failed upgrade has changed.
+      if (isRetry && hasBegun) {
+        const stuck = await rollOut(located(plan).readiness, { onProgress: say }).catch(report);
+        if (stuck !== undefined) throw refusal(stuck.message);
+      }
+      return { ...applied, update: number };
+    },
+    stored: () => recordProgramPlan(plan),
+  };
+}
+
+/** Whether the change affects a container or its Mesos, or may have to remove an app that Pulumi does not know. */
+function needsSteps({ before, after, diff }: ClusterChange): boolean {
+  return (
+    (before?.plan !== undefined && changingPrograms(before.plan, after.plan).size > 0) ||
+    before?.untrackedApps !== undefined ||
+    diff.changes.some(({ touched }) => touched.some(({ kind }) => kind === "container"))
+  );
+}
+
+function onHost(
+  plan: ClusterPlan,
+  key: string,
+  work: (engine: string | undefined) => Promise<void>,
+): Promise<void> {
+  const hosts = located(plan).hosts.filter((host) => host.key === key);
+  return withHosts(hosts, (links) => work(linkOf(links, key).engine)).catch(report);
+}
+
+/** These steps run after the program has returned, so nothing else can keep the stack trace from the user. */
+function report(error: unknown): never {
+  const expected = expectedFailure(error);
+  throw expected === undefined ? error : refusal(expected.message);
+}

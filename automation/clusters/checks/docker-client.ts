@@ -1,0 +1,176 @@
+import { LABEL } from "../../../plan/labels";
+import { existsSync, realpathSync } from "node:fs";
+import * as path from "node:path";
+import { usesDocker } from "../../../config/compatibility/settings";
+import type { AgentGroupSpec, ClusterSpec } from "../../../config/spec";
+import { imageTraits } from "../../../mesos/images/image-quirks";
+import { isVendor } from "../../../mesos/images/images";
+import type { DockerInputs, PlanInputs, RemoteInputs } from "../../../plan/inputs";
+import { engineSocket, proxyFolder, wantsDockerProxy } from "../../../plan/containers/docker-tasks";
+import { localHost } from "../../../plan/host-choice";
+import { bindMountArgs } from "../../../engine/bind-mount";
+import { docker, DockerError } from "../../../engine/docker";
+import { engineInfo, inspectContainers, listContainers } from "../../../engine/docker-queries";
+import { PreconditionError } from "../../../engine/precondition";
+import type { WorkOptions } from "../../../engine/docker-stream";
+import type { ClusterPlan } from "../../../plan/types";
+import { type ImageOptions, registryOf } from "../images/registry/look-up";
+import { dockerProxyImage } from "../images/sources/docker-proxy";
+import { cgroupViews } from "./cgroup-views";
+import { engineFacts } from "./engine-review";
+import { findEngineSocket } from "./engine-socket";
+
+/** The docker client's path on ssh hosts. */
+const defaultClientPath = "/usr/bin/docker";
+
+/** A group of agents that runs Docker tasks. */
+interface DockerGroup {
+  readonly group: AgentGroupSpec;
+  readonly owner: string;
+}
+
+type EngineInputs = Pick<DockerInputs, "roots" | "clients" | "socket" | "cgroupV2Hosts">;
+
+/**
+ * Collects the host details that agents need to run Docker tasks. Returns undefined if no agent group runs
+ * Docker tasks.
+ * @param deployed the plan of the running cluster, if there is one
+ * @throws PreconditionError if no docker client works in a group's image, or containers cannot reach the
+ * engine
+ */
+export async function dockerInputs(
+  spec: ClusterSpec,
+  { images, remote }: Pick<PlanInputs, "images" | "remote">,
+  deployed: ClusterPlan | undefined,
+  { say, signal }: WorkOptions,
+): Promise<DockerInputs | undefined> {
+  const groups = spec.agents
+    .map((group, g) => ({ group, owner: `agents[${g}]` }))
+    .filter(({ group }) => usesDocker(spec, group));
+  if (groups.length === 0) return undefined;
+  const options = { say, signal, refresh: false, registry: registryOf(spec.registry) };
+  const engines =
+    remote === undefined ? await localEngine(groups, images, options) : remoteEngines(groups, remote);
+  if (engines.cgroupV2Hosts?.length === 0) return engines;
+  return { ...engines, cgroupViews: await cgroupViews(spec, images, deployed, options) };
+}
+
+function remoteEngines(groups: readonly DockerGroup[], { hosts }: RemoteInputs): EngineInputs {
+  const withoutClient = groups.filter(({ group }) => !hasBundledClient(group));
+  return {
+    roots: {},
+    clients: Object.fromEntries(withoutClient.map(({ owner }) => [owner, defaultClientPath])),
+    cgroupV2Hosts: hosts.filter(({ cgroupV2 }) => cgroupV2 === true).map(({ name }) => name),
+  };
+}
+
+/** Caches the local engine's data folder, because `docker info` runs every client plugin and is slow. */
+let dataFolder: string | undefined;
+
+async function localEngine(
+  groups: readonly DockerGroup[],
+  images: PlanInputs["images"],
+  options: ImageOptions,
+): Promise<EngineInputs> {
+  dataFolder ??= (await engineInfo()).DockerRootDir ?? "";
+  const clients: Record<string, string> = {};
+  for (const { group, owner } of groups) {
+    const mounted = await clientFor(group, owner, images[owner]?.id ?? "");
+    if (mounted !== undefined) clients[owner] = mounted;
+  }
+  const withNode = images.dockerProxy ?? (await dockerProxyImage(options));
+  return {
+    roots: { [localHost]: dataFolder },
+    clients,
+    socket: await findEngineSocket(withNode.id, options.signal),
+    cgroupV2Hosts: (await engineFacts()).cgroup === "v2" ? [localHost] : [],
+  };
+}
+
+/**
+ * Whether the running agents should keep mounting the engine's socket directly. This applies to agents that were
+ * created before mesos-matrix introduced Docker proxies. Adding a proxy would recreate those agents and end their
+ * tasks, so a proxy is added only if the user asks for one.
+ */
+export async function keepsEngineSocket(spec: ClusterSpec, say: (line: string) => void): Promise<boolean> {
+  if (!spec.agents.some((group) => wantsDockerProxy(spec, group))) return false;
+  const agents = await listContainers({ label: [`${LABEL.cluster}=${spec.name}`, `${LABEL.role}=agent`] });
+  const inspected = await inspectContainers(agents.map(({ id }) => id));
+  const mounts = inspected.map(({ Mounts }) => Mounts.map(({ Destination }) => Destination));
+  const keeps =
+    mounts.some((paths) => paths.includes(engineSocket)) &&
+    !mounts.some((paths) => paths.includes(proxyFolder));
+  if (keeps) {
+    say(
+      `${spec.name} was created by an earlier release, so its Docker tasks listen on this machine's address rather than their agents'\n` +
+        "up --refresh-images fixes that; it recreates the agents, which ends their tasks",
+    );
+  }
+  return keeps;
+}
+
+/**
+ * Finds a docker client that works in the agent's image. Returns undefined if the image includes a client.
+ * Otherwise returns the path of this machine's client, which is then mounted into the container.
+ */
+async function clientFor(group: AgentGroupSpec, owner: string, image: string): Promise<string | undefined> {
+  const expected = hasBundledClient(group);
+  if (expected || group.image.kind !== "simulator") {
+    const own = await probeClient(image, "docker", []);
+    if (own === undefined) return undefined;
+    if (expected)
+      throw new PreconditionError(`the docker client in the image of ${owner} does not run: ${own}`);
+  }
+  const client = findLocalClient();
+  if (client === undefined) {
+    throw new PreconditionError(
+      `${owner} runs Docker tasks, but there is no docker client in its image or on this machine's PATH\n` +
+        "install one (docker-cli, or the static client from download.docker.com), or use an image that has one",
+    );
+  }
+  const mount = bindMountArgs({ source: client, target: defaultClientPath, readOnly: true });
+  const failure = await probeClient(image, defaultClientPath, mount);
+  if (failure === undefined) return client;
+  throw new PreconditionError(
+    `${owner} runs Docker tasks, but its image has no docker client and cannot run this machine's ${client}: ${failure}\n` +
+      "put the static client from download.docker.com first on PATH, or use an image that has one",
+  );
+}
+
+/** Whether the image is known to include a docker client. Custom images have to be probed. */
+function hasBundledClient({ image, version }: AgentGroupSpec): boolean {
+  if (image.kind === "apache" || image.kind === "clusterd") return true;
+  return isVendor(image.kind) && imageTraits(image.kind, "agent", version).dockerCli;
+}
+
+/**
+ * Remembers which images passed the docker client check. The content behind an image id never changes, so each
+ * image needs to be checked only once.
+ */
+const succeeded = new Set<string>();
+
+/** Tries to run the docker client in a container of the image. Returns the error, or undefined on success. */
+async function probeClient(
+  image: string,
+  client: string,
+  mounts: readonly string[],
+): Promise<string | undefined> {
+  const words = ["run", "--rm", "--network", "none", ...mounts, "--entrypoint", client, image, "--version"];
+  if (succeeded.has(words.join(" "))) return undefined;
+  try {
+    await docker(words, { timeout: 60 });
+    succeeded.add(words.join(" "));
+    return undefined;
+  } catch (error) {
+    if (error instanceof DockerError) return error.message;
+    throw error;
+  }
+}
+
+function findLocalClient(): string | undefined {
+  for (const folder of (process.env.PATH ?? "").split(path.delimiter)) {
+    const file = path.join(folder, "docker");
+    if (path.isAbsolute(folder) && existsSync(file)) return realpathSync(file);
+  }
+  return undefined;
+}

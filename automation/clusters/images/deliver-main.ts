@@ -1,0 +1,58 @@
+import { text } from "node:stream/consumers";
+import { HostError, SshLink } from "../../../engine/ssh/link";
+import type { Reachable } from "../../../engine/ssh/login";
+import { survivingKill } from "../../../engine/survive-kill";
+import { recordedHosts } from "../inventory/host-record";
+import { deliver, deliverFromPeers } from "./deliver";
+import { findImage } from "./engine-images";
+import type { Registry } from "./registry/login";
+
+interface Order {
+  readonly id: string;
+  readonly reference: string;
+  readonly registry?: Registry;
+  readonly host: Reachable;
+  readonly cluster?: string;
+}
+
+/**
+ * The entry point for the Pulumi resource that delivers an image to a host. Reads the image and host from standard
+ * input and writes progress to standard error. Prints the image's id on that host if it differs from the local id.
+ */
+async function main(): Promise<number> {
+  const input = await text(process.stdin);
+  return survivingKill(input, (signal) => carryOut(JSON.parse(input) as Order, signal));
+}
+
+async function carryOut(
+  { id, reference, registry, host, cluster }: Order,
+  signal: AbortSignal,
+): Promise<number> {
+  const say = (line: string): void => void process.stderr.write(`${line}\n`);
+  try {
+    const link = await SshLink.open(host, signal);
+    try {
+      const delivery = { say, signal, registry };
+      const target = { key: host.key, engine: link.engine };
+      const delivered =
+        cluster === undefined || (await findImage(id)) !== undefined
+          ? await deliver({ id, reference }, target, delivery)
+          : await deliverFromPeers({ id, reference }, target, delivery, {
+              peers: recordedHosts(cluster),
+              // Pulumi passes on what this command printed the last time.
+              earlierId: /^sha256:\w+$/.exec(process.env.PULUMI_COMMAND_STDOUT ?? "")?.[0],
+            });
+      if (delivered.id !== id) process.stdout.write(delivered.id);
+    } finally {
+      await link.close();
+    }
+    return 0;
+  } catch (error) {
+    say(error instanceof HostError ? error.message : String(error));
+    return 3;
+  }
+}
+
+void main().then((code) => {
+  process.exitCode = code;
+});

@@ -1,0 +1,143 @@
+import type { ResolvedImage } from "../../../plan/inputs";
+import { PreconditionError } from "../../../engine/precondition";
+import type { SshHostPlan } from "../../../plan/types";
+import { type Engine, onHosts } from "../inventory/all-engines";
+import { buildPrefix } from "./build/docker-build";
+import { findImage, loadedImages } from "./engine-images";
+import { dockerSource } from "../../../engine/docker-source";
+import { type WorkOptions, dockerStream } from "../../../engine/docker-stream";
+import { enginePlatform, samePlatform } from "./platform";
+import type { Registry } from "./registry/login";
+import { findPinned } from "./on-hosts";
+import { measured } from "./transfer-progress";
+import { isConverted } from "./registry/schema-1/converted-name";
+import { pull } from "./registry/pull";
+
+/** A machine whose engine needs an image. */
+export interface ImageHost {
+  /** The host's name, as shown in messages. */
+  readonly key: string;
+  /** The address of the host's Docker engine, in the docker client's format. */
+  readonly engine: string;
+}
+
+/** The image fields that are needed to deliver an image to a host. */
+type Deliverable = Pick<ResolvedImage, "id" | "reference">;
+
+/** Options for delivering images to other hosts. */
+export interface Delivery extends WorkOptions {
+  /** The registry that the host tries to pull from before the image is uploaded. */
+  readonly registry: Registry | undefined;
+  /** The address of the engine that has the image. Default: this machine's. */
+  readonly from?: string | undefined;
+}
+
+/**
+ * How an image was delivered to a host, and its id on that host. The id may differ from the local one if the
+ * host uses another kind of image store.
+ */
+export interface Delivered {
+  readonly how: "present" | "pulled" | "sent";
+  readonly id: string;
+}
+
+/** The timeout for sending one image, in seconds. */
+const sendTimeout = 1800;
+
+/**
+ * Delivers an image to a host's engine, unless the image is already there. The host pulls the image if it can reach the
+ * registry; otherwise this machine uploads it.
+ */
+export async function deliver(image: Deliverable, host: ImageHost, delivery: Delivery): Promise<Delivered> {
+  const { id, reference } = image;
+  const own = await findImage(id, delivery.from);
+  if (own === undefined) throw lost(image);
+  /** Returns the image's id on the host, if the host has this exact image under one of the given names. */
+  const idOnHost = async (names: readonly string[]): Promise<string | undefined> => {
+    for (const name of names) {
+      const onHost = await findImage(name, host.engine);
+      if (onHost !== undefined && (onHost.id === id || onHost.content === own.content)) return onHost.id;
+    }
+    return undefined;
+  };
+  // Ignore the digests of an image that was converted from schema 1, because no registry serves the converted
+  // image.
+  const digests = isConverted(own) ? [] : own.digests;
+  const published = digests.filter((digest) => !digest.startsWith(buildPrefix)).slice(0, 1);
+  const present = await idOnHost([id, reference, ...published]);
+  if (present !== undefined) return { how: "present", id: present };
+  await refuseOtherPlatform(reference, own.platform, host);
+  const say = (line: string): void => delivery.say(`${host.key}: ${line}`);
+  for (const digest of published) {
+    const failure = await pull(digest, delivery.registry, { say, signal: delivery.signal }, host.engine);
+    const pulled = failure === undefined ? await idOnHost([digest]) : undefined;
+    if (pulled !== undefined) return { how: "pulled", id: pulled };
+    say(`its engine cannot pull from the registry (${failure?.engineMessage ?? "it got a different image"})`);
+  }
+  say(`sending ${reference}`);
+  const sent = await idOnHost(await send(image, host, { ...delivery, say }));
+  if (sent !== undefined) return { how: "sent", id: sent };
+  throw new PreconditionError(`host ${host.key} received ${reference}, but its engine does not have it`);
+}
+
+/**
+ * Delivers an image that this machine's engine lacks, because another machine created the cluster. The host keeps the
+ * copy that it has, or gets that of another host.
+ * @param peers the cluster's other hosts
+ * @param earlierId the id that an earlier delivery reported for this host, if any
+ */
+export async function deliverFromPeers(
+  image: Deliverable,
+  host: ImageHost,
+  delivery: Delivery,
+  { peers, earlierId }: { readonly peers: readonly SshHostPlan[]; readonly earlierId: string | undefined },
+): Promise<Delivered> {
+  const present = await findPinned({ ...image, id: earlierId ?? image.id }, host.engine);
+  if (present !== undefined) return { how: "present", id: present.id };
+  for (const peer of peers) {
+    const copy = async ({ engine }: Engine): Promise<Delivered | undefined> => {
+      const found = await findPinned(image, engine);
+      return found && deliver({ ...image, id: found.id }, host, { ...delivery, from: engine });
+    };
+    const { found, unreachable } = await onHosts([peer], copy, false);
+    if (found[0] !== undefined) return found[0];
+    for (const { why } of unreachable) delivery.say(why);
+  }
+  throw lost(image);
+}
+
+function lost({ id, reference }: Deliverable): PreconditionError {
+  return new PreconditionError(
+    `this machine's engine has lost ${reference} (${id})\npass --refresh-images to get it again`,
+  );
+}
+
+async function refuseOtherPlatform(
+  reference: string,
+  own: string,
+  { key, engine }: ImageHost,
+): Promise<void> {
+  const platform = await enginePlatform(engine);
+  if (samePlatform(own, platform)) return;
+  throw new PreconditionError(
+    `host ${key} runs ${platform} containers, but ${reference} is for ${own}\nuse hosts of one architecture`,
+  );
+}
+
+/** Uploads the image, and returns the names under which the host's engine loaded it. */
+async function send(image: Deliverable, { engine }: ImageHost, delivery: Delivery): Promise<string[]> {
+  // Send the image by name if the name still refers to it, because `docker image prune` removes unnamed images.
+  const named = (await findImage(image.reference, delivery.from))?.id === image.id;
+  const name = named ? image.reference : image.id;
+  const saved = dockerSource(["save", name], { engine: delivery.from });
+  const stdin = saved.output.pipe(measured(`sending ${image.reference}`, undefined, delivery.say));
+  const { signal } = delivery;
+  try {
+    return loadedImages(await dockerStream(["load"], { engine, timeout: sendTimeout, signal, stdin }));
+  } catch (error) {
+    const failure = await saved.failure();
+    throw failure === undefined ? error : new Error(`docker save ${name}: ${failure.stderr}`);
+  } finally {
+    saved.end();
+  }
+}

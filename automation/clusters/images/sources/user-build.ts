@@ -1,0 +1,86 @@
+import { lstat, readFile, realpath, stat } from "node:fs/promises";
+import * as path from "node:path";
+import type { OwnImage } from "../../../../config/spec";
+import { PreconditionError } from "../../../../engine/precondition";
+import { contentHash } from "../content-hash";
+import { build, findImage } from "../engine-images";
+import { enginePlatform, samePlatform } from "../platform";
+import { found, type Found, type ImageOptions } from "../registry/look-up";
+import { baseImage } from "../debian-base";
+import { allFiles } from "./build-context";
+
+/** A Dockerfile with this argument gets the name of our Debian image, which exists even without a registry. */
+const baseArgument = "MESOS_MATRIX_DEBIAN";
+
+/**
+ * Builds the user's Dockerfile. The image is reused for as long as that file and the build context are unchanged.
+ * @param listFiles chooses the files that count. A node's image counts all, because another name would replace the node.
+ */
+export async function userBuild(
+  { context, dockerfile = "Dockerfile", args, target }: Extract<OwnImage, { kind: "build" }>,
+  options: ImageOptions,
+  listFiles: (context: string, dockerfile: string) => Promise<string[]> = allFiles,
+): Promise<Found> {
+  const file = path.join(context, dockerfile);
+  if ((await stat(context).catch(() => undefined))?.isDirectory() !== true)
+    throw new PreconditionError(
+      `build: there is no folder ${path.resolve(context)}\ncorrect the path of context:`,
+    );
+  if ((await stat(file).catch(() => undefined))?.isFile() !== true)
+    throw new PreconditionError(
+      `build: there is no ${path.resolve(file)}\nset dockerfile: to its path relative to the context`,
+    );
+  const names = await listFiles(context, file).catch(explainUnreadable);
+  const files = names.map((name) => ({ name, file: path.join(context, name) }));
+  // Docker also reads a Dockerfile that is outside the context, or that a link in it points to.
+  if (!names.includes(path.relative(context, file)) || (await lstat(file)).isSymbolicLink())
+    files.push({ name: dockerfile, file: await realpath(file) });
+  const platform = await otherPlatform(options);
+  const asksForDebian = (await readFile(file, "utf8")).includes(baseArgument) && !(baseArgument in args);
+  const base = asksForDebian ? await baseImage(options, platform) : undefined;
+  const settings = [
+    JSON.stringify(Object.entries(args).sort()),
+    ...(platform === undefined ? [] : [platform]),
+    ...(target === undefined ? [] : [`target ${target}`]),
+    ...(base === undefined ? [] : [base]),
+  ];
+  const hash = await contentHash(files, dockerfile, ...settings).catch(explainUnreadable);
+  const reference = `mesos-matrix/build:${hash}`;
+  const present = options.refresh ? undefined : await findImage(reference);
+  if (present !== undefined) return found(reference, present, "build");
+  options.say(`building ${reference} of ${context}`);
+  const headline = "build: the image cannot be built:";
+  const built = await build(
+    {
+      reference,
+      name: reference,
+      headline,
+      context,
+      dockerfile: file,
+      args,
+      platform,
+      target,
+      base,
+      baseArgument,
+    },
+    options,
+  );
+  return found(reference, built, "build");
+}
+
+function explainUnreadable(error: unknown): never {
+  const { code, path: file = "" } = error as NodeJS.ErrnoException;
+  if (code !== "EACCES") throw error;
+  throw new PreconditionError(
+    `build: ${path.resolve(file)} is in the context, but cannot be read\nmake it readable or move it; a container's or test's build also skips what .dockerignore lists`,
+    { cause: error },
+  );
+}
+
+/** The platform to build for, unless it is the engine's. A local cluster follows `docker build` in the user's shell. */
+async function otherPlatform({
+  platform = process.env.DOCKER_DEFAULT_PLATFORM,
+}: ImageOptions): Promise<string | undefined> {
+  if (platform === undefined || platform === "") return undefined;
+  return samePlatform(platform, await enginePlatform()) ? undefined : platform;
+}

@@ -1,0 +1,93 @@
+import { LABEL } from "../../../plan/labels";
+import { docker } from "../../../engine/docker";
+import { PreconditionError } from "../../../engine/precondition";
+import { labelledClusters } from "./engine-labels";
+import { recordedHosts } from "./host-record";
+import { extendedExpiry } from "./expiry";
+import { holdCluster } from "./holds/hold";
+import { requireOwnEngine } from "./own-engine";
+import { inventory } from "./known-clusters";
+import { changeRecord, isPool, readRecord } from "./cluster-record";
+import { localPlan } from "./deployed";
+
+/**
+ * Records a new expiry as a lease, which is an empty volume with the cluster's labels. A volume is used
+ * because changing a container's labels would mean replacing the container. The volume is visible to every
+ * machine that uses the engine, and is removed with the cluster.
+ */
+async function addLease(
+  name: string,
+  lease: "kept" | "extended",
+  expires: string | undefined,
+): Promise<void> {
+  const cluster = (await labelledClusters()).find((one) => one.name === name);
+  const labels = {
+    [LABEL.cluster]: name,
+    [LABEL.run]: cluster?.run ?? readRecord(name)?.ownership.run ?? "",
+    [LABEL.lease]: lease,
+    ...(expires === undefined ? {} : { [LABEL.expires]: expires }),
+  };
+  const words = Object.entries(labels).flatMap(([key, value]) => ["--label", `${key}=${value}`]);
+  const suffix = lease === "kept" ? lease : `until-${(expires ?? "").replace(/\D/g, "")}`;
+  await docker(["volume", "create", ...words, `${name}-${suffix}`]);
+}
+
+/**
+ * Marks a cluster as deliberately left running by a run. The user is then responsible for removing it.
+ * @param testEnv the test's variables from the matrix file, so that the user can continue testing by hand
+ */
+export async function keepCluster(name: string, testEnv: Readonly<Record<string, string>>): Promise<void> {
+  changeRecord(name, { kept: true, testEnv });
+  if (isHere(name)) await addLease(name, "kept", undefined);
+}
+
+/**
+ * Extends the cluster's lifetime until at least the requested time, `wished`.
+ * @returns the new expiry, or undefined if the cluster never expires
+ * @throws PreconditionError if there is no such cluster, or its machines expire earlier
+ */
+export async function extendCluster(name: string, wished: string): Promise<string | undefined> {
+  using _hold = holdCluster(name, "extension");
+  await requireOwnEngine(name);
+  const cluster = (await inventory()).find((one) => one.name === name);
+  if (cluster === undefined) {
+    throw new PreconditionError(`there is no cluster ${name} on this machine\nsee mesos-matrix ls`);
+  }
+  const end = machinesExpiry(name);
+  if (end !== undefined && wished > end) {
+    throw new PreconditionError(
+      `Google deletes the machines of ${name} at ${end}, and this cannot be changed\nchoose an earlier time, or create a cluster with a longer target.ttl`,
+    );
+  }
+  // Also extend the lifetime of the cloud machines that host the cluster. Otherwise, the machines would be deleted
+  // when their run ends, and the cluster would be lost with them.
+  const machines = readRecord(name)?.hostsFrom;
+  if (machines !== undefined && readRecord(machines) !== undefined) await extendCluster(machines, wished);
+  const expires = extendedExpiry(cluster.expires, wished);
+  if (expires === undefined) return end;
+  changeRecord(name, { extended: expires });
+  if (isHere(name)) await addLease(name, "extended", expires);
+  return expires;
+}
+
+/**
+ * Returns the earliest time at which Google will delete one of the cluster's machines, as an ISO timestamp.
+ * Returns undefined if the machines do not expire.
+ */
+function machinesExpiry(name: string): string | undefined {
+  const stack = readRecord(name)?.hostsFrom ?? name;
+  const record = readRecord(stack);
+  if (isPool(record)) return record?.ownership.expires;
+  // Consider only the hosts in the current plan, because the local record also lists hosts that the cluster no
+  // longer uses.
+  const hosts = new Set(localPlan(stack)?.hosts.map(({ key }) => key));
+  return recordedHosts(stack)
+    .filter(({ key }) => hosts.has(key))
+    .flatMap(({ until = [] }) => until)
+    .sort()[0];
+}
+
+/** Whether the cluster's containers are on the local engine. */
+function isHere(name: string): boolean {
+  return (readRecord(name)?.target ?? "local") === "local";
+}

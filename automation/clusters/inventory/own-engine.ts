@@ -1,0 +1,73 @@
+import { realpathSync } from "node:fs";
+import { clientAddress } from "../../../engine/docker-address";
+import { PreconditionError } from "../../../engine/precondition";
+import { localHost } from "../../../plan/host-choice";
+import { shellWord } from "../../../plan/hosts/shell";
+import { readRecord } from "./cluster-record";
+import { labelledClusters, leftoversOf, type LabelledCluster } from "./engine-labels";
+import { readWarm } from "./warm-record";
+
+/** The address of the selected Docker engine, as a cluster's record stores it. */
+export async function selectedEngine(): Promise<string> {
+  return resolved(await clientAddress());
+}
+
+/**
+ * Returns the address of a local cluster's engine if another one is selected. One engine may have several addresses,
+ * so the selected engine also counts as the cluster's own if it has the cluster's objects.
+ * @param seen the cluster of that name on the selected engine
+ */
+export function otherEngineOf(
+  name: string,
+  selected: string,
+  seen: LabelledCluster | undefined,
+): string | undefined {
+  const record = readRecord(name);
+  const engine = record?.engine ?? readWarm(name)?.engine;
+  if (engine === undefined || resolved(engine) === selected) return undefined;
+  return seen !== undefined && seen.run === record?.ownership.run ? undefined : engine;
+}
+
+/** @throws PreconditionError if the cluster is on another Docker engine than the selected one */
+export async function requireOwnEngine(name: string): Promise<void> {
+  const selected = await selectedEngine();
+  if (otherEngineOf(name, selected, undefined) === undefined) return;
+  const seen = (await labelledClusters()).find((cluster) => cluster.name === name);
+  const engine = otherEngineOf(name, selected, seen);
+  if (engine === undefined) return;
+  throw new PreconditionError(
+    [
+      `${name} is on the Docker engine ${engine}, but ${selected} is selected`,
+      `run this again with DOCKER_HOST=${shellWord(engine)}`,
+      `if that engine is gone for good: mesos-matrix down ${name} --forget-host ${localHost}`,
+    ].join("\n"),
+  );
+}
+
+/** Whether this is a local cluster of an earlier release, which did not record the engine. */
+export function namesNoEngine(name: string): boolean {
+  const record = readRecord(name);
+  return record?.target === "local" && (record.engine ?? readWarm(name)?.engine) === undefined;
+}
+
+/** @throws PreconditionError unless a removal on the selected engine would really remove the cluster */
+export async function requireRemovableHere(name: string): Promise<void> {
+  await requireOwnEngine(name);
+  if (!namesNoEngine(name) || (await leftoversOf(name)).length > 0) return;
+  throw new PreconditionError(
+    [
+      `this Docker engine has nothing of ${name}, and its record names no engine`,
+      "if it runs on another engine, select that one and run this again",
+      `if it is gone: mesos-matrix down ${name} --forget-host ${localHost}`,
+    ].join("\n"),
+  );
+}
+
+/** Follows symbolic links, because tools that provide an engine point /var/run/docker.sock at their own socket. */
+function resolved(address: string): string {
+  try {
+    return address.replace(/^unix:\/\/(\/.+)$/, (_, socket: string) => `unix://${realpathSync(socket)}`);
+  } catch {
+    return address;
+  }
+}

@@ -1,0 +1,78 @@
+// The CLI cannot read the stack of a user's Pulumi program, so the program leaves a copy of each cluster's plan.
+// A copy can outlive its cluster (see hosts/key-removal.ts), so it does not prove that the cluster still exists.
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import * as path from "node:path";
+import { nameRule } from "../../../config/fields/name";
+import { LABEL } from "../../../plan/labels";
+import type { ClusterPlan } from "../../../plan/types";
+import { stackFolder } from "../pulumi/stack-folder";
+import { stateDir } from "../../system/paths";
+import { replaceFile } from "../../system/replace-file";
+import { onEngines } from "./all-engines";
+import { type LabelledCluster, labelledClusters } from "./engine-labels";
+
+/** A cluster of a Pulumi program that exists, or whose hosts cannot all be reached. */
+export interface ProgramCluster {
+  readonly plan: ClusterPlan;
+  /** The parts of the cluster that were found on each engine. */
+  readonly seen: readonly LabelledCluster[];
+  readonly hasUnreachableHost: boolean;
+}
+
+/** Records the plan that a Pulumi program is about to apply. */
+export function recordProgramPlan(plan: ClusterPlan): void {
+  mkdirSync(programFolder(plan.cluster), { recursive: true });
+  replaceFile(fileOf(plan.cluster), JSON.stringify(plan));
+}
+
+export function forgetProgramPlan(name: string): void {
+  if (nameRule(name) === undefined) rmSync(programFolder(name), { recursive: true, force: true });
+}
+
+/** Lists the clusters that programs on this machine have created, including those that were destroyed since. */
+export function programClusterNames(): string[] {
+  const folder = programFolder("");
+  return existsSync(folder) ? readdirSync(folder).sort() : [];
+}
+
+/** Looks for a program's cluster on its engines. */
+export async function findProgramCluster(name: string): Promise<ProgramCluster | undefined> {
+  const plan = programPlan(name);
+  if (plan === undefined) return undefined;
+  const { found, unreachable } = await onEngines(name, ({ engine }) => labelledClusters(engine));
+  const seen = found.flat().filter((one) => one.name === name && one.run === plan.labels[LABEL.run]);
+  const hasUnreachableHost = unreachable.length > 0;
+  return seen.length > 0 || hasUnreachableHost ? { plan, seen, hasUnreachableHost } : undefined;
+}
+
+/**
+ * The folder for a command's temporary files about a cluster. A program's cluster must not get one among the CLI's
+ * stacks, or `gc` would take it for the remains of one.
+ */
+export function workFolder(name: string): string {
+  const isProgram = !existsSync(stackFolder(name)) && existsSync(programFolder(name));
+  return isProgram ? programFolder(name) : stackFolder(name);
+}
+
+/** The folder for the certificates and the key that `env` gives to a shell. */
+export function accessFolder(name: string): string {
+  return path.join(workFolder(name), "access");
+}
+
+function programFolder(name: string): string {
+  return path.join(stateDir(), "programs", name);
+}
+
+export function programPlan(name: string): ClusterPlan | undefined {
+  if (nameRule(name) !== undefined) return undefined;
+  try {
+    const plan = JSON.parse(readFileSync(fileOf(name), "utf8")) as ClusterPlan;
+    return (plan.schema as number) === 1 ? plan : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function fileOf(name: string): string {
+  return path.join(programFolder(name), "plan.json");
+}

@@ -1,0 +1,16 @@
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+
+/** How the creation or update of a stack ended. */
+export type UpOutcome =
+  | {
+      readonly kind: "ready";
+      /** The key of the master that was the leader at the most recent check. */
+      readonly leader?: string | undefined;
+      /** The cluster as it runs, if it had to be planned again because its subnet was taken. */
+      readonly moved?: PreparedCluster;
+    }
+  | {
+      /** `locked` means that another process is working on the stack, so it must not be touched. */
+      readonly kind: "not-ready" | "wrong-version" | "precondition" | "locked" | "error";
+      readonly message: string;
+    };

@@ -1,0 +1,34 @@
+import { errorMessage } from "../../../engine/error-message";
+import { docker } from "../../../engine/docker";
+import { containersIn } from "../../../engine/networks";
+import { leftoversOf } from "../inventory/engine-labels";
+
+/**
+ * Disconnects the user's own containers from the cluster's network, so that the network can be removed. The
+ * containers keep running unless `removeThem` is set.
+ */
+export async function detachOthers(
+  cluster: string,
+  removeThem: boolean,
+  onProgress: (text: string) => void,
+): Promise<void> {
+  const all = await leftoversOf(cluster);
+  const own = new Set(all.filter(({ kind }) => kind === "container").map(({ name }) => name));
+  for (const { name: network } of all.filter(({ kind }) => kind === "network")) {
+    const found = await containersIn(network);
+    for (const other of found.filter((name) => !own.has(name))) {
+      const [words, done] = removeThem
+        ? [["container", "rm", "--force", other], "was removed with it"]
+        : [
+            ["network", "disconnect", "--force", network, other],
+            `was disconnected from it\nto remove it: docker rm --force ${other}`,
+          ];
+      // If the docker command fails, the network is reported later as a leftover resource.
+      const end = await docker(words).then(
+        () => done,
+        (error: unknown) => `could not be disconnected (${errorMessage(error)})`,
+      );
+      onProgress(`the container ${other} is not part of ${cluster}, but was in its network: it ${end}`);
+    }
+  }
+}

@@ -1,0 +1,89 @@
+import type { Stack } from "@pulumi/pulumi/automation";
+import { removeLeftovers } from "../inventory/engine-labels";
+import { PreconditionError } from "../../../engine/precondition";
+import { onEngines } from "../inventory/all-engines";
+import { forgetHosts as forgetRecord, recordedHosts } from "../inventory/host-record";
+import { encryptedState } from "../pulumi/encrypted-state";
+import type { StackState, StateResource } from "../pulumi/state";
+import { COMMAND, typeAndName } from "../../../plan/logical-names";
+
+/**
+ * Removes everything with the cluster's label from the local engine and from its hosts.
+ * @returns descriptions of what could not be removed
+ */
+export async function removeEverywhere(cluster: string): Promise<string[]> {
+  const { found, unreachable } = await onEngines(cluster, async ({ engine, host }) =>
+    (await removeLeftovers(cluster, engine)).map((left) =>
+      host === undefined ? left : `${left} on host ${host.key}`,
+    ),
+  );
+  const left = [
+    ...found.flat(),
+    ...unreachable.map(
+      ({ host: { key }, why }) =>
+        `everything on host ${key}: ${why}\n  run this again when the host is back, or pass --forget-host ${key} if it is gone for good`,
+    ),
+  ];
+  if (left.length === 0) forgetRecord(cluster);
+  return left;
+}
+
+/**
+ * Drops the resources on the given hosts from the stack's state and the cluster's record, so that no later
+ * command tries to connect to those hosts.
+ * @throws PreconditionError if the cluster has no such host
+ */
+export async function forgetHosts(
+  cluster: string,
+  keys: readonly string[],
+  stack: Stack | undefined,
+): Promise<void> {
+  const hosts = recordedHosts(cluster);
+  const unknown = keys.filter((key) => hosts.every((host) => host.key !== key));
+  if (unknown.length > 0) {
+    const known = hosts.map(({ key }) => key).join(", ") || "none";
+    throw new PreconditionError(`${cluster} has no host ${unknown.join(", ")}\nits hosts are ${known}`);
+  }
+  if (stack !== undefined) {
+    const addresses = hosts.filter(({ key }) => keys.includes(key)).map(({ ip }) => ip);
+    const state = await encryptedState(stack);
+    const waits = keys.flatMap((key) => [COMMAND.reachable(key), COMMAND.machine(key)]);
+    const deployment = without(
+      (state.deployment ?? {}) as StackState,
+      ({ urn }) => addresses.some((ip) => isOnHost(ip, urn)) || waits.includes(typeAndName(urn)[1]),
+    );
+    await stack.importStack({ ...state, deployment });
+  }
+  forgetRecord(cluster, keys);
+}
+
+/**
+ * Whether a resource is on a host. Such resources have the host's address in their name:
+ * `master-1@10.0.0.11`, `h1@10.0.0.11-check`.
+ */
+function isOnHost(ip: string, urn: string): boolean {
+  const [, rest] = typeAndName(urn)[1].split(`@${ip}`);
+  return rest !== undefined && !/^[\d.]/.test(rest);
+}
+
+function without(deployment: StackState, gone: (resource: StateResource) => boolean): StackState {
+  const { resources = [] } = deployment;
+  const urns = new Set(resources.filter(gone).map(({ urn }) => urn));
+  const stays = (urn: string): boolean => !urns.has(urn);
+  return {
+    ...deployment,
+    resources: resources
+      .filter(({ urn }) => stays(urn))
+      .map((resource) => ({
+        ...resource,
+        ...(resource.dependencies === undefined ? {} : { dependencies: resource.dependencies.filter(stays) }),
+        ...(resource.propertyDependencies === undefined
+          ? {}
+          : {
+              propertyDependencies: Object.fromEntries(
+                Object.entries(resource.propertyDependencies).map(([name, all]) => [name, all.filter(stays)]),
+              ),
+            }),
+      })),
+  };
+}

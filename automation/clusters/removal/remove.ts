@@ -1,0 +1,52 @@
+import type { Stack } from "@pulumi/pulumi/automation";
+import { PreconditionError } from "../../../engine/precondition";
+import { changeRecord } from "../inventory/cluster-record";
+import { holdCluster, removeStaleHolds } from "../inventory/holds/hold";
+import { namesNoEngine, requireRemovableHere, selectedEngine } from "../inventory/own-engine";
+import { changeWarm } from "../inventory/warm-record";
+import { forgetCluster, takeDown, type DownOptions, type OnProgress } from "./down";
+
+export interface RemoveOptions extends DownOptions {
+  readonly onProgress?: OnProgress;
+  /** The cluster's stack, if the caller has already opened it. */
+  readonly stack?: Stack | undefined;
+}
+
+/**
+ * Removes a cluster with all of its files. Every removal goes through this function. The caller, or the process that it
+ * works for, may already hold the cluster.
+ * @returns descriptions of what could not be removed, which is everything if another process holds the cluster or it
+ * is on another Docker engine
+ */
+export async function removeCluster(name: string, options: RemoveOptions = {}): Promise<string[]> {
+  try {
+    using _hold = holdCluster(name, "removal", { nested: true });
+    return await removeHeld(name, options);
+  } catch (error) {
+    if (error instanceof PreconditionError) return [`all of ${name}: ${error.message}`];
+    throw error;
+  }
+}
+
+/**
+ * Deletes the record and the stack of a local cluster whose engine is out of reach. Its containers, if any, stay. The
+ * caller must hold the cluster for its removal.
+ */
+export async function giveUpCluster(name: string): Promise<void> {
+  await forgetCluster(name, undefined);
+  removeStaleHolds(name);
+}
+
+async function removeHeld(
+  name: string,
+  { onProgress = () => undefined, stack, ...options }: RemoveOptions,
+): Promise<string[]> {
+  await requireRemovableHere(name);
+  // Record where the cluster was found, so that an interrupted removal can be finished after its last object is gone.
+  if (namesNoEngine(name)) changeRecord(name, { engine: await selectedEngine() });
+  // Mark a warm cluster as busy first, so that it counts as dirty if the removal fails halfway.
+  changeWarm(name, { state: "resetting" });
+  const left = await takeDown(name, onProgress, stack, options);
+  removeStaleHolds(name);
+  return left;
+}

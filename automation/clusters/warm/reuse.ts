@@ -1,0 +1,65 @@
+import type { ClusterChange } from "../../../plan/cluster-change";
+import { same } from "../../../plan/changes/same";
+import type { Ownership } from "../../../plan/inputs";
+import type { PreparedCluster } from "../../../plan/prepared-cluster";
+import { readyWithApps, type Progress } from "../change/prove-again";
+import { keepApps } from "../change/apps";
+import { readRecord } from "../inventory/cluster-record";
+import { localPlan } from "../inventory/deployed";
+import { isBusy, readWarm } from "../inventory/warm-record";
+import { isPrecondition } from "../../../engine/precondition";
+import { resetCluster } from "./reset";
+import { signatureOf } from "./signature";
+import { hasCurrentContents } from "./uploads";
+
+/** Plans the cell's cluster as a new cluster with the given name and owner. */
+export type ClusterPlanner = (name: string, ownership: Ownership) => Promise<ClusterChange>;
+
+/**
+ * Checks whether a cell can reuse a warm cluster. It plans the cell under that cluster's name, and returns
+ * undefined if the new plan differs from the cluster's existing plan.
+ * @param seconds the longest time for which the cell may need the cluster
+ */
+export async function matchingChange(
+  name: string,
+  planAs: ClusterPlanner,
+  seconds: number,
+): Promise<ClusterChange | undefined> {
+  const ownership = readRecord(name)?.ownership;
+  // Do not reuse a cluster that could expire before the test ends, because `gc` on any machine that shares the
+  // engine could then remove it.
+  if (ownership?.expires === undefined || Date.parse(ownership.expires) <= Date.now() + seconds * 1000)
+    return undefined;
+  try {
+    const change = await planAs(name, ownership);
+    return same(change.after.plan, localPlan(name)) ? change : undefined;
+  } catch (error) {
+    // Treat a precondition error as a mismatch, such as a change to the configured subnet. A real problem is not
+    // hidden, because the error occurs again when the new cluster is planned.
+    if (isPrecondition(error)) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Verifies that a warm cluster is clean and ready, resetting it first if necessary. The caller must hold it.
+ * @returns the key of the leading master
+ * @throws Error with the reason why the cluster cannot be used
+ */
+export async function readyForTest(cluster: PreparedCluster, progress: Progress): Promise<string> {
+  const { plan } = cluster;
+  const say = (line: string): void => progress.onProgress("ready", line);
+  const record = readWarm(plan.cluster);
+  if (record === undefined || isBusy(record.state)) throw new Error("its last test or reset did not finish");
+  if (!(await hasCurrentContents(cluster))) throw new Error("its secrets or files have changed");
+  const now = record.state === "ready" ? await signatureOf(plan) : undefined;
+  const untouched = now !== undefined && now.signature === record.signature;
+  if (!untouched) say(`resetting ${plan.cluster}`);
+  const leader = untouched
+    ? now.leader
+    : await resetCluster(plan.cluster, { onProgress: say, signal: progress.signal });
+  const problem = untouched ? await keepApps(plan, say) : undefined;
+  if (problem !== undefined) throw new Error(problem);
+  await readyWithApps(cluster, leader, progress);
+  return leader;
+}

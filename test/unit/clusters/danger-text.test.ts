@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import { changeSummary, dangerRefusal, dangerWarning } from "../../../automation/clusters/change/danger-text";
+import { reviewCluster } from "../../../config/compatibility/review";
+import { changesBetween } from "../../../plan/changes/changes";
+import { dangersOf } from "../../../plan/changes/dangers";
+import type { Deployed } from "../../../plan/cluster-change";
+import type { ClusterSpec } from "../../../config/spec";
+import { planCluster } from "../../../plan/cluster";
+import { unresolvedInputs } from "../../../plan/sample-inputs";
+import type { ClusterPlan } from "../../../plan/types";
+import { cluster, clusterFile } from "../config/problems";
+
+const of = (rack: string, more = ""): ClusterSpec =>
+  cluster(clusterFile(`mesos: "1.11.0"\nagents: [{ attributes: { rack: ${rack} } }]${more}`));
+const planOf = (spec: ClusterSpec): ClusterPlan => planCluster(spec, unresolvedInputs(spec));
+
+/**
+ * Builds the input for the warning about a dangerous change. The old cluster has an agent in rack "a", and the new
+ * cluster is described by `spec`.
+ */
+function changeTo(
+  spec: ClusterSpec,
+  tasksAtRisk: readonly string[] = [],
+): Parameters<typeof dangerWarning>[0] {
+  const after = { spec, ownership: unresolvedInputs(spec).ownership, plan: planOf(spec) };
+  const diff = changesBetween(planOf(of("a")), after.plan);
+  return { after, diff, dangers: dangersOf(diff.changes, reviewCluster(spec)), tasksAtRisk };
+}
+
+describe("the warning about a dangerous change", () => {
+  it("explains what the change would do and how to confirm it", () => {
+    const text = dangerWarning(changeTo(of("b"))) ?? "";
+    assert.match(
+      text,
+      /^this change to \S+ is dangerous:\n {2}! running tasks are lost \(.* explain tasks-lost\)\n/,
+    );
+    assert.match(text, /^ {2}agents\[0\]: .*rack:a -> rack:b/m);
+    assert.match(text, /^ {4}agent-1 registers under a new id/m);
+    assert.match(text, /confirm: \[tasks-lost\]/);
+  });
+
+  it("mentions tasks that would be lost, unless the config file accepts their loss", () => {
+    const tasks = ["the framework \u001b[2Jhasty loses 1 task"];
+    for (const textOf of [dangerRefusal, dangerWarning]) {
+      const text = textOf(changeTo(of("a"), tasks)) ?? "";
+      assert.match(text, /^ {2}! the framework .*hasty loses 1 task\n.*confirm: \[tasks-lost\]/m);
+      assert.ok(!text.includes("\u001b"), text);
+      assert.equal(textOf(changeTo(of("a", "\nconfirm: [tasks-lost]"), tasks)), undefined);
+    }
+  });
+
+  it("prints nothing for a harmless change", () => {
+    const change = changeTo(of("a", "\nreadyTimeout: 5m"));
+    assert.deepEqual([dangerRefusal(change), dangerWarning(change)], [undefined, undefined]);
+  });
+});
+
+describe("the summary of a change in a Pulumi program", () => {
+  const before = { applied: planOf(of("a")) } as Deployed;
+
+  it("describes the changes that the warning leaves out", () => {
+    const change = { ...changeTo(of("b", "\nmasters: { flags: { offer_timeout: 9mins } }")), before };
+    const harmless = { ...change, dangers: change.dangers.filter(({ id }) => id === "tasks-lost") };
+    assert.match(changeSummary(harmless) ?? "", /^changes to \S+:\n {2}masters: .*--offer_timeout.*9mins/);
+    assert.doesNotMatch(changeSummary(harmless) ?? "", /rack/);
+    assert.match(changeSummary({ ...change, dangers: [] }) ?? "", /rack:a -> rack:b/);
+  });
+
+  it("names a new cluster's version, and is silent if nothing changes", () => {
+    const change = changeTo(of("a"));
+    assert.match(
+      changeSummary({ ...change, before: undefined }) ?? "",
+      /Mesos 1\.11\.0 with 1 master and 1 agent$/,
+    );
+    assert.equal(changeSummary({ ...change, before }), undefined);
+  });
+});

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { bringUp } from "../../../automation/clusters/change/up";
+import { recordCluster } from "../../../automation/clusters/inventory/cluster-record";
+import { isStillDeployed, localPlan, reconcile } from "../../../automation/clusters/inventory/deployed";
+import type { ClusterChange, Deployed } from "../../../plan/cluster-change";
+import { preparedCluster, type PreparedCluster } from "../../../plan/prepared-cluster";
+import { Scratch } from "../../e2e/harness";
+import { withEnv } from "../../integration/with-env";
+import { agentGroup, clusterSpec, planInputs } from "../fixtures";
+
+describe("concurrent change detection", () => {
+  const withAgents = (count: number): PreparedCluster =>
+    preparedCluster(clusterSpec({ name: "raced", agents: [agentGroup({ count })] }), planInputs());
+  const [first, theirs, ours] = [withAgents(1), withAgents(2), withAgents(3)];
+  const existing: Deployed = {
+    ...reconcile(undefined, { plan: first.plan, applied: false }),
+    ownership: first.ownership,
+  };
+
+  for (const [what, before] of [
+    ["created", undefined],
+    ["changed", existing],
+  ] as const) {
+    it(`refuses a change if another command ${what} the cluster while the change was being planned`, async () => {
+      using scratch = new Scratch();
+      using _env = withEnv({ XDG_STATE_HOME: scratch.path, PULUMI_BACKEND_URL: `file://${scratch.path}` });
+      if (before !== undefined) recordCluster(first);
+      assert.equal(await isStillDeployed("raced", before), true);
+
+      recordCluster(theirs);
+      // Pass a signal that is already aborted, so that no container is created even if the check under test is broken.
+      const options = { signal: AbortSignal.abort(), onProgress: () => undefined };
+      const { up, stack } = await bringUp({ before, after: ours } as ClusterChange, options);
+      assert.deepEqual([up.kind, stack], ["locked", undefined]);
+      assert.match(JSON.stringify(up), /another command changed raced .*run this command again/);
+      assert.equal(localPlan("raced")?.containers.length, theirs.plan.containers.length);
+    });
+  }
+});
