@@ -218,7 +218,7 @@ export default defineConfig({
     // These lock something other than a cluster: an image build, a run's folder, and the caretakers' slots.
     never("automation/clusters/pulumi/plugins.ts", inside("pulumi"), allowing(locking)),
     never("automation/clusters/images/one-builder.ts", inside("images"), allowing(locking)),
-    never("automation/matrix/{run,warm/slots,warm/caretaker-main}.ts", inside("matrix"), allowing(locking)),
+    never("automation/runs/{run,warm/slots,warm/caretaker-main}.ts", inside("matrix"), allowing(locking)),
     // These files may read the state directly. They need resource names, providers and the volume labels that hold a
     // stack's expiry time. These exist even if the stack has no plan yet.
     never(

@@ -15,7 +15,7 @@ import type { UpOutcome } from "./clusters/pulumi/up-outcome";
 import { serveJobs, type JobContext } from "./worker/serve";
 import { expectedFailure } from "../engine/failure";
 import { removeCluster, type RemoveOptions } from "./clusters/removal/remove";
-import { outcomeOf } from "./matrix/cell/judge";
+import { outcomeOf } from "./runs/cell/judge";
 import { ClusterHeldError, holdCluster, workFor } from "./clusters/inventory/holds/hold";
 
 const purposes = { cell: "test", up: "update", hosts: "update", down: "removal" } as const;
@@ -46,7 +46,7 @@ async function work(job: Job, context: JobContext): Promise<Answers[keyof Answer
 async function runJob(job: Job, context: JobContext): Promise<Answers[keyof Answers]> {
   switch (job.kind) {
     case "cell":
-      return (await import("./matrix/cell/run.js")).runCell(job, context);
+      return (await import("./runs/cell/run.js")).runCell(job, context);
     case "up":
       return up(job, context);
     case "hosts":
@@ -107,5 +107,5 @@ function isRoutine(job: Job, answer: Answers[keyof Answers]): boolean {
 serveJobs({
   work,
   isRoutine,
-  preload: () => Promise.all([import("./matrix/cell/run.js"), import("./clusters/change/up.js")]),
+  preload: () => Promise.all([import("./runs/cell/run.js"), import("./clusters/change/up.js")]),
 });

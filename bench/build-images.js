@@ -13,7 +13,7 @@ async function main() {
   const { cells, test } = load("config/load").loadMatrixFile("examples/quickstart.yaml");
   const chosen = cells.map((/** @type {unknown} */ cell, /** @type {number} */ index) => ({ cell, index }));
   const say = (/** @type {string} */ line) => console.error(`${process.uptime().toFixed(1)} s  ${line}`);
-  const { prepareCells } = load("automation/matrix/preparation");
+  const { prepareCells } = load("automation/runs/preparation");
   const { images, recorder } = await prepareCells({ run: "bench", test, cells: chosen }, { say });
   const problem = [...images.values(), recorder?.unavailable].find((one) => typeof one === "string");
   if (problem !== undefined) throw new Error(problem);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { parseMatrix } from "../config/matrix";
-import { runMatrix } from "../automation/matrix/run";
+import { runMatrix } from "../automation/runs/run";
 import { verdictTable } from "../automation/report/formats/table";
 import { sample, type Sample } from "./soak-sample";
 

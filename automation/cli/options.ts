@@ -5,7 +5,7 @@ import { ConfigError } from "../../config/problems/problem";
 import type { Interruption } from "./interruption";
 import { durationRule, parseDuration, ttlRule } from "../../config/fields/duration";
 import type { Rule } from "../../config/problems/fault";
-import { parseShard, type Shard } from "../matrix/shard";
+import { parseShard, type Shard } from "../runs/shard";
 
 /** Runs a command's implementation, which returns the exit code. */
 export type Act = (work: (interruption: Interruption) => Promise<number>) => Promise<void>;

@@ -8,13 +8,13 @@ export type { Endpoints, NodeEndpoint } from "../clusters/access/endpoints";
 export { readMatrixFile, runMatrix, type RunOptions } from "./matrix";
 export { PreconditionError } from "../../engine/precondition";
 export type { CellResult, DrillResult, RunReport, Verdict } from "../report/run-report";
-export type { Selection } from "../matrix/selection";
-export type { Shard } from "../matrix/shard";
+export type { Selection } from "../runs/selection";
+export type { Shard } from "../runs/shard";
 export type {
   ReleasedCell as CellSpec,
   ReleasedEvent as RunEvent,
   ReleasedMatrix as MatrixSpec,
-} from "../matrix/released";
+} from "../runs/released";
 export { ClusterError, withCluster, type RunningCluster, type WithClusterOptions } from "./cluster";
 export { DrillError, type DrillConfig, type DrillOptions } from "./drill";
 export { clusterSpec, matrixSpec, type ClusterConfig, type MatrixConfig } from "./specs";

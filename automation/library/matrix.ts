@@ -1,6 +1,6 @@
 import { loadMatrixFile } from "../../config/load";
-import { asReleased, fromReleased, type ReleasedEvent, type ReleasedMatrix } from "../matrix/released";
-import * as runner from "../matrix/run";
+import { asReleased, fromReleased, type ReleasedEvent, type ReleasedMatrix } from "../runs/released";
+import * as runner from "../runs/run";
 import type { RunReport } from "../report/run-report";
 
 export interface RunOptions extends Omit<runner.RunOptions, "onEvent"> {

@@ -4,7 +4,7 @@ import type { clusterSchema } from "../../config/cluster-schema";
 import type { matrixFileSchema } from "../../config/file-schema";
 import { parseMatrix } from "../../config/matrix";
 import type { ClusterSpec } from "../../config/spec";
-import type { ReleasedMatrix } from "../matrix/released";
+import type { ReleasedMatrix } from "../runs/released";
 
 /** The keys under `cluster:` in a file. */
 export type ClusterConfig = z.input<typeof clusterSchema>;

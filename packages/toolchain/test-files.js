@@ -37,7 +37,7 @@ const slowUnits = [
   "test/unit/config/compatibility/config.test.ts",
   "test/unit/components/apps.test.ts",
   "test/unit/setup/pulumi.test.ts",
-  "test/unit/matrix/bisect.test.ts",
+  "test/unit/runs/bisect.test.ts",
   "test/unit/clusters/housekeeping-commands.test.ts",
   "test/unit/setup/engine.test.ts",
   "test/unit/engine/datagrams.test.ts",

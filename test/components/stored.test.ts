@@ -7,7 +7,7 @@ import * as path from "node:path";
 import { imageRequestKeys } from "../../automation/clusters/images/resolve";
 import { readRecord, recordedPlan } from "../../automation/clusters/inventory/cluster-record";
 import { deployedPlan, reconcile } from "../../automation/clusters/inventory/deployed";
-import { readResults } from "../../automation/matrix/results/previous-runs";
+import { readResults } from "../../automation/runs/results/previous-runs";
 import { jsonReport } from "../../automation/report/formats/json";
 import { changesBetween } from "../../plan/changes/changes";
 import { planAgain, stateOf, storedFile, storedStacks } from "../stored/stacks";

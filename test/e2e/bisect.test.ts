@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Bisection } from "../../automation/matrix/bisect/bisect";
+import type { Bisection } from "../../automation/runs/bisect/bisect";
 import { cli, labelled, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";
 

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import { localBase } from "../../automation/clusters/images/debian-base";
 import { apacheImage } from "../../automation/clusters/images/sources/apache/apache";
-import { readReport } from "../../automation/matrix/results/run-folder";
+import { readReport } from "../../automation/runs/results/run-folder";
 import { docker } from "../../engine/docker";
 import { inOrder } from "../in-order";
 import { addressOf } from "../integration/mesos";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import { pathToFileURL } from "node:url";
-import { readReport } from "../../automation/matrix/results/run-folder";
+import { readReport } from "../../automation/runs/results/run-folder";
 import { copyPulumi } from "../lab/pulumi-copy";
 import { read } from "./ci-examples";
 import { root, Scratch } from "./harness";

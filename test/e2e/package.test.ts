@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { readReport } from "../../automation/matrix/results/run-folder";
+import { readReport } from "../../automation/runs/results/run-folder";
 import { githubLines } from "./ci-examples";
 import { labelled, root, Scratch, uniqueName } from "./harness";
 import { matrixFile } from "./matrix-file";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { writeReports } from "../../automation/matrix/results/run-folder";
+import { writeReports } from "../../automation/runs/results/run-folder";
 import { sampleReport } from "../unit/report/fixtures";
 import { cli, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";

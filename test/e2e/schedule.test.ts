@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync, existsSync } from "node:fs";
 import * as path from "node:path";
-import { beginReports } from "../../automation/matrix/results/run-folder";
+import { beginReports } from "../../automation/runs/results/run-folder";
 import { cellResult, runReport } from "../unit/report/fixtures";
 import { cli, Scratch } from "./harness";
 import { matrixFile } from "./matrix-file";

@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { findEndpoints } from "../../automation/clusters/access/endpoints";
 import { deployedPlan } from "../../automation/clusters/inventory/deployed";
-import { readResults } from "../../automation/matrix/results/previous-runs";
+import { readResults } from "../../automation/runs/results/previous-runs";
 import { localBase } from "../../automation/clusters/images/debian-base";
 import { resolveImages } from "../../automation/clusters/images/resolve";
 import { loadClusterFile } from "../../config/load";

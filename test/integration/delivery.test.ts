@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { deliver, deliverFromPeers } from "../../automation/clusters/images/deliver";
 import { findImage } from "../../automation/clusters/images/engine-images";
 import { resolveImages } from "../../automation/clusters/images/resolve";
-import { prepareCells } from "../../automation/matrix/preparation";
+import { prepareCells } from "../../automation/runs/preparation";
 import type { CellSpec } from "../../config/spec";
 import { docker } from "../../engine/docker";
 import { withLinks } from "../../engine/hosts";

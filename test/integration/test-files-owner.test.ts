@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chownSync, lstatSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { foreignFiles } from "../../automation/matrix/cell/test-files-owner";
+import { foreignFiles } from "../../automation/runs/test/test-files-owner";
 import { Scratch, uniqueName } from "../e2e/harness";
 import { finish } from "../lab/run";
 import { isRoot, needsRoot } from "../needs-root";
@@ -25,7 +25,7 @@ describe("a test that runs in test.image", () => {
     };
     const drop = `process.setgroups([${statSync("/var/run/docker.sock").gid}]); process.setgid(${uid}); process.setuid(${uid});`;
     const program = `
-      const { createTestContainer, removeTestContainer } = require("${require.resolve("../../automation/matrix/cell/test-container")}");
+      const { createTestContainer, removeTestContainer } = require("${require.resolve("../../automation/runs/test/test-container")}");
       ${isRoot ? `${drop} process.env.DOCKER_CONFIG = "${scratch.path}";` : ""}
       createTestContainer(${JSON.stringify(container)}).then(async (created) => {
         try {

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { Interruption } from "../../automation/cli/interruption";
-import { runMatrix } from "../../automation/matrix/run";
+import { runMatrix } from "../../automation/runs/run";
 import { loadMatrixFile } from "../../config/load";
 import { plainView } from "../../automation/cli/progress/plain";
 

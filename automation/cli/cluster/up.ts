@@ -18,7 +18,7 @@ import { isKnown } from "../../clusters/pulumi/backend";
 import { installPlugins } from "../../clusters/pulumi/plugins";
 import { requireEndpoints } from "../../clusters/access/connect";
 import { leftoversOf } from "../../clusters/inventory/engine-labels";
-import { startTest } from "../../matrix/cell/test-start";
+import { startTest } from "../../runs/test/test-start";
 import { requireNeverWarm } from "../../clusters/warm/blueprint";
 import { newOwnership } from "../../clusters/inventory/ownership";
 import { after } from "../../clusters/inventory/expiry";

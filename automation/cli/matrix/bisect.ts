@@ -1,9 +1,9 @@
 import * as path from "node:path";
 import { loadMatrixFile, readConfigText } from "../../../config/load";
-import { bisect, searchName } from "../../matrix/bisect/bisect";
-import { bisectionText } from "../../matrix/bisect/text";
-import { earlierReports } from "../../matrix/bisect/earlier-results";
-import { newestChange } from "../../matrix/bisect/newest-change";
+import { bisect, searchName } from "../../runs/bisect/bisect";
+import { bisectionText } from "../../runs/bisect/text";
+import { earlierReports } from "../../runs/bisect/earlier-results";
+import { newestChange } from "../../runs/bisect/newest-change";
 import type { CellResult, RunReport } from "../../report/run-report";
 import type { ViewOptions } from "../progress/choose";
 import type { Interruption } from "../interruption";

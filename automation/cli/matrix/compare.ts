@@ -6,10 +6,10 @@ import { explainFailure, listChanges } from "../../observation/exchange/differen
 import type { Attempt } from "../../observation/exchange/difference/cases";
 import type { Comparison } from "../../observation/exchange/difference/result";
 import { exchangeFile, readExchange } from "../../observation/exchange/message";
-import { confirmingAttempts, lastAttempt, recordOf } from "../../matrix/results/differences";
-import { runFolders } from "../../matrix/results/previous-runs";
-import { dataFile, readReport } from "../../matrix/results/run-folder";
-import { isPass } from "../../matrix/results/verdicts";
+import { confirmingAttempts, lastAttempt, recordOf } from "../../runs/results/differences";
+import { runFolders } from "../../runs/results/previous-runs";
+import { dataFile, readReport } from "../../runs/results/run-folder";
+import { isPass } from "../../runs/results/verdicts";
 import {
   changeLines,
   comparisonLines,

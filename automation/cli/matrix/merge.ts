@@ -1,9 +1,9 @@
 import { readdirSync } from "node:fs";
 import * as path from "node:path";
 import { ConfigError } from "../../../config/problems/problem";
-import { beginReports, copyCell, readReport, writeReports } from "../../matrix/results/run-folder";
-import { withDifferences } from "../../matrix/results/differences";
-import { mergeReports } from "../../matrix/results/merge";
+import { beginReports, copyCell, readReport, writeReports } from "../../runs/results/run-folder";
+import { withDifferences } from "../../runs/results/differences";
+import { mergeReports } from "../../runs/results/merge";
 import { printReport } from "./report";
 
 export interface MergeCommandOptions {

@@ -1,10 +1,10 @@
 import { amongKnownVersions } from "../../../config/axes/version-order";
 import { findVersion } from "../../../mesos/versions";
-import { nearestPassing } from "../../matrix/results/differences";
-import { runFolderOf } from "../../matrix/results/previous-runs";
-import { isMoot } from "../../matrix/results/verdicts";
-import type { RunOptions } from "../../matrix/run";
-import type { Shard } from "../../matrix/shard";
+import { nearestPassing } from "../../runs/results/differences";
+import { runFolderOf } from "../../runs/results/previous-runs";
+import { isMoot } from "../../runs/results/verdicts";
+import type { RunOptions } from "../../runs/run";
+import type { Shard } from "../../runs/shard";
 import { readWarm } from "../../clusters/inventory/warm-record";
 import type { CellResult, Verdict } from "../../report/run-report";
 import { defaultOut } from "../../system/paths";

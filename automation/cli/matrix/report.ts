@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { htmlReport } from "../../report/formats/html";
-import { readReport, recordsIn } from "../../matrix/results/run-folder";
+import { readReport, recordsIn } from "../../runs/results/run-folder";
 import { jsonReport } from "../../report/formats/json";
 import { junitReport } from "../../report/formats/junit";
 import { commentLimit, markdownReport } from "../../report/formats/markdown";

@@ -1,5 +1,5 @@
 import type { MatrixSpec } from "../../../config/spec";
-import { runMatrix, type RunOptions } from "../../matrix/run";
+import { runMatrix, type RunOptions } from "../../runs/run";
 import type { RunReport } from "../../report/run-report";
 import type { Interruption } from "../interruption";
 import { warn } from "../messages";

@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { printable } from "../../../config/problems/wording";
-import type { Owner } from "../../matrix/watch/change-filter";
-import { type Gap, maxInputFiles, type ProjectWatcher } from "../../matrix/watch/project-files";
+import type { Owner } from "../../runs/watch/change-filter";
+import { type Gap, maxInputFiles, type ProjectWatcher } from "../../runs/watch/project-files";
 
 const maxNamed = 3;
 

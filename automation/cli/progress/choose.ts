@@ -1,6 +1,6 @@
 import { printableLines } from "../../../config/problems/wording";
-import { isoTime, steadyClock } from "../../matrix/results/timeline";
-import type { View } from "../../matrix/events";
+import { isoTime, steadyClock } from "../../runs/results/timeline";
+import type { View } from "../../runs/events";
 import { jsonView } from "./json";
 import { type CellTable, liveView } from "./live";
 import { plainView } from "./plain";

@@ -3,7 +3,7 @@ import type { CellResult } from "../../report/run-report";
 import { reuseMark, standingOf } from "../../report/summary";
 import { duration, oneLine, readableLine } from "../../report/text";
 import type { Phase } from "../../worker/protocol";
-import type { RunEvent, View } from "../../matrix/events";
+import type { RunEvent, View } from "../../runs/events";
 import { Footer, type Terminal } from "./foot";
 import { finishedLine, markOf, retryLine } from "./lines";
 import { clock, secondsSince } from "./status-line";

@@ -1,7 +1,7 @@
 import { readableLine } from "../../report/text";
 import { joinRemedy, printable, printableLines } from "../../../config/problems/wording";
 import type { Phase } from "../../worker/protocol";
-import type { RunEvent, View } from "../../matrix/events";
+import type { RunEvent, View } from "../../runs/events";
 import { finishedLine, retryLine } from "./lines";
 
 /**

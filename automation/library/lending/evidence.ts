@@ -8,7 +8,7 @@ import type { PreparedCluster } from "../../../plan/prepared-cluster";
 import { keepEvidence } from "../../observation/evidence/keep";
 import { learnFromNodes } from "../../observation/evidence/values-on-nodes";
 import { located } from "../../clusters/inventory/host-addresses";
-import { hideInFolder } from "../../matrix/hide-secrets";
+import { hideInFolder } from "../../runs/hide-secrets";
 import { unknownCause } from "../../report/summary";
 import { generatedSecrets, readContents } from "../../system/secrets";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";

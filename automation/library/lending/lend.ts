@@ -12,7 +12,7 @@ import { engineFacts } from "../../clusters/checks/engine-review";
 import { secretsToHide } from "../../clusters/security/keys";
 import { prepareLibmesos } from "../../clusters/checks/libmesos";
 import { listenToEngine } from "../../observation/evidence/engine-events";
-import { startTest } from "../../matrix/cell/test-start";
+import { startTest } from "../../runs/test/test-start";
 import { type Guard, startGuard } from "../../system/guard";
 import { guardedFolder } from "../../system/temp-folders";
 import type { Progress } from "../../worker/protocol";

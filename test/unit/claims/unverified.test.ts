@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { drillResult } from "../../../automation/observation/claims/result";
 import { DrillError, resultOf } from "../../../automation/library/drill";
-import { judgeAttempt } from "../../../automation/matrix/cell/judge";
+import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { junitReport } from "../../../automation/report/formats/junit";
 import { markdownReport } from "../../../automation/report/formats/markdown";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { runReportSchema } from "../../../automation/report/run-report";
 import { standingOf } from "../../../automation/report/summary";
-import { factsOf, plain, strict } from "../matrix/attempt-facts";
+import { factsOf, plain, strict } from "../runs/attempt-facts";
 import { cellResult, runReport } from "../report/fixtures";
 import { framework, scene, task } from "./scene";
 

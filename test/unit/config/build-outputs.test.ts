@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, realpathSync } from "node:fs";
 import * as path from "node:path";
-import { bisect } from "../../../automation/matrix/bisect/bisect";
-import { readReport } from "../../../automation/matrix/results/run-folder";
+import { bisect } from "../../../automation/runs/bisect/bisect";
+import { readReport } from "../../../automation/runs/results/run-folder";
 import { loadMatrixFile, readConfigText } from "../../../config/load";
 import type { MatrixSpec } from "../../../config/spec";
 import { cli, Scratch } from "../../e2e/harness";

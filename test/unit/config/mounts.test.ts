@@ -5,7 +5,7 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mountProblems } from "../../../automation/clusters/hosts/mounts";
-import { allMounts, createArgs } from "../../../automation/matrix/cell/test-container";
+import { allMounts, createArgs } from "../../../automation/runs/test/test-container";
 import { buildContainers } from "../../../config/containers/containers";
 import { loadClusterFile, loadMatrixFile } from "../../../config/load";
 import type { ClusterSpec } from "../../../config/spec";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { flagsInHelp, reviewFlags } from "../../../automation/clusters/images/build-flags";
-import { chooseCells } from "../../../automation/matrix/selection";
+import { chooseCells } from "../../../automation/runs/selection";
 import { parseCluster } from "../../../config/cluster-file";
 import { parseSettings } from "../../../config/settings";
 import type { ClusterSpec } from "../../../config/spec";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fingerprint } from "../../../automation/matrix/results/cell-basics";
+import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { clusterDrills } from "../../../config/drills/drill-spec";
 import { assertRefused, matrix, matrixFile } from "../config/problems";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
-import { forwardMarkerFiles } from "../../../automation/matrix/cell/test-files-copy";
+import { forwardMarkerFiles } from "../../../automation/runs/test/test-files-copy";
 import { until } from "../../integration/until";
 import { FakeDocker } from "../fake-docker";
 

@@ -2,17 +2,17 @@ import assert from "node:assert/strict";
 import { mkdirSync, utimesSync } from "node:fs";
 import * as path from "node:path";
 import { baselineFacts } from "../../../automation/observation/claims/baseline-facts";
-import { previousReport } from "../../../automation/matrix/results/previous-runs";
-import { chooseCells, type Selection } from "../../../automation/matrix/selection";
+import { previousReport } from "../../../automation/runs/results/previous-runs";
+import { chooseCells, type Selection } from "../../../automation/runs/selection";
 import {
   baselineCells,
   cellsAfter,
   familyOf,
   maxSteps,
   planCells,
-} from "../../../automation/matrix/steps/cells";
-import { baselineOf, type Baseline } from "../../../automation/matrix/steps/learn";
-import { fingerprint } from "../../../automation/matrix/results/cell-basics";
+} from "../../../automation/runs/baselines/cells";
+import { baselineOf, type Baseline } from "../../../automation/runs/baselines/learn";
+import { fingerprint } from "../../../automation/runs/results/cell-basics";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, RunReport } from "../../../automation/report/run-report";
 import { momentYaml } from "../../../config/drills/message-moment";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { clusterNotReady } from "../../../automation/drills/moment";
-import { judgeAttempt } from "../../../automation/matrix/cell/judge";
+import { judgeAttempt } from "../../../automation/runs/cell/judge";
 import type { Claim, DrillResult } from "../../../automation/report/run-report";
 import type { DrillOutcome } from "../../../automation/observation/evidence/facts";
-import { factsOf, plain } from "../matrix/attempt-facts";
+import { factsOf, plain } from "../runs/attempt-facts";
 
 const at = "2026-01-01T00:00:00.000Z";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { plannedRun, plannedRunText } from "../../../automation/matrix/dry-run";
+import { plannedRun, plannedRunText } from "../../../automation/runs/dry-run";
 import {
   pipSettings,
   type PipMachine,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { packageRoot } from "../../../automation/system/paths";
-import { cellImages } from "../../../automation/matrix/cell/images";
+import { cellImages } from "../../../automation/runs/attempt/images";
 import { noImage } from "../../../automation/clusters/images/sources/vendor";
 import { remarks } from "../../../automation/report/summary";
 import { reviewCluster } from "../../../config/compatibility/review";

@@ -4,8 +4,8 @@ import fs from "node:fs";
 import * as path from "node:path";
 import tls from "node:tls";
 import { certificateFiles } from "../../../automation/clusters/images/registry/schema-1/credentials";
-import { collectTests } from "../../../automation/matrix/cell/junit-collect";
-import { trackProjectJunit } from "../../../automation/matrix/cell/junit-project";
+import { collectTests } from "../../../automation/runs/junit/junit-collect";
+import { trackProjectJunit } from "../../../automation/runs/junit/junit-project";
 import { Scratch } from "../../e2e/harness";
 import { withEnv } from "../../integration/with-env";
 

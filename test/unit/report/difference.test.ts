@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import * as os from "node:os";
 import * as path from "node:path";
 import { exchangeFile, type Exchange } from "../../../automation/observation/exchange/message";
-import { nearestPassing, withDifferences } from "../../../automation/matrix/results/differences";
-import { readReport } from "../../../automation/matrix/results/run-folder";
-import { RunRecord } from "../../../automation/matrix/results/run-record";
+import { nearestPassing, withDifferences } from "../../../automation/runs/results/differences";
+import { readReport } from "../../../automation/runs/results/run-folder";
+import { RunRecord } from "../../../automation/runs/results/run-record";
 import { verdictTable } from "../../../automation/report/formats/table";
 import type { CellResult, RunReport, Verdict } from "../../../automation/report/run-report";
 import { encrypted } from "../../../automation/report/summary";

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSyn
 import * as os from "node:os";
 import * as path from "node:path";
 import fc from "fast-check";
-import { beginReports, readReport, writeReports } from "../../../automation/matrix/results/run-folder";
+import { beginReports, readReport, writeReports } from "../../../automation/runs/results/run-folder";
 import { jsonReport } from "../../../automation/report/formats/json";
 import { reportJsonSchema, runReportSchema, type RunReport } from "../../../automation/report/run-report";
 import { ConfigError } from "../../../config/problems/problem";

@@ -1,4 +1,4 @@
-import { runExitCode } from "../../../automation/matrix/results/verdicts";
+import { runExitCode } from "../../../automation/runs/results/verdicts";
 import type { CellResult, PhaseSpan, RunReport, Verdict } from "../../../automation/report/run-report";
 
 const begin = Date.UTC(2026, 0, 31, 12);

@@ -6,7 +6,7 @@ import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import fc from "fast-check";
 import { type Exchange, exchangeFile, type Message } from "../../../automation/observation/exchange/message";
-import { writeReports } from "../../../automation/matrix/results/run-folder";
+import { writeReports } from "../../../automation/runs/results/run-folder";
 import { htmlReport } from "../../../automation/report/formats/html";
 import { sequence } from "../../../automation/report/formats/html-sequence";
 import { stepsOf } from "../../../automation/report/formats/html-steps";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { runExitCode } from "../../../automation/matrix/results/verdicts";
+import { runExitCode } from "../../../automation/runs/results/verdicts";
 import { jsonReport } from "../../../automation/report/formats/json";
-import { mergeReports, type Shard } from "../../../automation/matrix/results/merge";
+import { mergeReports, type Shard } from "../../../automation/runs/results/merge";
 import type { RunReport } from "../../../automation/report/run-report";
 import { ConfigError } from "../../../config/problems/problem";
 import { cellResult, sampleReport } from "./fixtures";

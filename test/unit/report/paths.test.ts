@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync } from "node:fs";
 import * as path from "node:path";
 import { likelyCause } from "../../../automation/observation/evidence/causes/table";
-import { writeData, writeReports } from "../../../automation/matrix/results/run-folder";
+import { writeData, writeReports } from "../../../automation/runs/results/run-folder";
 import { cli, Scratch } from "../../e2e/harness";
 import { evidence } from "../evidence/fixtures";
 import { placedCell, runReport } from "./fixtures";

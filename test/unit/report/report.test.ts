@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { cellName } from "../../../automation/system/names";
-import { runExitCode } from "../../../automation/matrix/results/verdicts";
+import { runExitCode } from "../../../automation/runs/results/verdicts";
 import { verdictTable } from "../../../automation/report/formats/table";
 import { printable } from "../../../config/problems/wording";
 import { cellResult as cell, runReport } from "./fixtures";

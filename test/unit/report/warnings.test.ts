@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { combineAttempts } from "../../../automation/matrix/results/verdicts";
+import { combineAttempts } from "../../../automation/runs/results/verdicts";
 import { runReportSchema, type WarningId } from "../../../automation/report/run-report";
 import { remarks } from "../../../automation/report/summary";
 import { warningFields, warningsOf } from "../../../automation/report/warnings";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { stringify } from "yaml";
-import { judgeRefused, runExitCode } from "../../../../automation/matrix/results/verdicts";
+import { judgeRefused, runExitCode } from "../../../../automation/runs/results/verdicts";
 import { verdictTable } from "../../../../automation/report/formats/table";
 import { planned } from "../../../../automation/cli/info/plan";
 import { clusterNotes, matrixNotes } from "../../../../plan/notes";

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { runMatrix } from "../../../../automation/matrix/run";
+import { runMatrix } from "../../../../automation/runs/run";
 import type { RunReport } from "../../../../automation/report/run-report";
-import type { RunEvent } from "../../../../automation/matrix/events";
+import type { RunEvent } from "../../../../automation/runs/events";
 import { matrix, matrixFile } from "../problems";
 
 const refusedFile = matrixFile(

@@ -1,0 +1,61 @@
+import { addAbortListener } from "node:events";
+import type { Phase, Progress } from "../../worker/protocol";
+import { hideInProgress } from "../hide-secrets";
+import type { Stage } from "../scheduling/next-step";
+import type { PreparedRun } from "../prepare-run";
+import type { QueuedMatrixCell } from "../scheduling/queued-cells";
+import type { Turn } from "../scheduling/schedule";
+
+export interface AttemptProgress extends Disposable {
+  /** Aborts if the run is interrupted, or no longer needs this cell. */
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: Progress) => void;
+}
+
+const stages: Readonly<Record<Phase, Stage>> = {
+  images: "starting",
+  create: "starting",
+  ready: "starting",
+  turn: "waiting",
+  test: "testing",
+  destroy: "removing",
+};
+
+/** Passes an attempt's progress on to the scheduler and the run's observers. Its phase decides what may stop it. */
+export function followAttempt(
+  run: PreparedRun,
+  { displayName, overlap }: QueuedMatrixCell,
+  turn: Turn,
+): AttemptProgress {
+  const { warm, options } = run;
+  const stop = new AbortController();
+  const listeners = new Map<AbortSignal, Disposable>();
+  const stopOn = (cause: AbortSignal): void => {
+    if (listeners.has(cause)) return;
+    listeners.set(
+      cause,
+      addAbortListener(cause, () => stop.abort()),
+    );
+  };
+  // Let a warm cluster finish starting, because the next run needs it.
+  if (warm === undefined) stopOn(turn.skipped);
+  let isTesting = false;
+  return {
+    signal: AbortSignal.any([options.signal, stop.signal]),
+    onProgress: (news) => {
+      turn.enter(stages[news.phase]);
+      if (news.phase === "turn") stopOn(turn.skipped);
+      if (news.phase === "test" && !isTesting) {
+        isTesting = true;
+        stopOn(options.superseded);
+        // Otherwise, the next cell may well find this worker idle.
+        const needsSpare = overlap !== "none" && warm === undefined && options.keep !== "always";
+        if (needsSpare && !options.signal.aborted) run.workers.addSpare(turn.queued(), run.room.slots);
+      }
+      const shown = hideInProgress(news, run.filter);
+      if (shown.warning === true) run.note(`${displayName}: ${shown.text}`);
+      else run.emit({ ...shown, kind: "phase", cell: displayName });
+    },
+    [Symbol.dispose]: () => listeners.forEach((listener) => listener[Symbol.dispose]()),
+  };
+}

@@ -1,0 +1,115 @@
+import { expectedFailure, failureMessage } from "../../../engine/failure";
+import type { SecretFilter } from "../../../plan/hidden/filter";
+import { secretsToHide } from "../../clusters/security/keys";
+import type { TestEvidence } from "../../observation/evidence/evidence";
+import { TestLines } from "../../observation/evidence/test-lines";
+import type { Recording } from "../../observation/exchange/recording";
+import { intendedFaults } from "../../clusters/inventory/fault-log";
+import type { Build } from "../../report/run-report";
+import type { Warning } from "../../report/warnings";
+import type { AttemptFacts } from "../../observation/evidence/facts";
+import type { CellJob } from "../../worker/protocol";
+import type { UpOutcome } from "../../clusters/pulumi/up-outcome";
+import type { JobContext } from "../../worker/serve";
+import { reportedBuilds } from "./builds";
+import { watchCrashLoops } from "./crash-loop-watch";
+import type { CellDrill } from "./drill";
+import { runTest } from "../test/test";
+import { type StartedTest, startTest } from "../test/test-start";
+import { upgradeDuringTest } from "./upgrade";
+import { hasUserContainers, observeAfterTest } from "./user-containers";
+
+/** The results of a cell's test phase. */
+export interface Tested {
+  readonly facts: Omit<AttemptFacts, "interrupted" | "engineStop">;
+  readonly builds: readonly Build[];
+  readonly warnings: readonly Warning[];
+  readonly evidence?: TestEvidence;
+  /** A drill's gate, which is to stay until the evidence has been collected. */
+  readonly gate?: AsyncDisposable | undefined;
+}
+
+interface TestContext extends JobContext {
+  readonly up: UpOutcome & { readonly kind: "ready" };
+  readonly secrets: SecretFilter;
+  readonly recording: Recording | undefined;
+}
+
+/** Runs the test on a cluster that is ready, with the cell's upgrade or drill alongside it. */
+export async function testCluster(job: CellJob, context: TestContext): Promise<Tested> {
+  const { up, signal, progress, secrets, recording } = context;
+  const { plan } = job.change.after;
+  const news = (text: string): void => progress("test", text);
+  news("");
+  const [reported] = await Promise.all([reportedBuilds(plan), recording?.begin()]);
+  // A drill at a message may strike while the user's containers start.
+  const faultsSince = new Date().toISOString();
+  let drilling: CellDrill | undefined;
+  let withContainers: StartedTest | undefined;
+  let failure: UpOutcome | undefined;
+  try {
+    secrets.declare(await secretsToHide(plan));
+    drilling =
+      job.drill &&
+      (await (await import("./drill.js")).drillDuringTest(job, job.drill, { signal, say: news, recording }));
+    const observesContact = job.test.framework !== false;
+    const how = { isFresh: true, observesContact, signal, say: news, afterFault: drilling?.afterFault };
+    if (hasUserContainers(plan)) withContainers = await startTest(plan, how);
+    failure = withContainers?.failure;
+  } catch (error) {
+    failure = failed(error);
+  }
+  using _withContainers = withContainers;
+  if (failure !== undefined)
+    return { facts: { up: failure, drill: await drilling?.end() }, ...reported, gate: drilling?.gate };
+  const started = new Date().toISOString();
+  const output = new TestLines();
+  const upgrading = job.upgrade && upgradeDuringTest({ ...job, upgrade: job.upgrade }, signal, news);
+  let ran: Pick<AttemptFacts, "up" | "test">;
+  try {
+    using _loops = watchCrashLoops(recording, plan, (text) => context.warn("test", text));
+    const test = await runTest(job, {
+      signal,
+      onStart: drilling?.begin,
+      secrets,
+      recording,
+      started: withContainers,
+      leader: up.leader,
+      onLine: (line) => output.add(line),
+      onLines: (batch) => progress("test", batch.lines.at(-1) ?? "", batch),
+    });
+    ran = { up, test };
+  } catch (error) {
+    ran = { up: failed(error) };
+  }
+  const ended = new Date().toISOString();
+  const upgrade = await upgrading?.end();
+  const drill = await drilling?.end();
+  const upgraded = upgrade?.over === true ? await reportedBuilds(plan, job.upgrade?.images) : undefined;
+  const { command } = job.test;
+  const faults = intendedFaults(plan.cluster, faultsSince);
+  // The evidence of a test that failed covers the containers.
+  const mayPass = ran.test?.code === 0 && !signal.aborted;
+  const after =
+    withContainers !== undefined && mayPass ? { containers: await observeAfterTest(plan, faults) } : {};
+  return {
+    facts: { ...ran, upgrade, drill, ...after },
+    builds: [...reported.builds, ...(upgraded?.builds ?? [])],
+    warnings: [...reported.warnings, ...(upgraded?.warnings ?? [])],
+    gate: drilling?.gate,
+    evidence: {
+      command,
+      started,
+      ended,
+      outcome: ran.test,
+      drill: drill?.result,
+      faults,
+      lines: output.lines(),
+    },
+  };
+}
+
+function failed(error: unknown): UpOutcome {
+  const kind = expectedFailure(error)?.kind === "precondition" ? "precondition" : "error";
+  return { kind, message: failureMessage(error) };
+}

@@ -1,0 +1,119 @@
+import type { ClusterSpec, MatrixSpec, TestSpec } from "../../config/spec";
+import { cellNotes } from "../../plan/notes";
+import { requireOpenssl } from "../clusters/security/authority";
+import { reviewCellsForLocalEngine } from "../clusters/checks/engine-review";
+import { subnetCapacity } from "../clusters/checks/subnet";
+import { installPlugins } from "../clusters/pulumi/plugins";
+import { inspectCertificates } from "../system/certificates";
+import { machineCapacity, runCapacity } from "../clusters/checks/capacity";
+import { hostsProgram, makePools, type Pool } from "./machines";
+import type { Capacity } from "../clusters/checks/capacity";
+import { longestFirst } from "./scheduling/order";
+import { overlapOf } from "./scheduling/overlap";
+import { prepareCells, type Preparation } from "./preparation";
+import type { Run } from "./run-context";
+import { testSlots } from "./scheduling/schedule";
+import type { ChosenCell } from "./selection";
+import { buildTest } from "./test/test-build";
+import { WarmClusters } from "../clusters/warm/warm-clusters";
+
+/** A run whose first cell can start. Its `cells` have been read again after the build, and checked against the engine. */
+export interface PreparedRun extends Run {
+  readonly test: TestSpec;
+  /** The images and libraries of the cells, by their index in `cells`. */
+  readonly images: Preparation;
+  readonly warm: WarmClusters | undefined;
+  /** The cloud machines that the cells share. */
+  readonly pools: readonly Pool[];
+  readonly room: Room;
+}
+
+interface Room extends Capacity {
+  /** How many clusters fit into `target.subnet`. */
+  readonly clusters: number;
+  /** How many tests could run at once if only the machine limited them. */
+  readonly machineSlots: number;
+  /** How many processors the engine has, if that is known. */
+  readonly processors?: number | undefined;
+}
+
+/**
+ * Builds the test, checks the prerequisites, and prepares what the first cell needs. It creates no cluster. Disposing of
+ * the result starts the resets of the warm clusters, which must not happen beside a drill.
+ */
+export async function prepareRun(run: Run): Promise<PreparedRun & Disposable> {
+  const { id, matrix, options, record, filter, note } = run;
+  const { signal, giveUp } = options;
+  const say = (text: string): void => run.emit({ kind: "images", text });
+  const how = { say, signal, refresh: options.refreshImages };
+  for (const text of matrix.notes ?? []) note(text);
+  await requireOpenssl(clustersOf(run.cells));
+  await buildTest(matrix.test, record.out, { ...how, filter });
+  if (matrix.test.build !== undefined) await options.onBuilt?.();
+  const { test, chosen } = afterBuild(matrix, run.cells);
+  const cells = await reviewCellsForLocalEngine(chosen);
+  for (const text of cellNotes(cells.map(({ cell }) => cell))) note(text);
+  for (const text of inspectCertificates(clustersOf(cells)).warnings) note(text);
+
+  // Take the target from the first cell that will run, because all cells have the same target.
+  const target = clustersOf(cells)[0]?.target;
+  const warm = await openWarmClusters(run, test, target);
+  const clusters = await subnetCapacity(target, warm?.idleSubnets());
+  const named = cells.map((one) => ({ ...one, displayName: one.cell.displayName }));
+  const inOrder = longestFirst(named, options.timings, options.first);
+  // A build cannot be paused, so it must be over before a cell starts that allows no work ahead of time.
+  const onlyFirst = cells.every(({ cell }) => overlapOf(cell, options.lookAhead) === "ahead");
+  const images = await prepareCells({ run: id, test, cells: inOrder, onlyFirst }, how);
+  // Another program for the machines does not need Google's plugins.
+  if (target !== undefined)
+    await installPlugins(options.hostsProgram === undefined ? [target.kind] : [], how);
+  record.imagesReady();
+
+  const startable = inOrder.flatMap(({ cell, index }) =>
+    cell.refused.length > 0 || typeof images.images.get(index) === "string" ? [] : cell,
+  );
+  const machine = await runCapacity(options.concurrency, startable[0]?.cluster.target);
+  const slots = Math.min(machine.slots, clusters, testSlots(test));
+  const memory = warm?.memory ?? machine.memory;
+  const room = { ...machine, memory, slots, clusters, machineSlots: machine.slots };
+  const program = options.hostsProgram ?? hostsProgram;
+  const pools = await makePools(startable, { matrix: matrix.name, run: id, program, say, signal, giveUp });
+  return { ...run, cells, test, images, warm, pools, room, [Symbol.dispose]: () => warm?.close() };
+}
+
+async function openWarmClusters(
+  { matrix, cells, options, note }: Run,
+  test: TestSpec,
+  target: ClusterSpec["target"] | undefined,
+): Promise<WarmClusters | undefined> {
+  if (!options.reuse || target === undefined) return undefined;
+  if (target.kind !== "local") {
+    note("only clusters on this machine can be reused; every cell gets a new one");
+    return undefined;
+  }
+  return WarmClusters.open({
+    matrix: matrix.name,
+    test,
+    idleTimeout: options.idleTimeout,
+    freeMemory: machineCapacity("auto").memory,
+    onNote: note,
+    defersResets: cells.some(({ cell }) => cell.drill !== undefined),
+  });
+}
+
+function clustersOf(cells: readonly ChosenCell[]): ClusterSpec[] {
+  return cells.flatMap(({ cell }) => (cell.refused.length === 0 ? [cell.cluster] : []));
+}
+
+/** Reads the files of the test and the chosen cells again, because the build may have created or changed them. */
+function afterBuild(
+  matrix: MatrixSpec,
+  cells: readonly ChosenCell[],
+): { readonly test: TestSpec; readonly chosen: readonly ChosenCell[] } {
+  const before = { ...matrix, cells: cells.map(({ cell }) => cell) };
+  const built = matrix.afterBuild?.(before) ?? before;
+  return {
+    test: built.test,
+    chosen: cells.map(({ cell, index }, i) => ({ cell: built.cells[i] ?? cell, index })),
+  };
+}

@@ -1,0 +1,106 @@
+import * as path from "node:path";
+import type { CellResult } from "../report/run-report";
+import { defaultOut } from "../system/paths";
+import type { RunEvent } from "./events";
+import type { Timings } from "./scheduling/order";
+import type { LookAhead } from "./scheduling/overlap";
+import type { Selection } from "./selection";
+import { defaultIdleTimeout } from "../clusters/warm/policy";
+
+export interface RunOptions {
+  /** The command that repeats the run with a retry. Reports show it beside a lead. */
+  readonly confirm?: string | undefined;
+  /** Which cells to run. Defaults to all. */
+  readonly select?: Selection;
+  /**
+   * How many tests run at once. The default, `auto`, runs one per CPU. Fewer run if there is not enough free
+   * memory.
+   */
+  readonly concurrency?: number | "auto";
+  /**
+   * When the next cells' images and clusters are prepared while tests run. The default, `auto`, needs idle processors.
+   * With `never`, a cell starts only when an earlier one's cluster is gone.
+   */
+  readonly lookAhead?: LookAhead | undefined;
+  /**
+   * The cells' durations in earlier runs, used to start the slowest cells first. By default, cells run in file
+   * order.
+   */
+  readonly timings?: Timings;
+  /** The display names of cells that start before all others. */
+  readonly first?: ReadonlySet<string>;
+  /** How many times a cell that did not pass is retried, on a new cluster. Defaults to 0. */
+  readonly retries?: number;
+  /** Which clusters to keep after their cells finish. Defaults to `never`. */
+  readonly keep?: "never" | "on-failure" | "always";
+  /**
+   * Whether to reset each cell's cluster and keep it for the next run of that cell. Only for local clusters.
+   */
+  readonly reuse?: boolean;
+  /** How many seconds an unused cluster is kept if `reuse` is set. Defaults to 30 minutes. */
+  readonly idleTimeout?: number | undefined;
+  /** Whether to stop starting new cells after a cell does not pass. Running cells still finish. */
+  readonly failFast?: boolean;
+  /**
+   * Whether the run fails if a cell is flaky, untested or unverified, passes despite failed test cases, or is
+   * refused by a compatibility rule.
+   */
+  readonly strict?: boolean;
+  /**
+   * Earlier results of the same test, for a run that repeats only some cells. If one of them had a framework, a
+   * cell that passes without one is marked as untested. Defaults to the cells of `select.failedIn`.
+   */
+  readonly earlier?: readonly CellResult[];
+  /** Whether to check registries again for images that the engine already has. */
+  readonly refreshImages?: boolean;
+  /** The output folder, which gets one subfolder per run. Defaults to `.mesos-matrix/runs`. */
+  readonly out?: string;
+  /** The module whose `makeHosts` creates the machines for `target: gcp`. Only tests override it. */
+  readonly hostsProgram?: string;
+  readonly onEvent?: (event: RunEvent) => void;
+  /** Called with the run's own folder, before anything is written to it. */
+  readonly onFolder?: ((folder: string) => void) | undefined;
+  /** Called when `test.build` has succeeded. The run waits for it before reading the files that the matrix names. */
+  readonly onBuilt?: () => Promise<void>;
+  /** When this signal aborts, the run stops starting cells, cleans up and reports. */
+  readonly signal?: AbortSignal;
+  /**
+   * When this signal aborts, the run stops the running tests and skips the cells that have not started.
+   * Clusters that are being created are allowed to finish starting.
+   */
+  readonly superseded?: AbortSignal;
+  /** When this signal aborts, the run stops immediately, without cleaning up. */
+  readonly giveUp?: AbortSignal;
+}
+
+type WithoutDefault = "confirm" | "hostsProgram" | "onFolder" | "onBuilt";
+
+/** A run's options, with their defaults. */
+export type RunSettings = Pick<RunOptions, WithoutDefault> & {
+  readonly [Key in Exclude<keyof RunOptions, WithoutDefault>]: NonNullable<RunOptions[Key]>;
+};
+
+export function withDefaults(options: RunOptions): RunSettings {
+  const never = new AbortController().signal;
+  return {
+    ...options,
+    select: options.select ?? {},
+    concurrency: options.concurrency ?? "auto",
+    lookAhead: options.lookAhead ?? "auto",
+    timings: options.timings ?? new Map<string, number>(),
+    first: options.first ?? new Set<string>(),
+    retries: options.retries ?? 0,
+    keep: options.keep ?? "never",
+    reuse: options.reuse ?? false,
+    idleTimeout: options.idleTimeout ?? defaultIdleTimeout,
+    failFast: options.failFast ?? false,
+    strict: options.strict ?? false,
+    earlier: options.earlier ?? options.select?.failedIn?.cells ?? [],
+    refreshImages: options.refreshImages ?? false,
+    out: path.resolve(options.out ?? defaultOut),
+    onEvent: options.onEvent ?? (() => undefined),
+    signal: options.signal ?? never,
+    superseded: options.superseded ?? never,
+    giveUp: options.giveUp ?? never,
+  };
+}

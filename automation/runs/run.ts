@@ -1,0 +1,119 @@
+// A run, from top to bottom. cell/attempt.ts continues with one cell, and cell/run.ts with that cell's worker.
+import { addAbortListener } from "node:events";
+import { ConfigError } from "../../config/problems/problem";
+import type { MatrixSpec } from "../../config/spec";
+import { errorMessage } from "../../engine/error-message";
+import { isPrecondition } from "../../engine/precondition";
+import { LABEL } from "../../plan/labels";
+import { listenToEngine } from "../observation/evidence/engine-events";
+import type { CellResult, RunReport } from "../report/run-report";
+import { endSparedProcesses } from "../system/leftover-processes";
+import { attemptCell } from "./attempt/attempt";
+import { watchLoad } from "./scheduling/load";
+import { removePools } from "./machines";
+import { soonestReady } from "./scheduling/order";
+import { prepareRun, type PreparedRun } from "./prepare-run";
+import { judgeImages, queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
+import { steadyClock } from "./results/timeline";
+import type { PlannedCells } from "./run-cell";
+import { openRun } from "./run-context";
+import type { RunOptions } from "./run-options";
+import { scheduleCells, testSlots, type Work } from "./scheduling/schedule";
+import { forBaselines, readBaselines, withBaselineEvidence } from "./baselines/baseline-runs";
+import { baselineCells, planCells, type Baselines } from "./baselines/cells";
+import { hideInRun } from "./hide-secrets";
+
+export type { RunOptions };
+
+/**
+ * Runs the cells of a matrix, each in its own stack. A worker process runs one cell at a time. Reports are always
+ * written to `<out>/<run>/`, even if the run fails or is interrupted.
+ * @throws ConfigError if no cell is selected, or a file is missing or invalid after `test.build`
+ * @throws PreconditionError if a prerequisite is missing; this is checked before any cluster is created
+ */
+export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): Promise<RunReport> {
+  await using opened = await openRun(matrix, options);
+  try {
+    using run = await prepareRun(opened);
+    try {
+      const baselines = await runBaselines(run);
+      await runCells(run, planCells(matrix, run.cells, baselines, run.options.select));
+    } finally {
+      await tidyUp(run);
+    }
+    return run.record.end();
+  } catch (error) {
+    const exitCode = isPrecondition(error) ? 3 : error instanceof ConfigError ? 2 : 1;
+    opened.record.abandon(`not started: ${errorMessage(error)}`, exitCode);
+    throw error;
+  }
+}
+
+/** Runs the test twice without a fault, for the cells whose drill is at a message. */
+async function runBaselines(run: PreparedRun): Promise<Baselines> {
+  const planned = baselineCells(run.cells);
+  if (planned.total === 0) return new Map();
+  const withoutFault = forBaselines(run);
+  await runCells(withoutFault, planned);
+  return readBaselines(withoutFault, planned, run.options.strict);
+}
+
+/** Gives every cell a result, and adds it to the run's record. */
+async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> {
+  const { record, images, warm, room, options } = run;
+  const cells = queueCells(run, planned);
+  record.expect(
+    cells.map(({ about }) => about),
+    planned.total,
+  );
+  noteLimits(run, cells.length);
+  new Set(cells.flatMap(({ cell }) => cell.omittedSteps ?? [])).forEach((text) => run.note(text));
+  run.emit({ kind: "started", run: run.id, total: cells.length, slots: room.slots });
+  const noteUntested = (untested: readonly CellResult[]): void => {
+    for (const { displayName } of untested)
+      run.note(`${displayName} may not have been tested: no framework contacted Mesos`);
+  };
+  using _framework = addAbortListener(run.frameworkSeen.signal, () => noteUntested(record.sawFramework()));
+  let preparing = 0;
+  const work: Work<QueuedMatrixCell> = {
+    prepare: async ({ cell, source }) => {
+      preparing++;
+      const found = await images.prepare({ cell, index: source }).finally(() => preparing--);
+      if (found !== undefined) record.imagesReady();
+      if (preparing === 0) run.emit({ kind: "prepared" });
+      return judgeImages(found);
+    },
+    attempt: (cell, number, turn) => attemptCell(run, cell, number, turn),
+    onResult: (result, { cell }) => {
+      const { judged, untested } = record.add(withBaselineEvidence(result, cell.obstacle, record.out));
+      if (result.started !== null) endSparedProcesses(record.finishedClusters());
+      run.emit({ kind: "finished", result: judged });
+      noteUntested(untested);
+    },
+    failedSince: () => record.results().find(({ verdict }) => verdict === "failed")?.displayName,
+    choose: warm && ((waiting) => soonestReady(waiting, warm.waits(), options.first)),
+    watchLoad: (onLoad) => watchLoad(options.lookAhead, room.processors, onLoad),
+    clock: steadyClock,
+  };
+  const engine = listenToEngine(`${LABEL.run}=${run.id}`, record.out);
+  await scheduleCells(cells, { ...options, room }, work).finally(() => engine.stop());
+}
+
+/** Hides the values that later cells have revealed in what earlier ones wrote, and removes the run's machines. */
+async function tidyUp(run: PreparedRun): Promise<void> {
+  await run.images.close();
+  for (const record of run.records) {
+    for (const changed of hideInRun(record.out, record.results(), run.filter, run.test.junit))
+      record.add(changed);
+    if (record !== run.record) record.end();
+  }
+  const kept = run.record.results().some((result) => result.kept);
+  run.record.leave(await removePools(run.pools, kept, { say: run.note, giveUp: run.options.giveUp }));
+}
+
+function noteLimits({ test, room, note }: PreparedRun, cells: number): void {
+  const possible = Math.min(room.machineSlots, cells);
+  if (testSlots(test) < possible) note("the cells take turns, because test.parallel is false");
+  if (room.clusters < possible)
+    note(`target.subnet has room for only ${room.clusters} of the cells at a time`);
+}

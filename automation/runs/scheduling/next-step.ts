@@ -1,0 +1,127 @@
+// The scheduler's decisions. They are pure, and schedule.ts carries them out.
+import type { Capacity, Needs } from "../../clusters/checks/capacity";
+
+/**
+ * Which work on a cell's cluster may happen outside its turn: its start (`ahead`) and its removal, only its `removal`,
+ * or `none`. No cluster starts ahead while there is one that may not.
+ */
+export type Overlap = "ahead" | "removal" | "none";
+
+/** A cell's current activity. It has a cluster from `starting` on. */
+export type Stage = "unprepared" | "preparing" | "queued" | "starting" | "waiting" | "testing" | "removing";
+
+/** A cell without a result. */
+export interface Job extends Needs {
+  readonly overlap: Overlap;
+  readonly stage: Stage;
+  /** When the stage began. */
+  readonly since: number;
+  /** A cell's test runs only in its turn. */
+  readonly turn: "pending" | "held" | "over";
+}
+
+/** A measurement of this machine. */
+export interface Load {
+  /** When the measurement began. It does not show the load of work that began later. */
+  readonly since: number;
+  /** How many processors the clusters can use, and how many of those were idle on average. */
+  readonly processors: number;
+  readonly idle: number;
+  /** In bytes. Unlike the capacity, it reflects what the tests themselves use. */
+  readonly freeMemory: number;
+}
+
+export interface Situation<J extends Job> {
+  /** The cells that have a cluster, in the order in which they started. */
+  readonly started: readonly J[];
+  /** The other cells, in the order in which they should start. */
+  readonly queue: readonly J[];
+  /** Whether no further cell may get its turn. */
+  readonly isStopping: boolean;
+  /** Undefined until the first measurement. */
+  readonly load: Load | undefined;
+}
+
+export interface Step<J extends Job> {
+  /**
+   * `prepare` finds a cell's images. `start` creates its cluster and gives it its turn, which `start-ahead` leaves to a
+   * later `give-turn`. `skip` ends a cell that has not had its turn.
+   */
+  readonly kind: "prepare" | "start" | "start-ahead" | "give-turn" | "skip";
+  readonly job: J;
+}
+
+/**
+ * How many cells resolve their images at once. More would not be faster, because the downloads share the same
+ * network connection.
+ */
+export const maxPreparations = 3;
+
+/** Returns what to do now, or undefined if nothing can be done until the situation changes. */
+export function nextStep<J extends Job>(situation: Situation<J>, capacity: Capacity): Step<J> | undefined {
+  const { started, queue, isStopping } = situation;
+  const early = started.find(({ turn }) => turn === "pending");
+  if (isStopping) return step("skip", early ?? queue[0]);
+  const freeSlots = capacity.slots - started.filter(({ turn }) => turn === "held").length;
+  if (freeSlots > 0 && early !== undefined) return step("give-turn", early);
+  const [next] = queue;
+  if (next?.stage === "queued" && fits(next, started, capacity)) {
+    if (freeSlots > 0) return step("start", next);
+    if (mayStartAhead(next, situation, capacity)) return step("start-ahead", next);
+  }
+  return step("prepare", toPrepare(situation, freeSlots));
+}
+
+function step<J extends Job>(kind: Step<J>["kind"], job: J | undefined): Step<J> | undefined {
+  return job && { kind, job };
+}
+
+/** A cell that exceeds the whole capacity runs alone. */
+function fits(job: Job, started: readonly Job[], capacity: Capacity): boolean {
+  const { memory, engineMemory = Infinity, clusters = Infinity } = capacity;
+  const all = [...started, job];
+  return (
+    started.length === 0 ||
+    (all.length <= clusters &&
+      sum(all, (one) => one.memory) <= memory &&
+      sum(all, (one) => one.engineMemory ?? 0) <= engineMemory)
+  );
+}
+
+function mayStartAhead(job: Job, situation: Situation<Job>, { slots }: Capacity): boolean {
+  const { started, load } = situation;
+  const starting = started.filter(({ stage }) => stage === "starting");
+  return (
+    [...started, job].every(({ overlap }) => overlap === "ahead") &&
+    started.filter(({ turn }) => turn !== "held").length < slots &&
+    sum([...starting, job], ({ memory }) => memory) <= (load?.freeMemory ?? 0) &&
+    hasSpareProcessors(situation)
+  );
+}
+
+/** A cell that could start now gets its images at once. The others get theirs one by one, and yield to the tests. */
+function toPrepare<J extends Job>(situation: Situation<J>, freeSlots: number): J | undefined {
+  const { started, queue } = situation;
+  const position = queue.findIndex(({ stage }) => stage === "unprepared");
+  const preparing = queue.filter(({ stage }) => stage === "preparing").length;
+  const isUndisturbed = started.every(({ stage }) => stage !== "testing") || hasSpareProcessors(situation);
+  const may = position < freeSlots ? preparing < maxPreparations : preparing === 0 && isUndisturbed;
+  return may ? queue[position] : undefined;
+}
+
+/** Whether a cluster could start without taking processor time from other work. */
+function hasSpareProcessors({ started, queue, load }: Situation<Job>): boolean {
+  if (load === undefined) return false;
+  // A start keeps about one and a half processors busy. A smaller machine never has that many idle, but needs more than
+  // half of its own, so that one busy thread on two processors prevents a start.
+  const perStart = Math.min(1.5, 0.6 * load.processors);
+  const unmeasured = ({ stage, since }: Job): number => {
+    if (stage === "starting") return perStart;
+    return since > load.since && ["preparing", "testing", "removing"].includes(stage) ? 1 : 0;
+  };
+  return load.idle - sum([...started, ...queue], unmeasured) >= perStart;
+}
+
+function sum(jobs: readonly Job[], amount: (job: Job) => number): number {
+  return jobs.reduce((total, job) => total + amount(job), 0);
+}

@@ -1,0 +1,35 @@
+import { agentSetting, usesDocker } from "../../../config/compatibility/settings";
+import type { CellSpec, ClusterSpec } from "../../../config/spec";
+import { wantsDockerProxy } from "../../../plan/containers/docker-tasks";
+import type { Overlap } from "./next-step";
+
+/** When a run works ahead of its tests: if processors are idle, even if none is, or not at all. */
+export type LookAhead = "auto" | "always" | "never";
+
+/** Decides which work on a cell's cluster may happen while other cells have their turn. */
+export function overlapOf(
+  { cluster, drill }: Pick<CellSpec, "cluster" | "drill">,
+  lookAhead: LookAhead,
+): Overlap {
+  // We cannot see whether other hosts have room. They may also be billed, and their clusters share the hosts' ports.
+  if (lookAhead === "never" || cluster.target.kind !== "local" || sharesWithOthers(cluster)) return "none";
+  // A user's container that an app needs starts with the cluster, and would run while the cell waits.
+  if (cluster.apps.length > 0 && cluster.containers !== undefined) return "removal";
+  // A drill's claims have time limits. If its cluster had waited, it would also begin during the last cell's removal.
+  return drill === undefined ? "ahead" : "removal";
+}
+
+/** Whether a local cluster can change something that the next cell's cluster would use too. */
+function sharesWithOthers(spec: ClusterSpec): boolean {
+  const { masters, agents, containers = [] } = spec;
+  return (
+    [masters, ...agents, ...containers].some(({ mounts = [] }) => mounts.some(({ readOnly }) => !readOnly)) ||
+    agents.some(
+      (group) =>
+        // An agent that starts kills the other agents' tasks below its cgroups_root.
+        agentSetting(spec, group, "cgroups_root") !== undefined ||
+        // Without a proxy, it sees all containers of the engine, and its tasks take this machine's ports.
+        (usesDocker(spec, group) && !wantsDockerProxy(spec, group)),
+    )
+  );
+}

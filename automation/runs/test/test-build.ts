@@ -1,0 +1,38 @@
+import * as path from "node:path";
+import type { TestSpec } from "../../../config/spec";
+import { PreconditionError } from "../../../engine/precondition";
+import type { SecretFilter } from "../../../plan/hidden/filter";
+import { runChild, shellCode } from "../../system/child-process";
+import { Newest } from "../../system/newest";
+import { linesForMessage, ownMessage } from "./own-message";
+
+interface BuildOptions {
+  readonly say: (text: string) => void;
+  readonly signal: AbortSignal;
+  readonly filter?: SecretFilter;
+}
+
+/**
+ * Builds the test once, before any cell starts. Cells run their tests concurrently in one folder, so separate
+ * builds would conflict. A compile error is also unrelated to the Mesos version.
+ * @param out the folder for `build.log`
+ * @throws PreconditionError if the build fails
+ */
+export async function buildTest(
+  { build, timeout }: TestSpec,
+  out: string,
+  { say, signal, filter }: BuildOptions,
+): Promise<void> {
+  if (build === undefined) return;
+  const words = build.join(" ");
+  say(`building the test: ${words}`);
+  const newest = new Newest<string>(linesForMessage);
+  const log = path.join(out, "build.log");
+  const onLine = (line: string): void => newest.add(line);
+  const end = await runChild({ argv: build, env: {}, timeout, signal, log, onLine, secrets: filter ?? [] });
+  if (signal.aborted || (end.code === 0 && !end.timedOut)) return;
+  const how = end.timedOut ? `timed out after ${timeout} s` : `ended with exit code ${shellCode(end)}`;
+  throw new PreconditionError(
+    `the build of the test, ${words}, ${how}: ${ownMessage(newest.items())}\n  log: ${log}`,
+  );
+}

@@ -1,0 +1,67 @@
+import { existsSync } from "node:fs";
+import * as path from "node:path";
+import { Readable } from "node:stream";
+import type { MountSpec } from "../../../config/spec";
+import { docker } from "../../../engine/docker";
+import { dockerStream } from "../../../engine/docker-stream";
+import { failureMessage } from "../../../engine/failure";
+import { signs } from "../cell/meanwhile";
+
+/** The timeout for copying one folder, in seconds. */
+const copyTimeout = 600;
+
+/**
+ * Copies a file or folder into a container, preserving owners and modes. Used if the engine cannot mount the
+ * path.
+ * @param wanted filters by absolute local path
+ */
+export async function copyInto(
+  container: string,
+  { source, target }: MountSpec,
+  wanted: (file: string) => boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  const { Pack } = await import("tar");
+  const [cwd, name] = [path.dirname(source), path.basename(source)];
+  const moved = (file: string): string => path.join(target, path.relative(name, file)).slice(1);
+  const archive = new Pack({
+    cwd,
+    filter: (file) => wanted(path.join(cwd, file)),
+    onWriteEntry: (entry) => void (entry.path = moved(entry.path)),
+    // Disable tar's link cache, so that hard links are stored as separate files. Entries are renamed above, and
+    // a hard link would still point to its target's old path.
+    linkCache: Object.assign(new Map(), { get: () => undefined }),
+  });
+  const stdin = Readable.from(archive.end(name));
+  const unreadable = new Promise<never>((_, reject) => stdin.once("error", reject));
+  const copied = dockerStream(["cp", "-", `${container}:/`], { timeout: copyTimeout, signal, stdin });
+  await Promise.race([copied, unreadable]);
+}
+
+/**
+ * Copies the `upgraded` and `drilled` marker files into the test's container when they appear, because the
+ * test may wait for them.
+ * @returns a function that stops the copying, and returns a warning for each file that could not be copied
+ */
+export function forwardMarkerFiles(container: string, out: string, signal: AbortSignal): () => string[] {
+  const warnings: string[] = [];
+  const awaited = new Set(signs.map((name) => path.join(out, name)));
+  const timer = setInterval(() => {
+    for (const file of [...awaited].filter((one) => existsSync(one))) {
+      awaited.delete(file);
+      copyInto(container, { source: file, target: file, readOnly: false }, () => true, signal).catch(
+        (error: unknown) =>
+          warnings.push(`${path.basename(file)} could not be copied: ${failureMessage(error)}`),
+      );
+    }
+  }, 250).unref();
+  return () => {
+    clearInterval(timer);
+    return warnings;
+  };
+}
+
+/** Copies what a container wrote to a folder back to the same path on this machine. */
+export async function copyBack(container: string, folder: string): Promise<void> {
+  await docker(["cp", `${container}:${folder}/.`, folder], { timeout: copyTimeout });
+}

@@ -1,0 +1,125 @@
+import { LABEL } from "../../../plan/labels";
+import { randomBytes } from "node:crypto";
+import { accessSync, constants, mkdtempSync, rmSync, statSync } from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import type { TestSpec } from "../../../config/spec";
+import { show } from "../../../config/problems/wording";
+import { docker, DockerError } from "../../../engine/docker";
+import { inspectImages } from "../../../engine/docker-queries";
+import type { WorkOptions } from "../../../engine/docker-stream";
+import { isFailed, lookUp, type Found, type ImageOptions } from "../../clusters/images/registry/look-up";
+import { PreconditionError } from "../../../engine/precondition";
+import { plainValue } from "../../system/secrets";
+import { containerImage } from "../../clusters/images/sources/container-image";
+
+/**
+ * Checks that the test's program and image exist, before any cluster is created.
+ * @param run the run's name, used to label the container that inspects the image
+ * @returns the image id, or undefined if the test runs directly on this machine
+ * @throws PreconditionError if either is missing
+ */
+export async function prepareTest(
+  test: TestSpec,
+  run: string,
+  { platform, ...options }: WorkOptions & { readonly platform?: string | undefined },
+): Promise<string | undefined> {
+  const [program = ""] = test.command;
+  const source = process.cwd();
+  const { PATH: own } = test.env;
+  const search = own === undefined ? undefined : plainValue(own, "test.env.PATH");
+  if (test.image === undefined) {
+    if (findProgram(program, source, search ?? process.env.PATH ?? "") !== undefined) return undefined;
+    throw new PreconditionError(
+      `there is no program ${show(program)} for the test on this machine\n${where(program)}`,
+    );
+  }
+  const found = await findTestImage(test.image, {
+    ...options,
+    platform,
+    registry: undefined,
+    refresh: false,
+  });
+  // A program under the mounted project folder is looked up on this machine rather than in the image.
+  const mounted = path.resolve(source, program);
+  if (program.includes("/") && mounted.startsWith(`${source}/`)) {
+    if (isProgram(mounted)) return found.id;
+  } else if (await imageHas(found.id, program, search, run)) return found.id;
+  throw new PreconditionError(
+    `there is no program ${show(program)} in the image ${typeof test.image === "string" ? test.image : `built from ${test.image.context}`}\n${where(program)}`,
+  );
+}
+
+async function findTestImage(image: NonNullable<TestSpec["image"]>, options: ImageOptions): Promise<Found> {
+  if (typeof image === "object") return containerImage("test.image", image, options);
+  // The platform is only a preference, because an image may bring a libmesos of its own.
+  const preferred = options.platform === undefined ? [] : await lookUp([image], options);
+  const found = isFailed(preferred) ? await lookUp([image], { ...options, platform: undefined }) : preferred;
+  if (!isFailed(found)) return found;
+  throw new PreconditionError(
+    `test.image: ${image} is not on the Docker engine, and could not be pulled\nbuild or load it first`,
+  );
+}
+
+/** Resolves a program name the way exec does. */
+export function findProgram(program: string, folder: string, search: string): string | undefined {
+  const candidates = program.includes("/")
+    ? [path.resolve(folder, program)]
+    : search.split(path.delimiter).map((place) => path.resolve(folder, place, program));
+  return candidates.find(isProgram);
+}
+
+function isProgram(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/** Looks for a program in an image without running anything. */
+async function imageHas(
+  image: string,
+  program: string,
+  search: string | undefined,
+  run: string,
+): Promise<boolean> {
+  const name = `mesos-matrix-look-${randomBytes(4).toString("hex")}`;
+  await docker(["create", "--name", name, "--label", `${LABEL.run}=${run}`, "--entrypoint", program, image]);
+  try {
+    const [inspected] = await inspectImages([image]);
+    const own = inspected?.Config?.Env?.find((variable) => variable.startsWith("PATH="))?.slice(
+      "PATH=".length,
+    );
+    const folders = (search ?? own ?? "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin").split(
+      ":",
+    );
+    const files = program.includes("/")
+      ? [program]
+      : folders.map((folder) => path.posix.join(folder, program));
+    for (const file of files) if (await containerHas(name, file)) return true;
+    return false;
+  } finally {
+    await docker(["rm", "--force", "--volumes", name]);
+  }
+}
+
+async function containerHas(container: string, file: string): Promise<boolean> {
+  const copy = mkdtempSync(path.join(os.tmpdir(), "mesos-matrix-look-"));
+  try {
+    await docker(["cp", `${container}:${file}`, path.join(copy, "program")]);
+    return true;
+  } catch (error) {
+    if (error instanceof DockerError && /could not find|no such/i.test(error.message)) return false;
+    throw error;
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+function where(program: string): string {
+  return program.includes("/")
+    ? `a path is relative to the folder ${process.cwd()}`
+    : "start test.command with the name of a program on PATH, or with its path";
+}

@@ -1,0 +1,168 @@
+// Runs a cell's test: gets access to the cluster, starts the command, and collects the facts for judge.ts.
+import * as path from "node:path";
+import { apiVariable } from "../../../engine/docker";
+import type { SecretFilter } from "../../../plan/hidden/filter";
+import { type ClusterAccess, localCommand, withAccess } from "../../clusters/access/access";
+import { observeContact } from "../../observation/recorder/contact";
+import { recordEarlier } from "../../drills/earlier";
+import type { Recording } from "../../observation/exchange/recording";
+import { located } from "../../clusters/inventory/host-addresses";
+import { noFramework } from "../../report/summary";
+import { warningsWith } from "../../report/warnings";
+import { type ChildOptions, runChild } from "../../system/child-process";
+import { Newest } from "../../system/newest";
+import type { CellJob, LineBatch } from "../../worker/protocol";
+import type { TestOutcome } from "../../observation/evidence/facts";
+import { learnWhatWasSent } from "../cell/cell-filter";
+import { ignoredFailures } from "../cell/judge";
+import { collectTests } from "../junit/junit-collect";
+import { trackProjectJunit } from "../junit/junit-project";
+import { PacedLines } from "./line-batches";
+import { linesForMessage, ownMessage } from "./own-message";
+import { createTestContainer, removeTestContainer } from "./test-container";
+import type { StartedTest } from "./test-start";
+
+interface TestOptions {
+  /** The key of the master that was the leader at the most recent check. */
+  readonly leader: string | undefined;
+  readonly signal: AbortSignal;
+  /** Set if the user's containers have been started, which was the real beginning of the test. */
+  readonly started: StartedTest | undefined;
+  /** Called just before the command starts. */
+  readonly onStart?: (() => void) | undefined;
+  readonly secrets: SecretFilter;
+  /** Undefined if `test.record` is false. */
+  readonly recording: Recording | undefined;
+  /** Receives every line as it arrives. */
+  readonly onLine: (line: string) => void;
+  /** Periodically receives the newest lines. */
+  readonly onLines: (batch: LineBatch) => void;
+}
+
+/** The process that runs a test: its own command, or the Docker client that is attached to its container. */
+interface TestProcess extends Pick<ChildOptions, "argv" | "env"> {
+  /** Makes the files that the test wrote available to the user. Returns any warnings. */
+  readonly collectFiles?: () => Promise<string[]>;
+  readonly remove?: () => Promise<void>;
+}
+
+/** Milliseconds between progress reports from a test. */
+const pause = 200;
+
+/**
+ * How many milliseconds the recorder may need to see a value that the test has sent. A line on the terminal cannot be
+ * taken back, so it waits that long. The messages of several masters wait to be put in order.
+ */
+const recorderLag = { oneMaster: 1500, several: 3000 };
+
+/**
+ * Runs a cell's test command against its cluster, on this machine or in a container. Its output goes to
+ * `test.log` in the cell's folder. Any processes that it started are killed when it exits.
+ */
+export async function runTest(job: CellJob, options: TestOptions): Promise<TestOutcome> {
+  const { spec, plan } = job.change.after;
+  const { started, leader, signal } = options;
+  using _earlier = started !== undefined ? undefined : await recordEarlier(plan, { isFresh: true, signal });
+  const test = {
+    ...{ out: job.out, cell: job.names.at(-1), drill: job.drill?.name },
+    ...{ env: job.test.env, image: job.testImage, libmesos: job.libmesos },
+  };
+  const noLeader = (): Error => new Error(`${spec.name} lost its leading master before the test began`);
+  return await withAccess(plan, { ...test, leader, noLeader, signal }, async (access) => {
+    const command = await testProcess(job, access, signal);
+    const lag = spec.masters.count > 1 ? recorderLag.several : recorderLag.oneMaster;
+    const progress = new PacedLines(pause, options.recording === undefined ? 0 : lag, options.onLines);
+    try {
+      return await runAndObserve(job, command, progress, options);
+    } finally {
+      progress.flush();
+      await command.remove?.();
+    }
+  });
+}
+
+async function testProcess(job: CellJob, access: ClusterAccess, signal: AbortSignal): Promise<TestProcess> {
+  const { test, testImage: image, out } = job;
+  const local = localCommand(test.command, access);
+  if (image === undefined) return local;
+  const container = await createTestContainer(
+    {
+      plan: job.change.after.plan,
+      image,
+      command: local.argv,
+      env: access.env,
+      secret: access.secretNames,
+      folders: { source: process.cwd(), out },
+      mounts: [...(test.mounts ?? []), ...access.mounts],
+    },
+    signal,
+  );
+  return {
+    argv: ["docker", "start", "--attach", container.name],
+    env: apiVariable(),
+    collectFiles: () => container.collectFiles(),
+    remove: () => removeTestContainer(container.name),
+  };
+}
+
+async function runAndObserve(
+  { change, test, out }: CellJob,
+  { argv, env, collectFiles }: TestProcess,
+  progress: PacedLines,
+  options: TestOptions,
+): Promise<TestOutcome> {
+  const { plan } = change.after;
+  const { started, recording, secrets, signal } = options;
+
+  // Note what exists before the command, so that only its own work counts.
+  const copyJunit = trackProjectJunit(test, { project: process.cwd(), out });
+  const contactSoFar = test.framework === false ? undefined : await observeContact(located(plan).readiness);
+  if (started !== undefined) await recording?.beginCommand();
+
+  const newest = new Newest<string>(linesForMessage);
+  const onLine = (line: string): void => {
+    newest.add(line);
+    options.onLine(line);
+    progress.add(line);
+  };
+  const log = path.join(out, "test.log");
+  options.onStart?.();
+  const end = await runChild({ argv, env, timeout: test.timeout, signal, log, secrets, onLine });
+
+  const [commandContact, withContainers] = signal.aborted
+    ? []
+    : await Promise.all([contactSoFar?.(), started?.contact?.()]);
+  const contact = withContainers ?? commandContact;
+  const reach = (await recording?.reach()) ?? { seen: false, gap: "test.record is false" };
+
+  // The filter must know every value that the test sent before any of the test's text is read.
+  const unasked = await learnWhatWasSent(plan, recording, secrets, signal);
+  const lastLines = newest.items().map((line) => secrets.text(line));
+  const fileWarnings = await collectFiles?.();
+  const uncopied = copyJunit();
+  const { tests, unread, warnings } =
+    test.junit === undefined
+      ? { tests: undefined, unread: [], warnings: [] }
+      : collectTests(out, test.junit, end.code === 0);
+
+  return {
+    code: end.code,
+    signal: end.signal,
+    timedOut: end.timedOut,
+    message: ownMessage(lastLines),
+    complaint: ownMessage(lastLines, false),
+    tests,
+    unread: [...uncopied, ...unread],
+    contact,
+    ...(withContainers === undefined ? {} : { commandContact }),
+    reach,
+    warnings: [
+      warningsWith("incomplete-log", end.incomplete && `test.log is incomplete: ${end.incomplete}`),
+      warningsWith("unanswered-node", unasked),
+      warningsWith("test-files", fileWarnings),
+      warningsWith("no-junit", warnings),
+      warningsWith("ignored-failures", ignoredFailures({ code: end.code, tests })),
+      warningsWith("no-framework", contact === "none" ? noFramework : []),
+    ].flat(),
+  };
+}

@@ -1,0 +1,166 @@
+import assert from "node:assert/strict";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import * as path from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { taskFile } from "../../../automation/observation/evidence/evidence";
+import { hideInEvidence } from "../../../automation/observation/evidence/hide";
+import { readExchange } from "../../../automation/observation/exchange/message";
+import { CellFilter } from "../../../automation/runs/cell/cell-filter";
+import { PacedLines } from "../../../automation/runs/test/line-batches";
+import { unstarted } from "../../../automation/runs/results/cell-basics";
+import { hideInFolder, hideInRun } from "../../../automation/runs/hide-secrets";
+import { OutputFile } from "../../../automation/system/output-file";
+import type { CellJob } from "../../../automation/worker/protocol";
+import { SecretFilter } from "../../../plan/hidden/filter";
+import { Scratch } from "../../e2e/harness";
+import { evidence } from "../evidence/fixtures";
+import { clusterSpec } from "../fixtures";
+
+const value = 'hush "é" <hush>';
+
+function knowing(hidden: string): SecretFilter {
+  const filter = new SecretFilter();
+  filter.learn(hidden);
+  return filter;
+}
+
+describe("a value that is learned after it was written", () => {
+  let scratch: Scratch;
+  beforeEach(() => (scratch = new Scratch()));
+  afterEach(() => scratch[Symbol.dispose]());
+  const at = (file: string): string => path.join(scratch.path, file);
+  const read = (file: string): string => readFileSync(at(file), "utf8");
+  const write = (file: string, content: string | Buffer): void => {
+    mkdirSync(path.dirname(at(file)), { recursive: true });
+    writeFileSync(at(file), content);
+  };
+
+  it("is removed from the record, the state, logs and JUnit files, which all stay readable", () => {
+    const message = {
+      kind: "event",
+      id: 1,
+      at: "",
+      master: "m",
+      connection: 1,
+      protocol: "json",
+      type: "UPDATE",
+    };
+    const lines = [{ kind: "header", format: 1 }, { ...message, body: { message: value } }, { kind: "end" }];
+    write("exchange.jsonl", lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+    write("state/master-1.json", JSON.stringify({ message: value }));
+    write("attempt-1/logs/own.log", `a ${value}\n`);
+    write("attempt-1/a.xml", '<testsuite message="hush &quot;&#233;&quot; &lt;hush>"/>');
+    assert.deepEqual(hideInFolder(scratch.path, knowing(value), "*.xml"), []);
+    const body = { message: "[secret]" };
+    assert.deepEqual(readExchange(at("exchange.jsonl")), { messages: [{ ...message, body }], gaps: [] });
+    assert.deepEqual(JSON.parse(read("state/master-1.json")), body);
+    assert.equal(read("attempt-1/logs/own.log"), "a [secret]\n");
+    assert.match(read("attempt-1/a.xml"), /<testsuite message="\[secret\]">/);
+  });
+
+  it("is removed from a large log that is still being written, and no other byte changes", () => {
+    const [before, after] = [Buffer.alloc(2 ** 21 - 5, "\xff a\n", "latin1"), Buffer.alloc(2 ** 21, "b")];
+    const log = new OutputFile(at("test.log"));
+    log.write(Buffer.concat([before, Buffer.from(value), after]));
+    hideInFolder(scratch.path, knowing(value));
+    log.write(Buffer.from("end"));
+    log.close();
+    assert.ok(
+      readFileSync(at("test.log")).equals(
+        Buffer.concat([before, Buffer.from("[secret]"), after, Buffer.from("end")]),
+      ),
+    );
+  });
+
+  it("stays in the test's other files, and in a file that a link points to", () => {
+    for (const file of ["cell/own.txt", "outside/a.log"]) write(file, value);
+    symlinkSync(at("outside/a.log"), at("cell/test.log"));
+    symlinkSync(at("outside"), at("cell/logs"));
+    hideInFolder(at("cell"), knowing(value), "**/*.log");
+    assert.deepEqual([read("cell/own.txt"), read("outside/a.log")], [value, value]);
+  });
+
+  it("is removed from the files and the result of a cell that ended earlier", () => {
+    const about = {
+      index: 0,
+      displayName: "",
+      coordinates: {},
+      fingerprint: "",
+      simulated: false,
+      images: [],
+    };
+    const cell = (name: string, text: string): ReturnType<typeof unstarted> => ({
+      ...unstarted({ ...about, name }, { verdict: "failed", reason: text, exitCode: 5 }),
+      logs: [{ file: "a/a.log", tail: [text] }],
+    });
+    write("a/test.log", value);
+    write("build.log", value);
+    const changed = hideInRun(scratch.path, [cell("a", value), cell("b", "")], knowing(value), undefined);
+    assert.deepEqual(changed, [cell("a", "[secret]")]);
+    assert.deepEqual([read("a/test.log"), read("build.log")], ["[secret]", "[secret]"]);
+  });
+
+  it("reaches test.log and the runner while the test still runs", async () => {
+    const after = { plan: evidence().plan, spec: clusterSpec() };
+    const job = { change: { after }, test: { env: {} }, key: "key", names: [], out: scratch.path };
+    const runner = new SecretFilter();
+    using cell = new CellFilter(job as unknown as CellJob, {
+      ...{
+        parent: "",
+        turn: AbortSignal.abort(),
+        frameworkSeen: new AbortController(),
+        endTurn: () => undefined,
+        signal: new AbortController().signal,
+        progress: () => undefined,
+        warn: () => undefined,
+      },
+      share: (learned) => runner.adopt(learned),
+    });
+    write("test.log", value);
+    const mark = cell.filter.hide(value);
+    while (read("test.log") !== mark) await pause(50);
+    assert.equal(runner.text(value), "[secret]");
+  });
+
+  it("can be kept out of the progress, because lines wait until the test has ended or the delay is over", async () => {
+    const shown: string[] = [];
+    const paced = new PacedLines(0, 60_000, ({ lines }) => shown.push(...lines));
+    paced.add("one");
+    await pause(20);
+    paced.add("two");
+    assert.equal(shown.length, 0);
+    paced.flush();
+    assert.deepEqual(shown, ["one", "two"]);
+  });
+});
+
+describe("the evidence of a cell without a record", () => {
+  it("has neither the labels in the state, nor what a framework keeps in ZooKeeper", () => {
+    const task = { id: "a", agent: "agent-1", state: "TASK_FAILED", stdout: `got ${value}`, stderr: "" };
+    const kept = ['/mesos/json.info_0000000001  {"version":"1.11.0"}', "/marathon/member_1  10.0.0.5:8080"];
+    const shared = hideInEvidence(
+      {
+        evidence: { ...evidence(), tasks: [task] },
+        answers: new Map([["state/master-1.json", JSON.stringify({ labels: [{ key: "a", value }] })]]),
+        zookeeper: [...kept, "/marathon/apps/web  DB pw sleep 100"],
+        inspected: [],
+        warnings: [],
+      },
+      new SecretFilter(),
+    );
+    assert.deepEqual([...shared.answers.values()], ['{"labels":[{"key":"a","value":"[secret]"}]}']);
+    assert.equal(shared.evidence.tasks[0]?.stdout, "got [secret]");
+    assert.deepEqual(shared.zookeeper, [...kept, "/marathon/apps/web  [secret]"]);
+  });
+
+  it("keeps a declared secret out of the names of a task's files", () => {
+    const task = { id: `load-${value}`, agent: "agent-1", state: "TASK_FAILED", stdout: "", stderr: "" };
+    const gathered = { answers: new Map(), zookeeper: [], inspected: [], warnings: [] };
+    const filter = new SecretFilter().declare([value]);
+    const { tasks } = hideInEvidence(
+      { ...gathered, evidence: { ...evidence(), tasks: [task] } },
+      filter,
+    ).evidence;
+    assert.equal(taskFile(tasks[0]!, tasks, "stdout"), "task-load-_secret_-stdout.log");
+  });
+});

@@ -1,0 +1,300 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { judgeAttempt, withCleanup } from "../../../automation/runs/cell/judge";
+import type { CellEvent, Contact } from "../../../automation/report/run-report";
+import { standingOf } from "../../../automation/report/summary";
+import type { AttemptFacts, TestOutcome } from "../../../automation/observation/evidence/facts";
+import type { Judged, VerdictPolicy } from "../../../automation/worker/protocol";
+import { casesWith, factsOf, plain, strict } from "./attempt-facts";
+
+const passed = factsOf();
+const required: VerdictPolicy = { ...plain, untested: "fail" };
+
+/** The standing and exit code in a plain run, with `test.untested: fail`, and with `--strict`. */
+function standings(test: Partial<TestOutcome>, more: Partial<VerdictPolicy> = {}): string {
+  return [plain, required, strict]
+    .map((policy) => judgeAttempt(factsOf(test), { ...policy, ...more }))
+    .map((judged) => `${standingOf(judged)} ${judged.exitCode}`)
+    .join(", ");
+}
+
+const reasonFor = (test: Partial<TestOutcome>): string => judgeAttempt(factsOf(test), strict).reason;
+
+describe("judgeAttempt", () => {
+  it("passes an attempt only if its test ran to the end", () => {
+    assert.deepEqual(judgeAttempt(passed, strict), { verdict: "passed", reason: "", exitCode: 0 });
+    assert.equal(judgeAttempt({ ...passed, test: undefined }, plain).verdict, "failed");
+    assert.equal(judgeAttempt({ ...passed, interrupted: true }, plain).verdict, "interrupted");
+  });
+
+  it("does not pass a test without a framework once another cell has had one", () => {
+    const judged = (frameworkSeen: boolean) =>
+      [plain, strict]
+        .map((policy) => judgeAttempt({ ...factsOf({ contact: "none" }), frameworkSeen }, policy))
+        .map((one) => `${standingOf(one)} ${one.exitCode}`);
+    assert.deepEqual(
+      [judged(false), judged(true)],
+      [
+        ["passed 0", "passed 0"],
+        ["untested 0", "failed 5"],
+      ],
+    );
+  });
+
+  it("blames a failure on an engine that stopped", () => {
+    const engineStop = { kind: "restarted" as const };
+    assert.equal(judgeAttempt({ ...factsOf({ code: 1 }), engineStop }, plain).exitCode, 3);
+    assert.equal(judgeAttempt({ ...passed, engineStop }, plain).verdict, "passed");
+  });
+
+  it("describes how a test failed", () => {
+    const failed = (test: Partial<TestOutcome>): string => judgeAttempt(factsOf(test), plain).reason;
+    assert.equal(failed({ code: 3, message: "no offers" }), "the test ended with exit code 3: no offers");
+    assert.equal(failed({ code: undefined, timedOut: true }), "the test timed out after 60 s");
+    const bad = {
+      suite: "offers",
+      classname: "",
+      name: "are accepted",
+      seconds: 1,
+      detail: "2 !== 3\n  at x",
+    };
+    const cases = [
+      { ...bad, outcome: "failed" as const, message: "" },
+      { ...bad, outcome: "error" as const, message: "gone" },
+    ];
+    const tests = { files: 1, total: 2, failures: 1, errors: 1, skipped: 0, cases };
+    assert.equal(
+      failed({ code: 1, message: "npm said this", tests }),
+      "the test ended with exit code 1: offers: are accepted: 2 !== 3 (and 1 more)",
+    );
+    const withoutDetail = { ...tests, cases: [{ ...cases[0]!, name: "A.b", classname: "A.b", detail: "" }] };
+    assert.match(
+      failed({ code: 8, message: "A.b: a.cpp:3: no offer", tests: withoutDetail }),
+      /8: A\.b: a\.cpp:3: no offer$/,
+    );
+    assert.match(failed({ code: 8, message: "bye", tests: withoutDetail }), /8: A\.b: bye$/);
+    assert.equal(failed({ code: 0, timedOut: true }), "the test timed out after 60 s");
+    assert.equal(failed({ code: undefined, signal: "SIGSEGV" }), "the test was ended by SIGSEGV");
+  });
+
+  it("marks an upgrade test as passed only if the upgrade finished", () => {
+    const step = (text: string): CellEvent => ({ at: "2026-01-01T00:00:00.000Z", source: "upgrade", text });
+    const upgrade = {
+      to: "1.11.0",
+      steps: [step("master-1 changes"), step("agent-1 changes")],
+      over: true,
+      failure: undefined,
+    };
+    assert.equal(judgeAttempt({ ...passed, upgrade }, plain).verdict, "passed");
+    const early = judgeAttempt({ ...passed, upgrade: { ...upgrade, over: false } }, plain);
+    assert.equal(early.verdict, "failed");
+    assert.match(early.reason, /ended before the upgrade to 1\.11\.0 finished/);
+    const broken = judgeAttempt({ ...factsOf({ code: 1 }), upgrade }, plain);
+    assert.match(broken.reason, /the last step of the upgrade: agent-1 changes \(step 2\)$/);
+    const stopped = judgeAttempt(
+      { ...passed, upgrade: { ...upgrade, over: false, failure: "no leader" } },
+      plain,
+    );
+    assert.deepEqual(
+      [stopped.verdict, stopped.reason],
+      ["not-ready", "the upgrade to 1.11.0 stopped: no leader"],
+    );
+  });
+
+  it("distinguishes between the ways in which a cluster can fail to start", () => {
+    const up = (kind: "not-ready" | "wrong-version" | "precondition" | "error"): [string, number] => {
+      const { verdict, exitCode } = judgeAttempt(
+        { ...passed, test: undefined, up: { kind, message: "m" } },
+        plain,
+      );
+      return [verdict, exitCode];
+    };
+    assert.deepEqual(up("not-ready"), ["not-ready", 4]);
+    assert.deepEqual(up("wrong-version"), ["error", 1]);
+    assert.deepEqual(up("precondition"), ["error", 3]);
+    assert.deepEqual(up("error"), ["error", 1]);
+  });
+});
+
+describe("a test that exits with 0", () => {
+  const idle = { reach: { seen: false } };
+  const blind = { reach: { seen: false, gap: "the capture on h1 stopped" } };
+  const unread = [{ file: "a.xml", reason: "is empty" }];
+
+  it("is untested if it reached no node", () => {
+    assert.equal(standings(idle), "untested 0, failed 5, failed 5");
+    assert.equal(standings({ ...idle, tests: casesWith() }), "untested 0, failed 5, failed 5");
+    assert.equal(judgeAttempt(factsOf(idle), strict).untested, true);
+    assert.equal(reasonFor(idle), "the test reached no node of its cluster");
+  });
+
+  it("is untested if its JUnit files show that no test case ran", () => {
+    for (const counts of [{ skipped: 3 }, { total: 0 }])
+      assert.equal(standings({ tests: casesWith(counts) }), "untested 0, failed 5, failed 5");
+    assert.equal(reasonFor({ tests: casesWith({ skipped: 3 }) }), "no test case ran: 3 of 3 were skipped");
+    assert.equal(standings({ tests: casesWith({ skipped: 2 }) }), "passed 0, passed 0, passed 0");
+  });
+
+  it("needs no such evidence with test.framework: false", () => {
+    const nothing = { ...idle, tests: casesWith({ skipped: 3 }) };
+    assert.equal(standings(nothing, { framework: false }), "passed 0, passed 0, passed 0");
+  });
+
+  it("is unverified, and not untested, if its requests could not be observed", () => {
+    assert.equal(standings(blind), "unverified 0, failed 5, failed 5");
+    assert.equal(judgeAttempt(factsOf(blind), strict).untested, undefined);
+    assert.match(reasonFor(blind), /^could not observe whether .*\nthe capture on h1 stopped$/);
+  });
+
+  it("needs no capture if Mesos itself counted its framework", () => {
+    assert.equal(standings({ ...blind, contact: "framework" }), "passed 0, passed 0, passed 0");
+  });
+
+  it("does not fail for want of a capture that test.record: false turned off", () => {
+    assert.equal(standings(blind, { record: false }), "unverified 0, unverified 0, unverified 0");
+  });
+
+  it("fails only with --strict if a test case failed", () => {
+    for (const counts of [{ failures: 1 }, { errors: 1 }]) {
+      assert.equal(standings({ tests: casesWith(counts) }), "passed 0, passed 0, failed 5");
+      assert.match(
+        reasonFor({ tests: casesWith(counts) }),
+        /exited with code 0, but its JUnit files report 1 /,
+      );
+    }
+  });
+
+  it("is unverified if a JUnit file was not read, even with test.framework: false", () => {
+    assert.equal(standings({ tests: casesWith(), unread }), "unverified 0, unverified 0, failed 5");
+    assert.equal(standings({ unread }, { framework: false }), "unverified 0, unverified 0, failed 5");
+    assert.match(reasonFor({ unread }), /^a\.xml is empty$/m);
+  });
+
+  it("is unverified if it wrote none of the JUnit files that it should have", () => {
+    assert.equal(standings({}, { junit: "*.xml" }), "unverified 0, failed 5, failed 5");
+  });
+
+  it("is flaky if its own tool had to rerun a test case", () => {
+    const about = { suite: "", classname: "Launch", name: "starts", seconds: 1, detail: "" };
+    const cases = [{ ...about, outcome: "passed" as const, flaky: true as const, message: "no offer" }];
+    const tests = casesWith({ flaky: 1, cases });
+    assert.equal(standings({ tests }), "flaky 0, flaky 0, flaky 5");
+    assert.equal(reasonFor({ tests }), "1 test case passed only on a rerun\nLaunch: starts: no offer");
+  });
+});
+
+describe("withCleanup", () => {
+  const after = (code: number, cleanup: object): string => {
+    const judged = judgeAttempt(factsOf({ code }), plain);
+    const { verdict, exitCode, reason } = withCleanup(judged, {
+      kept: false,
+      left: ["container x"],
+      ...cleanup,
+    });
+    return `${verdict} ${exitCode} ${reason.split("\n").at(-1) ?? ""}`;
+  };
+
+  it("turns a pass into an error if something was left behind", () => {
+    assert.equal(after(0, {}), "error 1 could not be removed: container x");
+    assert.equal(after(0, { engineStop: { kind: "stopped" } }), "error 3 could not be removed: container x");
+  });
+
+  it("keeps the verdict of a test that failed before the engine stopped", () => {
+    assert.equal(after(1, { engineStop: { kind: "stopped" } }), "failed 5 could not be removed: container x");
+  });
+});
+
+describe("the judge, with generated facts", () => {
+  const file = fc.record({
+    passed: fc.nat(1),
+    skipped: fc.nat(1),
+    flaky: fc.oneof(fc.constant(0), fc.nat(1)),
+    failures: fc.oneof(fc.constant(0), fc.nat(1)),
+    isUnread: fc.boolean(),
+  });
+  /** The true events of an attempt, and which of them an observer may miss. */
+  const world = fc.record({
+    code: fc.constantFrom(0, 0, 0, 0, 1),
+    timedOut: fc.constantFrom(false, false, false, false, true),
+    sent: fc.constantFrom("nothing", "a request", "a subscription"),
+    files: fc.array(file, { maxLength: 3 }),
+    areFilesElsewhere: fc.constantFrom(false, false, false, true),
+    capture: fc.constantFrom("complete", "missed it", "had a gap elsewhere"),
+    isCensusLost: fc.boolean(),
+    upgrade: fc.constantFrom(undefined, undefined, true, false),
+  });
+  const policies = fc.record(
+    {
+      timeout: fc.constant(60),
+      junit: fc.constant("*.xml"),
+      strict: fc.boolean(),
+      untested: fc.constant("fail" as const),
+      framework: fc.constant(false as const),
+      record: fc.constant(false as const),
+    },
+    { requiredKeys: ["timeout", "junit", "strict"] },
+  );
+  type World = typeof world extends fc.Arbitrary<infer Value> ? Value : never;
+
+  function observed(real: World, isComplete: boolean): AttemptFacts {
+    const found = !isComplete && real.areFilesElsewhere ? [] : real.files;
+    const read = found.filter(({ isUnread }) => isComplete || !isUnread);
+    const sum = (key: "passed" | "skipped" | "flaky" | "failures"): number =>
+      read.reduce((total, one) => total + one[key], 0);
+    const [skipped, flaky, failures] = [sum("skipped"), sum("flaky"), sum("failures")];
+    const counts = { total: sum("passed") + skipped + flaky + failures, skipped, failures };
+    const capture = isComplete ? "complete" : real.capture;
+    const counted: Contact = real.sent === "a subscription" ? "framework" : "none";
+    const facts = factsOf({
+      code: real.code,
+      timedOut: real.timedOut,
+      tests: read.length === 0 ? undefined : casesWith({ ...counts, ...(flaky === 0 ? {} : { flaky }) }),
+      unread: found.slice(read.length).map(() => ({ file: "a.xml", reason: "is empty" })),
+      contact: !isComplete && real.isCensusLost ? "unknown" : counted,
+      reach: {
+        seen: real.sent !== "nothing" && capture !== "missed it",
+        ...(capture === "complete" ? {} : { gap: "lost packets" }),
+      },
+    });
+    if (real.upgrade === undefined) return facts;
+    return { ...facts, upgrade: { to: "1.11.0", steps: [], over: real.upgrade, failure: undefined } };
+  }
+
+  /** 2 for a green tick, 1 for anything else that lets the run succeed, and 0 for the rest. */
+  const merit = (judged: Judged): number =>
+    judged.exitCode !== 0 ? 0 : standingOf(judged) === "passed" ? 2 : 1;
+  const runs = { numRuns: 3000 };
+
+  it("never gives incomplete facts a better verdict than complete ones", () => {
+    fc.assert(
+      fc.property(world, policies, (real, policy) => {
+        const [partial, whole] = [false, true].map((isComplete) =>
+          judgeAttempt(observed(real, isComplete), policy),
+        );
+        assert.ok(merit(partial!) <= merit(whole!), JSON.stringify({ partial, whole }));
+      }),
+      runs,
+    );
+  });
+
+  it("never gives a better verdict with --strict than without", () => {
+    fc.assert(
+      fc.property(world, fc.boolean(), policies, (real, isComplete, policy) => {
+        const facts = observed(real, isComplete);
+        const [harsh, mild] = [true, false].map((flag) => judgeAttempt(facts, { ...policy, strict: flag }));
+        assert.ok(merit(harsh!) <= merit(mild!), JSON.stringify({ harsh, mild }));
+      }),
+      runs,
+    );
+  });
+
+  it("calls an attempt untested only if it really was", () => {
+    fc.assert(
+      fc.property(world, policies, (real, policy) => {
+        if (judgeAttempt(observed(real, false), policy).untested !== true) return;
+        assert.equal(judgeAttempt(observed(real, true), policy).untested, true);
+      }),
+      runs,
+    );
+  });
+});
