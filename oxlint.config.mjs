@@ -3,27 +3,19 @@ import { defineConfig } from "oxlint";
 // The layers, lowest first. A layer may import only from itself and from lower layers.
 const rooms = ["mesos", "config", "plan", "engine", "readiness", "components", "automation"];
 // The layers inside automation/.
+const below = (group, names) => names.split(" ").map((name) => `${group}/${name}`);
 const folders = [
-  ...[
-    "system",
-    "exchange",
-    "report",
-    "claims",
-    "pulumi",
-    "worker",
-    "inventory",
-    "images",
-    "evidence",
-    "hosts",
-  ],
-  ...["cluster", "drills", "matrix", "doctor", "explain", "preview", "library", "cli"],
+  "system",
+  ...below("clusters", "pulumi inventory images hosts checks security access removal change warm"),
+  ...["observation/exchange", "report", ...below("observation", "recorder claims evidence")],
+  ...["worker", "drills", "runs", "doctor", "explain", "preview", "library", "cli"],
 ];
 const impure = ["@pulumi/*", "child_process", "node:child_process", "node:http", "node:net", "node:os"];
 
 // Restricted imports: some modules are reserved for the planner and others for the state reader (see CONTRIBUTING.md).
 const planning = [
   {
-    regex: "(^|/)cluster/prepare(\\.js)?$",
+    regex: "(^|/)change/prepare(\\.js)?$",
     message: "Call planChange: only automation/clusters/change/change.ts prepares a cluster.",
   },
 ];
@@ -79,13 +71,21 @@ const from = (room, rest, packages = []) => [
     : []),
 ];
 
+// A relative path names a folder's group only if it comes from outside that group.
 const inside = (folder) => [
   ...from("automation", ["packages", "bridge", "docker-proxy"]),
   {
-    regex: `^(\\.\\./)+(${folders.slice(folders.indexOf(folder) + 1).join("|")})/`,
+    regex: `^(\\.\\./)+(${folders
+      .slice(folders.indexOf(folder) + 1)
+      .map((name) => name.replace(/^(.*\/)/, "($1)?"))
+      .join("|")})/`,
     message: "Arrows point one way inside automation/, too (CONTRIBUTING.md).",
   },
 ];
+
+/** Gives some files of a folder in automation/ their own reserved imports. */
+const within = (folder, files, reserved, more = []) =>
+  never(`automation/${folder}/${files}.ts`, [...inside(folder), ...more], reserved);
 
 const noExit = {
   object: "process",
@@ -200,32 +200,21 @@ export default defineConfig({
     ...folders.slice(0, -1).map((folder) => never(`automation/${folder}/**/*.ts`, inside(folder))),
     never("engine/program.ts", from("engine", rooms.slice(4)), []),
     never("index.ts", []),
-    never("automation/cluster/*.ts", [...inside("cluster"), ...planningNextDoor]),
-    never("automation/clusters/change/change.ts", inside("cluster"), allowing(...planning)),
+    within("clusters/change", "*", restricted, planningNextDoor),
+    within("clusters/change", "change", allowing(...planning)),
     // The steps of a removal. A reset removes a held cluster's containers in the same way.
-    never(
-      "automation/cluster/{remove,down,removal}.ts",
-      [...inside("cluster"), ...planningNextDoor],
-      allowing(removing),
-    ),
-    never("automation/clusters/warm/reset.ts", inside("matrix"), allowing(removing)),
-    never("automation/clusters/inventory/ownership.ts", inside("inventory"), allowing(expiring)),
-    never(
-      "automation/clusters/inventory/{hold,earlier-locks,login-files}.ts",
-      inside("inventory"),
-      allowing(locking),
-    ),
+    within("clusters/removal", "{remove,down,removal}", allowing(removing)),
+    within("clusters/warm", "reset", allowing(removing)),
+    within("clusters/inventory", "ownership", allowing(expiring)),
+    within("clusters/inventory", "{holds/hold,holds/earlier-locks,login-files}", allowing(locking)),
     // These lock something other than a cluster: an image build, a run's folder, and the caretakers' slots.
-    never("automation/clusters/pulumi/plugins.ts", inside("pulumi"), allowing(locking)),
-    never("automation/clusters/images/one-builder.ts", inside("images"), allowing(locking)),
-    never("automation/runs/{run,warm/slots,warm/caretaker-main}.ts", inside("matrix"), allowing(locking)),
+    within("clusters/pulumi", "plugins", allowing(locking)),
+    within("clusters/images", "one-builder", allowing(locking)),
+    within("runs", "run-context", allowing(locking)),
+    within("clusters/warm", "{slots,caretaker-main}", allowing(locking)),
     // These files may read the state directly. They need resource names, providers and the volume labels that hold a
     // stack's expiry time. These exist even if the stack has no plan yet.
-    never(
-      "automation/clusters/inventory/{deployed,planned-expiry,resource-history}.ts",
-      inside("inventory"),
-      allowing(...reading),
-    ),
+    within("clusters/inventory", "{deployed,planned-expiry,resource-history}", allowing(...reading)),
     never(
       "packages/simulator/{src,bench}/**/*.ts",
       from("the simulator", [...rooms.slice(1), "bridge", "docker-proxy"]),

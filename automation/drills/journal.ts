@@ -1,10 +1,9 @@
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { NodeFault } from "../../plan/drills/faults";
 import type { HostPlan } from "../../plan/types";
-import { faultLogOf } from "../clusters/inventory/fault-log";
-import { stackFolder } from "../clusters/pulumi/stack-folder";
+import { journalFolder } from "../clusters/inventory/fault-log";
 import { livenessOf, isFromAnotherBoot, ownProcess } from "../system/process-name";
 import { replaceFile } from "../system/replace-file";
 import type { FaultSite } from "./network-tools";
@@ -17,23 +16,6 @@ export interface JournalEntry extends Pick<FaultSite, "cluster" | "tools"> {
   readonly process: string;
   readonly hosts: readonly HostPlan[];
   readonly faults: readonly NodeFault[];
-}
-
-/**
- * The folder for a cluster's journal, which lists the faults that still have to be undone. The folder is removed
- * with the cluster, so that old entries cannot affect a new cluster with the same name.
- */
-function journalFolder(cluster: string): string {
-  return path.join(stackFolder(cluster), "drills");
-}
-
-/**
- * Deletes the journal of a cluster's injected faults. Call this after removing the cluster's containers, when
- * there is nothing left to undo.
- */
-export function forgetDrills(cluster: string): void {
-  rmSync(journalFolder(cluster), { recursive: true, force: true });
-  rmSync(faultLogOf(cluster), { force: true });
 }
 
 /**

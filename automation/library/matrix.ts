@@ -1,5 +1,11 @@
 import { loadMatrixFile } from "../../config/load";
-import { asReleased, fromReleased, type ReleasedEvent, type ReleasedMatrix } from "../runs/released";
+import {
+  asReleased,
+  asReleasedMatrix,
+  fromReleased,
+  type ReleasedEvent,
+  type ReleasedMatrix,
+} from "../runs/released";
 import * as runner from "../runs/run";
 import type { RunReport } from "../report/run-report";
 
@@ -8,7 +14,9 @@ export interface RunOptions extends Omit<runner.RunOptions, "onEvent"> {
 }
 
 /** Reads and validates a `kind: Matrix` file. @throws ConfigError with every problem */
-export const readMatrixFile: (...args: Parameters<typeof loadMatrixFile>) => ReleasedMatrix = loadMatrixFile;
+export function readMatrixFile(...args: Parameters<typeof loadMatrixFile>): ReleasedMatrix {
+  return asReleasedMatrix(loadMatrixFile(...args));
+}
 
 /**
  * Runs the cells of a matrix, each in its own stack. Reports are always written to `<out>/<run>/`, even if the run

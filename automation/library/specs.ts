@@ -4,7 +4,7 @@ import type { clusterSchema } from "../../config/cluster-schema";
 import type { matrixFileSchema } from "../../config/file-schema";
 import { parseMatrix } from "../../config/matrix";
 import type { ClusterSpec } from "../../config/spec";
-import type { ReleasedMatrix } from "../runs/released";
+import { asReleasedMatrix, type ReleasedMatrix } from "../runs/released";
 
 /** The keys under `cluster:` in a file. */
 export type ClusterConfig = z.input<typeof clusterSchema>;
@@ -28,5 +28,6 @@ export function clusterSpec(cluster: ClusterConfig, name = "cluster"): ClusterSp
 
 /** Validates the keys of a matrix file and builds a spec. @throws ConfigError with every problem */
 export function matrixSpec(matrix: MatrixConfig): ReleasedMatrix {
-  return parseMatrix(JSON.stringify({ apiVersion, kind: "Matrix", ...matrix }, null, 2), "matrix");
+  const text = JSON.stringify({ apiVersion, kind: "Matrix", ...matrix }, null, 2);
+  return asReleasedMatrix(parseMatrix(text, "matrix"));
 }

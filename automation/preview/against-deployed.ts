@@ -31,7 +31,7 @@ export interface ClusterComparison {
   readonly pulumi: readonly PulumiOperation[] | undefined;
 }
 
-/** The name that a preview shows for its default baseline, the deployed cluster. */
+/** The name that a preview shows for its default base, the deployed cluster. */
 export const deployedLabel = "what is deployed";
 
 interface Asked {

@@ -1,7 +1,7 @@
 import type { AnyFile } from "../../config/load";
 import { ConfigError, formatProblem } from "../../config/problems/problem";
 import type { MatrixSpec } from "../../config/spec";
-import { type Baseline, openBaseline } from "./baseline";
+import { type Base, openBase } from "./base";
 import { type FileChange, FileComparison } from "./file-changes";
 import { UnreadableError } from "./files/file-tree";
 import type { MatrixFileChanges } from "./matrix";
@@ -12,8 +12,8 @@ import { checkFiles, hasBuild, type LoadedSide, loadSide, shownPath } from "./si
 /** A config and its earlier version, each read from its own files. */
 export interface Versions {
   readonly against: string;
-  readonly kind: Baseline["kind"];
-  /** `absent` if the baseline has no such config. */
+  readonly kind: Base["kind"];
+  /** `absent` if the base has no such config. */
   readonly before: AnyFile | "absent" | "unreadable";
   readonly after: AnyFile;
   /** The config's earlier path, if it has moved. */
@@ -35,8 +35,8 @@ export async function readVersions(
   against: string,
   signal: AbortSignal,
 ): Promise<Versions> {
-  const baseline = await openBaseline(against, file, config, signal);
-  const { name, kind, before, after } = baseline;
+  const base = await openBase(against, file, config, signal);
+  const { name, kind, before, after } = base;
   await checkFiles(after, config, file);
   let now = await loadSide(after, file);
   const known = { against: name, kind, after: now.config, notCompared: [] };

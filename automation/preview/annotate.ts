@@ -3,7 +3,7 @@ import { readSource, type Source } from "../../config/yaml/source";
 import { valueAt } from "../../config/problems/document-part";
 import { type ConfigError, problemText } from "../../config/problems/problem";
 import { stackKey, stackOf } from "../../config/load";
-import { baselineNotes, headline } from "./formats/summary";
+import { baseNotes, headline } from "./formats/summary";
 import { type Annotation, isEmpty, type PreviewReport } from "./report";
 
 /** A message that refers to a key in the cluster's config, such as `masters.count`. */
@@ -47,7 +47,7 @@ export function withFileAnnotations(report: PreviewReport): PreviewReport {
     annotations: [
       ...doubts.map((doubt) => `incomplete information: ${doubt}`).map(at("warning")),
       ...annotations,
-      ...[...summary, ...baselineNotes(report), ...reasons].map(at("notice")),
+      ...[...summary, ...baseNotes(report), ...reasons].map(at("notice")),
     ],
   };
 }

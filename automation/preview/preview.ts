@@ -18,7 +18,7 @@ export interface PreviewRequest {
   /** The config: a cluster file, a matrix file or `Pulumi.<stack>.yaml`. */
   readonly file: string;
   /**
-   * The baseline to compare with: `deployed`, a git revision or a file. Defaults to `deployed`, or to HEAD
+   * The base to compare with: `deployed`, a git revision or a file. Defaults to `deployed`, or to HEAD
    * for a matrix.
    */
   readonly against: string | undefined;
@@ -76,7 +76,7 @@ function emptyReport(subject: string, against: string): PreviewReport {
 }
 
 async function previewDeployed(spec: ClusterSpec, request: PreviewRequest): Promise<PreviewReport> {
-  // Import this lazily, because it loads Pulumi's SDK, which the other baselines do not need.
+  // Import this lazily, because it loads Pulumi's SDK, which the other bases do not need.
   const { againstDeployed } = await import("./against-deployed.js");
   const compared = await againstDeployed(spec, request);
   return {

@@ -11,13 +11,13 @@ export interface PreviewReport {
   readonly schema: typeof previewSchema;
   /** The previewed file or stack, as the user named it. */
   readonly subject: string;
-  /** The baseline: `what is deployed`, `main (1a2b3c4)`, or a file. */
+  /** The base: `what is deployed`, `main (1a2b3c4)`, or a file. */
   readonly against: string;
   /** Reasons why the previous state of the cluster could not be fully determined. */
   readonly doubts: readonly string[];
   /** Set if the earlier config cannot be read. The report then lists no changes, and any danger is possible. */
   readonly unreadable?: { readonly confirmed: boolean };
-  /** The config's path in the baseline, if it has moved since. */
+  /** The config's path in the base, if it has moved since. */
   readonly movedFrom?: string;
   /** The paths that the config names, but that have no earlier version to compare with. Each has its reason. */
   readonly notCompared?: readonly string[];

@@ -31,7 +31,7 @@ export interface ReleasedMatrix extends Omit<MatrixSpec, "cells" | "afterBuild">
    * Reads and checks the matrix's files again. Set if it has a `test.build`, which may create or change them.
    * @throws ConfigError
    */
-  afterBuild?(this: void, matrix: ReleasedMatrix): ReleasedMatrix;
+  readonly afterBuild?: (matrix: ReleasedMatrix) => ReleasedMatrix;
 }
 
 export type ReleasedEvent =
@@ -47,7 +47,12 @@ export type ReleasedEvent =
 export function fromReleased({ afterBuild, ...matrix }: ReleasedMatrix): MatrixSpec {
   const cells = matrix.cells.map(runCellOf);
   if (afterBuild === undefined) return { ...matrix, cells };
-  return { ...matrix, cells, afterBuild: (current) => fromReleased(afterBuild(current)) };
+  return { ...matrix, cells, afterBuild: (current) => fromReleased(afterBuild(asReleasedMatrix(current))) };
+}
+
+/** A matrix that we have read has none of the released fields, and its `afterBuild` passes them through. */
+export function asReleasedMatrix(matrix: MatrixSpec): ReleasedMatrix {
+  return matrix as ReleasedMatrix;
 }
 
 export function asReleased(event: RunEvent): ReleasedEvent {

@@ -1,4 +1,4 @@
-// A run, from top to bottom. cell/attempt.ts continues with one cell, and cell/run.ts with that cell's worker.
+// A run, from top to bottom. attempt/attempt.ts continues with one cell, and cell/run.ts with that cell's worker.
 import { addAbortListener } from "node:events";
 import { ConfigError } from "../../config/problems/problem";
 import type { MatrixSpec } from "../../config/spec";

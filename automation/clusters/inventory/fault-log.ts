@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync } from "node:fs";
+import { appendFileSync, readFileSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { stackFolder } from "../pulumi/stack-folder";
 
@@ -12,6 +12,23 @@ export interface IntendedFault {
 
 export function faultLogOf(cluster: string): string {
   return path.join(stackFolder(cluster), "faults.log");
+}
+
+/**
+ * The folder for a cluster's journal, which lists the faults that still have to be undone. The folder is removed
+ * with the cluster, so that old entries cannot affect a new cluster with the same name.
+ */
+export function journalFolder(cluster: string): string {
+  return path.join(stackFolder(cluster), "drills");
+}
+
+/**
+ * Deletes the journal of a cluster's injected faults. Call this after removing the cluster's containers, when
+ * there is nothing left to undo.
+ */
+export function forgetDrills(cluster: string): void {
+  rmSync(journalFolder(cluster), { recursive: true, force: true });
+  rmSync(faultLogOf(cluster), { force: true });
 }
 
 /** Notes that a fault begins. Disposal notes its end. */

@@ -95,7 +95,10 @@ export function forgetHosts(cluster: string, keys?: readonly string[]): void {
 }
 
 function write(cluster: string, hosts: readonly RecordedHost[]): void {
-  if (hosts.length === 0) return rmSync(hostRecordFile(cluster), { force: true });
+  if (hosts.length === 0) {
+    rmSync(hostRecordFile(cluster), { force: true });
+    return;
+  }
   mkdirSync(path.dirname(hostRecordFile(cluster)), { recursive: true });
   replaceFile(hostRecordFile(cluster), JSON.stringify(hosts));
 }

@@ -2,7 +2,7 @@ import type { ClusterPlan } from "../../../plan/types";
 import { proveReady } from "../../../readiness/prove";
 import { keepApps } from "../change/apps";
 import { detachOthers } from "../removal/attached";
-import { forgetDrills } from "../../drills/journal";
+import { forgetDrills } from "../inventory/fault-log";
 import { localPlan } from "../inventory/deployed";
 import { removeLeftovers } from "../inventory/engine-labels";
 import { holdCluster } from "../inventory/holds/hold";

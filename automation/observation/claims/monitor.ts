@@ -48,7 +48,7 @@ interface MonitorOptions extends Pick<Facts, "earlier" | "waive"> {
 }
 
 const pollMilliseconds = 250;
-const baselineSeconds = 30;
+const firstAnswerSeconds = 30;
 /**
  * The recovery checks must keep passing for this long, so that unacknowledged updates and late task losses
  * have time to appear.
@@ -98,14 +98,14 @@ export async function monitorCluster(
   const { ended } = await waitFor(
     () =>
       Promise.resolve({ state: masters.length > 0 && history === noHistory ? "waiting" : "ready", value: 0 }),
-    { timeoutSeconds: baselineSeconds, pauseMilliseconds: 20, signal },
+    { timeoutSeconds: firstAnswerSeconds, pauseMilliseconds: 20, signal },
   );
   if (ended !== "ready") {
     stop.abort();
     await loops;
     throw new PreconditionError(
       withRemedy(
-        `no master answered GET_STATE within ${baselineSeconds} s, so no claim could be checked`,
+        `no master answered GET_STATE within ${firstAnswerSeconds} s, so no claim could be checked`,
         "check that the masters' credentials and ACLs allow the operator API",
       ),
     );

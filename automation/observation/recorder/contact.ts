@@ -50,8 +50,8 @@ export function contactBetween(before: FrameworkCensus, after: FrameworkCensus, 
     master !== undefined && master.uptime < seconds;
   const grew = (counter: "subscriptions" | "resubscriptions" | "launches"): boolean =>
     after.masters.some((master, i) => {
-      const baseline = restarted(master) ? 0 : before.masters[i]?.[counter];
-      return master !== undefined && baseline !== undefined && master[counter] > baseline;
+      const earlier = restarted(master) ? 0 : before.masters[i]?.[counter];
+      return master !== undefined && earlier !== undefined && master[counter] > earlier;
     });
   if (grew("subscriptions")) return "framework";
   // An earlier framework such as Marathon also resubscribes and launches tasks, possibly at the test's request.

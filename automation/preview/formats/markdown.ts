@@ -6,7 +6,7 @@ import { code, codeBlock } from "../../report/formats/markdown-text";
 import { oneLine } from "../../report/text";
 import type { PulumiOperation } from "../pulumi";
 import type { ClusterPreview, MatrixPreview, PreviewReport } from "../report";
-import { baselineNotes, headline, signs } from "./summary";
+import { baseNotes, headline, signs } from "./summary";
 
 /** How many changes are shown expanded. Any further changes are collapsed. */
 const openChanges = 20;
@@ -25,7 +25,7 @@ export function markdownPreview(report: PreviewReport, limit = commentLimit): st
     "",
     ...report.doubts.flatMap((doubt) => [`> ❓ incomplete information: ${prose(doubt)}`, ""]),
     ...fit(
-      baselineNotes(report).map((note) => `> ${prose(note)}\n`),
+      baseNotes(report).map((note) => `> ${prose(note)}\n`),
       limit / 10,
     ),
   ].join("\n");

@@ -31,8 +31,8 @@ export function headline(report: PreviewReport): string {
   return `${about}: ${count(changes.length, "change")}${marked}`;
 }
 
-/** What a reader must know about the baseline, one line each. The lines may contain user input. */
-export function baselineNotes({ movedFrom, notCompared = [] }: PreviewReport): string[] {
+/** What a reader must know about the base, one line each. The lines may contain user input. */
+export function baseNotes({ movedFrom, notCompared = [] }: PreviewReport): string[] {
   return [
     ...(movedFrom === undefined ? [] : [`moved from ${movedFrom}`]),
     ...notCompared.map((path) => `not compared: ${path}`),

@@ -4,14 +4,14 @@ import type { Change } from "../../../plan/changes/types";
 import { count } from "../../../plan/changes/wording";
 import type { PulumiOperation } from "../pulumi";
 import { type ClusterPreview, isEmpty, type MatrixPreview, type PreviewReport } from "../report";
-import { baselineNotes, headline, signs } from "./summary";
+import { baseNotes, headline, signs } from "./summary";
 
 /** Formats a preview for a terminal, with control characters escaped. */
 export function textPreview(report: PreviewReport): string {
   const lines = [
     headline(report),
     ...report.doubts.map((doubt) => `incomplete information: ${doubt}`),
-    ...baselineNotes(report),
+    ...baseNotes(report),
     ...report.problems,
     ...(report.cluster === undefined ? [] : clusterLines(report.cluster, isEmpty(report))),
     ...(report.matrix === undefined ? [] : matrixLines(report.matrix)),

@@ -1,4 +1,5 @@
-// The runner's side of one attempt at a cell: it plans the cluster, and gives the job to a worker, which continues in run.ts.
+// The runner's side of one attempt at a cell: it plans the cluster, and gives the job to a worker.
+// ../cell/run.ts continues there.
 import { mkdirSync, rmSync } from "node:fs";
 import * as path from "node:path";
 import { aborted } from "../../../engine/aborted";

@@ -11,8 +11,8 @@ import { isIgnored, workTree } from "./files/work-tree";
 import type { Side } from "./side";
 
 /** The two sides that `--against` selects. */
-export interface Baseline {
-  /** The baseline's name in the report: `main (1a2b3c4)`, or a file. */
+export interface Base {
+  /** The base's name in the report: `main (1a2b3c4)`, or a file. */
   readonly name: string;
   /** Undefined if the revision does not have the config. */
   readonly before: Side | undefined;
@@ -24,12 +24,12 @@ export interface Baseline {
  * Decides whether `against` is a file or a git revision, and finds the earlier config.
  * @throws PreconditionError if it is neither, or git refuses the repository
  */
-export async function openBaseline(
+export async function openBase(
   against: string,
   file: string,
   config: AnyFile,
   signal: AbortSignal,
-): Promise<Baseline> {
+): Promise<Base> {
   const isFile = existsAsFile(against);
   if (isFile && looksLikeConfig(against)) return otherFile(against, file, signal);
   let revision: { git: Git; commit: string };
@@ -76,7 +76,7 @@ function looksLikeConfig(file: string): boolean {
 }
 
 /** A file in another checkout is read as if the command had been started at the same place in that checkout. */
-function otherFile(against: string, file: string, signal: AbortSignal): Baseline {
+function otherFile(against: string, file: string, signal: AbortSignal): Base {
   const cwd = process.cwd();
   const [top, otherTop] = [file, against].map((one) => checkoutOf(path.dirname(path.resolve(one))));
   const after = { tree: diskTree(signal), file: path.resolve(file), cwd, top: top ?? cwd };
