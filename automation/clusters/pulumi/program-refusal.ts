@@ -26,7 +26,8 @@ export function refusal(message: string, resource?: Resource): ResourceError {
   // user's program has returned.
   const error = Object.assign(new ResourceError(message, resource, true), { stack: message });
   // The SDK prefixes the message with `error serializing property` for each input or output that awaits the error.
-  return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
+  const ignore = (): void => undefined;
+  return Object.defineProperty(error, "message", { get: () => message, set: ignore });
 }
 
 /** Returns the error that `catchRefusal` saved for the stack named in these Pulumi arguments, if any. */
