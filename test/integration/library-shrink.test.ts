@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import * as pulumi from "@pulumi/pulumi";
+import * as command from "@pulumi/command";
+import type * as pulumi from "@pulumi/pulumi";
 import { takeDown } from "../../automation/clusters/removal/down";
 import { clusterSpec, MesosCluster, prepareCluster } from "../../automation/library/program";
 import { openStack } from "../../automation/clusters/pulumi/stack";
@@ -40,6 +41,7 @@ describe("a Pulumi program that scales from three masters down to one @long", ()
         });
         return { props, opts: { ...opts, dependsOn } };
       };
+      new command.local.Command("other", {});
       new MesosCluster("mesos", await prepareCluster(spec), { transformations: [observe] });
     });
     await stack.up();
@@ -52,7 +54,7 @@ describe("a Pulumi program that scales from three masters down to one @long", ()
     count = 1;
     await stack.preview();
     await stack.refresh({ runProgram: true });
-    await stack.up({ target: ["**Volume::*/zookeeper-1-data"] });
+    await stack.up({ target: ["**::other"] });
     assert.equal(await leader(), leaving);
     await stack.up();
     assert.equal(await leaderAtFirstChange, "master-1");

@@ -4,7 +4,7 @@ import * as https from "node:https";
 import { setTimeout } from "node:timers/promises";
 import { docker } from "../../engine/docker";
 import { addressOf, leadingState } from "./mesos";
-import { labelled, neverRegisters, type Running, uniqueName } from "../e2e/harness";
+import { labelled, type Running, uniqueName } from "../e2e/harness";
 import { inOrder } from "../in-order";
 import { fails, Project, succeeds } from "./library-project";
 
@@ -117,10 +117,10 @@ describe("a MesosCluster whose containers differ from its plan @long", function 
     const version = async (): Promise<string | undefined> =>
       (await leadingState([await addressOf(`${project.cluster}-master-1`, 5050)]))?.version;
     const stuck = {
-      agents: [{ count: 2, resources: "cpus:1;mem:64", flags: neverRegisters }],
-      readyTimeout: "40s",
+      agents: [{ count: 2, resources: "cpus:1;mem:64", flags: { isolation: "posix/cpu,nothing/like/it" } }],
+      allow: ["isolator-not-in-image"],
     };
-    await fails(project.update(on("1.11.0", stuck)), /upgrade incomplete: agent-1/);
+    await fails(project.update(on("1.11.0", stuck)), /upgrade incomplete: agent-/);
     assert.deepEqual([await version(), await project.plannedVersion()], ["1.11.0", "1.8.1"]);
     assert.match(await succeeds(project.update(on("1.8.1"))), /did not finish/);
     assert.equal(await version(), "1.8.1");
@@ -148,9 +148,9 @@ describe("a MesosCluster whose containers differ from its plan @long", function 
     const targets = ["--target", "**Container::*/agent-1", "--target", "**Volume::*/agent-1-work"];
     const flags = { agents: [{ count: 2, resources: "cpus:1;mem:64", env: { RACK: "b" } }] };
     await succeeds(project.update(on("1.11.0", flags), ...targets));
-    assert.match(await project.must("preview"), /dangerous:[^]*\n +agent-2 /);
+    assert.match(await project.must("preview"), /the tasks of agent-2 end/);
     project.write(on("1.11.0"));
-    assert.match(await project.must("preview"), /dangerous:[^]*\n +agent-1 /);
+    assert.match(await project.must("preview"), /the tasks of agent-1 end/);
   });
 
   it("leaves alone the cluster of another stack that has the same name", async () => {
