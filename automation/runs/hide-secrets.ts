@@ -31,10 +31,11 @@ export function hideInRun(
   results: readonly CellResult[],
   filter: SecretFilter,
   junit: string | undefined,
+  hadBaselines = false,
 ): CellResult[] {
   if (filter.size === 0) return [];
   // A run's only attempt has already been filtered for all that is known.
-  const isOnly = results.length === 1 && results[0]?.attempts.length === 0;
+  const isOnly = !hadBaselines && results.length === 1 && results[0]?.attempts.length === 0;
   try {
     hideInLog(path.join(out, "build.log"), filter);
   } catch {

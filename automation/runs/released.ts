@@ -4,7 +4,7 @@ import type { DrillSpec } from "../../config/drills/drill-spec";
 import type { CellSpec, MatrixSpec } from "../../config/spec";
 import type { TaskTally } from "../observation/claims/task-book";
 import type { RunEvent } from "./events";
-import type { RunCell } from "./run-cell";
+import type { RunCell } from "./planned-cells";
 
 interface ReleasedDrill extends Omit<DrillSpec, "when"> {
   /** With `never`, the test runs without the fault. */

@@ -15,7 +15,7 @@ import { soonestReady } from "./scheduling/order";
 import { prepareRun, type PreparedRun } from "./prepare-run";
 import { judgeImages, queueCells, type QueuedMatrixCell } from "./scheduling/queued-cells";
 import { steadyClock } from "./results/timeline";
-import type { PlannedCells } from "./run-cell";
+import type { PlannedCells } from "./planned-cells";
 import { openRun } from "./run-context";
 import type { RunOptions } from "./run-options";
 import { scheduleCells, testSlots, type Work } from "./scheduling/schedule";
@@ -37,10 +37,11 @@ export async function runMatrix(matrix: MatrixSpec, options: RunOptions = {}): P
     using run = await prepareRun(opened);
     try {
       const baselines = await runBaselines(run);
-      await runCells(run, planCells(matrix, run.cells, baselines, run.options.select));
+      await runCells(run, cellsToRun(run, baselines));
     } finally {
       await tidyUp(run);
     }
+    // This writes the reports.
     return run.record.end();
   } catch (error) {
     const exitCode = isPrecondition(error) ? 3 : error instanceof ConfigError ? 2 : 1;
@@ -56,6 +57,17 @@ async function runBaselines(run: PreparedRun): Promise<Baselines> {
   const withoutFault = forBaselines(run);
   await runCells(withoutFault, planned);
   return readBaselines(withoutFault, planned, run.options.strict);
+}
+
+/** Turns each sweep into its steps, now that they are known. */
+function cellsToRun({ matrix, cells, options, record }: PreparedRun, baselines: Baselines): PlannedCells {
+  try {
+    return planCells(matrix, cells, baselines, options.select);
+  } catch (error) {
+    // The selection names no step that exists. A skipped sweep in the report would hide its last results from --rerun.
+    record.expect([], 0);
+    throw error;
+  }
 }
 
 /** Gives every cell a result, and adds it to the run's record. */
@@ -102,8 +114,9 @@ async function runCells(run: PreparedRun, planned: PlannedCells): Promise<void> 
 /** Hides the values that later cells have revealed in what earlier ones wrote, and removes the run's machines. */
 async function tidyUp(run: PreparedRun): Promise<void> {
   await run.images.close();
+  const hadBaselines = run.records.length > 1;
   for (const record of run.records) {
-    for (const changed of hideInRun(record.out, record.results(), run.filter, run.test.junit))
+    for (const changed of hideInRun(record.out, record.results(), run.filter, run.test.junit, hadBaselines))
       record.add(changed);
     if (record !== run.record) record.end();
   }

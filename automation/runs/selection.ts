@@ -5,7 +5,7 @@ import type { CellSpec, MatrixSpec } from "../../config/spec";
 import { oneOf, show } from "../../config/problems/wording";
 import type { RunReport } from "../report/run-report";
 import { mayRunAgain } from "./results/verdicts";
-import type { RunCell } from "./run-cell";
+import type { RunCell } from "./planned-cells";
 import { isInShard, type Shard } from "./shard";
 
 /** Which cells of a matrix to run. */

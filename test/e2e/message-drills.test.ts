@@ -50,11 +50,14 @@ describe("a drill at a message", function () {
     const command = ["sh", "-c", "echo cannot open the fixture; exit 1"];
     const file = matrixFile({ command, cluster, test: { drill: { name: "message-lost", when: "every" } } });
     const { exitCode, out, run, cells } = await folder.run(file, "--shard", "2/2", "--keep", "on-failure");
-    const [{ name, reason, kept, cluster: own = "" }] = cells as [CellResult];
+    const [{ name, reason, kept, evidence, cluster: own = "" }] = cells as [CellResult];
     try {
       assert.deepEqual([exitCode, cells.length, kept], [5, 1, true]);
       assert.match(reason, /^the baseline failed: .*cannot open the fixture/);
       assert.equal(readFileSync(path.join(out, name, "test.log"), "utf8"), "cannot open the fixture\n");
+      assert.ok(
+        evidence.includes(`${name}/story.txt`) && evidence.every((one) => existsSync(path.join(out, one))),
+      );
       assert.notDeepEqual(await labelled(`mesos-matrix.cluster=${own}`), []);
     } finally {
       await cli(["down", own]);

@@ -5,7 +5,7 @@ import type { CellResult } from "../../report/run-report";
 import { type Warning, warningFields, warningsWith } from "../../report/warnings";
 import type { CellOutcome } from "../../worker/protocol";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
-import type { CellRecord } from "../results/timeline";
+import type { CellTimeline } from "../results/timeline";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
 import { withCleanup } from "../cell/judge";
 import { keptFiles } from "./kept-files";
@@ -19,15 +19,15 @@ export interface Ended {
 
 /** Returns an attempt's entry in the report. */
 export function resultOf(
-  attempt: QueuedMatrixCell & { readonly folder: string; readonly record: CellRecord },
+  attempt: QueuedMatrixCell & { readonly folder: string; readonly timeline: CellTimeline },
   { outcome, checkout, images }: Ended,
 ): CellResult {
-  const { cell, about, folder, record } = attempt;
+  const { cell, about, folder, timeline } = attempt;
   const { verdict, reason, exitCode, ...marks } = withCleanup(outcome.judged, outcome);
   const { evidence, builds } = outcome;
   const { test, upgrade, drill } = outcome.facts;
   const { project, ...basics } = about;
-  const times = record.end();
+  const times = timeline.end();
   const files = keptFiles(folder, verdict);
   // Keep the schema's field order, so that reading and rewriting a report does not change it.
   return {

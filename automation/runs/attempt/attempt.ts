@@ -37,7 +37,7 @@ import type {
 import { withSignalForwarding } from "../../worker/spawn";
 import type { PreparedRun } from "../prepare-run";
 import type { QueuedMatrixCell } from "../scheduling/queued-cells";
-import { CellRecord, steadyClock } from "../results/timeline";
+import { CellTimeline, steadyClock } from "../results/timeline";
 import type { Turn } from "../scheduling/schedule";
 import { hideInResult, hideInFolder } from "../hide-secrets";
 import type { Checkout } from "../../clusters/warm/warm-clusters";
@@ -54,7 +54,7 @@ interface Attempt extends QueuedMatrixCell {
   readonly turn: Turn;
   /** The folder for the cell's evidence. */
   readonly folder: string;
-  readonly record: CellRecord;
+  readonly timeline: CellTimeline;
   /** Aborts if the run is interrupted, or no longer needs this cell. */
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
@@ -69,13 +69,13 @@ export async function attemptCell(
 ): Promise<CellResult> {
   if (number > 1) run.emit({ kind: "retry", cell: queued.displayName, attempt: number });
   const folder = path.join(run.record.out, queued.about.name);
-  const record = new CellRecord(steadyClock);
+  const timeline = new CellTimeline(steadyClock);
   using followed = followAttempt(run, queued, turn);
   const { signal, onProgress } = followed;
-  const attempt = { ...queued, run, number, turn, folder, record, signal, onProgress };
+  const attempt = { ...queued, run, number, turn, folder, timeline, signal, onProgress };
   const restoreEarlier = clearForAttempt(folder, number);
   const first = await startCell(attempt);
-  const ended = turn.isAhead && !record.has("test") ? await startInTurn(attempt, first) : first;
+  const ended = turn.isAhead && !timeline.has("test") ? await startInTurn(attempt, first) : first;
   restoreEarlier();
   if (queued.cell.isBaseline === true) run.baselineFacts.set(queued.about.name, ended.outcome.baseline);
   return hideInResult(resultOf(attempt, ended), run.filter);
@@ -148,13 +148,13 @@ async function jobOf(
 
 /** Always returns an outcome. If the worker dies, the cell gets an error and its resources are removed here. */
 async function runInWorker(attempt: Attempt, job: CellJob): Promise<CellOutcome> {
-  const { run, turn, record, signal } = attempt;
+  const { run, turn, timeline, signal } = attempt;
   const { filter } = run;
   const { spec, plan } = job.change.after;
   const log = path.join(job.out, "cell.log");
   mkdirSync(job.out, { recursive: true });
   const onProgress = (news: Progress): void => {
-    record.progress(news.phase, news.text);
+    timeline.progress(news.phase, news.text);
     attempt.onProgress(news);
   };
   const worker = run.workers.start(job, log, onProgress, {
@@ -178,7 +178,7 @@ async function runInWorker(attempt: Attempt, job: CellJob): Promise<CellOutcome>
   const engineStop = await findEngineStop(plan);
   const outcome = outcomeOf({ up, engineStop, interrupted: false }, job.policy);
   const evidence = await keepEvidence({ plan, out: job.out, engineStop }, up, undefined, filter);
-  record.progress("destroy", engineStop === undefined ? message : "");
+  timeline.progress("destroy", engineStop === undefined ? message : "");
   const left = await removeCluster(spec.name).catch((error: unknown) => [
     engineStop === undefined ? failureMessage(error) : leftOnStoppedEngine(spec.name),
   ]);
@@ -211,8 +211,8 @@ async function startInTurn(attempt: Attempt, first: Ended): Promise<Ended> {
   return { ...second, outcome: { ...second.outcome, warnings } };
 }
 
-function report({ record, onProgress }: Attempt, phase: Phase, text: string): void {
-  record.progress(phase, text);
+function report({ timeline, onProgress }: Attempt, phase: Phase, text: string): void {
+  timeline.progress(phase, text);
   onProgress({ kind: "progress", phase, text });
 }
 

@@ -6,7 +6,7 @@ import type { RunEvent } from "../events";
 import type { PreparedRun } from "../prepare-run";
 import { copyCell } from "../results/run-folder";
 import { RunRecord } from "../results/run-record";
-import type { Obstacle, PlannedCells } from "../run-cell";
+import type { Obstacle, PlannedCells } from "../planned-cells";
 import { familyOf, type Baselines } from "./cells";
 import { baselineOf, type Baseline } from "./learn";
 
@@ -66,8 +66,11 @@ export function withBaselineEvidence(
   const { cell, out: from } = obstacle.evidence;
   if (cell.started === null) return result;
   const { index, name, displayName, coordinates, fingerprint, sweep } = result;
+  const copied = (file: string): string => name + file.slice(cell.name.length);
   const whole = {
     ...{ ...cell, index, name, displayName, coordinates, fingerprint, ...obstacle.judged },
+    evidence: cell.evidence.map(copied),
+    logs: cell.logs.map((log) => ({ ...log, file: copied(log.file) })),
     ...(sweep && { sweep }),
     ...(cell.kept && { cluster: cell.cluster ?? cell.name }),
   };

@@ -4,7 +4,7 @@ import { isAtMessage, type MessageMoment } from "../../../config/drills/drill-sp
 import { momentText } from "../../../config/drills/message-moment";
 import type { CellSpec, MatrixSpec } from "../../../config/spec";
 import { aboutSweep } from "../../report/summary";
-import type { PlannedCells, RunCell } from "../run-cell";
+import type { PlannedCells, RunCell } from "../planned-cells";
 import { chooseCells, type ChosenCell, type Selection } from "../selection";
 import { isInShard } from "../shard";
 import type { Baseline } from "./learn";

@@ -20,7 +20,8 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   const [first, ...others] = shards;
   if (first === undefined) throw new Error("there is nothing to merge");
   // A sweep whose baseline failed is one cell, and may have many in another shard, so the numbering differs.
-  const isRenumbered = shards.some(({ report }) => report.cells.some(({ sweep }) => sweep));
+  const sweeps = shards.flatMap(({ report }) => report.cells.filter(({ sweep }) => sweep));
+  const isRenumbered = sweeps.some(({ verdict }) => verdict !== "refused");
   const problems = [
     ...others.flatMap((other) => foreign(first, other, isRenumbered)),
     ...twice(shards, isRenumbered),
@@ -36,7 +37,7 @@ export function mergeReports(shards: readonly Shard[], out: string): RunReport {
   const all = reports
     .flatMap((report) => report.cells.map((cell) => judgeContact(cell, frameworkSeen, failsUntested(policy))))
     .sort((a, b) => a.index - b.index);
-  const cells = isRenumbered ? withEachSweepOnce(all) : all;
+  const cells = sweeps.length > 0 ? withEachSweepOnce(all) : all;
   const total = Math.max(cells.length, ...reports.map((report) => report.total));
   const exitCode = runExitCode(cells, total);
   const warnings = distinct(reports.flatMap((report) => report.warnings));

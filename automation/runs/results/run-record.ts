@@ -19,6 +19,7 @@ export class RunRecord {
   #images: RunReport["images"] = null;
   #planned: { readonly cells: readonly CellBasics[]; readonly total: number };
   #frameworkSeen: boolean;
+  #abandoned: number | undefined;
 
   /** @throws PreconditionError if the reports cannot be written */
   constructor(
@@ -100,6 +101,7 @@ export class RunRecord {
 
   /** Writes all reports for a run that ends with an error. The cells without a result are skipped because of it. */
   abandon(reason: string, exitCode: number): void {
+    this.#abandoned = exitCode;
     for (const cell of this.#planned.cells.filter(({ index }) => !this.#results.has(index)))
       this.#results.set(cell.index, unstarted(cell, { verdict: "skipped", reason, exitCode }));
     this.end();
@@ -157,7 +159,7 @@ export class RunRecord {
       (cell) =>
         this.#results.get(cell.index) ?? unstarted(cell, { verdict: "skipped", reason, exitCode: 130 }),
     );
-    const exitCode = runExitCode(results, total);
+    const exitCode = (total === 0 ? this.#abandoned : undefined) ?? runExitCode(results, total);
     return {
       schema: 1,
       run,

@@ -15,7 +15,7 @@ export function isoTime(milliseconds: number): string {
 const maxEvents = 200;
 
 /** Records a cell's phases and events, with their times, from its worker's progress messages. */
-export class CellRecord {
+export class CellTimeline {
   readonly #spans: { phase: Phase; from: number; to: number }[];
   readonly #events: CellEvent[] = [];
   readonly #started: number;

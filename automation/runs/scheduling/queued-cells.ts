@@ -7,7 +7,7 @@ import type { Prepared } from "../preparation";
 import type { PreparedRun } from "../prepare-run";
 import { basicsOf } from "../results/cell-basics";
 import { judgeMissing, judgeRefused } from "../results/verdicts";
-import type { PlannedCell, PlannedCells } from "../run-cell";
+import type { PlannedCell, PlannedCells } from "../planned-cells";
 import type { QueuedCell } from "./schedule";
 
 export interface QueuedMatrixCell extends QueuedCell, PlannedCell {

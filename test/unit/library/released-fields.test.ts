@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { jsonView } from "../../../automation/cli/progress/json";
 import { type CellSpec, matrixSpec } from "../../../automation/library/automation";
 import { fromReleased } from "../../../automation/runs/released";
-import type { RunCell } from "../../../automation/runs/run-cell";
+import type { RunCell } from "../../../automation/runs/planned-cells";
 
 describe("a run's state, as 0.5.0 showed it to programs", () => {
   const matrix = matrixSpec({

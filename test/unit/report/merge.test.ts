@@ -65,6 +65,15 @@ describe("mergeReports", () => {
       assert.deepEqual(merged(failing("s0"), other), [5, "0 drill=a", "1 drill=none"]);
     });
 
+    it("still rejects shards of different sizes if a sweep was merely refused", () => {
+      const refused = { ...sweep, verdict: "refused", exitCode: 0 } as const;
+      const one = shard("s0", () => false, { cells: [refused], total: 2 });
+      assert.match(
+        refusal([one, shard("s1", () => false, { cells: [cell("b", 1)], total: 3 })]),
+        /run of 3 cells/,
+      );
+    });
+
     it("fails, and keeps the steps that another shard ran", () => {
       const steps = shard("s0", () => false, { cells: [cell("drill=a when=before ACCEPT", 0)], total: 3 });
       assert.deepEqual(merged(steps, failing("s1")), [5, "0 drill=a when=before ACCEPT", "1 drill=a"]);

@@ -6,7 +6,7 @@ import { keptFiles } from "../../../automation/runs/attempt/kept-files";
 import { hideInResult } from "../../../automation/runs/hide-secrets";
 import type { CellResult } from "../../../automation/report/run-report";
 import { filterOf } from "../../../engine/redact";
-import { CellRecord } from "../../../automation/runs/results/timeline";
+import { CellTimeline } from "../../../automation/runs/results/timeline";
 import { PreconditionError } from "../../../engine/precondition";
 import { readReport } from "../../../automation/runs/results/run-folder";
 import { RunRecord } from "../../../automation/runs/results/run-record";
@@ -20,10 +20,10 @@ function manualClock(): { now: number; read: () => number } {
   return clock;
 }
 
-describe("CellRecord", () => {
+describe("CellTimeline", () => {
   it("shows the wait for a turn as a phase, but leaves it out of the cell's time", () => {
     const clock = manualClock();
-    const record = new CellRecord(clock.read);
+    const record = new CellTimeline(clock.read);
     for (const [at, phase] of [
       [4, "turn"],
       [34, "test"],
@@ -41,7 +41,7 @@ describe("CellRecord", () => {
 
   it("ends each phase at the first event of the next phase", () => {
     const clock = manualClock();
-    const record = new CellRecord(clock.read);
+    const record = new CellTimeline(clock.read);
     for (const [at, phase, text] of [
       [1, "create", ""],
       [2, "create", "1/3 containers"],
@@ -71,7 +71,7 @@ describe("CellRecord", () => {
   });
 
   it("keeps only the first 100 and the last 100 events", () => {
-    const record = new CellRecord(manualClock().read);
+    const record = new CellTimeline(manualClock().read);
     for (let i = 0; i < 1000; i++) record.progress("ready", `news ${i}`);
     const texts = record.end().events.map(({ text }) => text);
     assert.equal(texts.length, 200);

@@ -98,6 +98,13 @@ describe("a value that is learned after it was written", () => {
     const changed = hideInRun(scratch.path, [cell("a", value), cell("b", "")], knowing(value), undefined);
     assert.deepEqual(changed, [cell("a", "[secret]")]);
     assert.deepEqual([read("a/test.log"), read("build.log")], ["[secret]", "[secret]"]);
+    write("a/test.log", value);
+    hideInRun(scratch.path, [cell("a", "")], knowing(value), undefined, true);
+    assert.equal(
+      read("a/test.log"),
+      "[secret]",
+      "a run's only cell is filtered for what its baselines revealed",
+    );
   });
 
   it("reaches test.log and the runner while the test still runs", async () => {
