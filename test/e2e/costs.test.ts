@@ -53,7 +53,7 @@ const unrelatedRequest = /^question \/containers\/[0-9a-f]{64}\/json$/;
 const sharedSession = /^ssh (.* -oControlMaster=auto -oControlPath=.* docker system dial-stdio)$/;
 
 /** Matches the starts of ssh that open no connection. */
-const sshRequest = /^ssh ((?:-G|.* -O forward) .*)$/;
+const sshRequest = /^ssh ((?:-G|-Oexit|.* -O forward) .*)$/;
 
 /** These tests count calls instead of timing them, so that a busy machine does not affect the result. */
 describe("mesos-matrix resource usage", () => {

@@ -39,6 +39,9 @@ export class Workstation {
       XDG_CACHE_HOME: process.env.XDG_CACHE_HOME ?? path.join(os.homedir(), ".cache"),
       PATH: [bin, path.dirname(process.execPath), process.env.PATH].join(":"),
       SSH_AUTH_SOCK: "",
+      // The library sets these in a process that imports it, as a test may do.
+      MESOS_MATRIX_PACKAGE: "",
+      MESOS_MATRIX_NODE: "",
       ...variables,
     };
     this.#install();
