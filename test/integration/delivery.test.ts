@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deliver, deliverFromPeers } from "../../automation/clusters/images/deliver";
+import { deliver } from "../../automation/clusters/images/deliver";
 import { findImage } from "../../automation/clusters/images/engine-images";
 import { resolveImages } from "../../automation/clusters/images/resolve";
 import { prepareCells } from "../../automation/runs/preparation";
@@ -114,15 +114,12 @@ describe("image delivery", function () {
     ];
     await withLinks([holder!, newcomer!], async ([first, second]) => {
       const to = { key: "h2", engine: second!.engine };
-      const among = { peers: [newcomer!, holder!], earlierId: undefined };
-      await assert.rejects(
-        deliverFromPeers(image, to, delivery, among),
-        /has lost .*\npass --refresh-images/,
-      );
+      const withPeers = { ...delivery, peers: [newcomer!, holder!] };
       await deliver(image, { key: "h1", engine: first!.engine }, delivery);
       await docker(["rmi", "--force", id]);
-      assert.deepEqual(await deliverFromPeers(image, to, delivery, among), { how: "sent", id });
-      assert.equal((await deliverFromPeers(image, to, delivery, { ...among, peers: [] })).how, "present");
+      await assert.rejects(deliver(image, to, delivery), /has lost .*\npass --refresh-images/);
+      assert.deepEqual(await deliver(image, to, withPeers), { how: "sent", id });
+      assert.equal((await deliver(image, to, delivery)).how, "present");
     });
   });
 });

@@ -3,8 +3,7 @@ import { HostError, SshLink } from "../../../engine/ssh/link";
 import type { Reachable } from "../../../engine/ssh/login";
 import { survivingKill } from "../../../engine/survive-kill";
 import { recordedHosts } from "../inventory/host-record";
-import { deliver, deliverFromPeers } from "./deliver";
-import { findImage } from "./engine-images";
+import { deliver } from "./deliver";
 import type { Registry } from "./registry/login";
 
 interface Order {
@@ -32,16 +31,11 @@ async function carryOut(
   try {
     const link = await SshLink.open(host, signal);
     try {
-      const delivery = { say, signal, registry };
-      const target = { key: host.key, engine: link.engine };
-      const delivered =
-        cluster === undefined || (await findImage(id)) !== undefined
-          ? await deliver({ id, reference }, target, delivery)
-          : await deliverFromPeers({ id, reference }, target, delivery, {
-              peers: recordedHosts(cluster),
-              // Pulumi passes on what this command printed the last time.
-              earlierId: /^sha256:\w+$/.exec(process.env.PULUMI_COMMAND_STDOUT ?? "")?.[0],
-            });
+      const peers = cluster === undefined ? [] : recordedHosts(cluster);
+      // Pulumi passes on what this command printed the last time.
+      const earlierId = /^sha256:\w+$/.exec(process.env.PULUMI_COMMAND_STDOUT ?? "")?.[0];
+      const delivery = { say, signal, registry, peers, earlierId };
+      const delivered = await deliver({ id, reference }, { key: host.key, engine: link.engine }, delivery);
       if (delivered.id !== id) process.stdout.write(delivered.id);
     } finally {
       await link.close();

@@ -30,6 +30,10 @@ export interface Delivery extends WorkOptions {
   readonly registry: Registry | undefined;
   /** The address of the engine that has the image. Default: this machine's. */
   readonly from?: string | undefined;
+  /** The cluster's hosts, which supply the image if that engine lacks it. */
+  readonly peers?: readonly SshHostPlan[];
+  /** The id that an earlier delivery reported for this host. */
+  readonly earlierId?: string | undefined;
 }
 
 /**
@@ -51,7 +55,7 @@ const sendTimeout = 1800;
 export async function deliver(image: Deliverable, host: ImageHost, delivery: Delivery): Promise<Delivered> {
   const { id, reference } = image;
   const own = await findImage(id, delivery.from);
-  if (own === undefined) throw lost(image);
+  if (own === undefined) return deliverFromPeers(image, host, delivery);
   /** Returns the image's id on the host, if the host has this exact image under one of the given names. */
   const idOnHost = async (names: readonly string[]): Promise<string | undefined> => {
     for (const name of names) {
@@ -83,32 +87,22 @@ export async function deliver(image: Deliverable, host: ImageHost, delivery: Del
 /**
  * Delivers an image that this machine's engine lacks, because another machine created the cluster. The host keeps the
  * copy that it has, or gets that of another host.
- * @param peers the cluster's other hosts
- * @param earlierId the id that an earlier delivery reported for this host, if any
  */
-export async function deliverFromPeers(
-  image: Deliverable,
-  host: ImageHost,
-  delivery: Delivery,
-  { peers, earlierId }: { readonly peers: readonly SshHostPlan[]; readonly earlierId: string | undefined },
-): Promise<Delivered> {
+async function deliverFromPeers(image: Deliverable, host: ImageHost, delivery: Delivery): Promise<Delivered> {
+  const { peers = [], earlierId } = delivery;
   const present = await findPinned({ ...image, id: earlierId ?? image.id }, host.engine);
   if (present !== undefined) return { how: "present", id: present.id };
   for (const peer of peers) {
     const copy = async ({ engine }: Engine): Promise<Delivered | undefined> => {
       const found = await findPinned(image, engine);
-      return found && deliver({ ...image, id: found.id }, host, { ...delivery, from: engine });
+      return found && deliver({ ...image, id: found.id }, host, { ...delivery, from: engine, peers: [] });
     };
     const { found, unreachable } = await onHosts([peer], copy, false);
     if (found[0] !== undefined) return found[0];
     for (const { why } of unreachable) delivery.say(why);
   }
-  throw lost(image);
-}
-
-function lost({ id, reference }: Deliverable): PreconditionError {
-  return new PreconditionError(
-    `this machine's engine has lost ${reference} (${id})\npass --refresh-images to get it again`,
+  throw new PreconditionError(
+    `this machine's engine has lost ${image.reference} (${image.id})\npass --refresh-images to get it again`,
   );
 }
 
