@@ -49,12 +49,13 @@ const unrelatedRequest = /^question \/containers\/[0-9a-f]{64}\/json$/;
  * Matches the SSH sessions that Pulumi's Docker provider opens on the shared connection. The provider opens a
  * new session whenever all existing sessions are busy, so the count depends on timing. These sessions are
  * therefore counted separately from the fixed number of ssh processes that mesos-matrix starts.
- * The session that starts the bridge is one of them: it logs in to no host, and the bridge's own login is counted.
+ * So are those that start and end the bridge: they log in to no host, and the bridge's own login is counted.
  */
-const sharedSession = /^ssh (.* -oControlMaster=auto -oControlPath=.* (?:docker system dial-stdio|true))$/;
+const sharedSession =
+  /^ssh (-Oexit .*|.* -oControlMaster=auto -oControlPath=.* (?:docker system dial-stdio|true))$/;
 
 /** Matches the starts of ssh that open no connection. */
-const sshRequest = /^ssh ((?:-G|-Oexit|.* -O forward) .*)$/;
+const sshRequest = /^ssh ((?:-G|.* -O forward) .*)$/;
 
 /** These tests count calls instead of timing them, so that a busy machine does not affect the result. */
 describe("mesos-matrix resource usage", () => {

@@ -3,7 +3,7 @@ import type { ClusterSpec, SshHostSpec, SshLogin } from "../../../config/spec";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { isDenial, type LoginError, SshLink } from "../../../engine/ssh/link";
 import type { Reachable } from "../../../engine/ssh/login";
-import { sshSettings } from "../../../engine/ssh/settings";
+import { type SshSettings, sshSettings } from "../../../engine/ssh/settings";
 import { hasFiles, isSameLogin } from "../../../engine/ssh/stored-login";
 import { ownFiles, portableLogin } from "../../../plan/hosts/logins";
 import type { HostLogin } from "../../../plan/types";
@@ -83,16 +83,20 @@ function usersToTry(names: { recorded: string | undefined; ssh: string; local: s
   return [...new Set(recorded === undefined ? usual : [recorded, ...usual])];
 }
 
-async function choices(
-  { login, omitted = [] }: SshHostSpec,
-  cluster: string,
-): Promise<{ port: number; users: string[] }> {
+/** The user's ssh configuration for each host of a cluster's file, because planning logs in twice. */
+const configured = new WeakMap<SshHostSpec, SshSettings>();
+
+async function choices(host: SshHostSpec, cluster: string): Promise<{ port: number; users: string[] }> {
+  const { login, omitted = [] } = host;
   if (omitted.length === 0) return { port: login.port, users: [login.user] };
-  const settings = await sshSettings([
-    ...(omitted.includes("port") ? [] : ["-p", String(login.port)]),
-    ...(omitted.includes("user") ? [] : ["-l", login.user]),
-    ...["--", login.address],
-  ]);
+  const settings =
+    configured.get(host) ??
+    (await sshSettings([
+      ...(omitted.includes("port") ? [] : ["-p", String(login.port)]),
+      ...(omitted.includes("user") ? [] : ["-l", login.user]),
+      ...["--", login.address],
+    ]));
+  configured.set(host, settings);
   const port = Number(settings.get("port") ?? login.port);
   const ssh = settings.get("user");
   if (ssh === undefined || !omitted.includes("user")) return { port, users: [login.user] };
