@@ -51,13 +51,14 @@ export function declareNodes(
   const names = new ChildNames(plan.cluster, args.adoptUnprefixed);
   const child = (key: string): pulumi.ComponentResourceOptions => names.options(key, { parent });
 
-  const after = (step: Promise<void>): Promise<pulumi.Resource[]> => step.then(() => []);
-  const begun =
-    update && beginUpdate(names.name(COMMAND.update), update, { parent, dependsOn: after(checked) });
+  // The first step logs in to the hosts, which Google's firewall may admit only after its own update.
+  const reachable = checked.then(() => Object.values(hosts).flatMap(({ dependsOn = [] }) => dependsOn));
+  const begun = update && beginUpdate(names.name(COMMAND.update), update, { parent, dependsOn: reachable });
+  const started = checked.then(() => begun).then((): pulumi.Resource[] => []);
   const infrastructure = new ClusterInfrastructure(
     names.name("ground"),
     { ...args, hostSteps: update },
-    { ...child("ground"), dependsOn: after(checked.then(() => begun)) },
+    { ...child("ground"), dependsOn: started },
   );
   const servers = withRole(plan, "zookeeper");
   const ensemble = new ZookeeperEnsemble(

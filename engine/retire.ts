@@ -49,11 +49,7 @@ export function retire(
       ({ name, networks }) => !containers.includes(name) || (sharing.includes(name) && networks.length > 0),
     );
     const leaving = rows.map(({ name }) => name);
-    if (isProtected && leaving.length > 0) {
-      throw new PreconditionError(
-        `${cluster} is protected, but this update would stop ${leaving.sort().join(", ")}\nrun an update with protect: false first`,
-      );
-    }
+    if (isProtected && leaving.length > 0) throw protectedError(cluster, leaving);
     // Remove the ZooKeeper leader last, so that there is only one election and no departing server can win it.
     const servers = await Promise.all(
       rows
@@ -67,4 +63,10 @@ export function retire(
     }
     return leaving.sort();
   });
+}
+
+export function protectedError(cluster: string, leaving: readonly string[]): PreconditionError {
+  return new PreconditionError(
+    `${cluster} is protected, but this update would stop ${leaving.toSorted().join(", ")}\nfirst run an update with protect: false and the old counts`,
+  );
 }

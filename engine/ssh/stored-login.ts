@@ -99,6 +99,11 @@ export async function filesOf(host: Reachable): Promise<LoginFiles> {
   );
 }
 
+/** Returns the files that `hostsInState` has found for a stored login, if any. */
+export function knownFiles(login: HostLogin): LoginFiles | undefined {
+  return known.get(keyOf(login));
+}
+
 /** Makes the next `filesOf` read the state again, because another machine may have stored a new key. */
 export function forgetFiles(login: HostLogin): void {
   known.delete(keyOf(login));

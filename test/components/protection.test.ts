@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { protectedRemovals } from "../../automation/clusters/inventory/resource-history";
 import { MesosCluster } from "../../components/mesos-cluster";
 import { planCluster } from "../../plan/cluster";
 import { unresolvedInputs } from "../../plan/sample-inputs";
@@ -38,6 +39,20 @@ describe("the commands of a cluster with protect and retainOnDelete", () => {
       const values = { MESOS_MATRIX_TRIGGERS: (inputs.triggers as string[]).join(" ") };
       assert.deepEqual([options.ignoreChanges, inputs.environment], [["triggers"], values]);
     }
+  });
+
+  it("show the next update that the cluster was protected, whatever its program says then", async () => {
+    const spec = clusterSpec({ target: sshTarget() });
+    const plan = planCluster(spec, unresolvedInputs(spec));
+    const smaller = { ...plan, containers: plan.containers.filter(({ key }) => key !== "agent-1") };
+    const state = async (protect: boolean) =>
+      (await commands({ protect })).map((one) => ({ ...one, outputs: one.inputs }));
+    const stored = await state(true);
+    assert.deepEqual(protectedRemovals(stored, smaller), [`${plan.cluster}-agent-1`]);
+    assert.deepEqual(
+      [protectedRemovals(stored, plan), protectedRemovals(await state(false), smaller)],
+      [[], []],
+    );
   });
 
   it("stop no container of a protected cluster", async () => {

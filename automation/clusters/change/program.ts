@@ -13,6 +13,7 @@ import { connections, ownStack } from "../hosts/connections";
 import { withKeyRemoval } from "../hosts/key-removal";
 import { withRemoteCommands } from "../hosts/remote-commands";
 import { recordHosts, relyOnRecordedHosts } from "../inventory/host-record";
+import { refuseProtectedRemoval } from "../inventory/resource-history";
 import { contentsOf } from "../../../plan/contents";
 import { portablePlan } from "../../../plan/hosts/logins";
 import { usesTls } from "../../../plan/scheme";
@@ -53,6 +54,7 @@ export async function clusterArgs(
   own?: InOwnStack,
 ): Promise<MesosClusterArgs> {
   const { spec, plan } = prepared;
+  if (own !== undefined) await refuseProtectedRemoval(plan);
   const made = given ?? (await machinesOf(prepared));
   // Do not record the hosts of a gcp target here, because their addresses are unknown until they are created.
   if (pulumi.runtime.isDryRun()) relyOnRecordedHosts(spec.name);

@@ -1,11 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { HostConnection } from "../../../components/hosts/connection";
 import { engineAddress } from "../../../engine/docker-address";
-import { filesOf } from "../../../engine/ssh/stored-login";
+import { filesOf, type LoginFiles } from "../../../engine/ssh/stored-login";
+import { needsNoPassphrase } from "../../../engine/ssh/tools";
 import { localHost } from "../../../plan/host-choice";
 import { portableLogin } from "../../../plan/hosts/logins";
 import type { PreparedCluster } from "../../../plan/prepared-cluster";
-import type { SshHostPlan } from "../../../plan/types";
+import type { HostLogin, SshHostPlan } from "../../../plan/types";
+import { earlierFiles } from "../inventory/resource-history";
 import { engineUrl, openBridges, providerOptions } from "./provider-connections";
 
 /** The full name of the running program's stack. */
@@ -26,7 +28,7 @@ export async function connections({
     remote.map(async (own): Promise<[string, HostConnection]> => {
       const host = { ...own, login: portableLogin(own.login, { stack: ownStack(), cluster }) };
       const { address, ...login } = host.login;
-      const files = login.stored && JSON.stringify(await filesOf(own));
+      const files = login.stored && JSON.stringify(await filesToStore(own, host.login));
       const shell = { ...login, host: address, privateKey: undefined, outputs: { host, files } };
       return [
         host.key,
@@ -35,4 +37,21 @@ export async function connections({
     }),
   );
   return Object.fromEntries(entries);
+}
+
+/**
+ * Chooses the files that the stack keeps for a host. A key that needs a passphrase works only through this machine's ssh
+ * agent, so it must not replace a stored key with which other machines can log in.
+ */
+export async function filesToStore(own: SshHostPlan, stored: HostLogin): Promise<LoginFiles> {
+  const files = await filesOf(own);
+  const { identity } = own.login;
+  if (identity === undefined || (await needsNoPassphrase(identity))) return files;
+  const { privateKey, certificate } = (await earlierFiles(stored)) ?? {};
+  if (privateKey === undefined) {
+    await pulumi.log.warn(
+      `the key of ${own.key} works only through an ssh agent, so it is not stored with the stack\nother machines need it in their agent, or set identity: to a key without a passphrase`,
+    );
+  }
+  return { ...files, privateKey, certificate };
 }

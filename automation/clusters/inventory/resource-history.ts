@@ -1,5 +1,8 @@
+import { protectedError } from "../../../engine/retire";
+import { hostsInState, knownFiles, type LoginFiles } from "../../../engine/ssh/stored-login";
 import { LABEL } from "../../../plan/labels";
-import { ownerOf, typeAndName } from "../../../plan/logical-names";
+import { kindOf, ownerOf, typeAndName } from "../../../plan/logical-names";
+import type { ClusterPlan, HostLogin, RetirementPlan } from "../../../plan/types";
 import { ownState, type OwnResource } from "../pulumi/program-state";
 
 /** Finds out how earlier updates of the current stack declared a cluster's resources. */
@@ -38,6 +41,37 @@ export async function hasRemoteCommands(cluster: string): Promise<boolean> {
   return (await ownState()).some(
     ({ urn }) => urn.includes(":SshHost$command:remote:Command::") && (ownerOf(urn) ?? cluster) === cluster,
   );
+}
+
+/**
+ * Pulumi refuses a deletion by the `protect` in the state, not that in the program, and only after the nodes have stopped.
+ * The stored retirement commands tell whether the cluster was protected (components/retirement.ts).
+ * @throws PreconditionError if the plan drops a container of such a cluster
+ */
+export async function refuseProtectedRemoval(plan: ClusterPlan): Promise<void> {
+  const leaving = protectedRemovals(await ownState(), plan);
+  if (leaving.length > 0) throw protectedError(plan.cluster, leaving);
+}
+
+export function protectedRemovals(
+  state: readonly OwnResource[],
+  { cluster, containers }: ClusterPlan,
+): string[] {
+  return state
+    .filter(
+      ({ urn, outputs }) =>
+        ownerOf(urn) === cluster &&
+        kindOf(...typeAndName(urn)) === "retirement" &&
+        outputs?.create === "refuse",
+    )
+    .flatMap(({ outputs }) => (JSON.parse(String(outputs?.stdin)) as RetirementPlan).containers)
+    .filter((stored) => containers.every(({ name }) => name !== stored));
+}
+
+/** Returns the key and known hosts that an earlier update stored for a login, if any. */
+export async function earlierFiles(login: HostLogin): Promise<LoginFiles | undefined> {
+  if (login.stored !== undefined) hostsInState(await ownState(), login.stored.cluster);
+  return knownFiles(login);
 }
 
 /** Counts the resources of a type that the current stack already has for a cluster or host pool. */
