@@ -115,8 +115,10 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
         ];
       }),
     );
-    const hostsOfProgram = this.#steps === undefined ? [] : [...this.#hosts];
-    this.#orphans = new Map(hostsOfProgram.map(([key, host]) => [key, this.#removeOrphans(host)]));
+    const steps = this.#steps;
+    this.#orphans = new Map(
+      steps && [...this.#hosts].map(([key, host]) => [key, this.#removeOrphans(host, steps)]),
+    );
     this.registerOutputs({});
   }
 
@@ -231,16 +233,16 @@ export class ClusterInfrastructure extends pulumi.ComponentResource {
     return [...this.#volumes].filter(([key]) => keys.includes(key)).map(([, volume]) => volume);
   }
 
-  async #removeOrphans(host: DockerHost): Promise<pulumi.Resource> {
+  async #removeOrphans(host: DockerHost, steps: HostSteps): Promise<pulumi.Resource> {
     // The volumes are declared later, with their containers.
     const used = this.#cleared(host).then(() => [
       ...[this.network, this.bridge].filter((network) => network !== undefined),
       ...this.#volumesOn(host),
     ]);
     const name = this.names.name(host.key(COMMAND.orphans));
-    const removal = orphanRemoval(name, this.#plan.cluster, host, used);
+    const removal = orphanRemoval(name, { cluster: this.#plan.cluster, note: steps.note }, host, used);
     // Leave a note on the host only once the state has the resource that deletes it.
-    if ((await knownValue(removal.id)) !== undefined) await this.#steps?.noteContainers(host.plan.key);
+    if ((await knownValue(removal.id)) !== undefined) await steps.noteContainers(host.plan.key);
     return removal;
   }
 

@@ -1,6 +1,7 @@
 import * as command from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { helperCommand } from "../engine/helper-command";
+import { noteVariable } from "../engine/orphans";
 import type { DockerHost } from "./hosts/docker-host";
 import { withLogins } from "./hosts/logins";
 
@@ -11,7 +12,7 @@ import { withLogins } from "./hosts/logins";
  */
 export function orphanRemoval(
   name: string,
-  cluster: string,
+  { cluster, note }: { readonly cluster: string; readonly note: string },
   { plan, connection, parent }: DockerHost,
   used: Promise<pulumi.Resource[]>,
 ): command.local.Command {
@@ -22,6 +23,7 @@ export function orphanRemoval(
     {
       interpreter: helperCommand("readiness/orphans-main"),
       delete: "remove",
+      environment: { [noteVariable]: note },
       stdin: withLogins(order, { [plan.key]: connection }),
     },
     { parent, dependsOn, ...connection.onMachine },

@@ -5,6 +5,8 @@ import { disposable } from "./protection";
 
 /** A Pulumi program's steps against orphans on each host (see engine/orphans.ts). Each function takes the host's key. */
 export interface HostSteps {
+  /** The name of the note that an update leaves on a host while it creates containers. */
+  readonly note: string;
   /** Runs once the host is set up, before its network is created. */
   readonly clearHost: (key: string) => Promise<void>;
   /** Runs before the host's containers are created. */

@@ -1,7 +1,8 @@
 // If Pulumi is killed while it creates a container, the container exists but is not in the state: it is an orphan. The
 // cluster's labels do not prove that, because another stack may have a cluster of the same name. So an update first
-// notes which containers exist, and deletes the note once Pulumi has recorded the new ones. The note is an empty volume,
-// so that the next update finds it from any machine.
+// leaves a note that it is creating containers, and deletes the note once Pulumi has recorded them. The note is an empty
+// volume, so that the next update finds it from any machine. Its name is random, and only this stack's state has it.
+import { randomBytes } from "node:crypto";
 import { LABEL } from "../plan/labels";
 import type { ClusterPlan } from "../plan/types";
 import { docker } from "./docker";
@@ -10,34 +11,52 @@ import { type ContainerSummary, listContainers, listNetworks, listVolumes } from
 /** The label of the note. Its value lists the short ids of the containers that existed before the update. */
 const existingLabel = "mesos-matrix.existing";
 
-/** Notes that an update is about to create containers on an engine. */
-export async function beginCreation(
-  { cluster, labels }: Pick<ClusterPlan, "cluster" | "labels">,
-  engine: string | undefined,
-): Promise<void> {
-  const existing = (await nodesOf(cluster, engine)).map(shortId).join(" ");
-  const options = Object.entries({ ...labels, [existingLabel]: existing }).flatMap(([name, value]) => [
-    "--label",
-    `${name}=${value}`,
-  ]);
-  await docker(["volume", "create", ...options, noteName(cluster)], { engine });
+/** The variable in which a stack stores the name of its note. */
+export const noteVariable = "MESOS_MATRIX_UPDATE_NOTE";
+
+export function newNoteName(cluster: string): string {
+  return `${cluster}-unfinished-update-${randomBytes(6).toString("hex")}`;
 }
 
-export async function endCreation(cluster: string, engine: string | undefined): Promise<void> {
-  await docker(["volume", "rm", "--force", noteName(cluster)], { engine });
+/**
+ * Notes that an update is about to create containers on an engine. Leaves no note if another owner has containers of the
+ * same cluster there, because that owner's later containers would pass for orphans.
+ * @param recorded the ids of the containers that are in the stack's state
+ */
+export async function beginCreation(
+  { cluster, labels }: Pick<ClusterPlan, "cluster" | "labels">,
+  name: string,
+  recorded: ReadonlySet<string>,
+  engine: string | undefined,
+): Promise<void> {
+  const nodes = await nodesOf(cluster, engine);
+  if (nodes.some(({ id }) => !recorded.has(id))) return;
+  const existing = nodes.map(shortId).join(" ");
+  const options = Object.entries({ ...labels, [existingLabel]: existing }).flatMap(([label, value]) => [
+    "--label",
+    `${label}=${value}`,
+  ]);
+  await docker(["volume", "create", ...options, name], { engine });
+}
+
+export async function endCreation(name: string, engine: string | undefined): Promise<void> {
+  await docker(["volume", "rm", "--force", name], { engine });
 }
 
 /**
  * Removes the containers that an unfinished update created on an engine, and that update's note. Their volumes stay.
+ * @param name the name of this stack's note
  * @param recorded the ids of the containers that are in the stack's state
  * @returns the names of the removed containers
  */
 export async function removeOrphans(
   cluster: string,
+  name: string,
   recorded: ReadonlySet<string>,
   engine: string | undefined,
 ): Promise<string[]> {
-  const [note] = await listVolumes({ label: [`${LABEL.cluster}=${cluster}`, existingLabel] }, { engine });
+  const notes = await listVolumes({ label: [`${LABEL.cluster}=${cluster}`, existingLabel] }, { engine });
+  const note = notes.find(({ Name }) => Name === name);
   if (note === undefined) return [];
   const existing = note.Labels?.[existingLabel]?.split(" ") ?? [];
   const orphans = (await nodesOf(cluster, engine)).filter(
@@ -50,8 +69,8 @@ export async function removeOrphans(
       engine,
       ignoreError: /no such container/i,
     });
-  await endCreation(cluster, engine);
-  return orphans.map(({ name }) => name);
+  await endCreation(name, engine);
+  return orphans.map((orphan) => orphan.name);
 }
 
 /**
@@ -76,8 +95,4 @@ function nodesOf(cluster: string, engine: string | undefined): Promise<Container
 
 function shortId({ id }: ContainerSummary): string {
   return id.slice(0, 12);
-}
-
-function noteName(cluster: string): string {
-  return `${cluster}-unfinished-update`;
 }

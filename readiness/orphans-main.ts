@@ -1,7 +1,7 @@
 import { text } from "node:stream/consumers";
 import { errorMessage } from "../engine/error-message";
 import { linkOf, withHosts } from "../engine/hosts";
-import { removeOrphans } from "../engine/orphans";
+import { noteVariable, removeOrphans } from "../engine/orphans";
 import type { HostPlan } from "../plan/types";
 
 /** The JSON that this program reads from stdin. */
@@ -14,7 +14,7 @@ interface Order {
 async function main(): Promise<void> {
   const { cluster, hosts } = JSON.parse(await text(process.stdin)) as Order;
   const removed = await withHosts(hosts, (links) =>
-    removeOrphans(cluster, new Set(), linkOf(links, hosts[0].key).engine),
+    removeOrphans(cluster, process.env[noteVariable] ?? "", new Set(), linkOf(links, hosts[0].key).engine),
   );
   for (const name of removed) process.stderr.write(`removed ${name}, which an interrupted update had left\n`);
 }

@@ -39,7 +39,7 @@ describe("a program's connections to its hosts", () => {
     const spec = clusterSpec({ target: sshTarget() });
     const plan = planCluster(spec, unresolvedInputs(spec));
     const nothing = (): Promise<void> => Promise.resolve();
-    const update = { number: 1, begin: undefined, clearHost: nothing, noteContainers: nothing };
+    const update = { note: "note", number: 1, begin: undefined, clearHost: nothing, noteContainers: nothing };
     let prepared!: pulumi.Resource;
     const graph = await graphOf(() => {
       prepared = new command.local.Command("prepared", {});

@@ -153,7 +153,8 @@ describe("a MesosCluster whose containers differ from its plan @long", function 
     assert.match(await project.must("preview"), /the tasks of agent-1 end/);
   });
 
-  it("leaves alone the cluster of another stack that has the same name", async () => {
+  it("leaves alone the cluster of another stack that has the same name, also if its update was killed", async () => {
+    await killWhileCreating(project, project.update(on("1.11.0", agents(3))), "agent-3");
     const ids = await project.ids();
     using other = new Project(project.cluster);
     await other.must("stack", "init", "dev");

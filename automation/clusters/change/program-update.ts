@@ -1,7 +1,13 @@
 import type { UpdateSteps } from "../../../components/update-start";
 import { expectedFailure } from "../../../engine/failure";
 import { linkOf, withHosts } from "../../../engine/hosts";
-import { beginCreation, endCreation, removeOrphanedNetwork, removeOrphans } from "../../../engine/orphans";
+import {
+  beginCreation,
+  endCreation,
+  newNoteName,
+  removeOrphanedNetwork,
+  removeOrphans,
+} from "../../../engine/orphans";
 import { type AppliedPlan, appliedPlan, type Outcome } from "../../../plan/applied-plan";
 import type { ClusterChange } from "../../../plan/cluster-change";
 import { localHost } from "../../../plan/host-choice";
@@ -31,7 +37,7 @@ export async function programUpdate(
 ): Promise<ProgramUpdate> {
   const { plan } = change.after;
   const remains = await readRemains(plan.cluster);
-  const { begun, finished, dockerIds } = await readUpdates(plan.cluster);
+  const { begun, finished, dockerIds, note = newNoteName(plan.cluster) } = await readUpdates(plan.cluster);
   const isRetry = begun !== finished && change.before?.applied !== undefined;
   if (isRetry)
     say(`the last update of ${plan.cluster} did not finish, so its nodes may differ from its plan`);
@@ -42,7 +48,7 @@ export async function programUpdate(
   const cleared = new Map<string, Promise<void>>();
   const noted: string[] = [];
   const clear = async (engine: string | undefined): Promise<void> => {
-    for (const name of await removeOrphans(plan.cluster, dockerIds, engine))
+    for (const name of await removeOrphans(plan.cluster, note, dockerIds, engine))
       say(`removed ${name}, which an interrupted update had left`);
     const network = plan.network ?? bridgeOf(plan);
     if (network !== undefined) await removeOrphanedNetwork(plan.cluster, network.name, dockerIds, engine);
@@ -60,14 +66,15 @@ export async function programUpdate(
   return {
     number,
     begin: isDue ? begin : undefined,
+    note,
     clearHost,
     async noteContainers(key) {
       if (!hasBegun) return;
       noted.push(key);
-      await onHost(plan, key, (engine) => beginCreation(plan, engine));
+      await onHost(plan, key, (engine) => beginCreation(plan, note, dockerIds, engine));
     },
     async containersRecorded() {
-      await Promise.all(noted.map((key) => onHost(plan, key, (engine) => endCreation(plan.cluster, engine))));
+      await Promise.all(noted.map((key) => onHost(plan, key, (engine) => endCreation(note, engine))));
     },
     async applied(declared, outcome) {
       const applied = appliedPlan(declared, change.diff.operations, remains, outcome);

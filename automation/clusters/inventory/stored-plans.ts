@@ -1,4 +1,5 @@
 import type { AppInput } from "../../../components/apps/input";
+import { noteVariable } from "../../../engine/orphans";
 import { type AppliedPlan, storedPlanType } from "../../../plan/applied-plan";
 import { COMMAND, kindOf, ownerOf, scopedName, typeAndName } from "../../../plan/logical-names";
 import type { AppPlan, ClusterPlan } from "../../../plan/types";
@@ -21,6 +22,8 @@ export interface Updates {
   readonly finished: number;
   /** The ids of all the Docker objects that the stack has recorded. */
   readonly dockerIds: ReadonlySet<string>;
+  /** The name of the note that its updates leave on a host (see engine/orphans.ts). Undefined before the first. */
+  readonly note: string | undefined;
 }
 
 /**
@@ -55,6 +58,10 @@ export function updatesIn(resources: readonly Resource[], cluster: string): Upda
     begun: Number(resources.find(({ urn }) => urn.endsWith(counter))?.outputs?.stdin ?? 0),
     finished: inCommands(resources).find(({ plan }) => plan.cluster === cluster)?.update ?? 0,
     dockerIds: new Set(objects.map(({ outputs }) => String(outputs?.id))),
+    note: resources
+      .filter(({ urn }) => ownerOf(urn) === cluster)
+      .map(({ outputs }) => (outputs?.environment as Record<string, string> | undefined)?.[noteVariable])
+      .find((name) => name !== undefined),
   };
 }
 
