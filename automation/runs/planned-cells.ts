@@ -6,7 +6,7 @@ import type { StoredCell } from "./results/differences";
 export interface RunCell extends CellSpec {
   /** Set for a baseline, whose test runs without the drill's fault. */
   readonly isBaseline?: true;
-  /** What the baseline of a drill at a message has shown. */
+  /** The baseline's result, for a drill at a message. */
   readonly expected?: Expectation;
   /** Notes on the steps that the cell's sweep leaves out. */
   readonly omittedSteps?: readonly string[];

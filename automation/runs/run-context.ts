@@ -32,7 +32,7 @@ export interface Run {
   readonly record: RunRecord;
   /** That record, and the baselines' own if there are any. */
   readonly records: RunRecord[];
-  /** What the last attempt at each baseline has shown, by the cell's name. Nothing is hidden in it. */
+  /** The unfiltered facts of each baseline's last attempt, by the cell's name. */
   readonly baselineFacts: Map<string, BaselineFacts | undefined>;
   /** Takes over the values that each cell learns to hide. */
   readonly filter: SecretFilter;

@@ -46,7 +46,7 @@ export interface CellJob {
   readonly expected?: Expectation | undefined;
 }
 
-/** What the baseline of a drill at a message has shown. */
+/** The part of a baseline's result that a drill at a message is compared with. */
 export interface Expectation {
   readonly tasks: ExpectedTasks;
   /** How long the test took. */

@@ -6,7 +6,7 @@ import { launchedIn, statusIn } from "./fields";
 import { isOfHttpApi, StepReader } from "./steps";
 import { TaskBook, type TaskTally } from "./task-book";
 
-/** What one run of the test without a fault has shown. */
+/** The results of one run of the test without a fault. */
 export interface BaselineFacts {
   /** Why the record is incomplete, if it is. */
   readonly gap: string | undefined;

@@ -1,4 +1,4 @@
-// What was observed in an attempt at a cell. These are plain values, which the judge and the known causes read.
+// The facts of an attempt at a cell, as plain values for the judge and the known causes.
 import type { DrillName } from "../../../config/drills/drill-spec";
 import type { Reach } from "../exchange/recording";
 import type { UpOutcome } from "../../clusters/pulumi/up-outcome";

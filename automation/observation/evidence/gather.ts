@@ -111,7 +111,7 @@ export async function gather(
   };
 }
 
-/** What the nodes add to, as they answer. */
+/** Collects the responses of all nodes. */
 interface Findings {
   readonly answers: Map<string, string>;
   readonly warnings: string[];

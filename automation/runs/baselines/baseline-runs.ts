@@ -1,4 +1,4 @@
-// What the baselines' phase of a run reads and writes. learn.ts and cells.ts have its decisions.
+// The I/O of a run's baselines. Their decisions are in learn.ts and cells.ts.
 import * as path from "node:path";
 import { removeCluster } from "../../clusters/removal/remove";
 import { runReportSchema, type CellResult } from "../../report/run-report";

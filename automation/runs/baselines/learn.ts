@@ -14,7 +14,7 @@ export interface BaselineRun extends StoredCell {
   readonly facts: BaselineFacts | undefined;
 }
 
-/** What the runs without a fault have shown. `evidence` is the run that shows it best. */
+/** The combined result of the runs without a fault. `evidence` is the run that a dependent cell reports. */
 export type Baseline = { readonly evidence: StoredCell } & (
   | { readonly kind: "failed"; readonly judged: Judged }
   | { readonly kind: "incomplete"; readonly why: string; readonly expected: Expectation }
