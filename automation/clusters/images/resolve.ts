@@ -10,6 +10,7 @@ import { requireRunnable } from "./emulation";
 import { findImage } from "./engine-images";
 import { isOnHosts } from "./on-hosts";
 import { architectureOf, processorOf, samePlatform, x86 } from "./platform";
+import { jsonIn } from "../../../plan/hidden/values";
 import { requireEmulation } from "./sources/apache/apache";
 import type { WorkOptions } from "../../../engine/docker-stream";
 import { wantsDockerProxy } from "../../../plan/containers/docker-tasks";
@@ -106,8 +107,10 @@ export function imageRequestKeys(spec: ClusterSpec): Record<string, string> {
   return Object.fromEntries(requests(spec).map(({ owner, asked }) => [owner, storedKey(asked)]));
 }
 
+/** A program that makes its own plan may store any text as the request. */
 function storedKey(asked: string): string {
-  return JSON.stringify(JSON.parse(asked), withoutMachinePaths);
+  const request = jsonIn(asked);
+  return request === undefined ? asked : JSON.stringify(request, withoutMachinePaths);
 }
 
 /** Lists where a cluster's images would come from. */
