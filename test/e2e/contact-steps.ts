@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
-import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Endpoints } from "../../automation/clusters/access/endpoints";
 import { recordExchange } from "../../automation/observation/recorder/recording";
@@ -10,6 +8,7 @@ import { readDeployed } from "../../automation/clusters/inventory/deployed";
 import { withHosts } from "../../engine/hosts";
 import type { ClusterPlan } from "../../plan/types";
 import { observe } from "../../readiness/observe";
+import { readNode, writeNode } from "../integration/zookeeper-client";
 import { quietOptions } from "./harness";
 
 /** Longer than the intervals at which Mesos-DNS and the load balancer poll. */
@@ -43,13 +42,19 @@ export function contactSteps(endpointsOf: () => Endpoints): void {
       }),
     "an agent": ({ agents }) => fetch(`http://${agents.at(-1)!.published ?? agents.at(-1)!.address}/health`),
     Marathon: ({ marathon }) => fetch(`http://${marathon!.all[0]!.published!}/v2/info`),
-    ZooKeeper: async ({ zookeeper }) => {
-      const { hostname, port } = new URL(zookeeper);
-      await once(connect(Number(port), hostname).end("srvr").resume(), "close");
+    "a master's znode": ({ zookeeper }) => {
+      const { host, pathname } = new URL(zookeeper);
+      // The request counts even if an election has renumbered the znode.
+      return readNode(host, `${pathname}/json.info_0000000000`).catch(() => undefined);
     },
   };
   for (const [node, request] of Object.entries(requests))
     it(`takes a single request to ${node} for a test's contact`, async () => {
       assert.deepEqual(await reachOf(() => request(endpointsOf())), { seen: true });
     });
+
+  it("does not take a test that only stores data in ZooKeeper for one that reached Mesos", async () => {
+    const reach = await reachOf(() => writeNode(new URL(endpointsOf().zookeeper).host, "/a-database", "row"));
+    assert.deepEqual(reach, { seen: false });
+  });
 }

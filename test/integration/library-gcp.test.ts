@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { mock } from "node:test";
 import { GcpHosts, MesosCluster } from "../../automation/library/program";
 import { graphOf } from "../components/graph";
 import { Scratch, uniqueName } from "../e2e/harness";
@@ -12,6 +14,15 @@ import { withEnv } from "./with-env";
 describe("a Pulumi program that uses GcpHosts", () => {
   const name = uniqueName("lib-pool");
   const mesos = { version: "1.11.0", image: "apache" } as const;
+
+  // Under mocks, a cluster is planned without contacting its hosts. This test is about the real planning.
+  before(() => {
+    const library = createRequire(__filename)("../../automation/library/mocked-cluster") as {
+      isMocked: () => boolean;
+    };
+    mock.method(library, "isMocked", () => false);
+  });
+  after(() => mock.restoreAll());
 
   needsLab.it("declares containers that are deleted together with their machine", async () => {
     await using lab = await Lab.start([{ user: "mesos" }]);
