@@ -1,7 +1,7 @@
 import { same } from "./changes/same";
 import type { ClusterPlan, ContainerPlan, HostMountPlan } from "./types";
 
-/** Where a container finds the folder with libmesos. */
+/** The path of the libmesos folder inside a container. */
 export const libmesosMountPoint = "/libmesos";
 
 /**

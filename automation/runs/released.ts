@@ -9,7 +9,7 @@ import type { RunCell } from "./planned-cells";
 interface ReleasedDrill extends Omit<DrillSpec, "when"> {
   /** With `never`, the test runs without the fault. */
   readonly when: DrillSpec["when"] | "never";
-  /** What the test did without the fault. A run finds this out itself, unless the drill waives `outcome`. */
+  /** The baseline's result. A run computes it itself, unless the drill waives `outcome`. */
   readonly learned?: {
     readonly outcome: TaskTally | string;
     readonly seconds?: number;

@@ -47,7 +47,7 @@ export interface RemoteShell {
   readonly knownHosts?: string | undefined;
   /** The stack that has the key and the known hosts, in place of `identity` and `knownHosts`. */
   readonly stored?: StoredIn | undefined;
-  /** What another machine needs to reach the host. `SshHost` outputs it, and `files` as a secret. */
+  /** The login with which another machine reaches the host. `SshHost` outputs it, and `files` as a secret. */
   readonly outputs?: {
     readonly host: pulumi.Input<StoredHost["host"]>;
     readonly files: pulumi.Input<string> | undefined;

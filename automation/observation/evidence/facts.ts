@@ -78,7 +78,7 @@ export type ContainersAfterTest =
 
 export interface TroubledContainer {
   readonly key: string;
-  /** What is wrong, to continue a sentence that begins with its name. */
+  /** The problem, worded to follow the container's name in a sentence. */
   readonly trouble: string;
   readonly lastLines: readonly string[];
 }

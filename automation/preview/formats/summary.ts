@@ -31,7 +31,7 @@ export function headline(report: PreviewReport): string {
   return `${about}: ${count(changes.length, "change")}${marked}`;
 }
 
-/** What a reader must know about the base, one line each. The lines may contain user input. */
+/** Returns notes about the base, one line each. The lines may contain user input. */
 export function baseNotes({ movedFrom, notCompared = [] }: PreviewReport): string[] {
   return [
     ...(movedFrom === undefined ? [] : [`moved from ${movedFrom}`]),

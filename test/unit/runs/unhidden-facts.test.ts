@@ -21,7 +21,7 @@ import { acknowledge, launch, type Sent, update } from "../claims/wire";
 import { cellResult } from "../report/fixtures";
 import { casesWith, factsOf, strict } from "./attempt-facts";
 
-/** What happens in a cell. Mesos' side is simulated, and the packets are generated. */
+/** The scenario of a cell. Mesos' side is simulated, and the packets are generated. */
 interface Story {
   readonly names: Readonly<Record<"id" | "framework" | "task" | "other" | "suite", string>>;
   readonly acknowledges: boolean;

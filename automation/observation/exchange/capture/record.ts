@@ -8,7 +8,7 @@ import type { WireBody } from "./translate";
 export interface RecordOptions {
   /** The path of the record, if one is to be written. */
   readonly file?: string | undefined;
-  /** What to hide in the file. A filter also learns the values in the messages. */
+  /** The values to hide in the file. A filter also learns the values in the messages. */
   readonly secrets?: Secrets;
 }
 
